@@ -19,7 +19,7 @@ const mutation: Plugin = {
 // This file is loaded once per project; writing the seed back makes all of them agree on a random one.
 process.env["SEED"] = String(chooseSeed(process.env["SEED"]));
 
-// The rehearsals need a machine to themselves, and have their own configuration.
+// The deployment tests in test/rehearsal need a dedicated machine, and have their own configuration.
 const excluded = ["**/node_modules/**", "**/dist/**", "test/rehearsal/**"];
 
 /** The tests of `npm run test:long`: slow ones, and those that need root or a system package. */
@@ -28,8 +28,8 @@ const longCluster = ["test/**/*.long.test.ts", "test/{browser,chaos,cluster,cons
 const long = [...longUnit, ...longCluster];
 
 /**
- * The tests of pure folders, which leave no state behind and can share a process. Tests that mock a module are
- * excluded, because an earlier file may have loaded the real one.
+ * The tests of folders without I/O or timers, which leave no state behind and can share a process. Tests that mock a
+ * module are excluded, because an earlier file may have loaded the real one.
  */
 const pure = [...folders.filter((folder) => folder.pure).map(({ path }) => path), "protos", "apps/visualizer"]
   .flatMap((path) => globSync(`${path}/src/**/*.test.ts`, { cwd: import.meta.dirname }))

@@ -71,7 +71,7 @@ async function http(
   return [response.statusCode, await text(response)];
 }
 
-it("puts, compares, lists and deletes keys through different nodes", async () => {
+it("a client puts, compares, lists and deletes keys through different nodes", async () => {
   const { revision } = await client.put("kv/a", "1");
   await clientAt("n2").compareAndSet("kv/a", { revision }, "2");
   await expect(client.compareAndSet("kv/a", { revision }, "3")).rejects.toMatchObject({ outcome: "not-applied" });
@@ -83,7 +83,7 @@ it("puts, compares, lists and deletes keys through different nodes", async () =>
   expect(keys).toEqual(["kv/b"]);
 });
 
-it("commits a transaction and shows its writes in a followed map", async () => {
+it("the writes of a committed transaction appear in a map from client.follow", async () => {
   const map = clientAt("n3").follow({ prefix: "txn/" });
   await client.transaction(async (transaction) => {
     await transaction.put("txn/a", "1");
@@ -92,25 +92,25 @@ it("commits a transaction and shows its writes in a followed map", async () => {
   await expect.poll(() => [...map.keys()].toSorted()).toEqual(["txn/a", "txn/b"]);
 });
 
-it("runs a state machine and its alarm", async () => {
+it("a state machine runs a transition, and its alarm fires", async () => {
   const instance = client.machine(reminder, "alarm");
   await instance.execute("set", { afterMs: 50 });
   await expect.poll(async () => (await instance.get()).state.rings).toBe(1);
 });
 
-it("runs an XState machine", async () => {
+it("the cluster runs an XState machine", async () => {
   const instance = client.machine("donut", "first");
   const before = (await instance.get()).state;
   await instance.execute("send", { type: "NEXT" });
   expect((await instance.get()).state).not.toEqual(before);
 });
 
-it("applies a write once for its idempotency key", async () => {
+it("a write that is repeated with the same idempotency key is applied once", async () => {
   for (const name of ["n1", "n2"]) await clientAt(name).put("once", "x", { idempotencyKey: "first" });
   expect((await client.get("once"))?.version).toBe(1);
 });
 
-it("deletes a key when its TTL expires or its lease is revoked", async () => {
+it("a key is deleted when its TTL expires or its lease is revoked", async () => {
   await client.put("expiring", "x", { ttlMs: 1_000 });
   const { id } = await client.leases.grant(60_000);
   await client.put("leased", "x", { lease: id });
@@ -119,7 +119,7 @@ it("deletes a key when its TTL expires or its lease is revoked", async () => {
   await expect.poll(async () => [await getText("leased"), await getText("expiring")]).toEqual([undefined, undefined]);
 });
 
-it("hands over a lock and a leadership with a higher fencing token", async () => {
+it("a lock and a leadership pass to the next holder with a higher fencing token", async () => {
   const other = clientAt("n2");
   const first = await client.lock("job");
   await expect(other.lock("job", { timeoutMs: 0 })).rejects.toMatchObject({ reason: "LOCKED" });
@@ -133,14 +133,14 @@ it("hands over a lock and a leadership with a higher fencing token", async () =>
   expect((await campaigning).fence).toBeGreaterThan(leader.fence);
 });
 
-it("appends to a log", async () => {
+it("a client appends events to a log", async () => {
   await openLog<string>(client, "orders").append(["tea", "cup"]);
   const events: string[] = [];
   for await (const { event } of openLog<string>(clientAt("n3"), "orders").read()) events.push(event);
   expect(events).toEqual(["tea", "cup"]);
 });
 
-it("denies a user without permission", async () => {
+it("the cluster denies a request from a user without permission", async () => {
   await client.auth.change({ addUser: "guest" });
   const { token } = await client.auth.change({ addToken: "guest" });
   await expect(clientAt("n1", token).put("k", "x")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
@@ -157,7 +157,7 @@ async function forwardedTransactions(name: string): Promise<number> {
   return Number(/^quorate_transactions_forwarded_total (\d+)$/m.exec(metrics)?.[1] ?? 0);
 }
 
-it("forwards contended writes to one node under the caller's identity, and still enforces permissions", async () => {
+it("contended writes are forwarded to one node under the caller's identity, with permissions still enforced", async () => {
   const names = ["n1", "n2", "n3"];
   await client.auth.change({ addRole: "writer" });
   await client.auth.change({ grant: { role: "writer", permission: { right: "write", on: "kv/hot/", prefix: true } } });
@@ -195,20 +195,20 @@ it("forwards contended writes to one node under the caller's identity, and still
   expect(entries.map((entry) => entry?.version)).toEqual([5 * rounds, 3 * rounds, undefined]);
 });
 
-it("serves REST, metrics and the visualizer", async () => {
+it("a node serves REST, metrics and the visualizer", async () => {
   expect((await http("PUT", "/v1/kv/rest", "hello"))[0]).toBe(201);
   expect(await http("GET", "/v1/kv/rest")).toEqual([200, "hello"]);
   expect(await http("GET", "/metrics")).toEqual([200, expect.stringContaining("quorate_cluster_members 3")]);
   expect(await http("GET", "/ui/")).toEqual([200, expect.stringContaining("<script")]);
 });
 
-it("serves the CLI and its diagnostics", async () => {
+it("the CLI and its diagnostics work against the cluster", async () => {
   await cli("put", "cli", "hello");
   expect(await cli("explain", "cli")).toContain("n3");
   expect(await cli("doctor")).toContain("n3");
 });
 
-it("survives an interrupted backup, and restores a complete one into a new cluster", async () => {
+it("the cluster survives an interrupted backup, and a complete backup restores into a new cluster", async () => {
   await client.put("saved", "x");
   const interrupt = new AbortController();
   await client.backup({ signal: interrupt.signal });
@@ -219,7 +219,7 @@ it("survives an interrupted backup, and restores a complete one into a new clust
   expect(await getText("saved", clientAt("restored"))).toBe("x");
 });
 
-it("serves while a member is dead, and replaces it with an embedded node", async () => {
+it("the cluster serves while a member is dead, and replaces it with an embedded node", async () => {
   await cluster.node("n3").kill();
   await client.put("degraded", "x");
   const certificates = join(cluster.directory, "certs");

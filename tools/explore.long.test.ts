@@ -47,7 +47,7 @@ describe("a model-checking run", () => {
   const ended = (how: "fixpoint" | "states" | "violation") =>
     ({ states: 9, transitions: 9, depth: 9, ended: how, violation: undefined }) as const;
 
-  it("fails on a violation, a missed known bug or a missed fixpoint", () => {
+  it("fails if it finds a violation, misses a known bug or does not exhaust the state space", () => {
     if (s1 === undefined) throw new Error("there is no S1");
     expect(problemOf(s1, ended("fixpoint"), s1.statesMax)).toBeUndefined();
     expect(problemOf(s1, ended("states"), s1.statesMax)).toMatch(/no fixpoint within [\d,]+ states/);

@@ -13,8 +13,8 @@ export interface Folder {
    */
   readonly pure?: true;
   /**
-   * The folders under `src`, lowest first: each may import only those before it. The files directly in `src` compose the
-   * layers, and no layer imports them. The subfolders of a layer may be ordered too, as in `actors/alarms`.
+   * The folders under `src`, lowest layer first: each may import only those before it. The files directly in `src`
+   * compose the layers, and no layer imports them. The subfolders of a layer may be ordered too, as in `actors/alarms`.
    */
   readonly layers?: readonly string[];
   /** Packages that its tests may import, in addition to the above and to {@link testImports}. */

@@ -19,7 +19,9 @@ interface FieldCodec {
   /** The encoding of the elements of a packed repeated field. Absent for types that cannot be packed. */
   readonly packedAs?: "varint" | "double";
   write(writer: WireWriter, field: number, value: unknown): void;
-  /** A message is merged into `previous`, the value of an earlier occurrence of the same field. */
+  /**
+   * Reads one value. A nested message is merged into `previous`, the value of an earlier occurrence of the same field.
+   */
   read(reader: WireReader, previous?: unknown): unknown;
   /** The default value of a field that was not sent. */
   defaultValue(): unknown;
@@ -174,7 +176,7 @@ function readField(reader: WireReader, { name, kind, shape, choice }: Field, mes
   if (shape === "many") readElements(reader, kind, message[name] as unknown[]);
   else if (shape === "map") readStringEntry(reader, message[name] as Record<string, string>);
   else {
-    // The last member of a oneof replaces any other.
+    // Reading a member of a oneof clears the member that was read before it.
     const other = choice === undefined ? undefined : (message[choice] as string | undefined);
     if (other !== undefined && other !== name) delete message[other];
     message[name] = kind.read(reader, message[name]);

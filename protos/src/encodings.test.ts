@@ -29,7 +29,7 @@ describe("packed repeated numbers", () => {
   });
 });
 
-describe("an unknown group", () => {
+describe("an unknown protobuf group field", () => {
   const [start, end, key] = [0x7b, 0x7c, [0x0a, 1, 0x6b]];
   const group = [start, 0x0a, 1, end, 0x73, 0x08, 1, 0x74, start, end, end];
 

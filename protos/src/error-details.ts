@@ -16,7 +16,8 @@ export interface ErrorDetails {
   readonly metadata: Readonly<Record<string, string>>;
 }
 
-// HTTP/2 peers commonly reject headers above 8 KiB, base64 adds a third, and other trailers need space too.
+// The size limit of the encoded details. HTTP/2 peers commonly reject headers above 8 KiB, base64 adds a third, and
+// other trailers need space too.
 const detailsBytesMax = 4096;
 const messageLengthMax = 512;
 const errorInfoUrl = "type.googleapis.com/google.rpc.ErrorInfo";
@@ -43,7 +44,7 @@ export function decodeErrorDetails(bytes: Uint8Array): ErrorDetails | undefined 
       if (domain === errorDomain) return { code, message, reason, metadata };
     }
   } catch {
-    // Malformed details come from a proxy, not from a node.
+    // Ignore malformed details. Only a proxy can produce them, never a node.
   }
   return undefined;
 }

@@ -148,12 +148,12 @@ describe("safeInteger", () => {
     ["9007199254740992", undefined],
     ["18446744073709551615", undefined],
     ["", undefined],
-  ])("reads %j as %s", (received, expected) => {
+  ])("converts the decoded uint64 %j to %s", (received, expected) => {
     expect(safeInteger(received)).toBe(expected);
   });
 });
 
-describe("error details", () => {
+describe("gRPC error details", () => {
   const details = { code: 9, message: "not that one", reason: "REVISION_MISMATCH", metadata: { current: "1.2.x" } };
 
   it("round-trip through encoding and decoding", () => {
@@ -175,7 +175,7 @@ describe("error details", () => {
   });
 });
 
-describe("a lenient service", () => {
+describe("a service wrapped with lenient()", () => {
   it("passes a malformed message to its handler, and decodes valid ones normally", async () => {
     const server = new Server();
     cleanups.push(() => server.forceShutdown());
@@ -211,7 +211,7 @@ describe("a lenient service", () => {
 
   it("marks only undecodable requests as malformed, not objects with a `malformed` property", () => {
     expect(isMalformed(lenient(services.KV).Get.requestDeserialize(Buffer.of(0xff, 0x01)))).toBe(true);
-    // These are a string that extends beyond the message, and a known field with an invalid wire type.
+    // The two inputs are a string that extends beyond the message, and a known field with an invalid wire type.
     expect(isMalformed(lenient(services.KV).Get.requestDeserialize(Buffer.of(0x0a, 0x7f, 0x6b)))).toBe(true);
     expect(isMalformed(lenient(services.KV).Get.requestDeserialize(Buffer.of(0x0f, 0x01, 0x6b)))).toBe(true);
     expect(isMalformed(lenient(services.KV).Get.requestDeserialize(Buffer.of()))).toBe(false);

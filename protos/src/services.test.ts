@@ -46,7 +46,7 @@ const library = fromJSON(schema, { longs: String, enums: String, defaults: true,
  */
 function reencodeCanonically(bytes: Buffer, type: string, width: number): Buffer {
   const { fields = {}, oneofs = {} } = definitionOf(type) ?? {};
-  /** The encoded fields, by their oneof or else their position. */
+  /** The encoded fields, keyed by their oneof, or by their position if they belong to none. */
   const kept = new Map<unknown, Buffer[]>();
   /** The last member of each oneof, with the content of all its consecutive occurrences. */
   const members = new Map<unknown, { readonly name: string; readonly content: Buffer }>();

@@ -15,7 +15,10 @@ export interface Observed {
   readonly placed: Iterable<string>;
   /** The orders whose placement was reported as `not-applied`. */
   readonly notPlaced?: Iterable<string>;
-  /** The orders whose failed review an operator has tried to discard, and whether the call is known to have done so. */
+  /**
+   * The orders whose failed review an operator has tried to discard, and whether the discard is known to have
+   * succeeded.
+   */
   readonly discards?: ReadonlyMap<string, "discarded" | "unknown">;
   /** Every attempt that a worker has started. Omitted if some are not known, as for a restored cluster. */
   readonly runs?: Iterable<EffectRun>;
@@ -70,7 +73,7 @@ export class Audit {
     return `${open.length} orders are open, and ${JSON.stringify(this.pending)} is pending, such as ${example}`;
   }
 
-  /** Returns all violations. Call it once. */
+  /** Checks the snapshot and returns all invariant violations. Call it only once. */
   findings({ placed, notPlaced = [], discards, runs }: Observed): readonly Finding[] {
     for (const id of placed) if (!this.orders.has(id)) this.#report("no acknowledged order is lost", "R33", id);
     for (const id of notPlaced) if (this.orders.has(id)) this.#report("a not-applied order has no effect", "R16", id);
@@ -144,7 +147,7 @@ export class Audit {
       const detail = `${from} sent ${sent} to ${to}; applied [${received.join()}], pending [${pending.join()}]`;
       this.#report("each message is applied once, in order", "R33", detail);
     }
-    // One placement sends two messages and receives two, and one outcome sends a third.
+    // Placing an order sends two messages and receives two, and settling it sends a third.
     if (order.sent > (order.placement?.isDeleted === true ? 4 : 3) || customer.sent > 2) {
       this.#report("each order is placed and settled once", "R33, R34", `${id}: ${JSON.stringify(order)}`);
     }

@@ -8,7 +8,10 @@ export interface EffectRun {
   readonly effectId: string;
 }
 
-/** The handlers of a worker. They call `onRun` first, so that a crash cannot hide an attempt that has a result. */
+/**
+ * Creates a worker's effect handlers. Each calls `onRun` first, so that every attempt with a result is recorded even if
+ * the worker crashes.
+ */
 export function createHandlers(onRun: (run: EffectRun) => void): EffectHandlers<typeof order> {
   const recordRunAndSleep = async (name: string, { id, effectId }: EffectContext, longestMs: number): Promise<void> => {
     onRun({ order: id, name, effectId });
@@ -16,7 +19,7 @@ export function createHandlers(onRun: (run: EffectRun) => void): EffectHandlers<
   };
   return {
     async charge({ fate }, context) {
-      // The slow charges race with the expiry, which cancels them.
+      // A slow charge races with the order's expiry, which cancels the charge.
       await recordRunAndSleep("charge", context, fate === "expired" ? 400 : 40);
       // A late charge outlasts the expiry. The order then always expires, because due alarms fire before a result is
       // applied.

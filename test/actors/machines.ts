@@ -8,8 +8,8 @@ import { z } from "zod";
 export const initialStock = 1_000;
 
 /**
- * What happens to an order. The last three always cause a failure that an operator must retry, and `bounced` sometimes
- * does.
+ * The scenarios that an order can follow. The last three always cause a failure that an operator must retry, and
+ * `bounced` sometimes does.
  */
 export const fates = [
   "paid",
@@ -175,7 +175,10 @@ function messageToSelf(id: string): Message {
   return message(order, id, "proceed", null);
 }
 
-/** Starts the work that calls `proceed`. The order never closes if it is lost, and reserves twice if it is duplicated. */
+/**
+ * Starts a message, alarm or effect that calls `proceed`. If that work is lost the order never closes, and if it is
+ * duplicated the order reserves stock twice.
+ */
 function startPendingWork(state: Order, id: string) {
   const { waitsWith } = placementOf(state);
   const alarm = { afterMs: 200, transition: "proceed", input: null } as const;

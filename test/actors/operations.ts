@@ -2,11 +2,11 @@ import type { BackupEntry, Client, Failure } from "@quorate/client";
 import { type Placement, article, fates, initialStock, order } from "./machines.ts";
 import { collect } from "../support/collect.ts";
 
-/** Draws an order for one of `articles` articles. `below` returns an integer below its argument. */
+/** Generates a random order for one of `articles` articles. `below(n)` returns a random integer in [0, n). */
 export function randomPlacement(below: (limit: number) => number, articles: number): Placement {
   const fate = fates.at(below(fates.length))!;
   const count = fate === "soldOut" ? initialStock + 1 : 1 + below(3);
-  // The alarm of a deleted order cannot be retried.
+  // A `reminded` order never deletes itself, because the failed alarm of a deleted order cannot be retried.
   return { sku: `a${below(articles)}`, count, fate, isDeleted: fate !== "reminded" && below(2) === 0 };
 }
 

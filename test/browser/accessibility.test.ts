@@ -40,7 +40,7 @@ describe.each(pages)("accessibility of the page %s", (hash, panel) => {
   });
 });
 
-it("reaches the Network panel's buttons with Tab and activates one with Enter", async () => {
+it("the Network panel's buttons can be reached with Tab and activated with Enter", async () => {
   const page = await openPage("#code", "Network");
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -55,7 +55,7 @@ it("reaches the Network panel's buttons with Tab and activates one with Enter", 
   await expectText(page, "Acceptors", "A0 launch");
 });
 
-it("moves the focus out of a code editor on Tab without changing its text", async () => {
+it("Tab moves the focus out of a code editor without changing its text", async () => {
   const page = await openPage("#code", "Network");
   const before = await editorText(page, "Engine");
   await editor(page, "Engine").focus();
@@ -64,7 +64,7 @@ it("moves the focus out of a code editor on Tab without changing its text", asyn
   expect(await editorText(page, "Engine")).toBe(before);
 });
 
-it("is usable on a phone, with the panels in tabs and the controls in a bottom bar", async () => {
+it("the visualizer shows its panels in tabs and its controls in a bottom bar on a phone", async () => {
   const page = await browserFixture.visit("#code", { viewport: phone, hasTouch: true, isMobile: true });
   const bar = region(page, "Selected general");
   await bar.getByRole("button", { name: "Start", exact: true }).tap();
@@ -84,7 +84,7 @@ it("is usable on a phone, with the panels in tabs and the controls in a bottom b
   expect(await findOverflowingElements(page)).toEqual([]);
 });
 
-it("runs no animation if the user prefers reduced motion, even during a search", async () => {
+it("the visualizer runs no animation if the user prefers reduced motion, even during a search", async () => {
   const page = await openPage("#code", "Network");
   await press(page, "Verdict", "Find a violation");
   await expectText(page, "Verdict", "states/s");
@@ -92,7 +92,7 @@ it("runs no animation if the user prefers reduced motion, even during a search",
   await press(page, "Verdict", "Cancel");
 });
 
-it("remembers the selected theme after a reload", async () => {
+it("the visualizer remembers the selected theme after a reload", async () => {
   const page = await browserFixture.visit("#code", { colorScheme: "light" });
   const readBackground = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
   const light = await readBackground();

@@ -6,12 +6,12 @@ import { useBrowser } from "./support/browser-fixture.ts";
 import { expectText, expectEventually } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
-/** More events than a membership change takes. */
+/** An upper bound on the number of simulation events in a membership change. */
 const EVENTS_MAX = 400;
 /** A shared link restores all of these panels except the first, which lists branches that the link does not include. */
 const panels = ["Cluster diagram", "Membership", "Node", "Request", "Events"];
 
-it("grows a cluster from three to five members through joint configurations, by stepping and by running", async () => {
+it("the simulated cluster grows from three to five members through joint configurations, both stepped and running", async () => {
   const page = await openCluster();
   await expectText(page, "Membership", /stable: n1 n2 n3\b/);
   await press(page, "Membership", "Add a node");
@@ -34,7 +34,7 @@ it("grows a cluster from three to five members through joint configurations, by 
   expect(await putAndReadResult(page, "n1")).not.toMatch(/unknown|not applied/);
 });
 
-it("serves only the majority side of a partition, and both sides after it heals", async () => {
+it("the simulated cluster serves only the majority side of a partition, and both sides after it heals", async () => {
   const page = await openCluster();
   await region(page, "Partitions").getByRole("checkbox", { name: "n1", exact: true }).check();
   await press(page, "Partitions", "Create partition");
@@ -45,7 +45,7 @@ it("serves only the majority side of a partition, and both sides after it heals"
   expect(await putAndReadResult(page, "n1")).not.toMatch(/unknown|not applied/);
 });
 
-it("partitions the nodes along a line drawn across the diagram with the mouse", async () => {
+it("dragging a line across the diagram partitions the nodes", async () => {
   const page = await openCluster();
   const [first, ...others] = await Promise.all(["n1", "n2", "n3"].map((name) => nodeCenterY(page, name)));
   const between = ((first ?? 0) + Math.min(...others)) / 2;
@@ -60,7 +60,7 @@ it("partitions the nodes along a line drawn across the diagram with the mouse", 
   expect(await putAndReadResult(page, "n1")).toContain("not applied: no quorum");
 });
 
-it("steps back to an earlier state, keeps the branch, and restores the run from its URL", async () => {
+it("stepping back keeps the later steps as a branch, and the URL restores the run", async () => {
   const page = await openCluster();
   await put(page, "n1");
   for (let count = 0; count < 6; count++) await pressTimeButton(page, "Step");
@@ -80,7 +80,7 @@ it("steps back to an earlier state, keeps the branch, and restores the run from 
   const shared = panels.slice(1);
   const end = await panelTexts(page, shared);
   await expectEventually(() => page.url()).toContain("#cluster=");
-  // The address follows the run with a delay, so it may still describe an earlier step.
+  // The page updates its URL with a delay, so the URL may still describe an earlier step.
   let address = page.url();
   let other = await browserFixture.open(address);
   await expectEventually(async () => {
@@ -92,7 +92,7 @@ it("steps back to an earlier state, keeps the branch, and restores the run from 
   }).toEqual(end);
 });
 
-it("shares a link to the current state, both right after an operation and while the simulation runs", async () => {
+it("the Share link restores the current state, both right after an operation and while the simulation runs", async () => {
   const page = await openCluster({ permissions: ["clipboard-read", "clipboard-write"] });
   const time = page.getByRole("group", { name: "Time", exact: true });
   await put(page, "n1");
@@ -107,7 +107,7 @@ it("shares a link to the current state, both right after an operation and while 
   await expectEventually(() => panelText(running, "Membership")).toContain("n4: ");
 });
 
-it("reports an invalid character next to the key field, and sends requests through a running node", async () => {
+it("the request form reports an invalid character in the key, and sends requests through a running node", async () => {
   const page = await openCluster();
   const key = region(page, "Request").getByRole("textbox", { name: "Key", exact: true });
   await key.fill("città");
@@ -119,7 +119,7 @@ it("reports an invalid character next to the key field, and sends requests throu
   await expectText(page, "Request", "city · n2");
 });
 
-it("holds frames until the user delivers, drops or duplicates them", async () => {
+it("held network frames wait until the user delivers, drops or duplicates them", async () => {
   const page = await openCluster();
   await pressTimeButton(page, "Hold frames");
   await put(page, "n1");

@@ -18,7 +18,7 @@ const browserFixture = useBrowser();
 /** Tall enough to show both code editors in full. */
 const tall = { viewport: { width: 1400, height: 1400 } };
 
-it("shows a syntax error at its line, keeps the edited text, and continues the run with the last valid code", async () => {
+it("the editor shows a syntax error at its line, and the run continues with the last valid code", async () => {
   const page = await browserFixture.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -47,7 +47,7 @@ it("shows a syntax error at its line, keeps the edited text, and continues the r
   await expectEventually(() => panelText(page, "Machine")).not.toContain("Line 10:");
 });
 
-it("runs an edited machine, marks the changed line, and restores the previous run on Undo", async () => {
+it("an edited machine runs with its changed line marked, and Undo restores the previous run", async () => {
   const page = await browserFixture.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -78,7 +78,7 @@ it("runs an edited machine, marks the changed line, and restores the previous ru
   expect(await editorText(page, "Machine")).not.toContain("forged");
 });
 
-it("restores the original code on Reset code, including a deleted line", async () => {
+it("the Reset code button restores the original code, including a deleted line", async () => {
   const page = await browserFixture.visit("#code", tall);
   await dropdown(page, "Example").selectOption("Broken: a missing comparison");
   await expectEventually(() => editorText(page, "Engine")).not.toContain("if (ballot <= slot.promised)");
@@ -89,7 +89,7 @@ it("restores the original code on Reset code, including a deleted line", async (
   );
 });
 
-it("runs a full round with keyboard shortcuts, and ignores shortcuts while an editor has the focus", async () => {
+it("keyboard shortcuts drive a full Paxos round, and are ignored while an editor has the focus", async () => {
   const page = await browserFixture.visit("#code", tall);
   const pressKeys = async (...names: readonly string[]): Promise<void> => {
     for (const name of names) await page.keyboard.press(name);
@@ -125,7 +125,7 @@ it("runs a full round with keyboard shortcuts, and ignores shortcuts while an ed
   await expectText(page, "Ross", "running");
 });
 
-it("opens and closes the keyboard help, which describes every shortcut", async () => {
+it("the keyboard help opens, describes every shortcut, and closes", async () => {
   const page = await browserFixture.visit("#code", tall);
   expect(await page.getByRole("dialog").count()).toBe(0);
   await page.keyboard.press("?");

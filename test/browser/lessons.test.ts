@@ -8,18 +8,18 @@ import { measureLayout } from "./support/layout.ts";
 import { isGoalReached, mainButton } from "./support/lesson.ts";
 
 const browserFixture = useBrowser();
-/** More than any lesson has, so that a lesson that never ends fails. */
+/** An upper bound on the actions in a lesson, so that the test fails if a lesson never ends. */
 const ACTIONS_MAX = 150;
 const STEPS_MAX = 12;
 const LESSONS_MIN = 15;
-/** A step may wait for a search. */
+/** The timeout of a lesson step, which may include a search for a counterexample. */
 const STEP_MS = 60_000;
 const projector = { width: 1280, height: 720 };
 /** The site header has 8 controls, a lesson 6, and the playback of a counterexample 4 more. */
 const CONTROLS_MAX = 14;
 const PLAYBACK_CONTROLS = 4;
 
-it("reaches the goal of every lesson with the Enter key alone", { timeout: 300_000 }, async () => {
+it("every lesson can be completed with the Enter key alone", { timeout: 300_000 }, async () => {
   const page = await browserFixture.visit("#lessons");
   for (const href of await lessonLinks(page)) {
     await openLesson(page, href);
@@ -39,7 +39,7 @@ it.each([
   { ...projector, diagramMin: 0.5 },
   { width: 390, height: 844, diagramMin: 0.3 },
 ])(
-  "gives the diagram at least $diagramMin of $width x $height in every step of every lesson",
+  "the diagram fills at least $diagramMin of a $width x $height window in every step of every lesson",
   { timeout: 300_000 },
   async ({ diagramMin, ...viewport }) => {
     const page = await browserFixture.visit("#lessons", { viewport });
@@ -58,7 +58,7 @@ it.each([
   },
 );
 
-it("shows the code and all controls on demand, and keeps two columns in the Code view", async () => {
+it("a lesson shows the code and all controls on demand, and the Code view keeps two columns", async () => {
   const page = await browserFixture.visit("#lesson=one-proposer", { viewport: projector });
   await press(page, "Lesson", "Finish step");
   await press(page, "Diagram", "Show code");
@@ -79,7 +79,7 @@ it("shows the code and all controls on demand, and keeps two columns in the Code
   expect(lee?.x).toBeGreaterThan((engine?.x ?? 0) + (engine?.width ?? 0));
 });
 
-it("performs an action when its highlighted target is clicked, and undoes it with Back", async () => {
+it("clicking the highlighted element performs the lesson's next action, and Back undoes it", async () => {
   const page = await browserFixture.visit("#lesson=one-proposer");
   for (const next of ["Let Lee continue", "Deliver prepare 100 · Lee → A0", "Deliver promise 100 · A0 → Lee"]) {
     await region(page, "Diagram")
@@ -93,7 +93,7 @@ it("performs an action when its highlighted target is clicked, and undoes it wit
   expect(await panelText(page, "Diagram")).not.toContain("promised 100");
 });
 
-it("offers to resume the lesson after an action that diverges from it", async () => {
+it("the page offers to resume a lesson after the user deviates from it", async () => {
   const page = await browserFixture.visit("#lesson=one-proposer");
   await press(page, "Lesson", "Finish step");
   await press(page, "Diagram", "All controls");
@@ -103,7 +103,7 @@ it("offers to resume the lesson after an action that diverges from it", async ()
   await expectText(page, "Acceptors", "A0 launch 100");
 });
 
-it("shows a quiz after the third lesson and explains a wrong answer", async () => {
+it("a quiz follows the third lesson and explains a wrong answer", async () => {
   const page = await browserFixture.visit("#lesson=lost-accept");
   while (!(await isGoalReached(page))) await press(page, "Lesson", "Finish step");
   await press(page, "Lesson", "The proposed value");

@@ -73,7 +73,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-it("shows the state and pending work of an instance as text, and follows its changes", async () => {
+it("the Live page shows an instance's state and pending work as text, and updates them when they change", async () => {
   const id = `a/b?c#d ${markup}`;
   await execute("order", id, "create");
   // A message stays pending if it is retried while its receiver is not loaded.
@@ -99,7 +99,7 @@ it("shows the state and pending work of an instance as text, and follows its cha
   expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
 });
 
-it("pages through the instances, with one request per poll whatever the number of rows", async () => {
+it("the Live page paginates the instances with one request per poll, regardless of the number of rows", async () => {
   const ids = Array.from({ length: 125 }, (_, index) => `p${String(index).padStart(3, "0")}`);
   await Promise.all(ids.map((id) => execute("stock", id, "add")));
   const page = await open("ada");
@@ -135,7 +135,7 @@ it("pages through the instances, with one request per poll whatever the number o
   expect(await panel.getByRole("button", { name: "Next page" }).getAttribute("aria-disabled")).toBe("true");
 });
 
-it("retries a failure, and discards one only after a confirmation", async () => {
+it("the Live page retries a failure, and discards one only after confirmation", async () => {
   for (const id of ["f/1", "f/2"]) await execute("order", id, "ship");
   const page = await open("ada");
   const panel = region(page, "Failures");
@@ -160,7 +160,7 @@ it("retries a failure, and discards one only after a confirmation", async () => 
   expect((await request("failures"))["failures"]).toEqual([]);
 });
 
-it("shows the node's error when the user lacks a permission", async () => {
+it("the Live page shows the node's error when the user lacks a permission", async () => {
   await execute("order", "g", "ship");
   browserFixture.ignoreErrors(/status of 403/);
   const page = await open("bob");

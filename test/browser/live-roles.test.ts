@@ -60,7 +60,7 @@ it(
   },
 );
 
-it("shows roles, zones and autopilot on a standby, and counts its proxied calls", options, async () => {
+it("a standby's Live page shows roles, zones and autopilot, and its metrics count proxied calls", options, async () => {
   const page = await openLive("s1");
   await expectEventually(() => memberRows(page), WITHIN_MS).toEqual([
     "n1 voter a",
@@ -76,7 +76,7 @@ it("shows roles, zones and autopilot on a standby, and counts its proxied calls"
   expect(metrics).toContainEqual(expect.stringMatching(/^quorate_relay_requests_total [1-9]/));
 });
 
-it("escapes HTML in autopilot's status", options, async () => {
+it("the Live page escapes HTML in autopilot's status", options, async () => {
   const page = await openLive("n1");
   const explanation = '<img src="x"><i>markup</i>';
   await page.route("**/v1/autopilot", (route) =>
@@ -86,7 +86,7 @@ it("escapes HTML in autopilot's status", options, async () => {
   expect(await region(page, "Autopilot").locator("img, i").count()).toBe(0);
 });
 
-it("reports a failover and the replacement of the suspended voter", options, async () => {
+it("the Live page reports a failover and the replacement of the suspended voter", options, async () => {
   const page = await openLive("n1");
   browserFixture.ignoreErrors(/status of 50[34]/);
   await expectText(page, "This node", "Failures tolerated 1", WITHIN_MS);

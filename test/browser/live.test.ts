@@ -23,7 +23,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") console.error(cluster.logs());
 });
 
-it("shows that a restarted member is catching up until it is up to date", async () => {
+it("the Live page shows a restarted member as catching up until it is up to date", async () => {
   const page = await browserFixture.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
   await expectEventually(() => dataStatusOf(page, "n3")).toBe("up to date");
   await cluster.node("n3").kill();
@@ -32,7 +32,7 @@ it("shows that a restarted member is catching up until it is up to date", async 
   const others = cluster.running();
   const resume = (): void => others.forEach((other) => other.resume());
   for (const other of others) other.pause();
-  // The later tests share the cluster.
+  // Resume the paused nodes even if this test fails, because later tests share the cluster.
   onTestFinished(resume);
   // n3 cannot catch up while its peers are paused.
   const returned = cluster.start("n3", n3Flags);
@@ -49,7 +49,7 @@ it("shows that a restarted member is catching up until it is up to date", async 
   for (const each of [own, page]) await expectEventually(() => dataStatusOf(each, "n3")).toBe("up to date");
 });
 
-it("shows the members, registers and operation rates of a live cluster, and a change from three to five members", async () => {
+it("the Live page shows members, registers and operation rates, and a change from three to five members", async () => {
   const page = await browserFixture.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
   await expectText(page, "Members", /Epoch \d+, stable: quorum is 2 of 3\./);
   expect(await memberNames(page)).toEqual(["n1", "n2", "n3"]);
@@ -86,7 +86,7 @@ it("shows the members, registers and operation rates of a live cluster, and a ch
   }
 });
 
-it("shows since when the node has not responded, and keeps its last data on screen", async () => {
+it("the Live page shows when the node stopped responding, and keeps its last data on screen", async () => {
   const page = await browserFixture.open(`${cluster.node("n3").info.httpUrl}/ui/#live`);
   await expectText(page, "This node", "Node n3");
   browserFixture.ignoreErrors(/ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET/);

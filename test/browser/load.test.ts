@@ -7,7 +7,7 @@ import { type LoadedFile, recordLoadedFiles } from "./support/loaded-files.ts";
 const browserFixture = useBrowser();
 const FIRST_LOAD_MAX = 300_000;
 
-it("loads less than 300 KB gzipped for the first page, and loads the worker only for a search", async () => {
+it("the visualizer's first page is under 300 KB gzipped, and the search worker loads only on demand", async () => {
   const page = await browserFixture.open("about:blank");
   const files = recordLoadedFiles(page.context());
   await page.goto(`${browserFixture.baseUrl()}#code`);

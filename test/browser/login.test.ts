@@ -3,7 +3,7 @@ import { startCluster } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { launchChromium } from "./support/chromium.ts";
 
-it("prompts for a token, and shows the cluster however long the login takes", async () => {
+it("the Live page prompts for a token, and shows the cluster even after a slow login", async () => {
   const [browser, cluster] = await Promise.all([launchChromium(), startCluster({ names: ["n1"], flags: [] })]);
   onTestFinished(async () => void (await Promise.all([browser.close(), cluster.close()])));
   const anonymous = connect({ endpoints: cluster.endpoints() });

@@ -21,7 +21,7 @@ const tall = { viewport: { width: 1280, height: 1400 } };
 /** Far more steps than a proposer needs to reach its next wait, so that a test fails if it never gets there. */
 const STEPS_MAX = 60;
 
-it("steps a single proposer to its wait for promises, past it after two of three responses, and to the end of its program", async () => {
+it("a stepped proposer waits for promises, continues after two of three, and runs to completion", async () => {
   const page = await browserFixture.visit("#code", tall);
   await expectText(page, "Lee", "not started");
   expect(await button(page, "Lee", "Step").isEnabled()).toBe(false);
@@ -61,7 +61,7 @@ it("steps a single proposer to its wait for promises, past it after two of three
   expect(acceptors).toMatch(/A0 launch 100 – .*A1 launch 200 100 .*A2 launch 200 100 /);
 });
 
-it("interleaves two proposers step by step, so that one loses the conflict, retries and completes the launch", async () => {
+it("when two proposers are stepped alternately, one loses the ballot conflict, retries and completes", async () => {
   const page = await browserFixture.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Ross", "Start");
@@ -91,7 +91,7 @@ it("interleaves two proposers step by step, so that one loses the conflict, retr
   await expectText(page, "Verdict", "linearizable so far");
 });
 
-it("steps over a call, runs to the next message, and runs one proposer to its end while the other stays idle", async () => {
+it("the debugger steps over a call, runs to the next message, and runs one proposer while the other stays idle", async () => {
   const page = await browserFixture.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -112,7 +112,7 @@ it("steps over a call, runs to the next message, and runs one proposer to its en
   await expectText(page, "Ross", "not started");
 });
 
-it("delivers the clicked message even if the page repaints between mouse down and mouse up", async () => {
+it("a clicked message is delivered even if the page repaints between mouse down and mouse up", async () => {
   const page = await browserFixture.visit("#code", tall);
   for (const general of ["Lee", "Ross"]) {
     await press(page, general, "Start");
@@ -143,8 +143,8 @@ async function stepUntilBlocked(page: Page, general: string): Promise<readonly H
 }
 
 /**
- * Steps Lee and Ross alternately until neither can continue, and returns the number of steps of each. The clicks run
- * inside the page, because a browser round trip and a repaint per step would take a hundred times as long.
+ * Steps the proposers Lee and Ross alternately until neither can continue, and returns the number of steps of each. The
+ * clicks run inside the page, because a browser round trip and a repaint per step would take a hundred times as long.
  */
 async function stepAlternately(page: Page): Promise<readonly number[]> {
   const steps = await Promise.all(["Lee", "Ross"].map((general) => button(page, general, "Step").elementHandle()));

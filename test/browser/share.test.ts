@@ -19,7 +19,7 @@ const browserFixture = useBrowser();
 const tall = { viewport: { width: 1400, height: 1400 } };
 const allPanels = [...statePanels, "Proposers", "Timeline", "Events"];
 
-it("restores a run with edited code, crashes and two branches from its link in another browser context", async () => {
+it("a shared link restores a run with edited code, crashes and two branches in another browser context", async () => {
   const page = await browserFixture.visit("#code", tall);
   await typeAfter(page, "Machine", "const nobody: State", "// Two are enough.");
   await expectEventually(() => dropdown(page, "Example").getByRole("option", { selected: true }).innerText()).toBe(
@@ -47,7 +47,7 @@ it("restores a run with edited code, crashes and two branches from its link in a
   await expectSamePanels(page, other);
 });
 
-it("copies the URL in the address bar, and restores the run or lesson after a reload", async () => {
+it("Share copies the URL in the address bar, and a reload restores the run or lesson", async () => {
   const page = await browserFixture.visit("#code", { permissions: ["clipboard-read", "clipboard-write"] });
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
@@ -63,7 +63,7 @@ it("copies the URL in the address bar, and restores the run or lesson after a re
   await expectText(lesson, "Lesson", "Two proposers in conflict");
 });
 
-it("reports a truncated, mistyped or invalid link and stays usable", async () => {
+it("the page reports a truncated, mistyped or invalid link and stays usable", async () => {
   const page = await browserFixture.visit();
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");

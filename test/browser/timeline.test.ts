@@ -16,7 +16,7 @@ import { expectText, expectEventually } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 
-it("restores every earlier state exactly when stepping back, and again when stepping forward", async () => {
+it("stepping back and then forward restores every state exactly", async () => {
   const page = await browserFixture.visit();
   const states = [await panelTexts(page, statePanels)];
   const pressAndRecord = async (panel: string, name: string, at?: string): Promise<void> => {
@@ -52,7 +52,7 @@ it("restores every earlier state exactly when stepping back, and again when step
   expect(await panelTexts(page, statePanels)).toEqual(states.at(-1));
 });
 
-it("keeps the old branch when the user takes a different action after stepping back", async () => {
+it("the timeline keeps the old branch when the user takes a different action after stepping back", async () => {
   const page = await browserFixture.visit();
   await sendPrepares(page);
   await press(page, "Network", "Drop", "prepare 100 · Lee → A0");
@@ -69,7 +69,7 @@ it("keeps the old branch when the user takes a different action after stepping b
   expect(await panelTexts(page, statePanels)).toEqual(second);
 });
 
-it("draws the run as a space-time diagram that can be navigated by mouse and keyboard", async () => {
+it("the space-time diagram shows the run and can be navigated by mouse and keyboard", async () => {
   const page = await browserFixture.visit();
   await sendPrepares(page);
   await deliverRoundTrips(page, "prepare 100", "Lee", "A0", "A1");
@@ -90,7 +90,7 @@ it("draws the run as a space-time diagram that can be navigated by mouse and key
   await expectText(page, "Timeline", /\b0 of \d+/);
 });
 
-it("marks the variables and promises that the last step changed", async () => {
+it("the panels highlight the variables and promises that the last step changed", async () => {
   const page = await browserFixture.visit();
   await sendPrepares(page);
   await press(page, "Timeline", "Back");
@@ -106,7 +106,7 @@ it("marks the variables and promises that the last step changed", async () => {
   expect(await textsWithDescription(page, "Watch", "changed")).toContain("true");
 });
 
-it("reorders messages with the mouse", async () => {
+it("messages in flight can be reordered by dragging", async () => {
   const page = await browserFixture.visit();
   await sendPrepares(page);
   const [first = "", second = "", third = ""] = await messagesInFlight(page);
@@ -122,7 +122,7 @@ it("reorders messages with the mouse", async () => {
   expect(await messagesInFlight(page)).toEqual([first, second, third]);
 });
 
-it("produces the same automatic run for the same seed, and a different run for another seed", async () => {
+it("an automatic run is identical for the same seed, and differs for another seed", async () => {
   const runs = [];
   for (const seed of ["7", "7", "8"]) {
     const page = await browserFixture.visit();

@@ -16,7 +16,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-it("opens the trace that npm run simulate writes, and steps through its events", async () => {
+it("the trace viewer opens a trace from npm run simulate, and steps through its events", async () => {
   const file = join(folder, "seed-7.json");
   const { code, stderr } = await runCommand(process.execPath, ["tools/simulate.ts", "--seed", "7", "--trace", file], {
     cwd: root,
@@ -38,7 +38,7 @@ it("opens the trace that npm run simulate writes, and steps through its events",
   );
 });
 
-it("reports a file that is not a trace and stays usable", async () => {
+it("the trace viewer reports a file that is not a trace and stays usable", async () => {
   const file = join(folder, "bad.json");
   await writeFile(file, '{"seed": 7}');
   const page = await browserFixture.visit("#trace");

@@ -11,7 +11,7 @@ const FOUND_WITHIN_MS = 10_000;
 /** A search that finds nothing explores all reachable states, up to its bounds. */
 const NONE_WITHIN_MS = 40_000;
 
-it("finds and replays the lost sign-off caused by a missing ballot comparison within 10 s, and finds none once it is fixed", async () => {
+it("the search finds and replays a lost update within 10 s if a ballot comparison is missing, and none after the fix", async () => {
   const page = await browserFixture.visit();
   await dropdown(page, "Example").selectOption("Broken: a missing comparison");
   await expectText(page, "Engine", "1 line differs");
@@ -43,7 +43,7 @@ it("finds and replays the lost sign-off caused by a missing ballot comparison wi
   expect(verdict).not.toContain("VIOLATION");
 });
 
-it("can cancel a search, and plays a counterexample step by step", async () => {
+it("a search can be cancelled, and a counterexample can be played step by step", async () => {
   const page = await browserFixture.visit();
   await press(page, "Verdict", "Find a violation");
   await press(page, "Verdict", "Cancel");

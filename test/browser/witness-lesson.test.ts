@@ -8,7 +8,7 @@ const browserFixture = useBrowser();
 /** A step simulates up to five seconds of a cluster, which takes a while on a busy machine. */
 const STEP_MS = 60_000;
 
-it("plays a failover and the suspended voter's return, and opens the same run in cluster mode", {
+it("the witness lesson plays a failover and the suspended voter's return, and its run opens in cluster mode", {
   timeout: 3 * STEP_MS,
 }, async () => {
   const page = await browserFixture.visit("#lessons");
@@ -38,10 +38,10 @@ it("plays a failover and the suspended voter's return, and opens the same run in
   await expectText(page, "Membership", "stable: n1 n2 (suspended) n3 (witness)", STEP_MS);
 });
 
-it("animates a step, skips the animation on request, and steps back", async () => {
+it("the witness lesson animates a step, skips the animation on request, and steps back", async () => {
   const page = await browserFixture.visit("#lesson=witness", { reducedMotion: "no-preference" });
   await button(page, "Lesson", "Write apple through n1").waitFor();
-  // The test releases the animation frames, so that the step cannot end before it is skipped.
+  // Use a fake clock, so that the animation cannot end before the test skips it.
   await page.clock.install();
   await page.clock.pauseAt(Date.now() + 3_600_000);
   await clickLessonButton(page, "Write apple through n1");

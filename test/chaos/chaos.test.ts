@@ -11,7 +11,7 @@ const DURATION_MS = 14_000;
 const TEST_MS = 240_000;
 
 // A short run. `npm run chaos -- --minutes 10` runs the full test.
-it(`loses no acknowledged write while nodes crash and hang, links fail and members change (SEED=${seed})`, {
+it(`the cluster loses no acknowledged write while nodes crash and hang, links fail and members change (SEED=${seed})`, {
   timeout: TEST_MS,
 }, async () => {
   const report = await runChaos({ seed, durationMs: DURATION_MS, echo: () => undefined }, saveEvidence);
@@ -23,7 +23,9 @@ it(`loses no acknowledged write while nodes crash and hang, links fail and membe
   for (const kind of ["put applied", "get applied"]) expect(report.operations.get(kind), kind).toBeGreaterThan(0);
 });
 
-it(`loses no data in any service with two voters and a witness (SEED=${seed})`, { timeout: TEST_MS }, async () => {
+it(`a cluster of two voters and a witness loses no data in any service under faults (SEED=${seed})`, {
+  timeout: TEST_MS,
+}, async () => {
   const report = await runChaos({ seed, durationMs: DURATION_MS, witness: true, echo: () => undefined }, saveEvidence);
   console.log(formatReport(report));
   expect(report.violations).toEqual([]);

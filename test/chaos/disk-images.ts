@@ -10,7 +10,7 @@ export interface DiskImagesOptions {
   readonly seed: number;
   /** The number of clusters whose data directories are used. */
   readonly rounds: number;
-  /** Store-level cases per combination of damage kind, file kind and directory. */
+  /** How often a store is damaged and opened for each combination of damage kind, file kind and directory. */
   readonly each: number;
   /** The number of damaged directories per cluster on which a full node is started. */
   readonly nodes: number;

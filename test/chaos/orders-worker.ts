@@ -3,7 +3,8 @@ import { type ConnectOptions, connect } from "@quorate/client";
 import { createHandlers } from "../actors/handlers.ts";
 import { order } from "../actors/machines.ts";
 
-// A worker process of `npm run chaos -- --orders`. It appends each attempt to a file, which survives SIGKILL.
+// A worker process of `npm run chaos -- --orders`. It appends each effect attempt to a file, so that the record
+// survives SIGKILL.
 
 const { file, options } = JSON.parse(process.env["WORKER"] ?? "") as { file: string; options: ConnectOptions };
 const handlers = createHandlers((run) => appendFileSync(file, `${JSON.stringify(run)}\n`));

@@ -187,7 +187,7 @@ class Shop {
       },
       onUnexpected: (problem) => this.#violations.add(problem),
     }).catch((error: unknown) => {
-      // The next round retries what is still listed.
+      // Ignore client errors. The next iteration retries the failures that are still listed.
       if (!(error instanceof QuorateError)) throw error;
     });
   }

@@ -44,7 +44,7 @@ export interface ChaosReport {
   readonly evidence: string | undefined;
 }
 
-/** The data saved from a failed run. */
+/** The logs, histories and node data that are saved from a failed run for diagnosis. */
 export interface Evidence {
   readonly options: ChaosOptions;
   readonly load: Load;
@@ -165,7 +165,8 @@ async function monitorRun(
   let checkAt = performance.now() + CHECK_MS;
   const broken = Promise.all(work);
   broken.catch(() => undefined);
-  // A run needs an applied write and read, a process fault and a network fault. A short one may not have them all yet.
+  // A run must include an applied write and read, a process fault and a network fault. A short run is extended until it
+  // does.
   const isIncomplete = (): boolean =>
     !load.keys.outcomes.has("put applied") ||
     !load.keys.outcomes.has("get applied") ||

@@ -16,7 +16,7 @@ async function createUser(
   return { token, id };
 }
 
-it("enforces permissions on every node, including one added later, and ends the open watch of a revoked token", async () => {
+it("every node, including one added later, enforces permissions, and revoking a token ends its open watch", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const clients: Client[] = [];
     const connectTo = (node: string, token?: string): Client => {

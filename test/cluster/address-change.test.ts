@@ -36,7 +36,7 @@ async function waitForAddressUpdate(cluster: Cluster): Promise<void> {
   });
 }
 
-it("keeps serving when a majority restarts at new addresses, and when all nodes do with one new address to join", async () => {
+it("the cluster recovers when a majority restarts at new addresses, or all nodes do and are given one address to join", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     const read = async () => {
       const client = connect({ endpoints: cluster.endpoints("n3") });

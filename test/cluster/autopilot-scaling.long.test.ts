@@ -72,7 +72,7 @@ async function enableAuthentication(client: Client, asRoot: (token?: string) => 
   return token;
 }
 
-it(`scales an embedded service from 3 to 12 processes and back, with three voters throughout (SEED=${seed})`, {
+it(`autopilot keeps three voters while an embedded service scales from 3 to 12 processes and back (SEED=${seed})`, {
   timeout: 6 * withinMs,
 }, async () => {
   const cluster = await createCluster({ flags: [], tls: true });
@@ -96,7 +96,8 @@ it(`scales an embedded service from 3 to 12 processes and back, with three voter
   await Promise.all(first.map((name) => service.start(name, { peers })));
   const token = await enableAuthentication(clientWith(), clientWith);
   const admin = clientWith(token);
-  // No voter is ever unreachable for this long, so only handovers can keep the cluster available.
+  // The replacement timeout never expires here, so the cluster stays available only if stopping voters hand their role
+  // to a standby.
   await admin.autopilot.set({ voters: 3, replaceAfterMs: 3_600_000 });
   const listVoters = async (): Promise<readonly string[]> => (await admin.members()).members.map(({ name }) => name);
   const sizes = new Set<number>();
@@ -145,6 +146,6 @@ it(`scales an embedded service from 3 to 12 processes and back, with three voter
   const acknowledged = [...service.written];
   const stored = new Set(await collect(admin.listKeys({ prefix: "written/" })));
   expect(acknowledged.filter((key) => !stored.has(key))).toEqual([]);
-  // Without a standby there is no handover to wait for.
+  // No standby is left, so these voters stop without handing over their role.
   await service.stop(remaining);
 });

@@ -49,13 +49,13 @@ function waitForStatus(
 
 const isHealthy = ({ reason }: AutopilotStatus): boolean => reason === "healthy";
 
-it("does not replace a voter during a rolling reboot, a flapping link or a one-way partition", {
+it("autopilot does not replace a voter during a rolling reboot, a flapping link or a one-way partition", {
   timeout,
 }, async () => {
   onTestFailed(() => console.error(fixture.cluster.logs()));
   const admin = fixture.client(standbys);
   const { epoch } = await fixture.client(["n1"]).members();
-  // A reboot can take long on a busy machine, and it must be shorter than this setting.
+  // `replaceAfterMs` must exceed the duration of a reboot, which can be long on a busy machine.
   await admin.autopilot.set({ voters: 3, replaceAfterMs: 2 * withinMs });
   for (const name of voters) {
     await waitForStatus(admin, "a healthy cluster", isHealthy);
@@ -91,7 +91,9 @@ it("does not replace a voter during a rolling reboot, a flapping link or a one-w
   expect((await observer.members()).epoch).toBe(epoch);
 });
 
-it("replaces all three original voters under load, without losing a write or failing a call", { timeout }, async () => {
+it("autopilot replaces all three original voters under load, without losing a write or failing a call", {
+  timeout,
+}, async () => {
   onTestFailed(() => console.error(fixture.cluster.logs()));
   expect((await fixture.cli("s1", "autopilot", "set", "--voters", "3", "--replace-after", "6s")).code).toBe(0);
   const live = new Set(Object.keys(zones));

@@ -16,7 +16,7 @@ async function countKeys(client: Client): Promise<number> {
   return count;
 }
 
-it("keeps every node running and leaves no snapshot open after interrupted and concurrent backups", async () => {
+it("interrupted and concurrent backups crash no node and leave no snapshot open", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name) }));
     onTestFinished(() => clients.forEach((client) => client.close()));

@@ -54,7 +54,7 @@ afterEach(async ({ task }) => {
   expect(state).toMatchObject({ kind: "answered", response: { stateJson: '{"count":1}' } });
 });
 
-describe("size limits", () => {
+describe("a node that enforces size limits", () => {
   it("rejects an oversized key with INVALID_ARGUMENT", async () => {
     const key = "k".repeat(1025);
     const value = Buffer.from("v");
@@ -103,7 +103,7 @@ describe("size limits", () => {
   });
 });
 
-describe("malformed input", () => {
+describe("a node that receives malformed input", () => {
   const broken = '{"transition":"touch","input":{"by":1}';
 
   it("rejects invalid JSON with INVALID_ARGUMENT", async () => {
@@ -181,7 +181,7 @@ describe("error messages that quote the input", () => {
   });
 });
 
-describe("invalid state machine requests", () => {
+describe("state machine request validation", () => {
   it.each([
     ["an unknown machine", "unknown", "touch", { by: 1 }, "NOT_FOUND", "UNKNOWN_MACHINE", 404, 3],
     ["an unknown transition", "fragile", "fly", { by: 1 }, "NOT_FOUND", "UNKNOWN_TRANSITION", 404, 3],

@@ -8,11 +8,11 @@ import { withCluster } from "./support/cluster-fixture.ts";
 
 const KEYS = 20_000;
 const SEEDERS = 256;
-/** One in this many keys is deleted right before the change. */
+/** One in this many keys is deleted right before the member is added. */
 const DELETED_EVERY = 100;
 const PREFIX = "copied/";
 
-it("copies all values, revisions and deletions to a new member while clients write", async () => {
+it("a new member receives all values, revisions and deletions while clients write", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints() });
     const keys = Array.from({ length: KEYS }, (_, index) => `${PREFIX}${index}`);

@@ -150,8 +150,8 @@ describe("data directory validation at startup", () => {
   });
 });
 
-describe("with 128 open files allowed and 200 unfinished requests", () => {
-  it("a node serves existing clients, rejects new ones with OVERLOADED, and accepts them again once sockets are free", async () => {
+describe("a node with a limit of 128 open files and 200 unfinished requests", () => {
+  it("serves existing clients, rejects new ones with OVERLOADED, and accepts them again once sockets are free", async () => {
     await withEmptyCluster({ flags: [] }, async ({ directory }) => {
       const shell = await openShell(directory);
       const start = `quorate start --form --name n1 --data-dir ${directory}/n1 ${anyPorts.join(" ")}`;
@@ -177,7 +177,7 @@ describe("with 128 open files allowed and 200 unfinished requests", () => {
   });
 });
 
-describe("SIGTERM", () => {
+describe("a node that receives SIGTERM", () => {
   it("drains accepted requests, leaves no outcome unknown, and exits with 0 within 10 s", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const { info } = await cluster.start("n1", ["--form"]);

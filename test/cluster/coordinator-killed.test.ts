@@ -18,11 +18,13 @@ const WRITES_MS = 10_000;
 
 /** How the coordinator reaches the step at which it is killed. */
 type Scenario =
-  /** It replaces n1 with n4. */
+  /** The coordinator replaces n1 with n4. */
   | "replace"
-  /** It replaces n1 with n4 and adds n5. Both stop responding right after they have been probed. */
+  /**
+   * The coordinator replaces n1 with n4 and adds n5. Both new nodes stop responding right after they have been probed.
+   */
   | "replace by silent nodes"
-  /** It receives a request to abort another node's change, which hangs. */
+  /** The coordinator is asked to abort another node's membership change, which hangs. */
   | "abort another's";
 
 // @quorate/replica has a test that kills the coordinator at every step, in virtual time.
@@ -35,7 +37,8 @@ const cases: readonly (readonly [step: string, path: Scenario])[] = [
 ];
 
 /**
- * At this step nothing is decided yet, so the configuration stays. After the other steps, the epoch advances by two.
+ * The failpoint before the joint configuration is chosen, where a kill leaves the configuration unchanged. After a kill
+ * at any other failpoint, the epoch advances by two.
  */
 const undecided = "reconfig-decide-joint";
 const oldMembers = "n1,n2,n3";
@@ -73,7 +76,7 @@ describe("when the coordinator of a membership change is killed", () => {
   });
 });
 
-/** Starts the members n1, n2 and n3 and the joining nodes. n3 is killed when it reaches the step. */
+/** Starts the members n1, n2 and n3 and the joining nodes. n3 is killed when it reaches the failpoint `step`. */
 async function startNodes(cluster: Cluster, step: string, scenario: Scenario): Promise<void> {
   const hangs = scenario === "abort another's" ? failpointEnv("reconfig-list=sleep:60000") : {};
   await Promise.all([
@@ -95,7 +98,7 @@ async function seedKeys(client: Client, ledger: Ledger): Promise<void> {
   });
 }
 
-/** Drives n3 to the step at which it is killed. */
+/** Starts a membership change that makes n3 reach the failpoint at which it is killed. */
 async function driveToFailpoint(cluster: Cluster, scenario: Scenario): Promise<void> {
   const coordinator = rawNode(cluster.node("n3").info.grpcUrl);
   const other = rawNode(cluster.node("n2").info.grpcUrl);

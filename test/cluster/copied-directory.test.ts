@@ -5,7 +5,7 @@ import { freePort } from "@quorate/demo";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
 
-it("rejects a node started on a copy of a member's directory, and the member keeps running", async () => {
+it("a node started on a copy of a member's directory is rejected, and the member keeps running", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const flags = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
     await cluster.form({ name: "n1" }, { name: "n2", flags });

@@ -13,8 +13,8 @@ const WRITES_MS = 20_000;
 /** A client must first detect that its node is down, which can be slow on a busy machine. */
 const PAUSE_MAX_MS = 5_000;
 
-describe("node crashes and pauses", () => {
-  it("lose no acknowledged write when all nodes are killed simultaneously under load, three times", async () => {
+describe("a cluster whose nodes crash or pause", () => {
+  it("loses no acknowledged write when all nodes are killed simultaneously under load, three times", async () => {
     await withRestartableCluster(["n1", "n2", "n3"], async (cluster, restart) => {
       const ledger = new Ledger();
       for (let round = 1; round <= ROUNDS; round++) {
@@ -33,7 +33,7 @@ describe("node crashes and pauses", () => {
     });
   });
 
-  it("do not affect the clients of other nodes when one of five is paused or two of five are killed", async () => {
+  it("keeps serving the clients of other nodes when one of five is paused or two of five are killed", async () => {
     await withRestartableCluster(["n1", "n2", "n3", "n4", "n5"], async (cluster) => {
       const ledger = new Ledger();
       const others = ["n1", "n2", "n3"];

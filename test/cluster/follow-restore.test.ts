@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 
-it("a followed map shows that it is stale during an outage, and closes after a restore at the same address", async () => {
+it("a map from client.follow is marked stale during an outage, and closes after a restore at the same address", async () => {
   await withCluster({ names: ["n1", "n2"], flags: [] }, async (cluster) => {
     const { grpcUrl } = cluster.node("n1").info;
     const client = connect({ endpoints: cluster.endpoints("n1") });

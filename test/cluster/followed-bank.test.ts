@@ -23,7 +23,7 @@ function transfer(client: Client, turn: number): Promise<void> {
 }
 
 describe("a bank with transfers from every node", () => {
-  it("always shows the correct total in followed maps and snapshots, even while nodes are killed", async () => {
+  it("always shows the correct total through client.follow and snapshots, even while nodes are killed", async () => {
     await withCluster({ names, flags: [] }, async (cluster) => {
       const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name) }));
       const [first] = clients as [Client];

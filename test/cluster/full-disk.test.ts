@@ -14,7 +14,7 @@ const VALUE = "v".repeat(200_000);
 const NAMES = ["n1", "n2", "n3"] as const;
 
 it.skipIf(!canMount())(
-  "serves reads and deletes while every disk is completely full, and resumes writes when space is freed",
+  "the cluster serves reads and deletes while every disk is full, and resumes writes when space is freed",
   async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const disks = NAMES.map((name) => mountSmallDisk(cluster, name));

@@ -11,8 +11,8 @@ const NAMES = ["n1", "n2", "n3"];
 const KEYS = Array.from({ length: 2_000 }, (_, index) => `orders/${index}`);
 const WIDTH = 256;
 /**
- * Only the configuration register remains. A count taken at the start could also include a promise left by the first
- * readiness check.
+ * Only the configuration register remains after garbage collection. This is a constant because a count taken at startup
+ * could include a promise left by the first readiness check.
  */
 const REGISTERS_LEFT = 1;
 const COLLECTED_MS = 40_000;

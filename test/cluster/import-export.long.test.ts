@@ -70,7 +70,9 @@ function valueOf(index: number): string | Uint8Array {
   return index % 10 === 1 ? Buffer.alloc(200, index % 256) : `{"größe":${index}}\n`.repeat(10);
 }
 
-it("imports 100,000 keys from etcd and exports identical keys and values", { timeout: 600_000 }, async (context) => {
+it("the CLI imports 100,000 keys from etcd and exports identical keys and values", {
+  timeout: 600_000,
+}, async (context) => {
   const [etcd, etcdctl] = [requireProgram(context, "etcd"), requireProgram(context, "etcdctl")];
   const [keys, batch] = [100_000, 2_000];
   const [url, peerUrl] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
@@ -115,7 +117,7 @@ it("imports 100,000 keys from etcd and exports identical keys and values", { tim
   await withCluster(options, (cluster) => checkRoundTrip(`--endpoints=${cluster.endpoints().join(",")}`), 480_000);
 });
 
-it("imports an export of Consul over TLS while a node dies", async (context) => {
+it("the CLI imports a Consul export over TLS while a node is killed", async (context) => {
   const consul = requireProgram(context, "consul");
   const [http, serf, rpc] = [await freePort(), await freePort(), await freePort()];
   const ports = `ports { http=${http} serf_lan=${serf} server=${rpc} dns=-1 grpc=-1 serf_wan=-1 }`;

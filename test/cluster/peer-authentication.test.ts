@@ -34,7 +34,7 @@ function restart(cluster: Cluster, name: string, ...flags: string[]): Promise<Re
   return cluster.start(name, ["--listen-url", cluster.node(name).info.grpcUrl, ...flags]);
 }
 
-it("warns that peers are unauthenticated if release 0.2.0 enabled authentication, and authenticates them after the upgrade", async () => {
+it("nodes warn of unauthenticated peers if release 0.2.0 enabled authentication, and authenticate them after the upgrade", async () => {
   const project = await createProject("0.2.0");
   onTestFinished(() => rm(project, { recursive: true }));
   const script = join(project, "node_modules/@quorate/node/dist/main.js");
@@ -65,7 +65,7 @@ it("warns that peers are unauthenticated if release 0.2.0 enabled authentication
   });
 });
 
-it("keeps peers authenticated after a damaged store is replaced, and after a restore from a backup without the peer key", async () => {
+it("peers stay authenticated after a damaged store is replaced, and after a restore from a backup without the peer key", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     const token = await enableAuthentication(cluster);
     const client = clientOf(cluster.endpoints(), token);
@@ -96,7 +96,7 @@ it("keeps peers authenticated after a damaged store is replaced, and after a res
   });
 });
 
-it("forms a quorum of a member that missed the peer key and a member that was added while it was down", async () => {
+it("a member that missed the peer key forms a quorum with a member that was added while it was down", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     await cluster.node("n3").kill();
     const token = await enableAuthentication(cluster);
@@ -112,7 +112,7 @@ it("forms a quorum of a member that missed the peer key and a member that was ad
   });
 });
 
-it("admits a joining node that was down when its first join was aborted", async () => {
+it("a node that was down when its first join was aborted can join again", async () => {
   await withEmptyCluster({ flags: ["--reconfig-timeout", "3s"] }, async (cluster) => {
     const failpoint = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "reconfig-copy=sleep:1500" };
     const { grpcUrl } = (await cluster.start("n1", ["--form"], { env: failpoint })).info;

@@ -9,7 +9,7 @@ const PUTS = 4_096;
 const PUTS_MS = 60_000;
 const SHARED_MIN = 4;
 
-it("batches 256 concurrent puts into shared frames and fsyncs", async () => {
+it("256 concurrent puts are batched into shared network frames and fsyncs", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 20_000 });
     const keys = Array.from({ length: PUTS }, (_, index) => `key/${index}`);

@@ -27,7 +27,7 @@ const EXIT_MS = 20_000;
 const SETTLE_WRITES = 20;
 const SETTLE_MS = 10_000;
 
-it("keeps every acknowledged write through 3 → 5 → 3 members and a full replacement, under writes from all nodes", async () => {
+it("no acknowledged write is lost while the cluster goes from 3 to 5 to 3 members and all are replaced under load", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const startedAt = performance.now();
     const ledger = new Ledger();

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { eventually } from "./support/cluster-fixture.ts";
 import { SecureCluster, withinMs } from "./witness/secure-cluster.ts";
 
-it("serves through a standby while its voters restart, die and are replaced, with TLS and authentication", {
+it("a standby serves clients while the voters restart, die and are replaced, with TLS and authentication", {
   timeout: 4 * withinMs,
 }, async () => {
   const fixture = await SecureCluster.create();

@@ -9,12 +9,15 @@ import { rawNode } from "./support/raw.ts";
 const STEP_MS = 20_000;
 const REACHED_MS = 10_000;
 
-/** Concurrent transactions on the same keys. All that arrive before the first is evaluated share its group. */
+/**
+ * The number of concurrent transactions on the same keys. Those that arrive before the first is evaluated are committed
+ * with it as one group.
+ */
 const groupSize = 8;
 
 const decidedAt: readonly string[] = ["txn-decided", "txn-finished"];
 
-it("releases the locks and keeps the keys consistent when the coordinator of a transaction group is killed at any step", async () => {
+it("locks are released and keys stay consistent when the coordinator of a transaction group is killed at any step", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     // Test the last step first, because a node that resolves the locks left by an earlier step would also reach it.
     const steps = transactionFailpoints.toReversed();

@@ -11,7 +11,7 @@ import { openShell } from "./support/shell.ts";
 const KEYS = 200;
 const END_MS = 20_000;
 
-it.concurrent("rejects a node with a wiped directory under its old name, and prints commands that bring it back", async () => {
+it.concurrent("a node with a wiped directory is rejected under its old name, and prints commands that let it rejoin", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const flagsOfN2 = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
     await cluster.form({ name: "n1" }, { name: "n2", flags: flagsOfN2 }, { name: "n3" });
@@ -70,7 +70,7 @@ it.concurrent("a removed node exits with 0, and is rejected with NOT_A_MEMBER wh
     expect(await withTimeout("the removed node to end", END_MS, removed.exited)).toEqual({ code: 0, signal: null });
     expect(removed.logs().join("\n")).toContain("was removed");
     await expectRestartRejected(cluster, []);
-    // A bootstrap flag makes no difference.
+    // The node is rejected with a bootstrap flag too.
     await expectRestartRejected(cluster, ["--join", info.grpcUrl]);
     await expectRestartRejected(cluster, ["--standby"]);
     expect((await fetchView(info.grpcUrl)).members).toEqual(["n1"]);

@@ -39,7 +39,10 @@ function inTransaction(write: Write): Request {
   return { kind: "txn", compare, then: [{ put: { key: "$b", value: "also" } }, step], else: [{ get: key }] };
 }
 
-/** A write alone and in a transaction, each without an idempotency key and with one: first use, replay and reuse. */
+/**
+ * Returns the cases for a write, alone and in a transaction. Each runs without an idempotency key, and with one that is
+ * used, replayed, and reused for another write.
+ */
 function writeVariants(exists: boolean, write: Write): readonly Case[] {
   const other: Write = "key" in write ? { ...write, key: "$c" } : { ...write, id: "$c" };
   const casesOf = (first: Request, second: Request): readonly Case[] => [

@@ -20,6 +20,6 @@ beforeAll(async () => {
   };
 });
 
-// A fifth of the cases for each interface; cluster.long.test.ts runs them all.
+// Runs a fifth of the cases for each interface. cluster.long.test.ts runs them all.
 conformanceSuite(() => ({ node, observer: node }), 5);
 coverageSuite();

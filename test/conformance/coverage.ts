@@ -7,7 +7,7 @@ import { drivers, whyUnsupported } from "./suite.ts";
 
 /** The endpoints that have no conformance case, by the file that tests them instead. */
 const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
-  // They change the membership of the cluster that all cases share.
+  // These endpoints change the membership of the cluster that all cases share.
   "test/cluster/resize.test.ts": [
     "Cluster/MemberAdd",
     "Cluster/MemberRemove",
@@ -24,7 +24,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "Autopilot/Disable",
     "GET /v1/autopilot",
   ],
-  // They need background work that has failed or is still pending.
+  // These endpoints need background work that has failed or is still pending.
   "apps/node/src/integration/failures.long.test.ts": [
     "Machine/Pending",
     "Failure/List",
@@ -45,11 +45,11 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "POST /v1/effects/:machine/complete",
     "POST /v1/effects/:machine/fail",
   ],
-  // They stream their responses.
+  // These endpoints stream their responses.
   "test/cluster/watches.test.ts": ["Watch/Watch"],
   "apps/node/src/http/routes/watch.long.test.ts": ["GET /v1/watch"],
   "apps/node/src/grpc/backup.test.ts": ["Maintenance/Backup", "Maintenance/PutState"],
-  // They administer or describe a node and do not touch keys.
+  // These endpoints administer or describe a node and do not touch keys.
   "test/cluster/access.test.ts": ["Auth/Change", "Auth/List", "Auth/Status", "Auth/WhoAmI"],
   "apps/node/src/integration/permission-table.test.ts": [
     "Maintenance/Status",
@@ -70,9 +70,9 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
 const allCases = [cases, casesByUser].flatMap((groups) => Object.values(groups).flat());
 const shortName = (endpoint: string): string => endpoint.replace("/quorate.v1.", "");
 
-/** Declares the tests that keep the suite complete. */
+/** Declares the tests that check that the conformance suite covers every endpoint. */
 export function coverageSuite(): void {
-  it("has a case for every RPC and route, or names the file that tests it", () => {
+  it("every RPC and REST route has a conformance case or a named test file", () => {
     // Peer and Standby are internal, and Session carries the operations of the client driver.
     const { Peer: _peer, Standby: _standby, Session: _session, ...clientServices } = services;
     const rpcs = Object.values(clientServices).flatMap((service) =>
@@ -92,7 +92,7 @@ export function coverageSuite(): void {
     ).toEqual([]);
   });
 
-  it("lists the cases that each interface cannot express", async () => {
+  it("the conformance cases that each interface cannot express are listed", async () => {
     const lines = drivers.flatMap((driver) =>
       [...Map.groupBy(allCases, (one) => whyUnsupported(driver, one))].map(
         ([why, { length }]) => `${driver.name}: ${length} ${why === undefined ? "supported" : `unsupported: ${why}`}\n`,

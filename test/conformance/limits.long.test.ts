@@ -26,7 +26,7 @@ interface Cluster {
   readonly valueBytesMax: number;
   readonly nodes: readonly [OpenNode, OpenNode, OpenNode];
   readonly clients: readonly [Client, Client, Client];
-  /** A value of the maximum size, or of this share of it. */
+  /** Returns a value of the maximum size, or of the fraction `share` of that size. */
   readonly value: (share?: number) => string;
 }
 
@@ -40,7 +40,10 @@ async function cli(url: string, ...argv: readonly string[]): Promise<string> {
   return stdout;
 }
 
-/** Records the number of keys after each group of changes: with `follow` on both roles, and with SSE on the standby. */
+/**
+ * Records the number of keys after each group of changes, as seen by `client.follow` on a voter and on the standby, and
+ * by server-sent events on the standby.
+ */
 async function observeKeyCounts(
   { nodes, clients }: Cluster,
   prefix: string,
@@ -237,7 +240,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
   },
 };
 
-describe.each([1, mebibyte, 2 * mebibyte])("with a value limit of %i bytes", (valueBytesMax) => {
+describe.each([1, mebibyte, 2 * mebibyte])("a cluster with a value size limit of %i bytes", (valueBytesMax) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
   const started: OpenNode[] = [];
   let cluster: Cluster;

@@ -36,7 +36,7 @@ export type User = "anonymous" | "guest" | "reader" | "root";
 interface Entry extends Expiry {
   readonly value: string | number;
   readonly version: number;
-  /** A placeholder of `cases.ts` until the case writes the entry. */
+  /** The entry's revision. It is a placeholder such as `$keyRevision` until the case writes the entry. */
   readonly revision: string;
 }
 
@@ -66,7 +66,7 @@ export class Model {
     this.#instances.set("$a", { value: 10, version: 1, revision: "$stateRevision" });
   }
 
-  /** What an administrator must find afterwards. */
+  /** Returns the state that an administrator must read back after the case. */
   state(): Result {
     return {
       keys: sortedEntries(this.#keys).map(([key, { value, version, ttlMs, lease }]) => {

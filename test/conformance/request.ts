@@ -92,7 +92,7 @@ export interface Driver<Connection = unknown> {
   readonly name: string;
   /** Why the interface cannot act as a user, if it cannot. */
   readonly withoutUsers?: string;
-  /** A delete of something missing reports that it is missing, whatever its condition (RFC 9110, 13.2.1). */
+  /** Set if deleting a missing entry reports "not found" regardless of the condition (RFC 9110, 13.2.1). */
   readonly ignoresConditionIfMissing?: true;
   connect(target: Target, embedded: unknown): Connection;
   close(connection: Connection): void;

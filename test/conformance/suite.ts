@@ -53,16 +53,16 @@ export function conformanceSuite(cluster: () => Cluster, stride = 1): void {
           .filter((one) => whyUnsupported(driver, one) === undefined)
           .filter((_, index) => index % stride === offset % stride);
         if (supported.length === 0) continue;
-        it(`${driver.name}: ${group} (${supported.length} cases)`, async () => {
+        it(`${driver.name} matches the reference model for ${group} (${supported.length} cases)`, async () => {
           expect(await findModelMismatches(cluster(), driver, supported, tokens.get(supported[0]?.user))).toEqual([]);
         });
       }
     }
   };
-  describe("without authentication", () => {
+  describe("API conformance without authentication", () => {
     declareTests(cases);
   });
-  describe("with authentication", () => {
+  describe("API conformance with authentication", () => {
     beforeAll(() => enableAuthentication(cluster().node, tokens));
     declareTests(casesByUser);
   });

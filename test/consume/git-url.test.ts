@@ -49,24 +49,28 @@ echo "count $(at n4 execute counter visits add)"`;
 it.each([
   ["into a project", documentedCommands("git+https").replace(" --global", ""), "node_modules/.bin"],
   ["globally", documentedCommands("git+https"), "global/bin"],
-])("installs %s, and the command runs a cluster", { timeout: installMs + 100_000 }, async (name, install, binaries) => {
-  const cwd = join(folder, name);
-  mkdirSync(join(cwd, "global/lib"), { recursive: true });
-  writeFileSync(join(cwd, "package.json"), JSON.stringify({ name: "user", private: true, type: "module" }));
-  writeFileSync(join(cwd, "counter.ts"), counter);
-  const env = { PATH: [join(cwd, binaries), ...systemPath].join(delimiter) };
-  const settings = { npm_config_prefer_offline: "true", npm_config_prefix: join(cwd, "global") };
-  const installed = await run("bash", ["-ec", install], { cwd, env: { ...env, ...settings }, deadlineMs: installMs });
-  expect(installed.code, installed.output).toBe(0);
-  expect(existsSync(join(cwd, binaries, "node")), "the user's own node is not shadowed").toBe(false);
+])(
+  "the documented commands install %s, and the installed CLI runs a cluster",
+  { timeout: installMs + 100_000 },
+  async (name, install, binaries) => {
+    const cwd = join(folder, name);
+    mkdirSync(join(cwd, "global/lib"), { recursive: true });
+    writeFileSync(join(cwd, "package.json"), JSON.stringify({ name: "user", private: true, type: "module" }));
+    writeFileSync(join(cwd, "counter.ts"), counter);
+    const env = { PATH: [join(cwd, binaries), ...systemPath].join(delimiter) };
+    const settings = { npm_config_prefer_offline: "true", npm_config_prefix: join(cwd, "global") };
+    const installed = await run("bash", ["-ec", install], { cwd, env: { ...env, ...settings }, deadlineMs: installMs });
+    expect(installed.code, installed.output).toBe(0);
+    expect(existsSync(join(cwd, binaries, "node")), "the user's own node is not shadowed").toBe(false);
 
-  const used = await run("bash", ["-ec", useCluster], { cwd, env, deadlineMs: 90_000 });
-  expect(used.code, used.output).toBe(0);
-  expect(used.stdout).toContain("greeting\nhello\n");
-  expect(used.stdout).toContain("count 2");
-});
+    const used = await run("bash", ["-ec", useCluster], { cwd, env, deadlineMs: 90_000 });
+    expect(used.code, used.output).toBe(0);
+    expect(used.stdout).toContain("greeting\nhello\n");
+    expect(used.stdout).toContain("count 2");
+  },
+);
 
-it("builds the tarballs in a fresh clone", { timeout: installMs + 100_000 }, async () => {
+it("the documented commands build the tarballs in a fresh clone", { timeout: installMs + 100_000 }, async () => {
   // Git names a clone after its source, which need not be called quorate. The build cache saves a third full build.
   const script = documentedCommands("git clone").replace(/^git clone .*/, "$& quorate");
   const env = { PATH: systemPath.join(delimiter), TURBO_CACHE_DIR: join(root, ".turbo/cache") };

@@ -36,7 +36,7 @@ async function git(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-it("installs the CLI from a single tarball with npm and an empty home directory", async () => {
+it("npm installs the CLI from a single tarball, with an empty home directory", async () => {
   const [cwd, home] = [createProject("with-npm"), join(folder, "home")];
   mkdirSync(home);
   // Reuse the existing npm cache to avoid downloading packages again.
@@ -65,7 +65,7 @@ it("installs the CLI from a single tarball with npm and an empty home directory"
   expect(result.stdout).toContain("greeting\nhello\n");
 }, 200_000);
 
-it("commits the built program to a branch that npm can install, with its unpublished dependencies bundled", async () => {
+it("npm run pack commits the built program to an installable branch, with its unpublished dependencies bundled", async () => {
   const manifest = JSON.parse(await git("show", `${branch}:package.json`)) as {
     readonly bin: { readonly quorate: string };
     readonly scripts: object;
@@ -81,7 +81,7 @@ it("commits the built program to a branch that npm can install, with its unpubli
   }
 });
 
-it("installs a library from one tarball with pnpm", async () => {
+it("pnpm installs a library from a single tarball", async () => {
   const cwd = createProject("with-pnpm");
   const installed = await runPnpm(["add", "--prefer-offline", "--ignore-scripts", tarballPath("store-level")], {
     cwd,

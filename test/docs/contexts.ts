@@ -1,6 +1,6 @@
 // What the examples assume and their pages say only in prose, such as a running node. A block that needs nothing has no entry.
 
-/** What surrounds one block when it runs. The shell functions are those of `session.sh`. */
+/** The setup and expectations for running one code block. The available shell functions are defined in `session.sh`. */
 export interface BlockContext {
   /** Shell commands to run before and after the block. */
   readonly before?: string;
@@ -20,13 +20,13 @@ export interface BlockContext {
   readonly notRun?: string;
 }
 
-/** What one page needs. */
+/** The programs and setup that the examples of one page need. */
 export interface PageContext {
   /** Programs beyond Bash, curl, Node.js and quorate. Their directories are added to PATH. */
   readonly programs?: readonly string[];
   /** Shell commands to run before the first block. */
   readonly setup?: string;
-  /** By an excerpt that occurs in exactly one block of the page. */
+  /** The context of each code block, keyed by an excerpt that occurs in exactly one block of the page. */
   readonly blocks?: Readonly<Record<string, BlockContext>>;
 }
 
@@ -160,7 +160,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
         after: "quorate import sample.jsonl; quorate get app/session/7",
         prints: /^alice$/m,
       },
-      // Samples of their output stand in for etcd and Consul.
+      // Stubs that print sample output replace etcd and Consul.
       etcdctl: {
         before: `etcdctl() { echo '{"header":{"revision":2},"kvs":[{"key":"YQ==","value":"ZXRjZA=="}],"count":1}'; }`,
         after: "quorate get a",

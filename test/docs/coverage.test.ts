@@ -13,7 +13,7 @@ const pages = readPages();
 const steps = [...pages].flatMap(([page, blocks]) => stepsOf(page, blocks));
 const placesOf = (found: readonly Step[]): readonly string[] => found.map(({ place }) => place);
 
-it("finds fenced, nested and indented blocks", () => {
+it("parseBlocks finds fenced, nested and indented code blocks", () => {
   const text = "1. Save:\n\n   ```ts file=a.ts\n   one\n\n       two\n   ```\n\n    three\n\n~~~\nfour\n~~~\n";
   expect(parseBlocks("a.md", text)).toEqual([
     { place: "a.md:3", language: "ts", file: "a.ts", code: "one\n\n    two\n" },
@@ -22,7 +22,7 @@ it("finds fenced, nested and indented blocks", () => {
   ]);
 });
 
-it("treats a text block that directly follows an example as its expected output", () => {
+it("parseBlocks treats a text block that directly follows an example as its expected output", () => {
   const text = "```sh\none\n```\n\n```text\n1\n```\n\n```sh\ntwo\n```\n\nA diagram:\n\n```text\n2\n```\n";
   expect(parseBlocks("a.md", text).map(({ output }) => output)).toEqual(["1\n", undefined, undefined, undefined]);
 });
@@ -33,7 +33,7 @@ it("no README states the output of a block in prose, where nothing checks it", (
   expect(readmes.filter((page) => claim.test(readFileSync(join(root, page), "utf8")))).toEqual([]);
 });
 
-describe("every code block", () => {
+describe("every code block in the docs", () => {
   it("is run, is marked as `text`, or has a reason in contexts.ts for not running", () => {
     expect(placesOf(steps.filter(({ action }) => action === "unknown"))).toEqual([]);
   });
@@ -53,7 +53,7 @@ describe("every code block", () => {
   });
 });
 
-it("every context belongs to exactly one block", () => {
+it("every entry in contexts.ts matches exactly one code block", () => {
   const stale = Object.entries(contexts).flatMap(([page, { blocks = {} }]) => {
     const codes = pages.get(page)?.map(({ code }) => code);
     if (codes === undefined) return [page];

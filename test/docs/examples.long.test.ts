@@ -71,7 +71,7 @@ for (const { page, steps } of pages) {
       const script = `${cwd}.sh`;
       writeFileSync(script, buildScript(first, selected, cwd));
       const { stdout, output } = await run("env", [...launcher, "bash", script], { cwd, env, deadlineMs });
-      // Not the exit code, which an example's EXIT trap can change.
+      // Check for the end marker instead of the exit code, which an example's EXIT trap can change.
       test.expect(stdout.includes(marker("end")), `the step after the last ### failed:\n${output}`).toBe(true);
       for (const { place, prints, output: stated } of selected) {
         const printed = stdout.split(marker(place))[1]?.split("\n### ")[0];

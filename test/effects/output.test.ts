@@ -88,14 +88,14 @@ describe.each(Object.entries(machines))("the output of a %s", (_, machineOf) => 
   });
 });
 
-it("returns an unstorable output to the worker unchanged, so that a node of release 0.3.0 also lists the failure", async () => {
+it("a promise actor's handler returns an unstorable output unchanged, so that a node of release 0.3.0 also lists the failure", async () => {
   const { handlers } = machines["promise actor"](() => ({ cents: 1n }));
   const effect = { effectId: "e", id: "1", attempt: 1, signal: new AbortController().signal };
   const output: unknown = await handlers?.["order:invoke:0"]?.("x", effect);
   expect(() => JSON.stringify(output)).toThrow("BigInt");
 });
 
-it("lets a worker's handler override an inline actor", async () => {
+it("a worker's handler overrides an inline promise actor", async () => {
   const machine = machines["promise actor"](() => "own");
   const cluster = await testCluster({ machines: [machine] });
   onTestFinished(() => cluster.close());

@@ -61,7 +61,7 @@ describe("a worker process with TLS and authentication", { timeout: 3 * withinMs
   });
   afterAll(() => fixture.close());
 
-  it("works through a witness, and exits after close although its client is open", async () => {
+  it("runs effects through a witness, and exits after the worker is closed although its client is open", async () => {
     const worker = startWorker("w1");
     await start("1", { type: "echo", input: "first", onDone: "forward" });
     await expectState("log").toEqual(["first"]);

@@ -44,7 +44,7 @@ async function setUp() {
   };
 }
 
-it("runs the machine definition's handlers unless the worker overrides them", async () => {
+it("a worker runs the machine definition's handlers unless it overrides them", async () => {
   const { cluster, work, start, state } = await setUp();
   const worker = work({ nothing: () => {} });
   await Promise.all([start("1", { type: "greet", input: "ann" }), start("2", { type: "nothing" })]);
@@ -56,7 +56,7 @@ it("runs the machine definition's handlers unless the worker overrides them", as
   expect([await state("1"), await state("2")]).toEqual([["hello ann", ["1", 1]], ["nothing"]]);
 });
 
-it("runs no more handlers than the worker's concurrency, and refills a free slot promptly", async () => {
+it("a worker runs no more handlers than its concurrency, and refills a free slot promptly", async () => {
   const { cluster, work, start } = await setUp();
   await Promise.all(Array.from({ length: 30 }, (_, id) => start(String(id), { type: "slow" })));
   let [running, most, runs] = [0, 0, 0];
@@ -72,7 +72,7 @@ it("runs no more handlers than the worker's concurrency, and refills a free slot
   expect(cluster.now - startedAt).toBeLessThan(12_000);
 });
 
-it("passes what a handler throws to onError of the worker and of the effect", async () => {
+it("a handler's exception is passed to onError of both the worker and the effect", async () => {
   const { cluster, work, start, state, errors } = await setUp();
   const circular: Record<string, unknown> = {};
   circular["self"] = circular;
@@ -98,7 +98,7 @@ it("passes what a handler throws to onError of the worker and of the effect", as
   expect(errors).toHaveLength(7);
 });
 
-it("aborts a handler's signal on timeout and on cancellation, even if the worker has no free slot", async () => {
+it("a handler's signal is aborted on timeout and on cancellation, even if the worker has no free slot", async () => {
   const { cluster, work, start, state, aborts } = await setUp();
   work(undefined, { concurrency: 1 });
   await start("1", { type: "wait", timeoutMs: 2_000, ...once });
@@ -111,7 +111,7 @@ it("aborts a handler's signal on timeout and on cancellation, even if the worker
   expect([await state("1"), await state("2")]).toMatchObject([[{ code: "EFFECT_TIMEOUT" }], []]);
 });
 
-it("frees the slot of a handler that ignores its signal", async () => {
+it("a worker frees the slot of a handler that ignores its abort signal", async () => {
   const { cluster, work, start, state } = await setUp();
   work({ hang: (_, { attempt }) => (attempt === 1 ? cluster.sleep("1h") : "done") }, { concurrency: 1 });
   await start("1", { type: "hang", timeoutMs: 1_000 });
@@ -119,7 +119,7 @@ it("frees the slot of a handler that ignores its signal", async () => {
   expect(await state("1")).toEqual(["done"]);
 });
 
-it("keeps a worker's claim on a long-running effect while nodes restart", async () => {
+it("a worker keeps its claim on a long-running effect while nodes restart", async () => {
   const { cluster, work, start, state } = await setUp();
   work({ long: (_, { attempt, signal }) => cluster.sleep("3m").then(() => [attempt, signal.aborted]) });
   await start("1", { type: "long", ...hour });
@@ -137,7 +137,7 @@ it("keeps a worker's claim on a long-running effect while nodes restart", async 
   expect(await state("1")).toEqual([[1, false]]);
 });
 
-it("aborts the handler of a partitioned worker before another worker gets the effect", async () => {
+it("a partitioned worker aborts its handler before another worker gets the effect", async () => {
   const { cluster, work, start, state, aborts } = await setUp();
   const worker = work();
   await start("1", { type: "wait", ...hour });
@@ -148,7 +148,7 @@ it("aborts the handler of a partitioned worker before another worker gets the ef
   expect(await state("1")).toEqual([[2, 1]]);
 });
 
-it("reports a result after an outage instead of running the effect again", async () => {
+it("a worker reports its result after an outage instead of running the effect again", async () => {
   const { cluster, work, start, state } = await setUp();
   let runs = 0;
   const worker = work({ slow: () => cluster.sleep("2s").then(() => ++runs) });
@@ -162,7 +162,7 @@ it("reports a result after an outage instead of running the effect again", async
   expect([await state("1"), runs]).toEqual([[1], 1]);
 });
 
-it("releases a worker's effects without using up an attempt when the worker is closed or its signal is aborted", async () => {
+it("a worker that is closed or aborted releases its effects without using up an attempt", async () => {
   const { cluster, work, start, state, aborts, errors } = await setUp();
   await start("1", { type: "wait", ...hour, ...once });
   const worker = work();
@@ -177,7 +177,7 @@ it("releases a worker's effects without using up an attempt when the worker is c
   expect([await state("1"), aborts.length, errors]).toEqual([[1], 2, []]);
 });
 
-it("keeps a worker's claims during a close grace period that exceeds its TTL", async () => {
+it("a closing worker keeps its claims during a grace period that exceeds its TTL", async () => {
   const { cluster, work, start, state } = await setUp();
   const worker = work({ slow: (_, { signal }) => cluster.sleep("40s").then(() => signal.aborted) });
   await start("1", { type: "slow", ...hour, ...once });
@@ -186,7 +186,7 @@ it("keeps a worker's claims during a close grace period that exceeds its TTL", a
   expect(await state("1")).toEqual([false]);
 });
 
-it("lets a later close shorten the grace period, but not extend it", async () => {
+it("closing a worker again can shorten the grace period, but not extend it", async () => {
   const { cluster, work, start, aborts } = await setUp();
   const worker = work();
   await start("1", { type: "wait", ...hour });
@@ -201,7 +201,7 @@ it("lets a later close shorten the grace period, but not extend it", async () =>
   await Promise.all(closes);
 });
 
-it("fails only the effect that crashes its worker, and not those that were claimed with it", async () => {
+it("an effect that crashes its worker fails without failing the effects claimed with it", async () => {
   const { cluster, work, start, state } = await setUp();
   const ids = Array.from({ length: 16 }, (_, id) => String(id));
   await Promise.all(ids.map((id) => start(id, { type: "parse" })));
@@ -223,7 +223,7 @@ it("fails only the effect that crashes its worker, and not those that were claim
   expect((await Promise.all(ids.map(state))).flat()).toMatchObject(ids.map((id) => (id === "7" ? lost : "parsed")));
 });
 
-it("reports an unknown machine and keeps trying, even if onError throws", async () => {
+it("a worker reports an unknown machine and keeps trying, even if onError throws", async () => {
   const { cluster, errors } = await setUp();
   const onError = (error: unknown): void => {
     if (errors.push(error) === 1) throw new Error("a mistake in onError");
@@ -234,7 +234,7 @@ it("reports an unknown machine and keeps trying, even if onError throws", async 
   expect(errors.length).toBeLessThan(10);
 });
 
-it("rejects invalid worker options and handlers", async () => {
+it("client.work rejects invalid options and handlers", async () => {
   const { cluster, work } = await setUp();
   expect(() => work({}, { concurrency: 0 })).toThrow("concurrency must be an integer between 1 and 1000, got 0");
   expect(() => work({}, { ttlMs: 10 })).toThrow("ttlMs must be an integer between 1000 and 86400000, got 10");
@@ -243,7 +243,7 @@ it("rejects invalid worker options and handlers", async () => {
   expect(() => cluster.client.work("job", {})).toThrow("a worker needs a handler");
 });
 
-it("retries an effect for weeks of virtual time", async () => {
+it("a failing effect is retried for weeks of virtual time", async () => {
   const { cluster, work, start, state } = await setUp();
   const dayMs = 86_400_000;
   work({ flaky: (_, { attempt }) => (attempt < 20 ? Promise.reject(new Error("busy")) : cluster.now) });

@@ -30,7 +30,7 @@ const assignFromEvent = (field: string) => ({
   actions: assign({ [field]: ({ event }: { event: Record<string, unknown> }) => event[field] }),
 });
 
-it("fires a delay and a delayed raise beyond the range of setTimeout once, and not early", async () => {
+it("an XState delay and a delayed raise beyond the range of setTimeout fire once, and not early", async () => {
   const ms = 2 ** 31 + 60_000;
   const count = { actions: assign({ count: ({ context }) => (context["count"] ?? 0) + 1 }) };
   const { cluster, state } = await startMachine({
@@ -44,7 +44,7 @@ it("fires a delay and a delayed raise beyond the range of setTimeout once, and n
   expect(await state()).toMatchObject({ context: { count: 2 } });
 });
 
-it("finds a spawned grandchild by its system id, and delivers its promise's result", async () => {
+it("a spawned grandchild actor is found by its system id, and receives its promise's result", async () => {
   const b = {
     invoke: { src: fromPromise(async () => 1), onDone: { actions: sendTo(({ system }) => system.get("parent"), go) } },
   };
@@ -65,7 +65,7 @@ it("finds a spawned grandchild by its system id, and delivers its promise's resu
   expect(await state()).toMatchObject({ context: { type: "DONE" } });
 });
 
-it("records a failure, without rerunning the effect, if its result starts work that is too large, too numerous or not JSON", async () => {
+it("an effect is recorded as failed, and not rerun, if its result starts work that is too large, too numerous or not JSON", async () => {
   const many = enqueueActions(({ enqueue }) => {
     for (let id = 0; id < 101; id++) enqueue.spawnChild("next" as never, { id: String(id) });
   });
@@ -89,7 +89,7 @@ it.each([
   ["a huge error", new Error("x".repeat(3_000_000))],
   ["a huge object", { body: "x".repeat(3_000_000) }],
   ["a bigint", 1n],
-])("passes %s to onError right after the last attempt", async (_, thrown) => {
+])("a promise actor that rejects with %s triggers onError right after its last attempt", async (_, thrown) => {
   // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- users' promises reject with any value
   const src = fromPromise(() => Promise.reject(thrown));
   const effects = { retryErrors: true, retry: { attempts: 2, delayMs: 60_000 } };
@@ -102,7 +102,7 @@ it.each([
   expect(await state()).toHaveProperty("context.error");
 });
 
-it("stores an actor's output as it was returned, even if the object is mutated later", async () => {
+it("an actor's output is stored as it was returned, even if the object is mutated later", async () => {
   const output = { count: 1 };
   const src = fromPromise(async () => {
     setImmediate(() => output.count++);
@@ -113,7 +113,7 @@ it("stores an actor's output as it was returned, even if the object is mutated l
   expect(await state()).toMatchObject({ context: { output: { count: 1 } } });
 });
 
-it("migrates a delayed event and the input of an actor from an earlier version", async () => {
+it("a delayed event and an actor's input from an earlier machine version are migrated", async () => {
   const echo = fromPromise(async ({ input }) => input);
   const createChart = (type: string) =>
     createMachine(

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { kill } from "./kill.ts";
 import { mutantNamed } from "./registry/index.ts";
 
-/** A sample of mutants that are killed quickly, covering each kind of killer. `npm run mutants` runs all of them. */
+/** A sample of mutants that are detected quickly, covering each kind of check. `npm run mutants` runs all of them. */
 const quick = [
   "accept-below-the-promise",
   "lowest-promise-wins",
@@ -15,7 +15,7 @@ const quick = [
 ].map(mutantNamed);
 
 describe("mutation testing", () => {
-  it("rejects a killer test that does not pass without the mutant", async () => {
+  it("throws if the test that should kill a mutant also fails without it", async () => {
     const mutant = mutantNamed("birth-not-kept");
     const killer = {
       by: "scenario",

@@ -18,8 +18,8 @@ interface ProcessResult {
 }
 
 /**
- * Runs a mutant's killer in a separate process. Rejects if the mutant fails to load, because that proves nothing about
- * the tests, or if the killer also fails on the unmodified source.
+ * Runs the check that should detect a mutant, in a separate process. Rejects if the mutant fails to load, because that
+ * proves nothing about the tests, or if the check also fails on the unmodified source.
  */
 export async function kill(mutant: Mutant): Promise<KillResult> {
   const { killer } = mutant;

@@ -6,8 +6,8 @@ import type { Mutant } from "./mutant.ts";
 import { mutantNamed, mutants } from "./registry/index.ts";
 import { renderTable } from "./table.ts";
 
-// `npm run mutants` runs the killer of each mutant, and writes the results to the table. Exits with 0 if every mutant
-// is killed, with 1 if one survives or cannot be run, and with 64 on a usage error.
+// `npm run mutants` runs the check that should kill each mutant, and writes the results to TABLE.md. Exits with 0 if
+// every mutant is killed, with 1 if one survives or cannot be run, and with 64 on a usage error.
 
 const usage = `usage: npm run mutants [-- --only NAME[,NAME...]] [--jobs N]
 

@@ -21,7 +21,7 @@ export type Killer =
 export interface Mutant {
   /** A unique name, in kebab case. */
   readonly name: string;
-  /** The rule it breaks. */
+  /** The protocol rule that the mutant violates. */
   readonly rule: string;
   /** Describes the bug, in one sentence without a full stop. */
   readonly breaks: string;
@@ -43,17 +43,17 @@ export function applyMutant(mutant: Mutant, file: string, source: string): strin
     }, source);
 }
 
-/** Returns a killer that runs the simulator for up to this many seeds. */
+/** Specifies that the simulator must kill the mutant within this many seeds. */
 export function bySimulator(seeds: number): Killer {
   return { by: "simulator", seeds };
 }
 
-/** Returns a killer that explores up to this many states of a scope. */
+/** Specifies that the model checker must kill the mutant within this many states of a scope. */
 export function byExplorer(scope: string, states: number): Killer {
   return { by: "explorer", scope, states };
 }
 
-/** Returns a killer that runs the matching tests of a file. */
+/** Specifies that the matching tests of a file must kill the mutant. */
 export function byTest(file: string, test: string): Killer {
   return { by: "scenario", file, test };
 }

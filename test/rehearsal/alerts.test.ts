@@ -285,11 +285,11 @@ const cases: readonly Case[] = [
   ],
 ];
 
-it("has a test case in which each alert fires", () => {
+it("every Prometheus alert has a test case in which it fires", () => {
   expect(new Set(cases.flatMap(([, , firing]) => firing))).toEqual(new Set(alerts.map(({ name }) => name)));
 });
 
-it.for(cases)("fires exactly the expected alerts for %s", async ([, series, firing, stepMinutes = 1]) => {
+it.for(cases)("Prometheus fires exactly the expected alerts for %s", async ([, series, firing, stepMinutes = 1]) => {
   const file = join(folder, "test.json");
   const expr = `group by (alertname) (max_over_time(ALERTS{alertstate="firing"}[${minutes * stepMinutes}m]))`;
   const exp_samples = firing.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 }));

@@ -61,7 +61,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-describe("the image", () => {
+describe("the container image", () => {
   it("runs as PID 1 without root on a read-only root file system, and keeps its data in the volume", async () => {
     const id = await start("kept", [], ["start", "--form", "--name", "n1"]);
     await eventually("the node", 30_000, async () => {

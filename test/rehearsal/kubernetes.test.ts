@@ -81,7 +81,7 @@ it("a rollout restarts the pods one at a time without a failed write", async () 
   expect(await listMembers()).toHaveLength(3);
 });
 
-it("scales to 5, 1 and 3 pods without a failed write", async () => {
+it("the cluster scales to 5, 1 and 3 pods without a failed write", async () => {
   const loadResult = await kubernetes.runUnderLoad(async () => {
     await scale(5);
     expect(await listMembers()).toHaveLength(5);
@@ -93,7 +93,7 @@ it("scales to 5, 1 and 3 pods without a failed write", async () => {
   expectNoFailedWrites(loadResult);
 });
 
-it("keeps its data after being scaled to zero and back", async () => {
+it("the cluster keeps its data after being scaled to zero and back", async () => {
   await kubectl("exec", "quorate-0", "--", "quorate", "put", "greeting", "hello");
   await scale(0);
   await scale(3);
@@ -143,7 +143,7 @@ it("the README's command stores the administrator's token in a secret", async ()
   await kubectl("delete", "secret/quorate-admin");
 });
 
-describe("with TLS and authentication", () => {
+describe("a Kubernetes deployment with TLS and authentication", () => {
   beforeAll(async () => {
     await createTlsSecret();
     await kubernetes.deploy(["../kubernetes/tls"]);
@@ -156,7 +156,7 @@ describe("with TLS and authentication", () => {
     await quorateIn("quorate-0", "put", "greeting", "hello");
   });
 
-  it("the members advertise https:// URLs and reject a client without a token", async () => {
+  it("advertises https:// URLs and rejects a client without a token", async () => {
     const list = await quorateIn("quorate-0", "member", "list");
     expect(list.match(/https:\/\/quorate-\d\.quorate-peers\.default\.svc:4270/g)).toHaveLength(3);
     await expect(kubectl("exec", "quorate-0", "--", "quorate", "get", "greeting")).rejects.toThrow("UNAUTHENTICATED");
@@ -170,7 +170,7 @@ describe("with TLS and authentication", () => {
     expect(await listMembers()).toHaveLength(3);
   });
 
-  it("a pod with an empty volume rejoins", async () => {
+  it("lets a pod with an empty volume rejoin", async () => {
     await kubectl("cordon", "machine");
     await kubectl("delete", "pod/quorate-0");
     rmSync(join(kubernetes.volumeOf(0), "store"), { recursive: true });
@@ -180,7 +180,7 @@ describe("with TLS and authentication", () => {
     expect(await quorateIn("quorate-0", "get", "greeting")).toBe("greeting\nhello\n");
   });
 
-  it("a rollout stops no second pod while pod 0 is down, and no write fails", { timeout: 600_000 }, async () => {
+  it("stops no second pod in a rollout while pod 0 is down, and fails no write", { timeout: 600_000 }, async () => {
     await kubectl("cordon", "machine");
     await kubectl("delete", "pod/quorate-0");
     const loadResult = await kubernetes.runUnderLoad(async () => {

@@ -18,7 +18,7 @@ it("systemd-analyze accepts every directive of the unit and rates its exposure a
     const text = readFileSync(join(root, "deploy/quorate.service"), "utf8");
     // The program need not be installed here.
     writeFileSync(unit, text.replace("ExecStart=quorate ", `ExecStart=${process.execPath} `));
-    // It prints unknown directives but still exits with 0, so the output must be empty.
+    // systemd-analyze prints unknown directives but still exits with 0, so the output must be empty.
     expect(await run("systemd-analyze", ["verify", unit], { deadlineMs: 60_000 })).toMatchObject({
       code: 0,
       output: "",

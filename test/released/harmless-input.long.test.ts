@@ -13,7 +13,7 @@ async function run(program: string, release?: string): Promise<{ stdout: string;
   return await promisify(execFile)(process.execPath, [program], { cwd, timeout: 100_000 });
 }
 
-it("R28: input that release 0.2.0 ignored gives the same results, with one warning each", async () => {
+it("R28: input that release 0.2.0 ignored still gives the same results, and logs one warning per case", async () => {
   const [old, current] = [await run("harmless-input.js", "0.2.0"), await run("harmless-input.js")];
   expect(JSON.parse(current.stdout)).toEqual(JSON.parse(old.stdout));
   expect(JSON.parse(current.stdout)).toMatchObject({

@@ -103,7 +103,7 @@ describe.each(releases)("code written for release %s", (release) => {
     return code.replaceAll(loopbackPort, (port) => String(own.get(port)));
   }
 
-  it("still compiles, for the examples in that release's READMEs", async () => {
+  it("still compiles (the examples in that release's READMEs)", async () => {
     const programs = examples.flatMap(({ language, code }, index) => {
       if (language !== "ts") return [];
       for (const project of [old, current]) writeFileSync(join(project, `example${index}.ts`), code);
@@ -117,7 +117,7 @@ describe.each(releases)("code written for release %s", (release) => {
     expect(compiled.code, compiled.output).toBe(0);
   });
 
-  it("still runs, for the examples in that release's READMEs", async () => {
+  it("still runs (the examples in that release's READMEs)", async () => {
     const binaries = mkdtempSync(join(current, "binaries-"));
     const quorate = `#!/bin/sh\nexec "${process.execPath}" "${quorateScript()}" "$@"\n`;
     writeFileSync(join(binaries, "quorate"), quorate, { mode: 0o755 });
@@ -127,7 +127,7 @@ describe.each(releases)("code written for release %s", (release) => {
     }
   });
 
-  it("finds every exported name with a compatible signature", async () => {
+  it("can import every name that the release exported, with a compatible signature", async () => {
     const { code, output } = await compileAgainstCurrent(old, extendedTypes[release] ?? {});
     expect(code, output).toBe(0);
   });

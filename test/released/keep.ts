@@ -57,7 +57,7 @@ async function archiveData(archive: string): Promise<void> {
         cluster.running().map(({ info }) => info.httpUrl),
         keys,
       )),
-      // This comes after reading the keys, because it enables authentication.
+      // Use the features only after reading the keys, because this enables authentication.
       features: await writeFeatures(target),
       pendingWork: await writePendingWork(target),
     };

@@ -10,7 +10,8 @@ import { createProject, releases } from "./support/release.ts";
 const names = ["n1", "n2", "n3"];
 
 /**
- * The levels that n1 (old release), n2 and n3 (current release) report before the upgrade. Release 0.1.0 reports none.
+ * The format levels that n1 (old release), n2 and n3 (current release) report before the upgrade. Release 0.1.0 reports
+ * none.
  */
 const levelsBefore: Readonly<Record<string, readonly number[]>> = {
   "0.1.0": [0, 1, 1],

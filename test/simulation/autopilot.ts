@@ -105,7 +105,7 @@ export class AutopilotScenario {
   async findPendingRepair(operator: ClientProcess): Promise<string | undefined> {
     const { cluster, watch, plan } = this.#context.simulation;
     const status = await operator.client.autopilot.status().catch(() => undefined);
-    // Manual changes can use up the standbys.
+    // "blocked" is acceptable after manual membership changes, which can use up the standbys.
     const isAtRest = status?.state === "idle" || (status?.state === "blocked" && plan.changes > 0);
     if (!isAtRest) return status?.explanation ?? "the status is unavailable";
     const latest = watch.witness.latest as Configuration;
@@ -115,7 +115,10 @@ export class AutopilotScenario {
     return plan.changes > 0 || count === this.#target ? undefined : `there are ${count} voters, not ${this.#target}`;
   }
 
-  /** Retries through faults. After a manual change, an explicit target could be a request to shrink. */
+  /**
+   * Enables autopilot, retrying through faults. The voter count is omitted if the run has manual membership changes,
+   * because it could then amount to a request to shrink.
+   */
   async #enableAutopilot(operator: ClientProcess): Promise<void> {
     const voters = this.#context.simulation.plan.changes > 0 ? undefined : this.#target;
     for (;;) {

@@ -101,7 +101,7 @@ it("commits a slow transaction while single-key transactions keep writing its ke
   expect(slow.length).toBeGreaterThan(1);
 });
 
-it("reports the conflicts of a slow transaction that plain puts starve until its deadline", async () => {
+it("a slow transaction that plain puts starve until its deadline reports its conflicts", async () => {
   const errors: unknown[] = [];
   const starved: Work = (client, _, sleep) =>
     client
@@ -127,7 +127,7 @@ it.each([
   { roundTripMs: 80, waitMsMax: 5_000 },
   { roundTripMs: 300, waitMsMax: 30_000 },
 ])(
-  "commits every transfer of 12 callers among 10 accounts with round trips of $roundTripMs ms",
+  "every transfer of 12 callers among 10 accounts commits with round trips of $roundTripMs ms",
   async ({ roundTripMs, waitMsMax }) => {
     for (let seed = 1; seed <= 10; seed++) {
       const latencies = await measureLatencies(Array<Work>(12).fill(rewriteKeys(2, 10, 0, 30_000)), 25_000, {

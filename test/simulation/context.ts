@@ -13,7 +13,7 @@ export interface Context {
   readonly plan: Plan;
   readonly simulation: Simulation;
   readonly history: History;
-  /** Whether the workloads should start no more calls. */
+  /** Whether the workloads must stop starting new calls. */
   readonly isOver: () => boolean;
   /** Counts an event for the summary, which shows what the seeds have exercised. */
   readonly count: (event: string) => void;
@@ -82,7 +82,7 @@ export function randomCallOptions(
   return { timeoutMs, signal: controller.signal };
 }
 
-/** The reasons that faults and contention explain. Any other is a defect in the product or the workload. */
+/** The error reasons that faults and contention can cause. Any other is a defect in the product or the workload. */
 const expectedReasons: ReadonlySet<string> = new Set([
   "BALLOT_CONFLICT",
   "CANCELLED",

@@ -1,7 +1,7 @@
 import { type Stream, streamOf } from "@quorate/simulator/services";
 
-// The parameters that are too costly for every seed. Each is drawn from its own stream, so that it combines with every
-// workload and fault, and with the others.
+// The simulation parameters that are too costly to enable for every seed. Each is drawn from its own random stream, so
+// that it combines with every workload and fault, and with the others.
 
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
@@ -15,7 +15,7 @@ const writeBytes = 80;
 
 /** Sizes and counts, up to those in docs/reference/limits.md. */
 export interface Sizes {
-  /** `--max-value-bytes`. */
+  /** The value size limit, as set by `--max-value-bytes`. */
   readonly valueBytesMax: number;
   readonly keyBytes: number;
   /** The character that pads keys to `keyBytes`. */

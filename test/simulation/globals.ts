@@ -19,7 +19,7 @@ export function inProcess<Result>(process: Owner | undefined, task: () => Result
 /** The part of Node's `Timeout` that the code under test uses. */
 class Timer {
   readonly process = currentProcess.getStore();
-  /** Its source text identifies a leaked timer. */
+  /** The timer's callback. Its source text identifies the timer if it leaks. */
   readonly callback: () => void;
   cancel: () => void = () => {};
   isReferenced = true;

@@ -8,12 +8,15 @@ export type Step =
   | { readonly kind: "get" | "delete" | "read" | "reset" | "renew" | "revoke" | "expire"; readonly subject: string }
   /** Reads a key in a transaction function, which throws if the key is absent. */
   | { readonly kind: "require"; readonly subject: string }
-  /** Reads an account in a transaction function, then takes the balance that it read. */
+  /** Reads an account in a transaction function, then withdraws the whole balance that it read. */
   | { readonly kind: "drain"; readonly subject: string }
   | { readonly kind: Transition; readonly subject: string; readonly amount: number }
   | { readonly kind: "put"; readonly subject: string; readonly lease?: string; readonly ttlMs?: number };
 
-/** Holds if the subject has this value. Every write stores a unique value, so a value identifies a revision. */
+/**
+ * A condition that holds if the key or account has this value. Every write stores a unique value, so a value identifies
+ * a revision.
+ */
 export interface Condition {
   readonly subject: string;
   readonly value: string;
@@ -35,7 +38,7 @@ export type Result = readonly string[];
 /** A result that leaves the store unchanged, but depends on its content. */
 export type Rejection = "rejected" | "missing" | "no-lease";
 
-/** The result of reading a subject that does not exist. */
+/** The result of reading a key or account that does not exist. */
 export const absent = "-";
 /** The result of a step whose response is not checked. */
 export const done = "done";
@@ -65,7 +68,10 @@ export function ttlLeaseOf({ id }: Request, key: string): string {
   return `ttl${id}${key}`;
 }
 
-/** The value of each subject, and for a key with a lease also `KEY@`. An ended lease has the value `ended`. */
+/**
+ * The value of each key, account and lease. `KEY@` holds the lease that a key is attached to. An ended lease has the
+ * value `ended`.
+ */
 type Store = Readonly<Record<string, string>>;
 
 /** Stands for any value that no caller saw. Merging such states keeps the search small. */
@@ -78,7 +84,8 @@ export function storeModel(history: readonly Operation<Request, Result>[]): Mode
   const seen = observedValues(history);
   const steps = history.flatMap(({ input }) => [...input.success, ...input.failure]);
   const resets = new Set(steps.filter(({ kind }) => kind === "reset").map(({ subject }) => subject));
-  // The final read shows every transition of an account that is never reset, so no unseen one was applied.
+  // Prunes the search. The final read lists every transition of an account that is never reset, so a state with a
+  // transition that no caller saw is impossible.
   const isRefuted = (store: Store): boolean =>
     Object.entries(store).some(([subject, value]) => value.startsWith(`${unseen}=`) && !resets.has(subject));
   return {

@@ -71,7 +71,7 @@ export class Nodes {
     const machines = [account, article, order, ...this.#paymentMachinesOf(name)];
     const ignore = (): void => {};
     const error = (...args: readonly unknown[]): void => {
-      // The shop causes failures on purpose, and checks the listed ones.
+      // The shop workload causes failures on purpose and checks them itself, so ignore their log messages.
       if (String(args[1]).includes("quorate failures list")) return;
       if (process.alive) watch.reportViolation("no node logs an error", "R18", `${name}: ${inspect(args)}`);
     };

@@ -23,7 +23,7 @@ export interface Books {
   readonly booked: readonly { readonly reference: string; readonly sum: string }[];
 }
 
-/** Identifies a piece of work wherever its input is stored. */
+/** Returns a label that identifies a payment's message, alarm or effect wherever its input is stored. */
 export function labelOf(kind: (typeof workKinds)[number], payment: number): string {
   return `<${kind} ${payment}>`;
 }

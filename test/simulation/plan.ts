@@ -195,7 +195,10 @@ function mixedPlan(stream: Stream): Plan {
   };
 }
 
-/** Bursts of writes to one subject from every node, with timeouts about as long as a round, and few faults. */
+/**
+ * Overrides for bursts of writes to one key or account from every node, with timeouts about as long as a Paxos round,
+ * and few faults.
+ */
 function contentionOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   const isKey = stream.chance(0.25);
   const writes: readonly OperationKind[] = isKey
@@ -235,7 +238,10 @@ function contentionOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   };
 }
 
-/** Transactions on the same subjects from every node, so that they go to a coordinator, which freezes, crashes or leaves. */
+/**
+ * Overrides for transactions on the same keys from every node. Contention forwards them to one coordinator, which
+ * freezes, crashes or leaves.
+ */
 function contendedTransactionOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   return {
     ...storeOnly,
@@ -279,7 +285,7 @@ function outageOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   };
 }
 
-/** Lock users or log producers, with little other load. */
+/** Overrides for a run with lock users or log producers, and little other load. */
 function coordinationOverrides(stream: Stream, { cluster }: Plan): Partial<Plan> {
   const usesLock = stream.chance(0.5);
   return {

@@ -131,7 +131,7 @@ class SeedRun {
       : undefined;
   }
 
-  /** A backup of the shop with pending work, if the run took one. */
+  /** The backup of the shop workload with pending work, if the run took one. */
   get backup(): ShopBackup | undefined {
     return this.#shop?.backup;
   }
@@ -308,7 +308,7 @@ class SeedRun {
     await acquire();
   }
 
-  /** Closes the clients, and checks that neither they nor the nodes keep anything. */
+  /** Closes the clients, and checks that neither they nor the nodes leak resources. */
   async #checkResources(processes: readonly ClientProcess[], globals: VirtualGlobals): Promise<void> {
     for (const process of processes) process.spawn(() => process.client.close());
     await this.#eventually("no resource is left behind", async () => {

@@ -14,7 +14,9 @@ async function simulate(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-it("finds no violation in 200 seeds, which exercise every workload", { timeout: 900_000 }, async () => {
+it("the client simulation finds no violation in 200 seeds, which exercise every workload", {
+  timeout: 900_000,
+}, async () => {
   const output = await simulate("--from", process.env["SEED"] ?? "1", "--seeds", "200", "--jobs", "1");
   expect(output).toMatch(/^200 of 200 seeds in .*, 0 violations$/m);
   for (const expected of [
@@ -37,11 +39,11 @@ it("finds no violation in 200 seeds, which exercise every workload", { timeout: 
   expect(Number(/^history: decided (\d+)/m.exec(output)?.[1])).toBeGreaterThanOrEqual(190);
 });
 
-it("replays one seed", async () => {
+it("the client simulation replays a single seed", async () => {
   expect(await simulate("--seed", "1")).toMatch(/^trace [0-9a-f]{16}, \d+ ms of virtual time$/m);
 });
 
-it.each(["--resume", "--plan"])("rejects %s", async (flag) => {
+it.each(["--resume", "--plan"])("the client simulation command rejects %s", async (flag) => {
   const args = flag === "--plan" ? ["--seed", "1", flag, "{}"] : [flag, "progress.json"];
   await expect(simulate(...args)).rejects.toThrow(`${flag} cannot be combined with --clients`);
 });

@@ -4,13 +4,13 @@ import { runSeeds, violationText } from "./summary.ts";
 
 const firstSeed = Number(process.env["SEED"]);
 
-it("finds no violation in a few seeds", async () => {
+it("the client simulation finds no violation in a few seeds", async () => {
   const { violations, counts } = await runSeeds(firstSeed + 1, firstSeed + 3);
   expect(violations.map(violationText)).toEqual([]);
   expect(counts["outcome applied"]).toBeGreaterThan(0);
 });
 
-it("reproduces a seed exactly, and restores the timers, clocks and randomness", async () => {
+it("the client simulation reproduces a seed exactly, and restores the real timers, clocks and randomness", async () => {
   const captureGlobals = () => [
     setTimeout,
     setImmediate,

@@ -6,18 +6,18 @@ function cyclesOf(imports: Readonly<Record<string, string>>): readonly string[] 
   return folderCycles(new Map(sources as [string, string][]));
 }
 
-it("finds a cycle between nested folders whose files form none", () => {
+it("the import check finds a cycle between nested folders even if their files form none", () => {
   const [cycle, ...more] = cyclesOf({ "x/a/1.ts": "../b/2.ts", "x/b/deep/3.ts": "../../a/4.ts" });
   expect(cycle).toContain("p/src/x/a/1.ts imports p/src/x/b/2.ts");
   expect(cycle).toContain("p/src/x/b/deep/3.ts imports p/src/x/a/4.ts");
   expect(more).toEqual([]);
 });
 
-it("finds a cycle between a folder and a file beside it", () => {
+it("the import check finds a cycle between a folder and a sibling file", () => {
   expect(cyclesOf({ "main.ts": "./a/1.ts", "a/2.ts": "../main.ts" })).toHaveLength(1);
 });
 
-it("reports no cycle for shared dependencies or for imports in tests", () => {
+it("the import check reports no cycle for shared dependencies or for imports in tests", () => {
   const imports = { "main.ts": "./a/1.ts", "a/1.ts": "../error.ts", "b/2.ts": "../a/1.ts", "a/1.test.ts": "../b/2.ts" };
   expect(cyclesOf(imports)).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { findForbiddenPatterns, manifestProblems, pathProblems, referenceProblem
 
 const manifest = { name: "@quorate/a", version: "1.0.0", license: "Apache-2.0" };
 
-describe("the tidy check", () => {
+describe("the repository hygiene check", () => {
   it("reports forbidden patterns with their file and line", () => {
     const mark = ["TO", "DO"].join("");
     expect(findForbiddenPatterns("a.ts", `fine\n// ${mark}: later`)).toEqual([

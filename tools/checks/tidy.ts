@@ -11,7 +11,7 @@ import { readManifest, root, type WorkspacePackage, workspacePackages } from "..
 const forbiddenPatterns: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
   { pattern: /\b(TO[D]O|FI[X]ME|X[X]X|HA[C]K)\b/, advice: "resolve it or file an issue" },
   { pattern: /\b(describe|it|test)\.only\(/, advice: "remove .only" },
-  // Only protos has entry points that extend each other and the generated message types.
+  // `export *` is allowed only in protos, whose entry points re-export each other and the generated message types.
   {
     pattern: /^export (type )?\* from "(?!\.\/(gen\/|(calls|codecs|contract)\.ts))/,
     advice: "list the exported names",

@@ -105,7 +105,7 @@ export const runs: readonly ExploreRun[] = [
 
 const nameWidth = 24;
 
-/** Whether a state limit below the run's own stopped it early. */
+/** Whether the run stopped early because `--states` is below its own state limit. */
 export function isCutShort({ statesMax }: ExploreRun, { ended }: Exploration, bound: number): boolean {
   return ended === "states" && bound < statesMax;
 }

@@ -23,7 +23,7 @@ export async function layOutImage(tarball: string, context: string): Promise<voi
   const pod = join(image, "opt/quorate-pod");
   cpSync(join(root, "deploy/src/pod"), pod, { recursive: true, filter: (file) => !file.endsWith(".test.ts") });
   writeFileSync(join(pod, "package.json"), '{"type":"module"}');
-  // Set explicitly, because Git records only the executable bit.
+  // Set the file modes explicitly, because Git records only the executable bit.
   for (const name of ["quorate", "quorate-pod"]) chmodSync(join(image, "usr/local/bin", name), 0o755);
   mkdirSync(join(context, "volumes/data"), { recursive: true });
   // Writable by group 0, which includes the arbitrary user IDs that some platforms assign.

@@ -41,7 +41,7 @@ export const descriptors: Readonly<Record<string, Readonly<Record<string, string
 `;
 }
 
-/** One part per declaration, so that a diff names what changed. */
+/** Encodes each declaration as a separate base64 string, so that a diff shows which one changed. */
 function partsOf(header: object, declarations: readonly ReflectionObject[]): Record<string, string> {
   const toBase64 = (part: object): string =>
     Buffer.from(FileDescriptorProto.encode(FileDescriptorProto.fromObject(part)).finish()).toString("base64");

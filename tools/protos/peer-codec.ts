@@ -11,7 +11,7 @@ const scalarTypes: Readonly<Record<string, { type: string; method: string; zero:
 
 /** Returns the source of `packages/transport-grpc/src/gen/peer-codec.ts`. */
 export function peerCodecModule(roots: readonly Type[]): string {
-  // Iteration also visits the nested messages that are added.
+  // Iterating over the set also visits the nested messages that are added meanwhile.
   const messages = new Set(roots);
   for (const { fieldsArray } of messages) {
     for (const { resolvedType: type } of fieldsArray) if (isMessage(type) && type.name !== "Copies") messages.add(type);

@@ -4,6 +4,6 @@ import { expect, it } from "vitest";
 import { root } from "../workspace.ts";
 import { pages } from "./pages.ts";
 
-it.each(Object.entries(pages))("%s is up to date", async (path, render) => {
+it.each(Object.entries(pages))("the generated page %s is up to date", async (path, render) => {
   expect(readFileSync(join(root, path), "utf8"), "run `npm run reference`").toBe(await render());
 });

@@ -3,7 +3,7 @@ import type { HttpError } from "../../apps/node/src/http/problem.ts";
 import type { StoreErrorCode } from "../../packages/store-level/src/index.ts";
 import type { ErrorReason } from "../../packages/services/src/base/error.ts";
 
-// The cause or remedy of each reason, as Markdown. The types make the compiler report a reason that is missing.
+// The cause or remedy of each error reason, as Markdown. The types make the compiler report a reason that is missing.
 
 /** Reasons that a node returns on every interface. */
 export const nodeReasons: Readonly<Record<ErrorReason, string>> = {

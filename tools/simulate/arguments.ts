@@ -78,7 +78,7 @@ function parsePlan(json: string): Readonly<Record<string, unknown>> {
     const value: unknown = JSON.parse(json);
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return { ...value };
   } catch {
-    // Reported below.
+    // Invalid JSON is reported by the usage error below.
   }
   throw new UsageError(`--plan is ${json}; give a JSON object with parts of a plan, such as {"changes":1}`);
 }

@@ -72,7 +72,7 @@ async function showFindings(summary: Summary): Promise<void> {
   for (const finding of findings) console.log(findingText(finding));
   const [first] = findings;
   if (first === undefined) return;
-  // Nondeterminism shows only in a second run, so each smaller plan must run twice too.
+  // Nondeterminism shows only in a second run, so each candidate plan must also run twice during shrinking.
   const run = first.invariant === sameTrace ? runTwice : runSeed;
   const failed = await run(first.seed);
   if (failed.violation === undefined) return;

@@ -1,6 +1,9 @@
 import { type SeedResult, type Summary, allSituations, differenceOf, planOfSeed, sumOf } from "@quorate/simulator";
 
-/** This many seeds must reach every situation; otherwise the simulator has lost coverage. */
+/**
+ * A run of this many seeds must reach every situation that the simulator tracks for coverage. Otherwise the simulator
+ * has lost coverage.
+ */
 const enoughSeeds = 5_000;
 /** The maximum number of unreached situations to list for a smaller run, where some are expected. */
 const missingShown = 10;

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "@quorate/primitives";
 
-/** Selects the set of cells and the length of each measurement. */
+/** Selects which benchmark cells (workloads with fixed parameters) run, and how long each is measured. */
 export type Mode = "quick" | "normal" | "full";
 
 /** The parsed command line. */
@@ -9,7 +9,7 @@ export interface Arguments {
   readonly mode: Mode;
   /** The output directory; undefined for apps/bench/results. */
   readonly results: string | undefined;
-  /** Undefined for the mode's default. */
+  /** How often each benchmark is repeated; undefined for the mode's default. */
   readonly repetitions: number | undefined;
   /** Selects the cells whose name matches one of these patterns; `*` is a wildcard. */
   readonly only: readonly string[];

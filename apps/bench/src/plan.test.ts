@@ -8,30 +8,30 @@ function planFor(...given: string[]): Plan {
   return buildPlan(read);
 }
 
-it("gives every cell a unique id", () => {
+it("buildPlan gives every benchmark a unique id", () => {
   for (const mode of ["--quick", "--full"]) {
     const ids = planFor(mode).cells.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
   }
 });
 
-it("defaults to five repetitions, or one with --quick, unless --repetitions is given", () => {
+it("buildPlan defaults to five repetitions, or one with --quick, unless --repetitions is given", () => {
   expect(planFor().repetitions).toBe(5);
   expect(planFor("--quick").repetitions).toBe(1);
   expect(planFor("--quick", "--repetitions", "3").repetitions).toBe(3);
 });
 
-it("selects only the cells that match --only", () => {
+it("buildPlan selects only the benchmarks that match --only", () => {
   const ids = planFor("--only", "put/1/*", "--only", "faults").cells.map(({ id }) => id);
   expect(ids).toEqual(["put/1/128B", "faults"]);
 });
 
-it("lists the available cells in the error if --only matches none", () => {
+it("buildPlan lists the available benchmarks in its error if --only matches none", () => {
   expect(() => planFor("--quick", "--only", "faults")).toThrow(UsageError);
   expect(() => planFor("--quick", "--only", "faults")).toThrow("put/256/128B");
 });
 
-it("includes every combination of operation, concurrency and value size in a full run", () => {
+it("buildPlan includes every combination of operation, concurrency and value size in a full run", () => {
   const ids = planFor("--full").cells.map(({ id }) => id);
   for (const operation of ["put", "get", "modify", "mixed", "hot"]) {
     for (const inFlight of [1, 16, 64, 256, 1024]) {

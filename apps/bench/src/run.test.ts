@@ -24,7 +24,7 @@ function runCells(cells: readonly Cell[], mode: Plan["mode"] = "full"): Promise<
   return runPlan(plan, { folder, log: (line) => logged.push(line) });
 }
 
-it("reports a failed cell and still measures the others", async () => {
+it("runPlan reports a failed benchmark and still measures the others", async () => {
   const broken = cellOf("put/1/128B", () => Promise.reject(new Error("no quorum")));
   const good = cellOf("get/1/128B", async ({ record }) => record(sampleOf("quorate session", 1, 5)));
   expect(await runCells([broken, good])).toEqual(["put/1/128B"]);
@@ -32,7 +32,7 @@ it("reports a failed cell and still measures the others", async () => {
   expect(readFileSync(join(folder, "full.txt"), "utf8")).toMatch(/get\/1\/128B +quorate session/);
 });
 
-it("skips the cells that an earlier full run finished", async () => {
+it("runPlan skips the benchmarks that an earlier full run finished", async () => {
   let runs = 0;
   const good = cellOf("get/1/128B", async ({ record }) => {
     runs += 1;
@@ -45,7 +45,7 @@ it("skips the cells that an earlier full run finished", async () => {
   expect(readFileSync(join(folder, "full.txt"), "utf8")).toMatch(/get\/1[^]*put\/1/);
 });
 
-it("writes a table, a JSON file with every sample, and a chart", async () => {
+it("runPlan writes a table, a JSON file with every sample, and a chart", async () => {
   await runCells([cellOf("get/1/128B", async ({ record }) => record(sampleOf("quorate session", 1, 5)))], "quick");
   expect(readdirSync(folder).toSorted()).toEqual(["quick.json", "quick.svg", "quick.txt"]);
   const { machine, cells } = JSON.parse(readFileSync(join(folder, "quick.json"), "utf8")) as Record<string, unknown>;

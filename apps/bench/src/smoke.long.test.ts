@@ -33,7 +33,7 @@ async function measureOnce(cell: Cell): Promise<readonly Sample[]> {
 }
 
 it.each(["put", "get", "modify"] as const)(
-  "measures a %s with every contender that is installed",
+  "the benchmark measures a %s with every installed system and load generator",
   async (operation) => {
     const samples = await measureOnce(throughputCell(operation, 4, 128));
     expect(samples.map(({ contender }) => contender)).toEqual(contendersFor({ operation, inFlight: 4 }, { tools }));
@@ -47,7 +47,7 @@ it.each(["put", "get", "modify"] as const)(
 );
 
 it.each(applications)(
-  "measures $title without a failure, and counts rounds and syncs",
+  "the benchmark measures $title without a failure, and counts replication rounds and disk syncs",
   async (application) => {
     const samples = await measureOnce(
       applicationCell({ ...application, keys: Math.min(application.keys, 50), inFlight: 3 }),

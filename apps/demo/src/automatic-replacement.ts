@@ -2,7 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type AutopilotAttempt, connect } from "@quorate/client";
 import type { Cluster } from "./cluster.ts";
 
-/** Far below a production setting, which must outlast a reboot. */
+/**
+ * How long a voter is down before autopilot replaces it. A production setting is much longer, because it must outlast a
+ * reboot.
+ */
 const REPLACE_AFTER_MS = 2_000;
 const REPLACED_WITHIN_MS = 60_000;
 const POLL_MS = 100;

@@ -76,7 +76,7 @@ describe("checkLaunches", () => {
   const reported = { Lee: ["l1"], Ross: ["l1"] };
   const launchesBy = (launchedBy: readonly string[] | null) => [{ id: "l1", state: { signed: [], launchedBy } }];
 
-  it("passes if two different generals signed the launch", () => {
+  it("passes if two different clients signed off a missile launch", () => {
     expect(failedClaims(checkLaunches(launchesBy(["Ross", "Lee"]), reported))).toEqual([]);
   });
 
@@ -89,7 +89,7 @@ describe("checkLaunches", () => {
     },
   );
 
-  it("fails if a launch that was reported to a general is undone or missing", () => {
+  it("fails if a missile launch that was reported to a client is undone or missing", () => {
     const claim = "every launch reported to a client happened";
     expect(failedClaims(checkLaunches(launchesBy(null), reported))).toContain(claim);
     expect(

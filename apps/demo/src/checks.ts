@@ -16,7 +16,7 @@ export interface Check {
 /** The states of the counters by id, as one node read them. */
 export type Counters = Readonly<Record<string, CounterState>>;
 
-/** The final state of a launch. */
+/** The final state of one instance of the missile launch state machine. */
 export interface Launch {
   readonly id: string;
   readonly state: LaunchState;
@@ -76,7 +76,10 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
   ];
 }
 
-/** Checks that every launch had two different generals, and that every launch reported to a general happened. */
+/**
+ * Checks that every missile launch was signed off by two different clients ("generals"), and that every launch reported
+ * to a client happened.
+ */
 export function checkLaunches(
   launches: readonly Launch[],
   launchedByGeneral: Readonly<Record<string, readonly string[]>>,
@@ -105,7 +108,9 @@ export function checkLaunches(
   ];
 }
 
-/** Checks two orders with a time limit: the one with a second sign-off launched, and the other expired. */
+/**
+ * Checks two missile launch orders with a time limit: the one with a second sign-off launched, and the other expired.
+ */
 export function checkOrders(signed: LaunchState, unsigned: LaunchState): Check {
   const wrong = [
     ...(signed.launchedBy === null ? ["the order that was signed in time was not launched"] : []),

@@ -30,7 +30,7 @@ export async function readCounters(
   return byNode;
 }
 
-/** Reads launches, spreading them over the clients. */
+/** Reads the states of the missile launch instances, spreading the reads over the clients. */
 export async function readLaunches(clients: readonly Client[], ids: readonly string[]): Promise<readonly Launch[]> {
   const launches = await mapConcurrently(ids, READ_CONCURRENCY, async (id, index) => {
     const client = clients[index % clients.length];

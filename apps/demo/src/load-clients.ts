@@ -14,7 +14,7 @@ export interface LoadResult {
 
 /** The clients that generate the load. Each prefers one node and fails over to the others. */
 export interface LoadClients {
-  /** Starts a general that connects through this node. */
+  /** Starts a client ("general") that signs off missile launches through this node. */
   addGeneral(general: string, node: string): void;
   /** Starts a client that increments the counters through this node until the load ends. */
   addIncrements(node: string): void;

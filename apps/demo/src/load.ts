@@ -27,12 +27,16 @@ export interface LoadOptions {
 
 /** The timeout of an operation. */
 const OPERATION_MS = 5_000;
-/** The think time between a general's operations. Without it there would be thousands of launches per second. */
+/**
+ * The think time between the operations of a sign-off client. Without it there would be thousands of missile launches
+ * per second.
+ */
 const THINKING_MS = 4;
 const AFTER_FAILURE_MS = 20;
 
 /**
- * Alternates `unsign` and `sign` until a launch happens, then moves to the next. Resolves with the observed launches.
+ * Alternates `unsign` and `sign` on one missile instance until it launches, then moves to the next instance. Resolves
+ * with the launches that it observed.
  */
 export async function runGeneral(general: string, client: Client, options: LoadOptions): Promise<readonly string[]> {
   const { statistics, now, stop } = options;
@@ -54,7 +58,7 @@ export async function runGeneral(general: string, client: Client, options: LoadO
   return launched;
 }
 
-/** The id of the n-th launch, from 1. */
+/** The instance ID of the n-th missile launch, counting from 1. */
 export function launchId(number: number): string {
   return `launch-${String(number).padStart(5, "0")}`;
 }

@@ -9,7 +9,7 @@ import { formatCheck, formatPhase, summarizePhases, writeReport } from "./report
 import { COUNTERS, type RunResult, runScenario } from "./scenario.ts";
 
 interface Options {
-  /** Absolute; undefined without `--report`. */
+  /** The absolute path of the report file; undefined without `--report`. */
   readonly report: string | undefined;
   readonly keep: boolean;
   readonly tls: boolean;

@@ -23,7 +23,7 @@ export interface Exit {
 export interface NodeOptions {
   readonly name: string;
   readonly directory: string;
-  /** Besides `--name`, `--data-dir` and the listen URLs, which default to port 0 on loopback. */
+  /** The flags besides `--name`, `--data-dir` and the listen URLs, which default to port 0 on loopback. */
   readonly flags: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   /** The script of another release's `quorate`; by default that of this workspace. */

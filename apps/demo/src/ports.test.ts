@@ -3,9 +3,9 @@ import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { freePort } from "./ports.ts";
 
-it("does not return a reserved port to a second process, even if nothing listens on it", async () => {
+it("freePort does not return a reserved port to a second process, even if nothing listens on it", async () => {
   const port = await freePort();
-  // The first candidate of the other process is the same port.
+  // Make the other process try the reserved port first.
   const program = `
     const { freePort } = await import(${JSON.stringify(new URL("ports.ts", import.meta.url).href)});
     const { random } = Math;

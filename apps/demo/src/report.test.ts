@@ -40,7 +40,7 @@ describe("demo report", () => {
     ]);
   });
 
-  it("finds the longest pause of all phases", () => {
+  it("shows the longest client stall of all phases", () => {
     expect(summarizePhases(PHASES)).toEqual({ operations: 105, longestPauseMs: 900, longestPauseClient: "Ross" });
   });
 

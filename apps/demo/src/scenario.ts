@@ -54,7 +54,7 @@ interface Changes {
 export const COUNTERS: readonly string[] = ["north", "east", "south", "west"];
 
 const STEADY_MS = 9_000;
-/** Two orders whose time limit ends after the node of one general has been killed. */
+/** The IDs of two missile launch orders whose time limit ends after the node of one signer has been killed. */
 const ORDERS = { signed: "order-signed", unsigned: "order-unsigned" } as const;
 const ORDER_MS = 12_000;
 /** The minimum length of a phase, so that every client can make progress in it. */
@@ -63,7 +63,7 @@ const CHANGE_MS = 60_000;
 /** The timeout for finding a node that accepts a membership change. */
 const FIND_MS = 10_000;
 const REMOVED_EXIT_MS = 20_000;
-/** A client of a dead node pauses for its operation timeout and a little more. */
+/** The longest acceptable stall. A client of a dead node stalls for its operation timeout and a little more. */
 const PAUSE_MAX_MS = 10_000;
 
 /** Runs the demo on the members n1, n2 and n3: load, a kill, four membership changes, an automatic replacement, and the checks. */
@@ -166,7 +166,7 @@ function createPhaseRunner({ now, stop, log, onPhase }: ScenarioContext, statist
   };
 }
 
-/** General Lee gives two orders that expire; General Ross signs one of them. */
+/** Creates two missile launch orders with a time limit. The client "Lee" signs both, and "Ross" signs only one. */
 async function createLaunchOrders(cluster: Cluster): Promise<void> {
   const client = connect({ endpoints: cluster.endpoints(), tls: cluster.tls });
   try {
@@ -216,7 +216,7 @@ async function runChecks(
   const clients = nodes.map(({ name }) => connect({ endpoints: cluster.endpoints(name), tls: cluster.tls }));
   try {
     const seen = Object.values(load.launchedByGeneral);
-    // The launch after the last one a general saw may have happened just when the load ended.
+    // The missile launch after the last one that a client observed may have happened just as the load ended.
     const count = Math.max(0, ...seen.map((ids) => ids.length)) + 1;
     const ids = Array.from({ length: count }, (_, index) => launchId(index + 1));
     const launches = await withTimeout("the launches to be read", CHANGE_MS, readLaunches(clients, ids));

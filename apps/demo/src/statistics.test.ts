@@ -27,7 +27,7 @@ describe("Statistics", () => {
     ]);
   });
 
-  it("reports the longest pause of a single client, even while other clients make progress", () => {
+  it("reports the longest stall of a single client, even while other clients make progress", () => {
     const statistics = createStatistics();
     statistics.beginPhase("one", 0);
     statistics.addClient("slow", 0);
@@ -37,7 +37,7 @@ describe("Statistics", () => {
     expect(statistics.phases()).toMatchObject([{ longestPauseMs: 500, longestPauseClient: "slow" }]);
   });
 
-  it("counts a pause in every phase that it overlaps, and in no other", () => {
+  it("counts a client's stall in every phase that it overlaps, and in no other", () => {
     const statistics = createStatistics();
     statistics.beginPhase("before", 0);
     statistics.addClient("a", 0);
@@ -52,7 +52,7 @@ describe("Statistics", () => {
     expect(statistics.phases().map(({ longestPauseMs }) => longestPauseMs)).toEqual([10, 100, 100, 100, 5]);
   });
 
-  it("counts the final pause of a client when the client is removed", () => {
+  it("counts the time since a client's last acknowledgement as a stall when the client is removed", () => {
     const statistics = createStatistics();
     statistics.beginPhase("one", 0);
     statistics.addClient("a", 0);

@@ -20,12 +20,12 @@ export interface Phase {
 /** Records the statistics of a run. The caller supplies all times, as monotonic milliseconds since the start. */
 export interface Statistics {
   beginPhase(name: string, atMs: number): void;
-  /** Registers a client, and starts timing its first pause. */
+  /** Registers a client, and starts timing the wait for its first acknowledgement. */
   addClient(client: string, atMs: number): void;
   /** Records an acknowledged operation. */
   acknowledge(client: string, atMs: number): void;
   recordFailure(outcome: FailedOutcome): void;
-  /** Unregisters a client, and ends its last pause. */
+  /** Unregisters a client, and records the time since its last acknowledgement as a pause. */
   removeClient(client: string, atMs: number): void;
   /** Ends the last phase. */
   end(atMs: number): void;

@@ -9,8 +9,8 @@ const hosts = [name, `${name}.${namespace}`, `${name}.${namespace}.svc`, `${name
 
 const fromPodField = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
 /**
- * A variable can refer only to earlier ones, and kustomize prepends the variables it adds, so the TLS patch repeats
- * these.
+ * The environment variables that identify the pod. A variable can refer only to earlier ones, and kustomize prepends
+ * the variables it adds, so the TLS patch repeats these.
  */
 export const podIdentityEnv: NonNullable<IContainer["env"]> = [
   { name: "NAMESPACE", ...fromPodField("metadata.namespace") },

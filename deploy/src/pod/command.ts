@@ -71,7 +71,7 @@ export async function listMembers(quorate: Cli, endpoints: readonly string[]): P
   return (JSON.parse(result.stdout) as { readonly members: readonly Member[] }).members;
 }
 
-/** Also resolves if there is no such member. */
+/** Removes a member. Also resolves if there is no such member. */
 export async function removeMember(quorate: Cli, endpoints: readonly string[], name: string): Promise<void> {
   const result = await quorate(["member", "remove", name], endpoints, changeTimeoutMs);
   if (result.code !== 0 && !result.stderr.includes("MEMBER_NOT_FOUND"))

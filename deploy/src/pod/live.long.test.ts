@@ -11,7 +11,7 @@ import { expect, it } from "vitest";
 const run = promisify(execFile);
 const quorate = ["--conditions=@quorate/source", join(import.meta.dirname, "../../../apps/node/src/main.ts")];
 
-it("passes the liveness and health probes against a server that requires a client certificate", {
+it("the container's liveness and health probes succeed against a server that requires a client certificate", {
   timeout: 30_000,
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-live-"));

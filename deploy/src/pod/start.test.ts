@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { otherPodUrls } from "./bootstrap.ts";
 import { prepareStart } from "./start.ts";
 
-it("pod 0 with an empty volume joins the surplus pods of a scale-down instead of forming a second cluster", async () => {
+it("pod 0 with an empty volume joins the pods that a scale-down is removing instead of forming a second cluster", async () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-pod-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const pod = { name: "quorate-0", url: "http://quorate-0:4270" };

@@ -46,7 +46,7 @@ describe("an order", () => {
     expect(mail).toEqual(["Order 1 has expired"]);
   });
 
-  it("that is paid keeps its stock, although a node and the worker were down", async () => {
+  it("keeps its stock once it is paid, even if a node and the worker were down", async () => {
     await using cluster = await testCluster({ machines });
     const { client } = cluster;
     const { charges, mail, worker } = await openShop(cluster);
@@ -65,7 +65,7 @@ describe("an order", () => {
     expect(mail).toEqual(["Order 1 is paid"]);
   });
 
-  it("whose card is declined stays open until it expires", async () => {
+  it("stays open until it expires if its card is declined", async () => {
     await using cluster = await testCluster({ machines });
     const { client } = cluster;
     await openShop(cluster);
@@ -82,7 +82,7 @@ describe("an order", () => {
     await expect(pay(client, "1")).rejects.toMatchObject({ refusal: { code: "WRONG_STATUS" } });
   });
 
-  it("for more than the stock is sold out", async () => {
+  it("is marked as sold out if it exceeds the stock", async () => {
     await using cluster = await testCluster({ machines });
     await openShop(cluster);
     await place(cluster.client, "1", 6);
@@ -92,7 +92,7 @@ describe("an order", () => {
 });
 
 // A simulation runs many seeds, which can exceed the default timeout of 5 seconds.
-describe("under faults", { timeout: 120_000 }, () => {
+describe("the shop under simulated faults", { timeout: 120_000 }, () => {
   const ids = ["1", "2", "3"];
 
   /** Three orders compete for the stock. Some of the successful ones are paid, and the others expire. */
@@ -115,11 +115,11 @@ describe("under faults", { timeout: 120_000 }, () => {
     expect(charges.size, "charges").toBe(paid);
   }
 
-  it("stock is conserved, and each paid order is charged once", async () => {
+  it("conserves stock and charges each paid order once", async () => {
     await simulate({ machines, seeds: 10, scenario, invariant });
   });
 
-  it("a charge that ignores the effect ID is made twice", async () => {
+  it("charges a card twice if the effect ID is not used as the idempotency key", async () => {
     const ignoringEffectId = (payments: Payments): Payments => {
       let requests = 0;
       return { charge: (card, cents) => payments.charge(card, cents, `request-${++requests}`) };

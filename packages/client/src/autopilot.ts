@@ -83,7 +83,7 @@ export interface Autopilot {
   ): Promise<AutopilotStatus>;
   /** Stops autopilot from starting membership changes. A change that has already started continues. */
   pause(options?: CallOptions): Promise<AutopilotStatus>;
-  /** Ends a pause. */
+  /** Lets a paused autopilot start membership changes again. */
   resume(options?: CallOptions): Promise<AutopilotStatus>;
   /** Turns autopilot off, and deletes its settings and history. */
   disable(options?: CallOptions): Promise<AutopilotStatus>;

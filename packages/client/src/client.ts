@@ -363,7 +363,7 @@ function checkOptions(options: ConnectOptions): void {
 function checkFlag(name: string, flag: unknown, byDefault: boolean): boolean {
   if (flag === undefined) return byDefault;
   if (typeof flag === "boolean") return flag;
-  // Programs that are older than the option may pass a field of their own with this name.
+  // Only warn, because programs written before this option existed may pass an unrelated field with the same name.
   warnOnce(`\`${name}\` must be true or false, got ${typeName(flag)}; it is ignored`);
   return byDefault;
 }

@@ -314,7 +314,7 @@ export function memberOf(member: MemberReceived): Member {
   return { name, storeId, peerUrl, ...placementOf(member), ...(neverPromote === true && { neverPromote }) };
 }
 
-/** The role and zone of a response, without those that the node did not report. */
+/** Returns a member's role and zone, omitting those that the node did not report. */
 export function placementOf({ role, zone }: Pick<MemberReceived, "role" | "zone">): Pick<Member, "role" | "zone"> {
   return { ...(role === "" ? {} : { role: role as MemberRole }), ...(zone === "" ? {} : { zone }) };
 }

@@ -28,7 +28,7 @@ export interface Failure {
   readonly name?: string;
   /** The transition that failed. An effect has one only if its `onDone` or `onError` transition failed. */
   readonly transition?: string;
-  /** The input of that transition, or otherwise of the effect. */
+  /** The input of the failed transition, or of the effect if no transition failed. */
   readonly input?: Json;
   /** The receiver of the message. */
   readonly to?: { readonly machine: string; readonly id: string };

@@ -86,7 +86,7 @@ export class FakeNode {
   readonly calls: string[] = [];
   /** While true, calls are recorded but get no response, as with a paused process. */
   paused = false;
-  /** The owner hint that is sent with every session response. */
+  /** The URL that every session response suggests as the node to send writes to. */
   ownerUrl = "";
   /** The result of health checks. */
   isServing = true;

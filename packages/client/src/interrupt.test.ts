@@ -30,26 +30,26 @@ describe("an operation's deadline", () => {
     expect(get).toBeLessThanOrEqual(375);
   });
 
-  it("gives outcome not-applied if it expires before the request is sent", async () => {
+  it("fails the operation with outcome not-applied if it expires before the request is sent", async () => {
     const error = await rejectionOf(connectTo([await silentServerUrl()], { timeoutMs: 200 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "not-applied", retryable: true, code: 4 });
   });
 
-  it("gives UNREACHABLE if it expires while no endpoint accepts connections", async () => {
+  it("fails the operation with UNREACHABLE if it expires while no endpoint accepts connections", async () => {
     const client = connectTo([await unusedUrl(), await unusedUrl()], { timeoutMs: 300 });
     const error = await rejectionOf(client.put("k", "v"));
     expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 });
     expect(error.message).toMatch(/^no endpoint accepts connections \(\d+ attempts in \d+ ms\); nothing was applied$/);
   });
 
-  it("gives outcome unknown if it expires after a write was sent", async () => {
+  it("fails a write with outcome unknown if it expires after the write was sent", async () => {
     const [node] = await startFakeNodes(1);
     node.on["Put"] = neverRespond;
     const error = await rejectionOf(connectTo([node], { timeoutMs: 300 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "unknown", retryable: false, code: 4 });
   });
 
-  it("gives outcome not-applied if it expires during a read", async () => {
+  it("fails a read with outcome not-applied if it expires during the read", async () => {
     const [node] = await startFakeNodes(1);
     node.on["Get"] = neverRespond;
     const error = await rejectionOf(connectTo([node], { timeoutMs: 300 }).get("k"));
@@ -147,7 +147,7 @@ describe("an operation's AbortSignal", () => {
     if (!FakeNode.hasSessions) await ended;
   });
 
-  it("gives outcome not-applied if aborted during a read", async () => {
+  it("fails a read with outcome not-applied if aborted during the read", async () => {
     const [node] = await startFakeNodes(1);
     const stop = new AbortController();
     node.on["Get"] = () => {

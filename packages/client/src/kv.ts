@@ -103,7 +103,10 @@ export class KeyValue {
     return { revision, version };
   }
 
-  /** Uses the operations of release 0.2.0 wherever they can express the options, so that a rolling upgrade does not interrupt writes. */
+  /**
+   * Sends a put. Uses operations that release 0.2.0 supports wherever they can express the options, so that a rolling
+   * upgrade does not interrupt writes.
+   */
   private write(
     name: string,
     put: { readonly kind: "put"; readonly key: string; readonly value: Buffer },

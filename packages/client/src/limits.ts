@@ -19,13 +19,19 @@ export const readAttemptMs = 1_250;
 /** An endpoint that sends nothing for this long while a write is pending is avoided for new operations. */
 export const silenceMs = 1_000;
 
-/** A write requires a response from its endpoint within this period, or else a liveness check first. */
+/**
+ * How long a response proves that an endpoint is alive. After that, a write to the endpoint is preceded by a liveness
+ * check.
+ */
 export const livenessValidMs = 2_000;
 
 /** The timeout of the liveness check that precedes a write. */
 export const livenessCheckTimeoutMs = 1_000;
 
-/** A write is not sent with less time remaining than this, or than a fifth of its timeout if that is less. */
+/**
+ * The minimum time that must remain before the deadline for a write to be sent. It is capped at a fifth of the write's
+ * timeout.
+ */
 export const writeReserveMs = 1_000;
 
 /**
@@ -47,8 +53,8 @@ export const avoidForeignMs = 60_000;
 export const failbackIntervalMs = 30_000;
 
 /**
- * How long writes follow a hint about the owner of their keys. They then return to the preferred endpoint, which
- * repeats the hint if it still applies.
+ * How long writes go directly to the node that a response named as the owner of their keys. They then return to the
+ * preferred endpoint, which names the owner again if necessary.
  */
 export const ownerHintTtlMs = 30_000;
 
@@ -90,13 +96,13 @@ export const requestBytesMax = 4_259_840;
  */
 export const proxiedStreamBytesMax = 1_048_576;
 
-/** A call accepts no more messages while this many bytes are unsent. */
+/** A streaming call accepts no more messages while this many bytes are waiting to be sent. */
 export const unsentBytesMax = 4_194_304;
 
 /** The idle timeout of a session. The next operation opens a new one. */
 export const sessionIdleMs = 1_000;
 
-/** The minimum interval between a session's deadline checks, and so the most by which a timeout is late. */
+/** The minimum interval between a session's deadline checks. A timeout can be reported late by up to this much. */
 export const sweepMs = 10;
 
 /** The delay before reconnecting to an endpoint after a failed connection attempt. */

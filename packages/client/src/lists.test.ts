@@ -64,7 +64,7 @@ describe("listing keys", () => {
     });
   });
 
-  it("with snapshot() returns entries in the order of the requested keys", async () => {
+  it("returns entries in the order of the requested keys when they are read with snapshot()", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     await client.put("b", "2");

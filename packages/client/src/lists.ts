@@ -76,7 +76,9 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
   }
 }
 
-/** An older node ignores the unknown request field, which would make every key look permanent. */
+/**
+ * Creates the error for an older node that ignores `withTtl`, which would otherwise make every key appear permanent.
+ */
 function ttlUnsupportedError(): QuorateError {
   return createError("UNIMPLEMENTED", "the node cannot list TTLs; withTtl requires a release later than 0.2.0");
 }
@@ -145,7 +147,10 @@ interface Page<Listed> {
   readonly mark: string;
 }
 
-/** Yields whole pages, because passing each entry through two generators costs more than the node spends on it. */
+/**
+ * Fetches the pages of a listing on demand. Yields whole pages, because passing each entry through two generators would
+ * cost more than the node spends on it.
+ */
 async function* iteratePages<Listed>(
   options: ListOptions,
   fetchPage: (page: ListPart) => Promise<Page<Listed>>,

@@ -41,7 +41,7 @@ async function startTcpProxy(target: string) {
   };
 }
 
-it("completes a read sent during a partition once it heals, even if the old connection stays dead", async () => {
+it("a read sent during a network partition completes once the partition heals, even if the old connection stays dead", async () => {
   const [node] = await startFakeNodes(1);
   const proxy = await startTcpProxy(node.url);
   // The fake node advertises no other URL, so all traffic goes through the proxy.

@@ -31,13 +31,13 @@ export interface PendingEffect {
   readonly error?: string;
 }
 
-/** The work that a state machine instance has left for later. */
+/** The pending alarms, messages and effects of a state machine instance. */
 export interface PendingWork {
-  /** Ordered by due time. */
+  /** The pending alarms, ordered by due time. */
   readonly alarms: readonly PendingAlarm[];
-  /** In the order in which they were sent. */
+  /** The undelivered messages, in the order in which they were sent. */
   readonly messages: readonly PendingMessage[];
-  /** In the order in which they were started. */
+  /** The pending effects, in the order in which they were started. */
   readonly effects: readonly PendingEffect[];
 }
 

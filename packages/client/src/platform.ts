@@ -15,7 +15,7 @@ export interface Platform {
   uuid(): string;
   setTimeout(callback: () => void, delayMs: number): Timer;
   setInterval(callback: () => void, delayMs: number): Timer;
-  /** Cancels a timer of either kind. */
+  /** Cancels a timeout or an interval. */
   clear(timer: Timer | undefined): void;
   /** Runs the callback at the end of the current turn of the event loop. */
   defer(callback: () => void): void;

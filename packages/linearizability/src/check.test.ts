@@ -43,7 +43,7 @@ describe("checkHistory", () => {
     expect(check([unknownWrite(1, 0), read(1, 50, 51), write(2, 52, 53), read(1, 60, 61)]).kind).toBe("violation");
   });
 
-  it("does not let an unknown operation take effect before its call", () => {
+  it("does not let an operation with an unknown outcome take effect before its call", () => {
     expect(check([read(1, 0, 5), unknownWrite(1, 6)]).kind).toBe("violation");
   });
 
@@ -68,7 +68,7 @@ describe("checkHistory", () => {
     expect(check([...history, read(7, 0, 1, "wrong")], 50)).toMatchObject({ kind: "violation", key: "wrong" });
   });
 
-  it("decides a counter with 40 unknown adds of the same amount in a few thousand steps", () => {
+  it("checks a counter history with 40 identical adds of unknown outcome in a few thousand steps", () => {
     const history: Operation<CounterInput, number | null>[] = Array.from({ length: 40 }, (_, call) => {
       return { client: `c${call}`, input: { kind: "add", amount: 1 }, call, outcome: "unknown" };
     });
@@ -84,7 +84,7 @@ describe("checkHistory", () => {
     );
   });
 
-  it("decides a register with 40 unknown writes, of which any may have been the last", () => {
+  it("reaches a verdict for a register with 40 writes of unknown outcome, any of which may have been the last", () => {
     const writes = Array.from({ length: 40 }, (_, value) => unknownWrite(value + 1, value));
     expect(check([...writes, read(33, 50, 51), read(7, 60, 61)], 20_000).kind).toBe("linearizable");
     expect(check([...writes, read(33, 50, 51), read(7, 60, 61), read(33, 70, 71)], 20_000).kind).toBe("violation");

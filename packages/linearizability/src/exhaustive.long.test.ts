@@ -172,7 +172,8 @@ describe("counterexample shrinking", () => {
           expect(isLinearizable(model, part)).toBe(false);
           expect(isLinearizable(model, relaxAllExcept(part))).toBe(false);
           for (const operation of part) {
-            // Operations that were still open when the stuck operation returned need not be linearized yet.
+            // Operations that were still in progress when the non-linearizable operation returned need not be
+            // linearized yet.
             const freed = relaxAllExcept(part.filter((other) => other !== operation));
             const until = freed.filter(
               ({ outcome, return: end }) => outcome === "unknown" || (end ?? 0) <= endOf(stuck),

@@ -5,7 +5,7 @@ export interface Bar<Input, Output> {
   readonly operation: Operation<Input, Output>;
   readonly row: number;
   readonly from: number;
-  /** Undefined if the operation may take effect at any later time. */
+  /** The column in which the bar ends. Undefined if the operation may take effect at any later time. */
   readonly to: number | undefined;
 }
 
@@ -13,7 +13,10 @@ export interface Bar<Input, Output> {
 export interface Layout<Input, Output> {
   readonly bars: readonly Bar<Input, Output>[];
   readonly columns: readonly number[];
-  /** One per row; a client whose operations overlap has several rows, named once. */
+  /**
+   * The client name of each row. If a client has several rows because its operations overlap, only the first has a
+   * name.
+   */
   readonly rowNames: readonly (string | undefined)[];
 }
 

@@ -2,7 +2,7 @@ import type { Operation } from "./operation.ts";
 
 /** One step of a linearization. */
 export interface Placed<State, Input, Output> {
-  /** The operation. */
+  /** The operation that is linearized at this step. */
   readonly operation: Operation<Input, Output>;
   /** The object's state after the operation. */
   readonly state: State;

@@ -44,7 +44,8 @@ export function buildViolation<State, Input, Output>(
 }
 
 /**
- * Returns the shrink budget. Proving that a few writes conflict takes time quadratic in the number of relaxed writes.
+ * Returns the step limits for shrinking a counterexample. Proving that a few writes conflict takes time quadratic in
+ * the number of other writes, which are treated as unknown.
  */
 function shrinkBoundsFor(count: number, { steps, statesMax }: SearchCost): ShrinkBounds {
   const square = 4 * Math.min(count, countMax) ** 2;

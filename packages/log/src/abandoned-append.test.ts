@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Batcher, type BatchItem } from "./batches.ts";
 
-it("leaves no unhandled rejection when the batch of a cancelled append fails", async () => {
+it("a cancelled append leaves no unhandled rejection when its batch fails", async () => {
   const onRejection = vi.fn<(error: unknown) => void>();
   process.on("unhandledRejection", onRejection);
   onTestFinished(() => void process.off("unhandledRejection", onRejection));

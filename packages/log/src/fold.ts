@@ -62,7 +62,7 @@ export class Fold {
   private readonly id: string;
   private readonly journal: Journal;
   private readonly snapshotKey: string;
-  /** The machine version of a snapshot that records none; undefined if it is not known. */
+  /** The machine version to assume for a snapshot that does not record one. Undefined if it is not known. */
   private readonly legacySnapshotVersion: number | undefined;
   private cached: ReplayState | undefined;
 
@@ -87,7 +87,8 @@ export class Fold {
       const cached = this.cached;
       if (cached !== undefined) {
         const evaluation = this.evaluate(cached, commands);
-        // Without events there is no write to validate the results, so they count only after catching up.
+        // If the commands produce no events, no write confirms that the cached state is current, so their results are
+        // valid only after catching up with the log.
         if (evaluation.events.length === 0 && isCurrent) return evaluation;
         const version = versionOf(this.definition);
         if (

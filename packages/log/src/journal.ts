@@ -30,11 +30,14 @@ interface Bounds {
 
 /** The interval, in batches, at which the `reached` hint is updated. */
 const hintEvery = 1_000;
-/** After this many lost races in a row, a writer asks the others to pause and looks up the end of the log. */
+/**
+ * After a writer loses this many consecutive races for the next batch number, it asks the other writers to pause and
+ * looks up the end of the log.
+ */
 const lossesMax = 4;
 /**
- * The length of that pause, as a multiple of the pausing writer's last append. The starving writer has to read before
- * it can write.
+ * How long a writer pauses for a starving writer, as a multiple of the duration of its own last append. The starving
+ * writer has to read before it can write.
  */
 const pauseFactor = 3;
 /** The limits on the batches that a reader buffers before it checks the bounds. */
@@ -42,7 +45,10 @@ const chunkMax = 10_000;
 const chunkBytesMax = 4_194_304;
 /** The maximum number of concurrent deletes. */
 const deletesMax = 256;
-/** Every append reads the bounds, so the ids in them are limited to about 3 KiB. */
+/**
+ * The maximum number of trimmed batch IDs kept in the log's metadata. Every append reads the metadata, so they are
+ * limited to about 3 KiB.
+ */
 const trimmedIdsMax = 100;
 /**
  * A writer that was idle for longer reads the bounds before it writes. Otherwise it could be more than `trimmedIdsMax`
@@ -202,7 +208,10 @@ export class Journal {
     await deleteAll(pending);
   }
 
-  /** Records a lost race. A writer that never pauses would otherwise starve writers that have to read first. */
+  /**
+   * Records that another writer took the batch number first. After repeated losses, asks the other writers to pause,
+   * because a writer that never pauses would starve those that have to read first.
+   */
   private async recordLostRace(deadline: Deadline): Promise<"taken"> {
     if (++this.losses % lossesMax !== 0) return "taken";
     // The append was not applied, regardless of the outcome of this update.
@@ -211,7 +220,7 @@ export class Journal {
     return "taken";
   }
 
-  /** The ids of the last batches before this one. */
+  /** Reads the IDs of the last batches before batch number `end`. */
   private async readIdsBefore(end: number, options: CallOptions): Promise<Record<number, string>> {
     const ids: Record<number, string> = {};
     const first = Math.max(this.knownBegin, end - trimmedIdsMax);
@@ -228,8 +237,8 @@ export class Journal {
     const { begin = 0, reached = 0, late = 0, trimmedIds = {} } = to;
     const merge = (old: Bounds = initialBounds): Bounds => {
       const first = Math.max(old.begin, begin);
-      // Skip batches that a concurrent trim had already removed: the id read from such a key may belong to a late
-      // write.
+      // Skip batches that a concurrent trim had already removed: an ID read from such a key may belong to a delayed
+      // write that recreated it.
       const added = Object.entries(trimmedIds).filter(([number]) => Number(number) >= old.begin);
       const ids = [...Object.entries(old.trimmedIds ?? {}), ...added];
       const kept = ids.filter(([number]) => Number(number) >= first - trimmedIdsMax);
@@ -243,7 +252,7 @@ export class Journal {
     return (await this.client.update<Bounds>(this.boundsKey, merge, options)).value;
   }
 
-  /** Always yields at least one chunk. The last chunk may be empty. */
+  /** Reads batches in chunks of limited size. Always yields at least one chunk, and the last may be empty. */
   private async *readChunks(from: number, options: CallOptions): AsyncGenerator<readonly Batch[], void> {
     let [chunk, bytes]: [Batch[], number] = [[], 0];
     for await (const { key, value } of this.client.list(this.listOptionsFrom(from, options))) {
@@ -285,7 +294,7 @@ function parseBounds(value: Uint8Array | undefined): Bounds {
   return value === undefined ? initialBounds : (JSON.parse(decoder.decode(value)) as Bounds);
 }
 
-/** Reads only the start of a batch, so that a large or corrupt one does not hold up a trim. */
+/** Parses a batch's ID from the start of its value only, so that a large or corrupt batch does not block a trim. */
 function parseBatchId(value: Uint8Array): string | undefined {
   return /^\{"id":"(\d+)"/.exec(decoder.decode(value.subarray(0, 32)))?.[1];
 }

@@ -334,7 +334,7 @@ describe("an append that races with a trim", () => {
     expect(await countCopies()).toBe(1);
   });
 
-  it("is not confirmed by a second, slower trim that read its late write", async () => {
+  it("is not reported as applied because a second, slower trim read its delayed write", async () => {
     const { memory: cluster, producer, other, consume, copies: countCopies } = await createProducerAndConsumer();
     await other.append(["theirs"]);
     const [listing, written] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()];
@@ -358,7 +358,7 @@ describe("an append that races with a trim", () => {
     expect(await countCopies()).toBe(1);
   });
 
-  it("has an unknown outcome, and is not repeated, once its id is no longer recorded", async () => {
+  it("has an unknown outcome, and is not repeated, once the log no longer records its batch ID", async () => {
     const { producer, other, consume, before, copies: countCopies } = await createProducerAndConsumer();
     before("get log/notes/bounds", async () => {
       for (const note of notes(100)) await other.append([note]);
@@ -369,7 +369,7 @@ describe("an append that races with a trim", () => {
     expect(await countCopies()).toBe(1);
   });
 
-  it("has an unknown outcome if release 0.2.0 trimmed it, which records no ids", async () => {
+  it("has an unknown outcome if it was trimmed by release 0.2.0, which records no batch IDs", async () => {
     const { memory: cluster, producer, before } = await createProducerAndConsumer();
     before("get log/notes/bounds", () =>
       cluster.client().update("log/notes/bounds", () => ({ begin: 2, reached: 0, late: 0 })),

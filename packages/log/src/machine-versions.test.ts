@@ -86,7 +86,7 @@ describe("a snapshot of release 0.2.0, which has no machine version", () => {
     [1, { count: 2 }],
     [2, { total: 2 }],
   ])(
-    "written by version %i is skipped if the log is complete, and otherwise migrated given legacySnapshotVersion",
+    "is skipped if the log is complete, and otherwise migrated from legacySnapshotVersion (written by version %i)",
     async (version, state) => {
       expect((await logMachine(await createLegacySnapshot(state, false), v2, "a").get()).state).toEqual({ total: 2 });
       const client = await createLegacySnapshot(state, true);

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { logMachine } from "./machine.ts";
 import { FakeCluster } from "./fake-cluster.test-support.ts";
 
-it("replays a stored event whose result has a misspelt field, and rejects a new one", async () => {
+it("logMachine replays a stored event whose result has a misspelt field, but rejects a new transition with that field", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const apply = (state: number) => ({ state: state + 1, alarm: { at: 1, transition: "add" } });

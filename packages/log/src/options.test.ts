@@ -10,7 +10,7 @@ const counter = defineMachine({
   transitions: { add: { apply: (state: number) => ({ state: state + 1 }) } },
 });
 
-it("R28: rejects an unknown option that would give a wrong result if ignored, before any request", async () => {
+it("R28: log operations reject an unknown option that would give a wrong result if ignored, before any request", async () => {
   const cluster = new FakeCluster();
   const client = cluster.client();
   const [log, machine, once] = [openLog(client, "l"), logMachine(client, counter, "a"), writeOnce(client, "k")];
@@ -34,7 +34,7 @@ it("R28: rejects an unknown option that would give a wrong result if ignored, be
   expect(cluster.calls).toEqual([]);
 });
 
-it("R28: ignores a harmless unknown option with one warning, as release 0.2.0 accepted it", async () => {
+it("R28: log operations ignore a harmless unknown option with one warning, because release 0.2.0 accepted it", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const client = new FakeCluster().client();

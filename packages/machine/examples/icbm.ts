@@ -1,7 +1,10 @@
 import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
-/** The generals who have signed off, and whether the missile has been launched. */
+/**
+ * The state of the example: the military officers (generals) who have approved the missile launch, and whether it has
+ * happened.
+ */
 interface Launch {
   readonly signed: readonly string[];
   readonly launched: boolean;

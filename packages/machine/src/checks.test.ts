@@ -102,7 +102,7 @@ describe("EffectHandlers", () => {
   });
 });
 
-describe("the compiler", () => {
+describe("type checking of a machine definition", () => {
   it("rejects a message with a wrong transition or input", () => {
     // @ts-expect-error no such transition
     expect(() => message(article, "a", "restok", { count: 1 })).toThrow('got "restok"');
@@ -115,7 +115,7 @@ describe("the compiler", () => {
     expectTypeOf(message(article as AnyMachine, "a", "restock", 1)).toEqualTypeOf<Message>();
   });
 
-  it("rejects wrong alarms, effects and send lists at their transition", () => {
+  it("reports an invalid alarm, effect or send list at the transition that returns it", () => {
     const machine = defineMachine({
       ...base,
       transitions: {
@@ -163,7 +163,7 @@ describe("the compiler", () => {
   });
 });
 
-it("infers machines that message each other and their own kind", () => {
+it("infers the types of machines that send messages to each other and to their own instances", () => {
   const messageToPong = (id: string, left: number): Message => message(pong, id, "hit", { count: left });
   const messageToPing = (id: string): Message => message(ping, id, "hit", { count: 0 });
   // @ts-expect-error the message is still checked

@@ -75,7 +75,10 @@ type UnnamedEffectProblem<Effects> = 0 extends 1 & Effects
         : never
     : never;
 
-/** Reports only values that also fail at run time, because earlier releases ignored unknown fields. */
+/**
+ * The error text for a misspelled field. It covers only values that also fail at run time, because earlier releases
+ * ignored unknown fields.
+ */
 type Misspelt<Value, Meant, Name extends string, Correct extends string> = 0 extends 1 & Value
   ? never
   : Value extends readonly never[]
@@ -88,7 +91,10 @@ type AlarmProblem<Alarm, Transitions> = Alarm extends { readonly transition: inf
   ? CallProblem<"an alarm", Name, "input" extends keyof Alarm ? Alarm["input"] : undefined, Transitions>
   : never;
 
-/** Values of other shapes are not errors, because earlier releases accepted them. See `resemblesEffects`. */
+/**
+ * The error text for invalid effects. Values that do not resemble effects are not errors, because earlier releases
+ * accepted them. See `resemblesEffects`.
+ */
 type EffectProblem<Given, Transitions> = 0 extends 1 & Given
   ? never
   : Given extends EffectLike

@@ -45,7 +45,7 @@ export interface Moment {
   readonly effect?: (Omit<FinishedEffect, "meta"> & { readonly meta?: string | undefined }) | undefined;
 }
 
-/** A {@link Moment}, or only the instance's ID for a caller that has no time or random seed. */
+/** The time, random seed and instance ID for a transition, or only the ID if the caller has no time or seed. */
 export type ContextSource = Moment | { readonly id: string };
 
 /** Builds a transition's context. Reading a value that `given` lacks throws, as `now` does when a log is replayed. */

@@ -115,7 +115,10 @@ function hasResultTransition(value: unknown): boolean {
   return isRecord(value) && (typeof value["onDone"] === "string" || typeof value["onError"] === "string");
 }
 
-/** `{ type: "mail", to }` is not an effect, but `{ type: "mail", timeout }` is an invalid one. */
+/**
+ * Whether a value is meant as an effect, valid or not. `{ type: "mail", to }` is unrelated data, but `{ type: "mail",
+ * timeout }` is an invalid effect.
+ */
 function resemblesEffect(value: unknown): boolean {
   if (!isObject(value)) return false;
   const fields = Object.keys(value);

@@ -68,7 +68,7 @@ describe("the result of a transition", () => {
     expect(warnings).toEqual([expect.stringContaining('did you mean "alarms"?')]);
   });
 
-  it("causes a warning if it has alarms that transitionChange cannot store", () => {
+  it("causes a warning if it sets alarms in transitionChange, which cannot store them", () => {
     expect(transitionChange(machineReturning({ alarms }), "t", undefined, moment)(undefined).kind).toBe("write");
     expect(warnings).toEqual([expect.stringContaining("transitionChange does not store alarms")]);
   });

@@ -8,8 +8,8 @@ const warningsMax = 1_000;
 const warned = new Set<string>();
 
 /**
- * Fields that were added after release 0.2.0, by name. Older programs may use these or similar names for data of their
- * own, so the value decides whether the field is meant.
+ * The fields that were added after release 0.2.0, by name. Older programs may use these or similar names for their own
+ * data, so the value determines whether a property refers to the new field.
  */
 export type AddedFields = Readonly<
   Record<
@@ -17,11 +17,11 @@ export type AddedFields = Readonly<
     {
       /** Describes the expected value in warnings. */
       readonly form: string;
-      /** Whether a value under the exact name is meant for this field. */
+      /** Whether a value stored under the exact name has the shape of this field. */
       readonly accepts: (value: unknown) => boolean;
       /** Unrelated names that users are likely to try. */
       readonly synonyms?: readonly string[];
-      /** Whether a value under the similar name `field` is meant for this field. */
+      /** Whether a value stored under the similar name `field` indicates a misspelling of this field. */
       readonly isMisspelt: (value: unknown, field: string) => boolean;
     }
   >

@@ -22,7 +22,7 @@ describe("the example missile-launch machine", () => {
     return { ...decodeState(icbm, current?.payload), writes };
   }
 
-  it("launches at the second sign-off by two different generals", () => {
+  it("launches the missile once two different officers have signed off", () => {
     expect(
       launch([
         ["sign", "Lee"],
@@ -54,7 +54,7 @@ describe("the example missile-launch machine", () => {
     expect(launch(steps)).toEqual({ signed: ["Lee", "Ross"], launched: true, writes: 2 });
   });
 
-  it(`launches exactly when two generals have active sign-offs, for any sequence of steps (seed ${seed})`, () => {
+  it(`launches the missile exactly when two officers have unrevoked sign-offs, for any sequence of steps (seed ${seed})`, () => {
     const step = fc.tuple(fc.constantFrom("sign" as const, "unsign" as const), fc.constantFrom(...generals));
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {

@@ -35,30 +35,30 @@ type Counter = typeof counter;
 
 const apply = (state: number) => ({ state });
 
-describe("defineMachine infers", () => {
-  it("the state type from the initial state", () => {
+describe("type inference in defineMachine", () => {
+  it("infers the state type from the initial state", () => {
     expectTypeOf<StateOf<Counter>>().toEqualTypeOf<{ count: number; by: string }>();
     expectTypeOf(decodeState(counter, undefined)).toEqualTypeOf<{ count: number; by: string }>();
   });
 
-  it("the names of the transitions", () => {
+  it("infers the names of the transitions", () => {
     expectTypeOf<TransitionName<Counter>>().toEqualTypeOf<"add" | "subtract" | "lengthOf" | "double" | "maybe">();
   });
 
-  it("the input a caller passes from a zod schema, before defaults and transforms", () => {
+  it("infers the caller's input type from a zod schema, before defaults and transforms", () => {
     expectTypeOf<InputOf<Counter, "add">>().toEqualTypeOf<{ by: string; amount?: number | undefined }>();
     expectTypeOf<InputOf<Counter, "lengthOf">>().toEqualTypeOf<string>();
   });
 
-  it("the input a caller passes from a valibot schema", () => {
+  it("infers the caller's input type from a valibot schema", () => {
     expectTypeOf<InputOf<Counter, "subtract">>().toEqualTypeOf<{ by: string; amount?: number | undefined }>();
   });
 
-  it("no input for a transition without a schema", () => {
+  it("infers no input for a transition without a schema", () => {
     expectTypeOf<InputOf<Counter, "double">>().toEqualTypeOf<undefined>();
   });
 
-  it("the output of every transition, null where there is none", () => {
+  it("infers the output type of every transition, or null if it has no output", () => {
     expectTypeOf<OutputOf<Counter, "add">>().toEqualTypeOf<{ before: number }>();
     expectTypeOf<OutputOf<Counter, "subtract">>().toEqualTypeOf<string>();
     expectTypeOf<OutputOf<Counter, "double">>().toEqualTypeOf<true>();
@@ -66,7 +66,7 @@ describe("defineMachine infers", () => {
     expectTypeOf<OutputOf<Counter, "maybe">>().toEqualTypeOf<"yes" | null>();
   });
 
-  it("the parameters of apply from the state and the schema's output", () => {
+  it("infers the parameters of apply from the state and the schema's output", () => {
     defineMachine({
       name: "types",
       initial: { open: false },
@@ -89,14 +89,14 @@ describe("defineMachine infers", () => {
     });
   });
 
-  it("a machine type that is assignable to AnyMachine", () => {
+  it("yields a machine type that is assignable to AnyMachine", () => {
     expectTypeOf(counter).toExtend<AnyMachine>();
     expectTypeOf(icbm).toExtend<AnyMachine>();
     expectTypeOf<InputOf<typeof icbm, "sign">>().toEqualTypeOf<{ general: string }>();
     expectTypeOf<OutputOf<typeof icbm, "sign">["launched"]>().toEqualTypeOf<boolean>();
   });
 
-  it("type errors for a wrong state, an async apply, an input without a schema, a misspelled apply or an invalid schema", () => {
+  it("reports type errors for a wrong state, an async apply, an input without a schema, a misspelled apply or an invalid schema", () => {
     const transitions = () => {
       // @ts-expect-error the new state has another type
       defineMachine({ name: "a", initial: { n: 0 }, transitions: { t: { apply: () => ({ state: { n: "" } }) } } });

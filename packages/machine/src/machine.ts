@@ -33,7 +33,10 @@ export interface DeletingStep extends Omit<TransitionStep, "state" | "delete"> {
   readonly delete: true;
 }
 
-/** Leaves `send`, `effects` and `delete` to {@link Checked}, because older programs may use these names for other data. */
+/**
+ * A transition result in which `send`, `effects` and `delete` are unconstrained, because older programs may use these
+ * names for other data. {@link Checked} checks them instead.
+ */
 type AnyStep<State = unknown> = Pick<TransitionStep<State>, "state" | "output" | "alarms"> | DeletingStep;
 
 /** A transition with any state, input and output types. */
@@ -237,7 +240,7 @@ const addedOptions: AddedFields = {
   handlers: {
     form: "an object of functions",
     accepts: (value) => resemblesHandlers(value) || isEmpty(value),
-    // `client.work` reports missing handlers.
+    // A misspelled `handlers` option is not an error here, because `client.work` reports missing handlers.
     isMisspelt: () => false,
   },
 };

@@ -17,7 +17,7 @@ const machine = defineMachine({
   transitions: { add, keep: { apply: (state) => ({ state }) } },
 });
 
-it("migrates an older state before a transition, and stores it even if the transition changes nothing", () => {
+it("a machine migrates an older state before a transition, and stores it even if the transition changes nothing", () => {
   const run = (transition: string, state: string | undefined, version?: number) =>
     runTransition(machine, transition, state, undefined, undefined, version);
   expect(run("add", "5", 1)).toEqual({ kind: "applied", state: '{"total":6}', output: "5" });
@@ -38,7 +38,7 @@ it.each([
   ["calls reject", () => reject("OLD")],
   ["returns undefined", () => undefined],
   ["is asynchronous", async () => Promise.reject(new Error("later"))],
-])("reports a migrate function that %s as a bug, not as a deliberate rejection", (_, migrate) => {
+])("a migrate function that %s is reported as a bug, not as a deliberate rejection", (_, migrate) => {
   const broken = defineMachine({
     name: "m",
     version: 2,
@@ -57,7 +57,7 @@ it.each([
   expect(run).not.toHaveProperty("code");
 });
 
-it("defaults a machine's version to 1, and requires migrate for a higher version", () => {
+it("a machine's version defaults to 1, and a higher version requires a migrate function", () => {
   const given = { name: "m", initial: 0, transitions: { set: { apply: (state: number) => ({ state }) } } };
   expect(versionOf(defineMachine(given))).toBe(1);
   expect(() => defineMachine({ ...given, version: 2 })).toThrow("must have a migrate");

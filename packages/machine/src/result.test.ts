@@ -93,7 +93,7 @@ describe("the effects in a transition's result", () => {
   it.each([
     [{ delayMs: 90_000 }, { delayMs: 90_000, maxDelayMs: 90_000 }],
     [{ maxDelayMs: 10 }, { delayMs: 10, maxDelayMs: 10 }],
-  ])("derive the default of the other retry delay from %j", (retry, delays) => {
+  ])("derive the missing one of delayMs and maxDelayMs from the retry policy %j", (retry, delays) => {
     expect(run({ effects: { e: { type: "a", retry } } })).toMatchObject({ effects: { e: delays } });
   });
 

@@ -97,7 +97,10 @@ export function encodeResult(
   return { kind: "applied", state: state.text === before ? undefined : state.text, output: output.text };
 }
 
-/** Returns the work in a result, undefined if there is none, or an error message. */
+/**
+ * Parses the alarms, messages, effects and deletion in a transition's result. Returns undefined if there are none, or
+ * an error message if they are invalid.
+ */
 function parseWork(result: Result, source: Source, context: TransitionContext): TransitionWork | string | undefined {
   const { machine, name, isReplay } = source;
   const isTransition = (called: string): boolean => findTransition(machine, called) !== undefined;

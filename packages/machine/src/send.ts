@@ -2,7 +2,7 @@ import { checkExactFields, isRecord, describeValue, isObject } from "./fields.ts
 import { encodeJsonOrThrow } from "./json.ts";
 import { type MachineNames, checkName, checkTransitionName } from "./names.ts";
 
-/** A call of a transition of an instance, as returned by `message`. */
+/** A message that calls a transition on another state machine instance. `message` creates one. */
 export interface Message {
   /** The name of the receiver's machine. */
   readonly machine: string;
@@ -62,6 +62,6 @@ function parseMessage(item: unknown, where: string, sender: MachineNames): SentM
     transition,
     ...(input === undefined ? {} : { input: encodeJsonOrThrow(input, `${where}.input`) }),
   };
-  // Not enumerable, because tests written for release 0.3.0 compare messages field by field.
+  // `version` is not enumerable, because tests written for release 0.3.0 compare messages field by field.
   return version === undefined ? sent : Object.defineProperty(sent, "version", { value: version });
 }

@@ -249,7 +249,7 @@ describe("transitionChange", () => {
     }
   });
 
-  it("has an equivalent for JSON strings in runTransition", () => {
+  it("has a counterpart, runTransition, that works on JSON strings", () => {
     const machine = createMachine(
       { n: 1 },
       ({ n }: { n: number }, by: number) => ({ state: { n: n + by } }),

@@ -100,8 +100,8 @@ export function runTransition(
 }
 
 /**
- * Like {@link runTransition} without a moment, for a transition that was accepted before, such as an event of a log. A
- * misspelt field in its result is only logged, because failing now would make the log unreadable.
+ * Like {@link runTransition} without a time or random seed, for a transition that was accepted before, such as an event
+ * in a log. A misspelt field in its result is only logged, because failing now would make the log unreadable.
  */
 export function replayTransition(
   machine: AnyMachine,
@@ -192,7 +192,7 @@ function toDecision(make: () => TransitionRun): Decision<TransitionResult> {
     result = rejectionOf(thrown);
   }
   if (result.kind === "rejected") return { kind: "keep", output: result };
-  // The caller's output must not be an object that the machine's code still holds.
+  // Parse a fresh copy of the output, so that the caller does not share an object with the machine's code.
   const output = { kind: "applied", output: JSON.parse(result.output) as Json } as const;
   return result.state === undefined
     ? { kind: "keep", output }

@@ -42,7 +42,7 @@ describe("backup snapshot configuration (R25)", () => {
     expect(() => withSnapshot({ ...grown, level: 2 }, [a.store, b.store], id())).toThrow("requires format level 3");
   });
 
-  it("ends with the next epoch that lists no snapshot stores", () => {
+  it("ends when a later configuration lists no snapshot stores", () => {
     expect(snapshotStoresOf(withSnapshot(cut, [], id()))).toEqual([]);
     expect(snapshotStoresOf(enterJoint(cut, [a], id()))).toEqual([]);
   });

@@ -12,9 +12,9 @@ export function snapshotStoresOf(configuration: Configuration): readonly StoreId
 }
 
 /**
- * Returns whether data rounds may start in this configuration. If it marks a backup snapshot, all snapshotting stores
- * must have adopted it first; otherwise one snapshot could contain the effect of a write that is in none of the
- * snapshots (R25).
+ * Returns whether Paxos rounds on data registers may start in this configuration. If it marks a backup snapshot, all
+ * snapshotting stores must have adopted it first; otherwise one snapshot could contain the effect of a write that is in
+ * none of the snapshots (R25).
  */
 export function mayStartRounds(configuration: Configuration, adopted: ReadonlySet<StoreId>): boolean {
   return snapshotStoresOf(configuration).every((store) => adopted.has(store));

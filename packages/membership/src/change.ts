@@ -60,7 +60,9 @@ export interface Progress {
   readonly keysDone: number;
   /** The estimated total number of keys, based on the stores' own counts. */
   readonly keysTotal: number;
-  /** The bytes of keys and values copied so far, excluding keys that were rewritten by an identity round. */
+  /**
+   * The bytes of keys and values copied so far, excluding keys that were rewritten by a Paxos round instead of copied.
+   */
   readonly bytesDone: number;
   /** The names of the requested members. */
   readonly target: readonly NodeId[];
@@ -102,7 +104,7 @@ export interface ProbeResponse {
   readonly stage: "blank" | "member" | "retired";
   /** The cluster the store belongs to, if any. */
   readonly cluster: string | undefined;
-  /** The base version of the node's frames and records. */
+  /** The base version of the node's wire and storage formats. */
   readonly version: number;
   /** The newest format level that the node's release supports (R26). Default: 1. */
   readonly level?: number;
@@ -145,7 +147,10 @@ export interface ScanPage {
   readonly ballots: readonly Ballot[];
   /** The accepted values. Undefined in a digest, where ballots suffice because a ballot identifies one value (R15). */
   readonly values: readonly Uint8Array[] | undefined;
-  /** The inclusive upper bound of the range, which need not be a stored key. Undefined if the range is unbounded. */
+  /**
+   * The inclusive upper bound of the scanned key range, which need not be a stored key. Undefined if the range is
+   * unbounded.
+   */
   readonly end: string | undefined;
   /** The total number of registers in the store. */
   readonly total: number;
@@ -193,7 +198,8 @@ export type Effect =
   /** Send a heartbeat with the change's progress to a member, at the current epoch. Event: `reached`. */
   | { readonly kind: "announce"; readonly member: Member; readonly progress: Progress }
   /**
-   * Get the configuration register's current value chosen at `epoch`, unchanged (R9). Event: `decided` or `undecided`.
+   * Run a Paxos round at `epoch` that reads the configuration register and gets its value chosen unchanged (R9). Event:
+   * `decided` or `undecided`.
    */
   | { readonly kind: "consult"; readonly epoch: number }
   /**
@@ -234,8 +240,8 @@ export type Effect =
   /** Deliver an additional `tick` at this time of the host's clock. */
   | { readonly kind: "wake"; readonly atMs: number }
   /**
-   * Run an identity round for each key under the joint quorum. Event: `copied` for each key, once the `holders` also
-   * have its value (R31).
+   * Rewrite each key's current value in a Paxos round under the joint quorum. Event: `copied` for each key, once the
+   * `holders` also have its value (R31).
    */
   | {
       readonly kind: "copy";
@@ -255,7 +261,10 @@ export type Effect =
  */
 export type ChangeEvent =
   | { readonly kind: "tick" }
-  /** `reason` completes the sentence "the change was aborted". Default: "on request". */
+  /**
+   * A request to abort the change. `reason` completes the message "the change was aborted", and defaults to "on
+   * request".
+   */
   | { readonly kind: "abort"; readonly reason?: string | undefined }
   | { readonly kind: "probed"; readonly address: string; readonly answer: ProbeResponse }
   | { readonly kind: "unreachable"; readonly address: string; readonly detail: string }
@@ -273,12 +282,14 @@ export type ChangeEvent =
   | { readonly kind: "paged"; readonly store: StoreId; readonly after: string | undefined; readonly page: Page }
   | { readonly kind: "scanned"; readonly store: StoreId; readonly after: string | undefined; readonly page: ScanPage }
   /**
-   * The batch is durable, except for the `refused` keys, which have a higher promise or value in the current epoch
-   * (R7).
+   * A store has durably written a batch of copies, except for the `refused` keys, which have a higher promise or value
+   * in the current epoch (R7).
    */
   | { readonly kind: "filled"; readonly store: StoreId; readonly batch: number; readonly refused: readonly string[] }
   | { readonly kind: "copied"; readonly key: string }
-  /** The store recorded the level. Releases that do not support it can no longer open the store. */
+  /**
+   * A store has durably recorded the format level. Releases that do not support the level can no longer open the store.
+   */
   | { readonly kind: "noted"; readonly store: StoreId; readonly level: number };
 
 /** The change events of the given kinds. */

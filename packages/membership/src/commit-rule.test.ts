@@ -14,7 +14,7 @@ function blockingStores(old: string, target: string, responding: string, hasTime
     .join(" ");
 }
 
-describe("commit rule (R31): allowed commits", () => {
+describe("a membership change that may commit (R31)", () => {
   it.each([
     ["a member is added", "1 2 3", "1 2 3 4", "1 2 3 4"],
     ["a single-member cluster grows", "1", "1 2", "1 2"],
@@ -35,7 +35,7 @@ describe("commit rule (R31): allowed commits", () => {
   });
 });
 
-describe("commit rule (R31): blocked commits", () => {
+describe("a membership change that must wait for members (R31)", () => {
   it.each([
     ["a joining member does not respond", "1 2 3", "1 2 3 4", "1 2 3", "s4"],
     ["one of two joining members does not respond", "1 2 3", "1 2 3 4 5", "1 2 3 4", "s5"],

@@ -28,7 +28,7 @@ interface ConfigurationBase {
   readonly id: ConfigurationId;
   /** The id of the previous configuration. Undefined only for the first one. */
   readonly parent: ConfigurationId | undefined;
-  /** The format level, which every member has recorded in its store (R26). Default: 1. */
+  /** The cluster's storage format level, which every member has recorded in its store (R26). Default: 1. */
   readonly level?: number;
   /** The first epoch with these members (R8, T1). Present from format level 4 on. */
   readonly since?: number;

@@ -94,8 +94,9 @@ export function withSoleVoter(members: readonly Member[], survivor: StoreId): re
 }
 
 /**
- * Returns the lineage that `child` inherits from `parent` (T1). The members of a parent below format level 4 count
- * as having joined in its epoch: each of them recorded the new level in that epoch, so none is further behind (T5).
+ * Returns the membership epochs (`since` and `joined`) that `child` inherits from `parent` (T1). The members of a
+ * parent below format level 4 count as having joined in its epoch: each of them recorded the new level in that epoch,
+ * so none is further behind (T5).
  */
 export function lineageAfter(parent: Configuration, child: Configuration, since: number = parent.epoch): Lineage {
   if (!supports(child, "truncation")) return {};
@@ -108,7 +109,7 @@ export function lineageAfter(parent: Configuration, child: Configuration, since:
   };
 }
 
-/** Adds the inherited lineage to `child` and validates the result. */
+/** Adds the inherited membership epochs (`since` and `joined`) to `child`, and validates the result. */
 export function withLineage<C extends Configuration>(parent: Configuration, child: C, since?: number): C {
   return assertValidConfiguration({ ...child, ...lineageAfter(parent, child, since) });
 }
@@ -128,8 +129,8 @@ export function membersOf(configuration: Configuration): readonly Member[] {
 }
 
 /**
- * Returns the members that vote on data. In a joint configuration they are the voters of both sets, which include a
- * returning voter.
+ * Returns the members that vote on data. In a joint configuration they are the voters of both sets, including a
+ * suspended voter that is being restored.
  */
 export function votersOf(configuration: Configuration): Voters {
   return votersIn(membersOf(configuration));
@@ -165,8 +166,9 @@ export function registerQuorum(configuration: Configuration): Quorum {
 }
 
 /**
- * Returns whether the other members can replace a store that has lost its data. They must form a majority of the
- * deciders, and have a data quorum either now or after a failover. A sole voter is never replaceable (R29).
+ * Returns whether the other members can replace a store that has lost its data. They must form a majority for the
+ * configuration register, and have a data quorum either now or after a failover. A sole voter is never replaceable
+ * (R29).
  */
 export function isReplaceable(configuration: Configuration, store: StoreId): boolean {
   const deciders = decidersOf(configuration);
@@ -207,7 +209,10 @@ export function validateMembers(members: readonly Member[]): string | undefined 
   );
 }
 
-/** Compares all pairs: every step of a change runs this, lists are short, and building a set would cost more. */
+/**
+ * Checks that no two members have the same value in a field. It compares all pairs, because this runs at every step of
+ * a change, lists are short, and building a set would cost more.
+ */
 function validateUniqueField(members: readonly Member[], field: "node" | "store" | "address"): string | undefined {
   for (let index = 0; index < members.length; index++) {
     const name = (members[index] as Member)[field];
@@ -251,7 +256,10 @@ function validateRoles(configuration: Configuration): string | undefined {
   );
 }
 
-/** A change restores or removes a suspended voter, and no store gains or loses the role of witness (R12). */
+/**
+ * Validates the role changes in a joint configuration: a suspended voter must be restored or removed, and no store may
+ * become or stop being a witness (R12).
+ */
 function validateRoleChanges({ old, new: members }: Joint): string | undefined {
   for (const { node, store, role } of members) {
     if (role === "suspended") return `a membership change must restore or remove the suspended voter ${node}`;

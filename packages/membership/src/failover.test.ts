@@ -23,11 +23,11 @@ const conditionLookup = (conditions: Conditions) => (store: string) => {
   return condition === "silent" ? "ready" : condition;
 };
 
-/** The policy of one node, stepped every 100 ms. */
+/** The failover policy of one node, advanced in steps of 100 ms. */
 class Policy {
   #state: FailoverState = initialFailoverState(0);
   readonly #self: string;
-  /** Whether the messages of silent members still arrive. */
+  /** Whether members that do not answer heartbeats still send other messages. */
   isSending = false;
 
   constructor(self = "a") {
@@ -149,7 +149,7 @@ describe("a node that is shutting down", () => {
     ["the sole voter during a return", "a", returning, {}, false],
     ["a voter whose peer is leaving", "b", pair, { a: "leaving" }, false],
     ["a voter whose peer is unresponsive", "b", pair, { a: "silent" }, false],
-  ])("waits for a handover only if one is possible: %s", (_, self, configuration, conditions, waits) => {
+  ])("waits for another voter to take over only if one can: %s", (_, self, configuration, conditions, waits) => {
     const unreachable = Object.keys(conditions).filter((store) => conditions[store] === "silent");
     const input = { self: storeOf(self), configuration, conditionOf: conditionLookup(conditions) };
     expect(awaitsHandover(input, unreachable.map(storeOf))).toBe(waits);

@@ -12,15 +12,18 @@ import {
 } from "./configuration.ts";
 import { canFailOver, decidersOf, hasWitness, suspendedIn, votersIn } from "./roles.ts";
 
-/** The timing of failovers and returns in a cluster with a witness, in milliseconds. Safety does not depend on it. */
+/**
+ * The timing, in milliseconds, of suspending and restoring a voter in a cluster with a witness. Safety does not depend
+ * on it.
+ */
 export interface FailoverLimits {
   /** A member that answers no heartbeat for this long is unreachable (W8). */
   readonly timeoutMs: number;
-  /** How long a suspended voter must answer without interruption before its first return starts (W9). */
+  /** How long a suspended voter must respond without interruption before the first attempt to restore it (W9). */
   readonly returnAfterMs: number;
   /**
-   * The upper bound of that delay, which doubles with each return. The delay is reset once both voters have been healthy
-   * for this long.
+   * The upper bound of the delay before restoring a suspended voter, which doubles with each attempt. The delay is
+   * reset once both voters have been healthy for this long.
    */
   readonly returnAfterMaxMs: number;
 }
@@ -32,7 +35,10 @@ export interface FailoverLimits {
  */
 const copyTimeouts = 5;
 
-/** A long timeout must not delay handovers, or the batch numbers and clocks that heartbeats carry (R19, R24). */
+/**
+ * The maximum heartbeat interval. A long failover timeout must not delay handovers, or the durable batch numbers and
+ * clock readings that heartbeats carry (R19, R24).
+ */
 const heartbeatMsMax = 100;
 
 /** Returns the default limits for a failover timeout. */
@@ -57,15 +63,17 @@ export interface FailoverState {
   readonly atMs: number;
   /** For each other member, how long it has not answered. */
   readonly silentMs: ReadonlyMap<StoreId, number>;
-  /** The voter that was suspended and not returning at the last step. */
+  /** The voter that was suspended, and not being restored, at the last step. */
   readonly suspended: StoreId | undefined;
-  /** The added or returning voters at the last step, to which data was being copied. */
+  /** The voters that were being added or restored at the last step, to which data was being copied. */
   readonly recipients?: readonly StoreId[];
-  /** How long the suspended voter has been healthy while its return could have started. */
+  /** How long the suspended voter has been healthy while this node was able to start restoring it. */
   readonly contactMs: number;
   /** How long both voters have been healthy. */
   readonly healthyMs: number;
-  /** The number of returns that this node has started since the delay was last reset. */
+  /**
+   * The number of attempts to restore a suspended voter that this node has started since the backoff was last reset.
+   */
   readonly returns: number;
 }
 
@@ -121,7 +129,8 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   const elapsedMs = Math.min(Math.max(0, nowMs - before.atMs), 2 * heartbeatMs(limits));
   const others = storesIn(membersOf(configuration)).filter((store) => store !== self);
   const suspended = membersOf(configuration).find(({ role }) => role === "suspended")?.store;
-  // A voter answers the coordinator before its return starts, but may not have answered a heartbeat since its outage.
+  // A suspended voter whose restoration has just started counts as responsive: it answered the coordinator, even if it
+  // has answered no heartbeat since its outage.
   const hasAnswered = (store: StoreId): boolean =>
     answered.has(store) || (store === before.suspended && store !== suspended);
   const recipients = copyRecipientsOf(configuration);
@@ -134,7 +143,7 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   const unresponsiveMsOf = (store: StoreId): number =>
     hasAnswered(store) || isCaughtUp(store) || isCaughtUp(self) ? 0 : (before.silentMs.get(store) ?? 0) + elapsedMs;
   const silentMs = new Map(others.map((store) => [store, unresponsiveMsOf(store)]));
-  // A stricter bound than the timeout, so that a link that barely works does not qualify for a return.
+  // Use a stricter bound than the failover timeout, so that a voter on a barely working link is not restored.
   const isHealthy = ({ store }: Member): boolean =>
     store === self || ((silentMs.get(store) ?? 0) < limits.timeoutMs / 2 && input.conditionOf(store) === "ready");
   const returning = mayStartReturn(input) ? suspendedIn(configuration) : undefined;
@@ -194,7 +203,8 @@ function chooseRecoveryAction(input: FailoverInput, unreachable: readonly StoreI
   const { self, configuration, conditionOf } = input;
   const deciders = decidersOf(configuration);
   const own = conditionOf(self);
-  // Only a voter with all data that is staying may act: otherwise the only voter could be dead or stale (W8).
+  // Only a voter that has all data and is not leaving may take over. Otherwise the one remaining voter could be dead or
+  // stale (W8).
   if (!hasWitness(configuration) || own === "leaving" || !storesIn(votersIn(deciders)).includes(self)) return undefined;
   const outageOf = ({ store }: Member): Outage | undefined => {
     if (store === self) return undefined;

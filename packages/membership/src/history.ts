@@ -20,7 +20,7 @@ export const defaultRetainedEntries = 256;
 
 /** The result of {@link extendConfigurationHistory}. */
 export type HistoryUpdate =
-  /** The entries were appended. After a jump, the history starts with the entry that was jumped to. */
+  /** The entries were appended. If epochs were skipped, the history now starts with the first entry after the gap. */
   | { readonly kind: "extended"; readonly chain: ConfigurationHistory }
   /** None of the entries is newer than the history. */
   | { readonly kind: "unchanged" }
@@ -75,7 +75,8 @@ function isValidDescendant(ancestor: Configuration, descendant: Configuration): 
 }
 
 /**
- * Returns the last `retained` entries (T4), or the entire history if a member may run a release that cannot jump (T5).
+ * Returns the last `retained` entries (T4), or the entire history if a member may run a release that cannot skip
+ * missing epochs (T5).
  */
 export function truncateHistory(history: ConfigurationHistory, retained: number): ConfigurationHistory {
   const last = history.at(-1);
@@ -92,7 +93,8 @@ export function rejoinedAfter(configuration: Configuration, store: StoreId, epoc
 
 /**
  * Returns at most `limit` entries for a node at `epoch`, starting with that epoch's entry so that the node can verify
- * that they connect. If the successor of `epoch` is no longer retained, returns only the last entry, for a jump (T3).
+ * that they connect. If the successor of `epoch` is no longer retained, returns only the last entry, to which the node
+ * then skips (T3).
  */
 export function entriesFrom(
   history: ConfigurationHistory,
@@ -125,7 +127,7 @@ export function isValidSuccessor(parent: Configuration, child: Configuration): b
   return sameMembers(child.members, parent.new) || sameMembers(child.members, parent.old);
 }
 
-/** Whether the lineage of `child` is the one that follows from `parent` (T1). */
+/** Whether the membership epochs of `child` (`since` and `joined`) are those that follow from `parent` (T1). */
 function inheritsLineage(parent: Configuration, child: Configuration): boolean {
   const { since, joined = [] } = lineageAfter(parent, child, child.since);
   return child.since === since && joined.every((epoch, index) => child.joined?.[index] === epoch);

@@ -6,7 +6,7 @@ export const newestLevel = 5;
 
 /** The first format level of each feature that an older release would reject or misread (R26). */
 export const featureLevels = {
-  /** Consecutive epochs with the same members. */
+  /** Consecutive configurations with the same members, without a joint configuration between them. */
   sameMembers: 2,
   /** Locks and commit records in registers. */
   transactions: 2,
@@ -20,19 +20,19 @@ export const featureLevels = {
   groupCommit: 4,
   /** Requests on the peer channel, such as forwarded transactions. */
   peerChannel: 4,
-  /** Messages, effects and failures in the tag of an instance. */
+  /** Pending messages, effects and failures in the register metadata of a state machine instance. */
   pendingWork: 4,
   /** Keys with which members authenticate each other. */
   peerKeys: 4,
   /** Idempotency records that store rejections and are scoped to a user. */
   idempotencyRecords: 4,
-  /** A TTL that is stored in the tag of its key. */
+  /** A TTL that is stored in the register metadata of its key. */
   ttlTags: 4,
   /** Locks that record their grants and requests. */
   lockRecords: 4,
   /** Idempotency digests of the canonical form of a request. */
   canonicalDigests: 5,
-  /** Leases that end in several transactions. */
+  /** Leases whose attached keys are deleted in several transactions when the lease ends. */
   leaseEndInParts: 5,
   /** Lease and lock registers that are exempt from `--max-value-bytes`. */
   internalValueLimit: 5,

@@ -28,7 +28,7 @@ const cut = withSnapshot(committed, [], id("c11"));
 const history = [old, upgraded, joint, committed, cut];
 
 describe("the since and joined fields of a configuration (T1)", () => {
-  it("first appear with the upgrade, using the epoch in which the members recorded the level (T5)", () => {
+  it("first appear on the upgrade to format level 4, with the epoch in which the members recorded that level (T5)", () => {
     expect(upgraded).toMatchObject({ epoch: 8, since: 5, joined: [7, 7, 7] });
     expect(withLevel(old, 4, id("c8")).since).toBe(7);
   });
@@ -46,7 +46,7 @@ describe("the since and joined fields of a configuration (T1)", () => {
     ["a since that is too late", committed, { ...cut, since: 11 }],
     ["a joined epoch that is too early", committed, { ...cut, joined: [7, 7, 7] }],
     ["joined epochs equal to the upgrade's epoch", old, { ...upgraded, joined: [8, 8, 8] }],
-  ])("invalidate a successor with %s", (_, parent, child) => {
+  ])("make a successor configuration invalid if it has %s", (_, parent, child) => {
     expect(validateConfiguration(child)).toBeUndefined();
     expect(isValidSuccessor(parent, child)).toBe(false);
   });

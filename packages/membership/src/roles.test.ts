@@ -25,7 +25,7 @@ const pair = stableWith("a b w:witness");
 const degraded = failOver(pair, storeOf("a"), id("c8"));
 const returning = enterJoint(degraded, pair.members, id("c9"));
 
-describe("quorums with roles", () => {
+describe("quorums in a cluster with witnesses or suspended voters", () => {
   it.each<[string, Configuration, string[][]]>([
     ["two voters", pair, [["a", "b"]]],
     ["a suspended voter", degraded, [["a"]]],
@@ -73,8 +73,8 @@ describe("quorums with roles", () => {
   });
 });
 
-describe("a failover", () => {
-  it("suspends the other voter, and keeps since and joined", () => {
+describe("a failover to one of two voters", () => {
+  it("suspends the other voter, and keeps the membership epochs `since` and `joined`", () => {
     expect(degraded).toMatchObject({ members: parseMembers("a b:suspended w:witness"), since: 5, joined: [1, 1, 1] });
     expect([isValidSuccessor(pair, degraded), isFailover(pair, degraded)]).toEqual([true, true]);
   });

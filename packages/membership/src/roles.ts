@@ -29,8 +29,8 @@ export function roleFields(role: Role | undefined): Pick<Member, "role"> {
 }
 
 /**
- * Returns the role of a store, or undefined if it is not a member. A returning voter stays `suspended` until its return
- * is committed (R31).
+ * Returns the role of a store, or undefined if it is not a member. A voter that is being restored stays `suspended`
+ * until that change is committed (R31).
  */
 export function roleIn(configuration: Configuration, store: StoreId): Role | undefined {
   const isStore = (member: Member): boolean => member.store === store;
@@ -41,7 +41,10 @@ export function roleIn(configuration: Configuration, store: StoreId): Role | und
   return member && roleOf(member);
 }
 
-/** Returns the voters of one member list. Forwarding calls it per operation, so a list without roles is not copied. */
+/**
+ * Returns the voters of one member list. This runs for every forwarded operation, so a list without roles is not
+ * copied.
+ */
 export function votersIn(members: readonly Member[]): Voters {
   const voters: readonly Member[] = members.every(isVoter) ? members : members.filter(isVoter);
   return voters as Voters;
@@ -51,7 +54,7 @@ function isVoter({ role }: Member): boolean {
   return role === undefined;
 }
 
-/** Returns the deciders of one member list: all of its members. */
+/** Returns the members of a list that vote on the configuration register, which is all of them. */
 export function decidersIn(members: readonly Member[]): Deciders {
   return members as Deciders;
 }
@@ -66,7 +69,7 @@ export function majorityOfVoters(...lists: readonly Voters[]): Quorum {
   return quorumOf(...lists.map((voters) => voters.map(({ store }) => store)));
 }
 
-/** Returns the quorum system that requires a majority of the deciders (W2). */
+/** Returns the quorum system that requires a majority of the members that vote on the configuration register (W2). */
 export function majorityOfDeciders(deciders: Deciders): Quorum {
   return quorumOf(deciders.map(({ store }) => store));
 }
@@ -76,7 +79,7 @@ export function hasWitness(configuration: Configuration): boolean {
   return memberListsOf(configuration).some((members) => members.some(({ role }) => role === "witness"));
 }
 
-/** Returns the suspended voter, if there is one. In a joint configuration, it is returning or being removed. */
+/** Returns the suspended voter, if there is one. In a joint configuration, it is being restored or removed. */
 export function suspendedIn(configuration: Configuration): Member | undefined {
   return decidersOf(configuration).find(({ role }) => role === "suspended");
 }

@@ -1,4 +1,4 @@
-/** The injected source of time. */
+/** A monotonic clock with timers, which callers inject. */
 export interface Timers {
   /** Returns monotonic time in milliseconds. */
   now(): number;

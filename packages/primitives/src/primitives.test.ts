@@ -37,7 +37,7 @@ describe("BoundedMap", () => {
 });
 
 describe("MultiMap", () => {
-  it("removes a key with its last value", () => {
+  it("removes a key when its last value is deleted", () => {
     const map = new MultiMap<string, number>();
     for (const value of [1, 2]) map.add("a", value);
     expect([map.delete("a", 1), map.delete("a", 1), map.size]).toEqual([true, false, 1]);

@@ -47,7 +47,7 @@ describe("bootstrapping a single-member cluster", () => {
   });
 });
 
-describe("a bootstrap reservation", () => {
+describe("a store's reservation for a cluster bootstrap", () => {
   const former = memberOf("former");
   const reserveRequest = (change: Partial<ControlBody & { readonly kind: "reserve" }> = {}): ControlBody => ({
     kind: "reserve",

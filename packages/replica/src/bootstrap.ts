@@ -34,13 +34,13 @@ export class Bootstrap {
     this.#options = options;
   }
 
-  /** See `Replica.form`. */
+  /** Creates a single-member cluster and resolves with its id. Implements `Replica.form`. */
   async form(): Promise<string> {
     this.#checkRoles([]);
     return await this.#form(undefined);
   }
 
-  /** See `Replica.formWith`. */
+  /** Bootstraps a cluster with the given members and resolves with its id. Implements `Replica.formWith`. */
   async formWith(initial: InitialCluster): Promise<string> {
     const { node, address, core } = this.#options;
     this.#checkRoles(initial.members);

@@ -53,7 +53,7 @@ import { checkServing, notReady } from "./serving.ts";
 import { Transactions } from "./transactions/transactions.ts";
 import type { Dependencies } from "./membership/dependencies.ts";
 
-/** The acceptor, and the components that send requests to other stores. */
+/** The local acceptor, and the components that send Paxos requests to other stores. */
 interface VotingParts extends Dependencies {
   readonly startHistory: StartHistory;
   /** Notifies subscribers of a local write to a register. */
@@ -104,8 +104,8 @@ export interface OpenedStore {
 }
 
 /**
- * Reads the state of a store, formatting a blank one (R12). The record of this start is durable before any batch number
- * is sent to a peer (R19).
+ * Reads the state of a store, and formats the store if it is blank (R12). This process start is recorded durably before
+ * any batch sequence number is sent to a peer (R19).
  */
 export async function readStore(
   { store, random }: Pick<ReplicaOptions, "store" | "random">,
@@ -208,7 +208,7 @@ function createAcceptor(
   return { self: state.identity.store, process: ballots.proposer, host, ballots, startHistory, onLocalWrite };
 }
 
-/** Builds the acceptor, the exchange with other stores, and the current configuration. */
+/** Builds the acceptor, the request layer for other stores, and the tracker of the current configuration. */
 function createVotingParts(
   options: ReplicaOptions,
   opened: OpenedStore,
@@ -276,7 +276,7 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Depen
   const promises = new PromiseCache(limits.cachedPromisesBytesMax, ballots);
   const batchBytesMax = limits.frameBytesMax / commandsShare;
   const forwarder = new Forwarder({ ...shared, isEnabled: commands !== undefined, batchBytesMax });
-  // A store that has sent nothing recently may have disk space again.
+  // Ignore old reports of a full disk, because that store may have free space again.
   const lacksSpace = () => {
     const sinceMs = clock.now() - 2 * limits.roundMs;
     return !hasQuorumWithFreeSpace(currentConfiguration.dataQuorumContext(), (each) => isFull(each, sinceMs));
@@ -320,7 +320,7 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Depen
   };
 }
 
-/** Builds the components that run rounds on the configuration, and those that work in the background. */
+/** Builds the components that change the membership, and those that maintain the data in the background. */
 function createMaintenanceParts(voting: VotingParts, { proposer, transactions }: ServingParts): MaintenanceParts {
   const { limits, onLocalWrite } = voting;
   const shared = { ...voting, proposer, register: new ConfigurationRegister(voting) };

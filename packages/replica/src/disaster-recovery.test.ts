@@ -81,7 +81,7 @@ describe("disaster recovery from surviving stores", () => {
     await n1.replica.reconfigure(request, () => {}, cluster.now() + 10_000);
     const old = await read("n2");
     await cluster.remove(n1, "gone");
-    // The batch numbers seen from other members are only persisted with later batches.
+    // A store persists the other members' batch sequence numbers only with its next write.
     await cluster.pause(2_000);
     await cluster.put(n1, "more", "1");
     await cluster.put(n1, "more", "2");

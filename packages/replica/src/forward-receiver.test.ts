@@ -153,7 +153,7 @@ describe("operations forwarded by another node", () => {
     expect(await node.take("prepare")).toEqual([]);
   });
 
-  it("make the preferred proposer of shared keys take over their key", async () => {
+  it("make this node take over their key if it is the preferred proposer for keys with several writers", async () => {
     for (let count = 0; count < 16; count++) {
       node.startAppend("a");
       const [sent] = await node.take("forward");
@@ -190,7 +190,7 @@ describe("operations forwarded by another node", () => {
     expect(await takeReplies()).toEqual([{ kind: "declined" }]);
   });
 
-  it("are declined if their lower-bound ballot has another epoch or an implausible counter", async () => {
+  it("are declined if the request's lower-bound ballot is from another epoch or implausibly high", async () => {
     const next = await takeOwnership();
     await node.forward({ birth: { ...next, epoch: 2 } });
     await node.forward({ birth: { ...next, counter: 2 ** 50 } });
@@ -244,7 +244,7 @@ describe("forwarded operations on a key that a local transaction has locked", ()
     expect(proposed).toContain("tx");
   });
 
-  it("are declined before their origin times out, or immediately if they are reads", async () => {
+  it("are declined before their sender times out, or immediately if they are reads", async () => {
     await lockKeys(() => new Promise(() => {}));
     await node.forward();
     await node.clock.advance(24);

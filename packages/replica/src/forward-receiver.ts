@@ -20,8 +20,8 @@ export interface ForwardReceiverOptions extends Dependencies {
 }
 
 /**
- * A batch waits for a local transaction for about this many phases. Its origin waits at least 30 ms for an unresponsive
- * owner, and 120 ms for one that is running rounds.
+ * A forwarded batch waits for a local transaction for about this many Paxos phase latencies. Its sender waits at least
+ * 30 ms for an unresponsive node, and 120 ms for one that is running rounds.
  */
 const transactionPhases = 8;
 const waitMsMin = 25;
@@ -39,12 +39,13 @@ export class ForwardReceiver {
   receive(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
     const { clock, phaseMs, transactions } = this.#options;
     const decision = transactions.decisionOn(body.key);
-    // Reads never wait, because the reply barrier is implemented as a forwarded read.
+    // Reads never wait, because `ReplyBarrier` relies on a prompt reply to a forwarded read.
     if (decision === undefined || body.operations.every(({ command }) => command === undefined)) {
       return this.#admit(header, origin, body, reply);
     }
-    // A locked key would decline the batch, and the origin's own round would then preempt the transaction's rounds.
-    // After the wait, which is equivalent to a network delay, the batch shares the round that unlocks the key.
+    // Wait for the transaction. Otherwise the batch would be declined, and its sender's own round would preempt the
+    // transaction's rounds. The wait is equivalent to a network delay, and lets the batch share the round that unlocks
+    // the key.
     let isWaiting = true;
     const admit = (): void => {
       if (!isWaiting) return;

@@ -26,7 +26,7 @@ async function retire(): Promise<void> {
 /** Builds the frame field in which a peer reports a durable batch that it saw from this store. */
 const sightingOf = (process: string, durable: number) => ({ seen: [{ process: process as ProposerId, durable }] });
 
-describe("R19: rollback detection from the batch numbers that peers saw", () => {
+describe("R19: detecting a disk rollback from the write sequence numbers that peers saw", () => {
   it("stops the node if a peer saw a batch that was missing at startup, regardless of later writes", async () => {
     // The store was blank when it was opened, and has written more since.
     expect(node.replica.status().durableSequence).toBeGreaterThan(2);
@@ -45,7 +45,7 @@ describe("R19: rollback detection from the batch numbers that peers saw", () => 
     await expect(node.replica.change("k", write, farDeadline())).rejects.toMatchObject({ reason: "NOT_READY" });
   });
 
-  it("accepts a batch number that the current process reported", async () => {
+  it("keeps running if the sequence number was reported by the current process", async () => {
     void node.replica.read("k", farDeadline()).catch(() => undefined);
     const [sent] = await node.take("read");
     const own = sightingOf(sent?.frame.from.process ?? "", node.replica.status().durableSequence);

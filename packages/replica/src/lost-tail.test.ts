@@ -75,7 +75,7 @@ async function receiveFromB() {
   return responses;
 }
 
-describe("R19: a store that lost batches which only an unreachable member had seen", () => {
+describe("R19: a store that lost durable writes which only an unreachable member knows about", () => {
   it("stops when that member returns, even after restarts and further writes", async () => {
     await reopenRolledBack();
     await timeOutRestartCheck();
@@ -91,7 +91,7 @@ describe("R19: a store that lost batches which only an unreachable member had se
     expect(fatalEvents()).toMatchObject([{ error: { message: expect.stringContaining("lost durable data") } }]);
   });
 
-  it("stops again after every restart", async () => {
+  it("stops its node again after every restart", async () => {
     await reopenRolledBack();
     await timeOutRestartCheck();
     await writeBatches(10);
@@ -103,7 +103,7 @@ describe("R19: a store that lost batches which only an unreachable member had se
     }
   });
 
-  it("does not mistake the batches of its later processes for lost data", async () => {
+  it("does not mistake the writes made after a restart for lost data", async () => {
     seen = [];
     for (let start = 0; start < 12; start++) {
       await reopenRolledBack();
@@ -134,7 +134,7 @@ describe("R19: the record of process starts", () => {
     expect(startRecords().slice(1)).toEqual([["opening", undefined]]);
   });
 
-  it("is kept if the restart check times out without a response from one member", async () => {
+  it("is kept if one member does not respond to the data-loss check after a restart", async () => {
     await reopenRolledBack();
     const [toB] = await node.take("read");
     node.respond(toB, observed);

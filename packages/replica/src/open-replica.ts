@@ -244,8 +244,8 @@ class OpenReplica implements Replica {
     this.#checkServing(keys);
     const sorted = [...new Set(keys)].toSorted(compareKeys);
     const [only, ...others] = sorted;
-    // A single-key transaction runs as an ordinary change, unless a transaction group is using the key: it would then
-    // have to wait for a gap between groups.
+    // A single-key transaction runs as an ordinary change, unless multi-key transactions are using the key: it would
+    // then have to wait for a gap between their commits.
     if (only === undefined || others.length > 0 || this.#core.transactions.isInUse(only)) {
       const onEachKey: OnKey = (key, result) => {
         if (key === only && result !== undefined) onPrimary?.(result);

@@ -39,7 +39,7 @@ async function runLoad({ nodes }: TestCluster, clock: ManualClock, random: Rando
   return failures;
 }
 
-describe("a healthy cluster whose connections overtake each other", () => {
+describe("a healthy cluster whose frames are reordered across connections", () => {
   it.each([1, 2])(
     "completes every operation exactly once, without unknown outcomes (seed %i)",
     { timeout: 60_000 },

@@ -44,7 +44,7 @@ async function expectServing(cluster: WitnessCluster, intact: MemoryDisk): Promi
 describe("R19: a sole voter that was started from an old copy of its disk", () => {
   it("rejects the copy at every start, and serves from the intact disk in between", async () => {
     const { cluster, old, intact } = await setUpOldCopy(1, "after");
-    // The loop restarts more often than the start history records separately.
+    // The node restarts more times than the start history keeps separate entries for.
     for (let start = 1; start <= 10; start++) {
       await startFrom(cluster, old);
       await expectRejected(cluster, start);

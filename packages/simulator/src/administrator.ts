@@ -48,7 +48,7 @@ interface MembershipTarget {
 const membersMax = 5;
 const nodesMax = 14;
 
-/** Requests membership changes, regardless of their outcomes. */
+/** A simulated operator that requests random membership changes, whether or not earlier ones succeeded. */
 export class Administrator {
   readonly #options: AdministratorOptions;
   /** The requested member sets, whose outcomes may be unknown. */

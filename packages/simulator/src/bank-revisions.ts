@@ -1,15 +1,15 @@
 /** The revision and version that were reported to a caller for one write. */
 export interface RevisionReport {
   readonly key: string;
-  /** Identifies the write. It is stored as the value's tag. */
+  /** Identifies the write. It is stored in the value's metadata tag. */
   readonly write: string;
   readonly revision: string | undefined;
   readonly version: number;
 }
 
 /**
- * Checks that every caller receives the same revision and version for a write, whether it observed the write inside its
- * group or in the register, and that no revision identifies two writes (R15, R23).
+ * Checks that every caller receives the same revision and version for a write, whether it observed the write within its
+ * group commit or later in the register, and that no revision identifies two writes (R15, R23).
  */
 export class RevisionChecker {
   readonly #byWrite = new Map<string, string>();

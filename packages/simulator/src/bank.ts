@@ -12,11 +12,13 @@ const accounts = ["account-a", "account-b", "account-c"] as const;
 
 const clients = 3;
 
-/** The number of operations that a client sometimes sends to one node at once, so that they form a group. */
+/**
+ * The number of operations that a client sometimes sends to one node concurrently, so that they share a group commit.
+ */
 const burstSize = 3;
 
 interface CallOptions {
-  /** A unique id, which a transaction stores as the tag of its writes. */
+  /** A unique id, which a transaction stores in the metadata tag of each value that it writes. */
   readonly name: string;
   readonly deadline: number;
   /** Makes the transform asynchronous and slow. */
@@ -88,8 +90,8 @@ export class Bank {
   }
 
   /**
-   * Sends several operations at once. Some have slow transforms and some short deadlines, so that transactions time out
-   * while their group runs.
+   * Sends several operations concurrently. Some have slow transforms or short deadlines, so that transactions time out
+   * during a group commit.
    */
   async #runBurst(client: string, node: SimNode, stream: Stream): Promise<void> {
     const { plan } = this.#options;
@@ -155,7 +157,8 @@ export class Bank {
     const { watch } = this.#options;
     const problem = this.#revisions.add(report);
     if (problem !== undefined) watch.reportViolation("a write has one revision and one version", "R15, R23", problem);
-    // A key's lock has index 0 in nearly every round, so its second write in one group has index 2.
+    // A revision ends with the write's index in its round. The lock nearly always has index 0, so index 2 is a second
+    // write in one group commit.
     if (Number(report.revision?.split(".").at(-1)) >= 2) watch.reach("several transactions shared a group");
   }
 }
@@ -209,7 +212,7 @@ async function runBankOperation(
     return { writes: new Map(writes), tags, output: contents };
   };
   const transform = delay === undefined ? resolve : (contents: Contents) => delay().then(() => resolve(contents));
-  // Sums with a delay take locks, so that groups also contain read-only transactions.
+  // Delayed sums take locks, so that group commits also include read-only transactions.
   const isLockFree = input.kind === "sum" && delay === undefined;
   const contents =
     (isLockFree ? await replica.readWithoutLocks?.(keys, deadline) : undefined) ??

@@ -36,7 +36,7 @@ export interface ActorOptions extends Omit<ClusterOptions, "carry" | "guestOf" |
 export const keyBytesMax = 1024;
 export const payloadBytesMax = 65_536;
 
-/** The nodes of a run, their network and their disks: real replicas over simulated ports. */
+/** The nodes of a simulation run: production replicas on a simulated network, disks and clock. */
 export class Cluster {
   readonly nodes: SimNode[] = [];
   readonly network: Network;

@@ -97,7 +97,7 @@ export class FailoverDrill {
 
   async #injectAndExpectRecovery(failure: Failure, victim: SimNode, members: readonly SimNode[]): Promise<void> {
     const { cluster, plan } = this.#options;
-    // A voter that shuts down hands over first (W8).
+    // A voter that shuts down gracefully first triggers a failover to the other voter (W8).
     if (failure === "shutdown") await cluster.call(victim, (replica, nowMs) => replica.drain(nowMs + plan.roundMs));
     this.#injectFailure(failure, victim, members);
     await this.#expectWritesToResume(failure, victim, members);
@@ -133,7 +133,7 @@ export class FailoverDrill {
     return (await workload.operate(client, node, this.#key, input, 2 * plan.roundMs)) !== undefined;
   }
 
-  /** The workload's last key, which is a counter only if all keys are. */
+  /** The key that the drill writes: the workload's last key, which holds a counter only if all keys do. */
   get #key(): string {
     return this.#options.workload.keys.at(-1) as string;
   }

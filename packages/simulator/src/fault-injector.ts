@@ -146,7 +146,8 @@ export class FaultInjector {
   #loseDisk(node: SimNode, loss: Loss, isRecord: boolean = false): void {
     const { cluster, stream, time, plan } = this.#options;
     if (node.disk.loss !== undefined || !this.#canLoseDisk(node)) return;
-    // A node serves until it reads a damaged record. It could become the sole voter first, whose loss is not tolerated.
+    // A node with a damaged record keeps serving until it reads that record. Meanwhile it could become the sole voter,
+    // whose loss the protocol does not tolerate.
     if (isRecord && (plan.witness || plan.witnessChanges > 0)) return;
     const keys = [...node.disk.image.registers.keys()];
     if (isRecord && keys.length === 0) return;

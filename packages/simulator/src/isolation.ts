@@ -23,12 +23,14 @@ const durationsMs = [
 const kindsWithout: readonly ValueKind[] = ["tombstone", "value"];
 const kindsWithTransactions: readonly ValueKind[] = ["commit record", "commit record", "commit record", "lock"];
 
-/** How long an isolation waits for a value of the selected kind before it is triggered by any value. */
+/**
+ * How long to wait for a node to propose the selected kind of value. After that, any proposal triggers the isolation.
+ */
 const selectiveMs = 1_500;
 
 /**
- * Cuts a node off just as it proposes a value, so that only a minority accepts that value. Unlike a partition, an
- * isolation can outlast the other faults and every recovery timer.
+ * Partitions a node just as it proposes a value, so that only a minority accepts that value. Unlike an ordinary
+ * injected partition, this isolation can outlast the other faults and every recovery timer.
  */
 export class Isolation {
   readonly #options: ActorOptions;

@@ -246,7 +246,7 @@ function isDeleted(key: string, members: readonly SimNode[]): boolean {
 function checkRegisterCounts(nodes: readonly SimNode[], watch: InvariantMonitor): void {
   for (const { name, replica, disk } of nodes) {
     const registers = replica?.status().registers;
-    // The count already includes a pending batch.
+    // The replica's register count already includes a batch that is not yet on disk.
     if (replica === undefined || disk.pending.length > 0 || registers === disk.image.registers.size) continue;
     const detail = `${name} reports ${registers} registers, but its disk holds ${disk.image.registers.size}`;
     watch.reportViolation("a store counts its registers", "R18", detail);

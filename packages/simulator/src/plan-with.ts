@@ -50,7 +50,7 @@ export function planWith(generated: Plan, difference: Readonly<Record<string, un
   const plan = applyOverrides(generated, difference, "plan") as CompletePlan;
   const { witness, nodes, birth, upgrades } = plan;
   if (witness && (nodes < 2 || nodes > 3 || birth !== "form" || upgrades > 0)) {
-    // The caller's overrides take precedence over a witness that only the seed chose.
+    // If the witness was generated from the seed and not requested, overrides that conflict with it take precedence.
     if (generated.witness === true) return { ...plan, witness: false };
     const got = JSON.stringify({ nodes, birth, upgrades });
     throw new TypeError(

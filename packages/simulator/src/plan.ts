@@ -69,7 +69,10 @@ export interface TimedFaults {
 /** The parameters of a run, generated from its seed. Plain data, so that `shrink` can reduce it field by field. */
 export interface Plan {
   readonly seed: number;
-  /** Selects a different random schedule for the same plan. A reduced plan may fail only under another schedule. */
+  /**
+   * Selects a different random schedule for the same plan. A plan reduced by `shrink` may fail only under another
+   * schedule.
+   */
   readonly variant: number;
   /**
    * The size of the initial cluster. `birth` selects whether it starts from a static member list or grows from one
@@ -149,7 +152,7 @@ export interface Plan {
   readonly cachedPromises: number;
   readonly faults: Faults;
   readonly storm: TimedFaults;
-  /** The average interval between the timed faults in `storm`, in milliseconds. */
+  /** The average interval between the faults that are injected on a timer (see `storm`), in milliseconds. */
   readonly stormMs: number;
   /** The latest time at which fault injection stops, in milliseconds. */
   readonly calmAtMs: number;
@@ -264,7 +267,7 @@ function withIsolation(plan: CompletePlan, stream: Stream): CompletePlan {
     nodes: Math.max(3, plan.nodes),
     // Transactions need a recent format level.
     ...(hasTransactions ? { transfers: 40, upgrades: 0 } : { transfers: 0 }),
-    // Frequent comparisons would dominate the cost of a long run.
+    // Frequent anti-entropy comparisons would dominate the cost of a long run.
     repairMs: 100,
   };
 }
@@ -276,7 +279,7 @@ function withSlowNetwork(plan: CompletePlan, delayMs: number): CompletePlan {
     ...plan,
     delayMs,
     timeScale,
-    // The default of a real node, which has to suffice for all these delays.
+    // The default round timeout of a production node, which must be sufficient for all these delays.
     roundMs: 1_000,
     deadlineMs: plan.deadlineMs * timeScale,
     thinkMs: plan.thinkMs * timeScale,

@@ -3,7 +3,7 @@ import type { ReplicaEvent } from "@quorate/replica";
 import type { Situation } from "./watching/situations.ts";
 import type { Trace } from "./trace.ts";
 
-/** Records a replica's event in the trace, along with any situation that it reaches. */
+/** Records a replica's event in the trace, along with any coverage point that it reaches. */
 export function traceReplicaEvent(
   event: ReplicaEvent,
   node: { readonly name: string },

@@ -104,7 +104,7 @@ describe("runSeed argument validation", () => {
 });
 
 describe("regressions found by simulation", () => {
-  it("completes a membership change when a page holds only one key, which could be the configuration key", async () => {
+  it("completes a membership change with a page size of one key, where a page may hold only the configuration key", async () => {
     const plan = planWith(planOfSeed(14), { ...calm, keys: 3, pageEntries: 1, changes: 1 });
     const result = await runSeed(14, { plan });
     expect(describeViolations([result])).toEqual([]);

@@ -64,7 +64,9 @@ export function planOfSeed(seed: number): CompletePlan {
   return withExtremes(seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan, stream.fork("extremes"));
 }
 
-/** Generates the plan for a seed, without a witness and without the extremes of {@link withExtremes}. */
+/**
+ * Generates the plan for a seed without a witness, long isolations, a slow network or transactions at the size limit.
+ */
 export function votersOnlyPlanOf(seed: number): CompletePlan {
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new TypeError(`seed must be an integer from 0 to ${Number.MAX_SAFE_INTEGER}, got ${String(seed)}`);

@@ -21,7 +21,7 @@ export interface Summary {
   readonly faults: Counts;
   readonly completed: number;
   readonly aborted: number;
-  /** For each situation, the number of seeds that reached it. */
+  /** For each coverage point, the number of seeds that reached it. */
   readonly situations: Counts;
   readonly findings: readonly Finding[];
 }

@@ -3,8 +3,8 @@ export interface TraceEvent {
   readonly atMs: number;
   readonly kind: string;
   /**
-   * The subject of the event: a node, client, administrator, `network` or `storm`. For a violation, the invariant's
-   * name.
+   * The subject of the event: a node, client, administrator, `network` or `storm` (the fault injector). For a
+   * violation, the invariant's name.
    */
   readonly where: string;
   readonly detail: string;
@@ -41,7 +41,7 @@ export class Trace {
     this.#mix(number);
     if (this.#eventsMax === 0) return;
     this.events.push({ atMs, kind, where, detail: detail(), ...(data && { data: data() }) });
-    // Dropping half at a time amortizes the cost.
+    // Dropping half of the buffered events at a time amortizes the cost.
     if (this.events.length >= 2 * this.#eventsMax) this.events.splice(0, this.#eventsMax);
   }
 

@@ -24,7 +24,7 @@ export class Workload {
   readonly history: Operation<Input, Output>[] = [];
   readonly counts: Record<Outcome, number> = { applied: 0, "not-applied": 0, unknown: 0 };
   readonly keys: readonly string[];
-  /** The results that included a revision. */
+  /** The operation results that included a revision, for the causality check of backups. */
   readonly observedRevisions: ObservedRevision[] = [];
   readonly #options: ActorOptions;
   readonly #newest = new Map<string, string>();

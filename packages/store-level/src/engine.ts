@@ -47,7 +47,7 @@ export class Engine {
     this.#drive = drive;
   }
 
-  /** Opens the database. Its files must have been checked. */
+  /** Opens the database. The caller must have verified its files with `inspectDirectory`. */
   static async open({ directory, path, plan, writeBufferBytesMax }: EngineOptions): Promise<Engine> {
     const { writeBufferBytes, tableBytesMax } = plan;
     // Records of this size compress poorly, and the file checks then need no decompressor.

@@ -31,7 +31,7 @@ async function startCluster(directories: readonly string[]): Promise<readonly Re
   return cluster.nodes.map(({ replica }) => replica);
 }
 
-it("garbage-collects 10,000 deleted keys completely, and keeps the floor ballot across a reopen (R14)", async () => {
+it("a cluster on LevelDB garbage-collects 10,000 deleted keys, and keeps the promise floor across a reopen (R14)", async () => {
   const directories = await Promise.all(names.map(scratchDirectory));
   const replicas = await startCluster(directories);
   const deadline = clock.now() + 60_000;

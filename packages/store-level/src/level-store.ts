@@ -165,7 +165,7 @@ class LevelStore implements AcceptorStore {
       [belowAllKeys, undefined],
       [aboveAllKeys, undefined],
     ]);
-    // The next batch reports any error.
+    // Errors are ignored here, because the next write batch reports them.
     await compactRecentWrites(opened.engine.database, opened.lock.path).catch(() => undefined);
   }
 
@@ -208,7 +208,7 @@ class LevelStore implements AcceptorStore {
       lock = await lockDirectory(this.#directory, await createDirectory(this.#directory));
       const tables = await inspectDirectory(lock.path);
       const reserve = new DiskReserve(lock.path);
-      // Opening needs disk space. Only an open store can serve reads, so the ballast may be released for this too.
+      // Opening needs disk space. Only an open store can serve reads, so the ballast file may be deleted to make room.
       if (!(await reserve.recover(0, false))) throw diskFullError(this.#directory, undefined);
       const engine = await this.#openEngine(lock, reserve);
       reserve.onBatchWritten();
@@ -312,7 +312,7 @@ class LevelStore implements AcceptorStore {
   #reclaimInBackground({ lock, engine, reserve, reclaimer }: OpenState): void {
     if (reserve.spaceState !== "low") return;
     const isWanted = (): boolean => this.#isRunning && reserve.spaceState === "low";
-    // The next batch reports any error.
+    // Errors are ignored here, because the next write batch reports them.
     reclaimer
       .run(engine.database, isWanted)
       .then(() => reclaimer.deleteObsoleteTables(engine.database, lock.path))
@@ -333,7 +333,7 @@ class LevelStore implements AcceptorStore {
     }
   }
 
-  /** Runs a read. Its result is withheld if anything failed meanwhile. */
+  /** Runs a read, and rejects instead of returning its result if the store failed meanwhile. */
   async #read<Result>(task: (opened: OpenState) => Promise<Result>): Promise<Result> {
     const opened = this.#requireOpen();
     await this.#readable;

@@ -49,7 +49,7 @@ describe("opening a directory", () => {
     expect((await createTestStore(unused).open()).sequence).toBe(0);
   });
 
-  it("starts over after an interrupted first start, but not if any data was stored", async () => {
+  it("formats the store again after an interrupted first start, unless any data was stored", async () => {
     // LevelDB points CURRENT at the first manifest before syncing it, and then starts a second one.
     const files = { LOCK: "", LOG: "", "MANIFEST-000001": "", CURRENT: "MANIFEST-000001\n" };
     const later = [["000003.log", ""] as const, ["MANIFEST-000002", "begun"] as const, ["000002.dbtmp", ""] as const];
@@ -144,7 +144,7 @@ describe("store metadata on open", () => {
     expect([error.code, error.message]).toEqual(["CORRUPT", expect.stringContaining(`batch ${dropped} is missing`)]);
   });
 
-  it("detects a lost batch from a stale slot after the ring of batch records has wrapped", async () => {
+  it("detects a lost batch after the ring buffer of batch records has wrapped around", async () => {
     const directory = await createStore(100);
     const old: Buffer[] = [];
     await withDatabase(directory, async (database) => {
@@ -210,7 +210,7 @@ describe("store metadata on open", () => {
     expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("UNSUPPORTED");
   });
 
-  it("binds records to their store, so that one from an erased copy is rejected as corrupt", async () => {
+  it("rejects a record from before an erase as corrupt, because checksums include the store's id", async () => {
     const directory = await createStore(3);
     const copy = await scratchDirectory();
     await copyStore(directory, copy, "");

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "./index.ts";
 import { batchOf, registerAt, scratchDirectory } from "./level-store.test-support.ts";
 
-it("flushes the memtable to a table file once it exceeds writeBufferBytesMax", async () => {
+it("the store flushes its memtable to a table file once it exceeds writeBufferBytesMax", async () => {
   const directory = await scratchDirectory();
   const store = openLevelStore({ directory, writeBufferBytesMax: 1024 ** 2 });
   onTestFinished(() => store.close());

@@ -235,7 +235,7 @@ describe("an acceptor under any sequence of requests", () => {
   });
 });
 
-describe("R3: installChosen", () => {
+describe("R3: storing a value that is known to be chosen (installChosen)", () => {
   const value = bytes("chosen");
 
   it("writes a chosen value regardless of promises, and lowers none of them", () => {

@@ -134,9 +134,9 @@ export interface FillStep {
 
 /**
  * Copies a value that another store accepted at `ballot` into a store whose current epoch is `epoch` (R7). A value from
- * an older epoch bypasses promises and the floor, because nothing can be chosen in that epoch any more. A value from
- * the current epoch is handled as a normal accept, because a promise may belong to a round that never saw it (C6). No
- * promise is lowered.
+ * an older epoch bypasses the register's promise and the store's promise floor, because nothing can be chosen in that
+ * epoch any more. A value from the current epoch is handled as a normal accept, because a promise may belong to a round
+ * that never saw it (C6). No promise is lowered.
  */
 export function fill(
   slot: Slot,
@@ -196,7 +196,7 @@ export function isAbsent(register: Register | undefined): boolean {
 const blank: Register = { promised: zeroBallot, accepted: zeroBallot, value: undefined };
 
 function highestBallotOf({ register, floor }: Slot): Ballot {
-  // The floor applies only to absent registers; an existing register has its own promise.
+  // The store's promise floor applies only to absent registers; an existing register has its own promise.
   return register === undefined ? floor : maxBallot(register.promised, register.accepted);
 }
 

@@ -14,7 +14,7 @@ import {
   zeroBallot,
 } from "./index.ts";
 
-// Tests which registers a store may remove, and the floor that it keeps instead (R14).
+// Tests which registers a store may garbage-collect, and the promise floor that preserves their promises (R14).
 
 const seed = Number(process.env["SEED"]);
 const tombstone = Uint8Array.of(0);
@@ -30,13 +30,15 @@ function slotOf(promised: number, accepted: number, floor = 0): Slot {
   return { register, floor: low };
 }
 
-/** Returns the effective promise for a key: that of its register, or the floor if there is no register. */
+/**
+ * Returns the effective promise for a key: that of its register, or the store's promise floor if there is no register.
+ */
 function promiseOf({ register, floor }: Slot): Ballot {
   return register === undefined ? floor : maxBallot(register.promised, register.accepted);
 }
 
-describe("R14: collecting a tombstone (step b)", () => {
-  it("removes a register that accepted exactly this ballot, and raises the floor to it", () => {
+describe("R14: garbage collection of a tombstone (step b)", () => {
+  it("removes a register that accepted exactly the requested ballot, and raises the promise floor to that ballot", () => {
     expect(collect(slotOf(5, 5), ballot(5))).toEqual({
       register: undefined,
       floor: ballot(5),
@@ -45,7 +47,7 @@ describe("R14: collecting a tombstone (step b)", () => {
     });
   });
 
-  it("never lowers a higher floor", () => {
+  it("never lowers a higher promise floor", () => {
     expect(collect(slotOf(5, 5, 9), ballot(5)).floor).toEqual(ballot(9));
   });
 
@@ -59,12 +61,12 @@ describe("R14: collecting a tombstone (step b)", () => {
     expect(collect(slot, ballot(5))).toEqual({ register, floor, removed: false, reply: { kind: "kept" } });
   });
 
-  it("replies collected to a duplicate request, and changes nothing", () => {
+  it("replies `collected` to a duplicate request, and changes nothing", () => {
     const after = collect(slotOf(5, 5), ballot(5));
     expect(collect(after, ballot(5))).toEqual({ ...after, removed: false });
   });
 
-  it("replies kept for an absent register whose floor is below the ballot", () => {
+  it("replies `kept` for an absent register if the promise floor is below the requested ballot", () => {
     expect(collect({ register: undefined, floor: ballot(4) }, ballot(5)).reply).toEqual({ kind: "kept" });
   });
 
@@ -83,7 +85,7 @@ describe("R14: collecting a tombstone (step b)", () => {
 });
 
 describe("R14: dropPromise", () => {
-  it("removes a register that holds only a promise, and raises the floor to cover it", () => {
+  it("removes a register that holds only a promise, and raises the store's promise floor to cover it", () => {
     expect(dropPromise(slotOf(5, 0, 3))).toEqual({ register: undefined, floor: ballot(5), removed: true });
     expect(dropPromise(slotOf(5, 0, 9))).toEqual({ register: undefined, floor: ballot(9), removed: true });
   });
@@ -126,12 +128,12 @@ describe("R14: a store under any sequence of requests", () => {
       case "drop":
         return dropPromise(slot);
       default:
-        // All keys share one floor, so this simulates the collection of another key.
+        // All keys share one promise floor, so raising it simulates the garbage collection of another key.
         return { ...slot, floor: maxBallot(floor, asked) };
     }
   }
 
-  it(`never lowers the floor, a key's promise or its accepted ballot (seed ${seed})`, () => {
+  it(`never lowers the promise floor, a key's promise or its accepted ballot (seed ${seed})`, () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 14 }), (steps) => {
         let slot: Slot = { register: undefined, floor: zeroBallot };

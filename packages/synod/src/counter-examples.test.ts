@@ -160,7 +160,7 @@ describe("C3: a quorum holds a value that was copied but never chosen", () => {
     expect(next).toBe("old+Y");
   });
 
-  it("requires an identity round with R8, because the value is from an older epoch", () => {
+  it("requires a full Paxos round with R8, because the value is from an older epoch", () => {
     expect(readCopied(3)[0]).toEqual({ kind: "unsettled" });
   });
 });
@@ -194,7 +194,7 @@ describe("C4: a tombstone is removed while a later promise is outstanding", () =
     expect(createTwice(collect)).toEqual([false, true]);
   });
 
-  it("rejects delayed messages with R14, using the floor that the removal left", () => {
+  it("rejects delayed messages with R14, using the promise floor that the removal raised", () => {
     const { a } = createStores("");
     const tombstone = ballot(1, 5, "g");
     expect(a.accept(tombstone, "")).toBe(true);
@@ -205,7 +205,7 @@ describe("C4: a tombstone is removed while a later promise is outstanding", () =
   });
 });
 
-describe("C6: a value from the joint epoch is copied past a promise", () => {
+describe("C6: catch-up copies a value of the joint epoch to a store that has promised a higher ballot", () => {
   type Copy = (store: Store, from: Register) => boolean;
 
   function copyInJoint(copy: Copy): readonly [copied: readonly boolean[], read: ReadVerdict, next: string] {
@@ -232,7 +232,7 @@ describe("C6: a value from the joint epoch is copied past a promise", () => {
     expect(next).toBe("old+Z");
   });
 
-  it("rejects the copy with R7, so that the read needs an identity round", () => {
+  it("rejects the copy with R7, so that the read needs a full Paxos round", () => {
     const [copied, read] = copyInJoint((store, from) => store.fill(from, 2));
     expect(copied).toEqual([false, false]);
     expect(read).toEqual({ kind: "unsettled" });

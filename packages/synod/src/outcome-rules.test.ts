@@ -51,7 +51,7 @@ const conflict = (highest: string): { kind: "conflict"; highest: Ballot } => ({
 });
 const refused = { kind: "refused" } as const;
 
-describe("R16: the verdict of a prepare phase", () => {
+describe("R16: the result of a prepare phase", () => {
   it("is pending until a quorum has promised", () => {
     expect(prepareVerdict(three, [])).toEqual({ kind: "pending" });
     expect(prepareVerdict(three, [replyFrom("a", promised()), replyFrom("b", conflict("1.9"))])).toEqual({
@@ -62,7 +62,7 @@ describe("R16: the verdict of a prepare phase", () => {
     ).toBe("pending");
   });
 
-  it("contains the value with the highest accepted ballot, and the highest floor", () => {
+  it("contains the value with the highest accepted ballot, and the highest promise floor", () => {
     const answers = [
       replyFrom("a", promised("1.3", b("1.2"))),
       replyFrom("b", promised("1.7")),
@@ -100,7 +100,7 @@ describe("R16: the verdict of a prepare phase", () => {
   });
 });
 
-describe("R16: the verdict of an accept phase", () => {
+describe("R16: the result of an accept phase", () => {
   const acceptedReply = (nextPromised: boolean): { kind: "accepted"; nextPromised: boolean } => ({
     kind: "accepted",
     nextPromised,

@@ -125,7 +125,7 @@ describe("a unanimous vote", () => {
   });
 });
 
-describe("a tally", () => {
+describe("the result of counting votes", () => {
   it("is won, lost or pending exactly as the outstanding votes allow", () => {
     let seen = 0;
     for (const groups of groupings) {

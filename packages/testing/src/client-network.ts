@@ -56,7 +56,7 @@ export class ClientNetwork {
     return this.#stream.between(0, this.#latency.delayMs);
   }
 
-  /** Returns a random additional delay for a response, which is usually 0. */
+  /** Returns a random additional delay for a response. It is usually 0. */
   spikeMs(): number {
     return this.#stream.chance(this.#latency.lateResponses) ? this.#stream.between(1, 400) : 0;
   }

@@ -52,7 +52,7 @@ function platformOf(time: Timeline, owner: Owner, stream: Stream): Platform {
     timer.cancel = time.after(delayMs >= 1 && delayMs < 2 ** 31 ? delayMs : 1, fire, owner);
     return timer;
   };
-  // Neither clock counts skipped time, so the client keeps its leases and connections.
+  // The client's clocks exclude the idle periods that the simulation skips, so it keeps its leases and connections.
   const startMs = time.wallMs - time.nowMs;
   return {
     now: () => time.nowMs,

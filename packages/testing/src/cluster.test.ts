@@ -65,7 +65,7 @@ describe("testCluster: virtual time", () => {
     expect(cluster.now - began - 30 * day).toBeLessThan(1_000);
   });
 
-  it("keeps renewed leases and watches through skipped time, and expires the other leases", async () => {
+  it("keeps renewed leases and watches when idle time is skipped, and expires the other leases", async () => {
     const { client, advance } = await start();
     const lock = await client.lock("held");
     const lease = await client.lease({ ttlMs: 2_000 });

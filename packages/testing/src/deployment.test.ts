@@ -103,7 +103,7 @@ const ledgerWithoutBook = (version: number): AnyMachine =>
     transitions: { other: { apply: (state) => ({ state }) } },
   });
 
-describe("messages across a deployment", () => {
+describe("state machine messages across a code deployment", () => {
   it.each([
     ["both machines", [ledgerWithoutBook(2), orderMachine(2, ledger2)], v2],
     ["the receiver, given by definition", [ledgerWithoutBook(2), orderMachine(1, ledger2)], [ledger2]],
@@ -157,7 +157,7 @@ describe("messages across a deployment", () => {
   });
 });
 
-describe("alarms across a deployment", () => {
+describe("state machine alarms across a code deployment", () => {
   it("migrates the input of an alarm from an earlier version, but not the input of a client call", async () => {
     const { cluster, run, booked } = await start(v1);
     await run("ledger", "do", alarm(usd));
@@ -168,7 +168,7 @@ describe("alarms across a deployment", () => {
   });
 });
 
-describe("effects across a deployment", () => {
+describe("state machine effects across a code deployment", () => {
   it("migrates the input of an effect from an earlier version, but not the result of a newer worker", async () => {
     const { cluster, client, run, booked } = await start(v1);
     await run("ledger", "do", { effects: { one: charge(usd) } });

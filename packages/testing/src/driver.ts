@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import { RealIo } from "./real-io.ts";
 import type { Timeline } from "./timeline.ts";
 
-// Captured, because the test may install fake timers later.
+// Capture the real timer functions, because the test may install fake timers later.
 const { setTimeout, clearTimeout, setImmediate } = globalThis;
 
 /** While nothing waits for virtual time, it follows real time in steps of this size. */
@@ -37,7 +37,7 @@ export class Driver {
     this.#time = time;
     this.#options = options;
     time.onSchedule = () => this.#wake();
-    // The timeline must run from a microtask.
+    // Start from a microtask, which `Timeline` requires in order to drain the microtask queue.
     this.#stopped = Promise.resolve()
       .then(() => this.#run())
       .catch(options.onFailure);

@@ -55,7 +55,10 @@ export class IdleTime {
     this.#activeAtMs = this.#host.time.elapsedMs;
   }
 
-  /** `events` is the event count at the previous check. A skip would time out any request that is in flight. */
+  /**
+   * Skips ahead if the cluster is idle. `events` is the event count at the previous check; any event since may be a
+   * request in flight, which a skip would time out.
+   */
   #check(events = 0): void {
     const { time, maySkip, latencyMs } = this.#host;
     const scheduleCheck = (delayMs: number): void => {
@@ -91,7 +94,7 @@ export class IdleTime {
     if (renewedRegisters === undefined || skipMs < checkMs || !Number.isFinite(skipMs)) return;
     time.skip(Math.floor(skipMs) - 1);
     for (const { services, leases } of nodes.flatMap(({ running }) => running ?? [])) {
-      // Restarts the countdown, as the renewals that were skipped would have.
+      // Restart the TTL of each renewed lease, as the skipped renewals would have done.
       for (const register of renewedRegisters) {
         services.leaseExpiry.stored(register, undefined);
         services.leaseExpiry.stored(register, leases.get(register));

@@ -31,9 +31,12 @@ export class TestNode {
   readonly url: string;
   /** Undefined while the node is down or starting. */
   running: NodeProcess | undefined;
-  /** The tags of the instances on the disk, by register. They hold the alarms, messages and effects. */
+  /**
+   * The metadata tags of the state machine instances on the disk, by register. They hold the pending alarms, messages
+   * and effects.
+   */
   readonly tags: Map<string, string> = new Map();
-  /** The code that the next process loads. */
+  /** The state machine definitions that the node loads at its next start. */
   machines: Machines;
   readonly #host: NodeHost;
   readonly #disk = createMemoryDisk();

@@ -7,7 +7,7 @@ import type { RealIo } from "./real-io.ts";
  */
 export type Observe = <Result>(call: Promise<Result>, isBounded: boolean) => Promise<Result>;
 
-/** These return long-lived objects, which are passed on as they are. */
+/** The client methods that return long-lived objects, which are not wrapped. */
 const subscriptions = new Set(["watch", "follow", "observe", "work"]);
 const unbounded = new Set(["lock", "campaign"]);
 

@@ -44,8 +44,8 @@ export function isCommitting({ running }: TestNode): boolean {
 }
 
 /**
- * Reads an instance's tag from a quorum. Resolves with undefined if the read fails. It needs its own timer, because the
- * node may crash meanwhile.
+ * Reads an instance's metadata tag, which lists its pending work, from a quorum. Resolves with undefined if the read
+ * fails. It needs its own timer, because the node may crash meanwhile.
  */
 function readTag(time: Timeline, { replica, clock }: Services, register: string): Promise<Tag | undefined> {
   return new Promise((resolve) => {

@@ -14,7 +14,7 @@ function runProgram(program: string): string {
   return stdout;
 }
 
-it("runs under node:test within a second of CPU time, and leaves no open handles", () => {
+it("a test cluster runs under node:test within a second of CPU time, and leaves no open handles", () => {
   const output = runProgram(`
     test("a job", async () => {
       const began = process.cpuUsage();
@@ -30,7 +30,7 @@ it("runs under node:test within a second of CPU time, and leaves no open handles
   expect(output).toMatch(/pass 1/);
 });
 
-it("keeps the process alive for a pending watch, but not for a cluster that was not closed", () => {
+it("a pending watch keeps the process alive, but an unclosed test cluster does not", () => {
   const output = runProgram(`
     const { client } = await testCluster({ machines: [job] });
     await client.put("key", "value", { ttlMs: 1_000 });

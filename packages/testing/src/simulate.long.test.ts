@@ -19,7 +19,7 @@ async function invariant({ client }: SimulatedCluster): Promise<void> {
 }
 
 it.each([1, 2, 3, 5])(
-  "with the default faults, no call fails and no effect runs out of attempts, on %i nodes",
+  "under the default faults of simulate, no call fails and no effect runs out of attempts, on %i nodes",
   async (nodes) => {
     const { seeds, faults } = await simulate({
       machines: [job],
@@ -68,7 +68,7 @@ it.each(["crash", "partition"] as const)(
   },
 );
 
-it("reports the seed of a scenario that waits for a lock forever", async () => {
+it("simulate reports the seed of a scenario that waits for a lock forever", async () => {
   const scenario = async ({ client }: SimulatedCluster) => [await client.lock("a"), await client.lock("a")];
   await expect(simulate({ machines: [], nodes: 1, scenario, invariant() {} })).rejects.toThrow(
     /^seed 1 failed in the scenario: .*has waited for 1h of virtual time/,

@@ -28,7 +28,7 @@ function failureOf<Result>(options: Omit<SimulateOptions<Result>, "machines">): 
 }
 
 it.each(["worker-crash", "lost-completion"] as const)(
-  "reruns a handler after an injected %s, and reproduces the failing seed with QUORATE_SEED",
+  "simulate reruns a handler after an injected %s, and reproduces the failing seed with QUORATE_SEED",
   async (fault) => {
     const options = {
       nodes: 1,
@@ -46,7 +46,7 @@ it.each(["worker-crash", "lost-completion"] as const)(
   },
 );
 
-it("produces the same run for the same seed, regardless of how long real I/O takes", async () => {
+it("simulate produces the same run for the same seed, regardless of how long real I/O takes", async () => {
   const logs: string[] = [];
   await simulate({
     machines: [job],
@@ -58,7 +58,7 @@ it("produces the same run for the same seed, regardless of how long real I/O tak
   expect(logs[2]).not.toBe(logs[0]);
 });
 
-it("reports a scenario that throws, or that never ends", async () => {
+it("simulate reports a scenario that throws, or that never ends", async () => {
   const [cause, invariant] = [new Error("broken"), () => {}];
   expect(await failureOf({ seeds: [5], scenario: () => Promise.reject(cause), invariant })).toMatchObject({
     seed: 5,
@@ -68,7 +68,7 @@ it("reports a scenario that throws, or that never ends", async () => {
   expect(message).toContain("seed 1 failed in the scenario: it did not finish");
 });
 
-it("does not restart a worker that the scenario crashes during an injected crash", async () => {
+it("simulate does not restart a worker that the scenario crashes during an injected crash", async () => {
   const { faults } = await simulate({
     machines: [job],
     nodes: 1,
@@ -86,7 +86,7 @@ it("does not restart a worker that the scenario crashes during an injected crash
   expect(faults["worker-crash"]).toBeGreaterThan(0);
 });
 
-it("rejects invalid options", async () => {
+it("simulate rejects invalid options", async () => {
   const expectInvalid = (options: object, message: string) =>
     expect(simulate({ machines: [], scenario() {}, invariant() {}, ...options })).rejects.toThrow(message);
   await expectInvalid({ seeds: 0 }, "seeds must be a positive count");

@@ -1,7 +1,7 @@
 import type { Clock } from "@quorate/replica";
 import { type Owner, VirtualTime } from "@quorate/simulator/services";
 
-// Captured, because the test may install fake timers later.
+// Capture the real `nextTick`, because the test may install fake timers later.
 const nextTick = process.nextTick.bind(process);
 
 /** Resolves once the microtask queue is empty, without a turn of the event loop. Must be called from a microtask. */
@@ -16,7 +16,7 @@ export function drainMicrotasks(): Promise<void> {
 const turnsMax = 200;
 const busyMs = 5;
 
-/** A timer that counts skipped time. */
+/** A timer on the clock that includes skipped idle periods. */
 interface ElapsedTimer {
   readonly dueMs: number;
   readonly owner: Owner | undefined;

@@ -19,7 +19,7 @@ async function start(handlersOf: (cluster: TestCluster) => AnyHandlers) {
 }
 
 it.each(["advance", "settle"] as const)(
-  "%s waits for a handler's real timers, real I/O and client calls",
+  "cluster.%s() waits for a handler's real timers, real I/O and client calls",
   async (wait) => {
     const { cluster, state } = await start(({ client }) => ({
       async run(_, { attempt }) {
@@ -56,7 +56,7 @@ it("a handler's sleep ends only when the test advances virtual time", async () =
   expect(await state()).toBe("done in attempt 1");
 });
 
-it("advance leaves later retries pending, and settle runs them until the attempts are exhausted", async () => {
+it("advance() leaves later retries of an effect pending, and settle() runs them until the attempts are exhausted", async () => {
   let attempts = 0;
   const { cluster, state } = await start(() => ({ run: () => Promise.reject(new Error(`error ${++attempts}`)) }));
   await cluster.advance(0);
@@ -111,7 +111,7 @@ it("a worker runs no effects while it is partitioned, or after it is closed", as
   expect(await (await run("closed"))()).toBe("running");
 });
 
-it("settle waits for the pending work of nodes that are down or starting", async () => {
+it("settle() waits for the pending work of nodes that are down or starting", async () => {
   const { cluster, state } = await start(({ sleep }) => ({ run: () => sleep("1s").then(() => 0) }));
   for (const node of cluster.nodes) cluster.crash(node);
   await expect(cluster.settle({ timeout: "1s" })).rejects.toThrow("the cluster has no quorum");
@@ -120,7 +120,7 @@ it("settle waits for the pending work of nodes that are down or starting", async
   expect(await state()).toBe("done in attempt 0");
 });
 
-it("runs a machine's default handlers", async () => {
+it("a worker runs the default effect handlers of its state machine", async () => {
   await using cluster = await testCluster({ machines: [job] });
   expect(() => cluster.client.work(job, { run: 1 as never })).toThrow('the handler for "run" must be a function');
   cluster.client.work(job, { run: undefined as never });

@@ -23,7 +23,7 @@ export interface WorldOptions {
   readonly log: Logger;
   /** The maximum latency of a message while no fault adds to it. */
   readonly latencyMs: number;
-  /** See `DriverOptions`. */
+  /** Whether real time must never influence a run. See `DriverOptions`. */
   readonly isDeterministic: boolean;
 }
 
@@ -50,7 +50,7 @@ export class World {
   readonly #options: WorldOptions;
   readonly #idle: IdleTime;
   readonly #main: ClientProcess;
-  /** How often each target has crashed. */
+  /** How often each node or worker has crashed. */
   readonly #crashes = new Map<Target, number>();
   /** The reject functions of the pending sleeps. */
   readonly #sleepers = new Set<(error: Error) => void>();
@@ -130,7 +130,7 @@ export class World {
     };
   }
 
-  /** See {@link Networks.partition}. */
+  /** Cuts nodes and workers off from all others. See {@link Networks.partition}. */
   partition(targets: readonly Target[]): () => void {
     this.#idle.touch();
     const end = this.networks.partition(targets);

@@ -127,7 +127,7 @@ export class Dialer {
     this.#setDialing(false);
   }
 
-  /** Whether a new attempt is scheduled or being probed for. */
+  /** Whether a new connection attempt is scheduled, or waits for a probe to succeed. */
   get #isRetryPending(): boolean {
     return this.#cancelPause !== undefined || this.#stopProbing !== undefined;
   }

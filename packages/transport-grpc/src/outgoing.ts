@@ -40,7 +40,7 @@ export class OutgoingLink implements PeerConnection {
   #stream: PeerStream | undefined;
   /** Set while the stream is suspected of having stalled. */
   #cancelStallTimeout: (() => void) | undefined;
-  /** A stream that completed its handshake while the current one is suspected. */
+  /** A new stream that completed its handshake while the current one appears stalled. */
   #replacement: { readonly stream: PeerStream; readonly hello: Hello; readonly cancel: () => void } | undefined;
   /** Replaced streams that are not closed yet. */
   readonly #replaced = new Set<PeerStream>();
@@ -189,7 +189,7 @@ export class OutgoingLink implements PeerConnection {
     this.#hooks.receive(bytes, this);
   }
 
-  /** Called when the stream may have stalled. */
+  /** Called when the stream may have stalled. Sends a health check and starts dialing a replacement. */
   #suspectStall(): void {
     const stream = this.#stream;
     if (stream === undefined || this.#cancelStallTimeout !== undefined || this.#isClosed) return;
@@ -205,7 +205,7 @@ export class OutgoingLink implements PeerConnection {
     this.#dialer.begin(true);
   }
 
-  /** Clears the suspicion, because the stream responded or was closed. */
+  /** Stops treating the stream as stalled, because it responded or was closed. */
   #clearSuspicion(): void {
     this.#cancelStallTimeout?.();
     this.#cancelStallTimeout = undefined;

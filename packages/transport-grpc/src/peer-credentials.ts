@@ -6,7 +6,7 @@ import type { Place } from "./target.ts";
 /** The grpc-js interface that sets up a channel's sockets. */
 type SecureConnector = ReturnType<ChannelCredentials["_createSecureConnector"]>;
 
-/** Upgrades a socket to TLS. It must reject if the peer's certificate does not match `place`. */
+/** Upgrades a socket to TLS. It must reject if the peer's certificate does not match the address in `place`. */
 export type Encrypt = (socket: Socket, place: Place) => Promise<TLSSocket>;
 
 /**

@@ -3,7 +3,8 @@ export interface FrameSink {
   write(frame: Buffer, done: () => void): unknown;
 }
 
-// Enough to keep a connection busy. Frames passed to gRPC can no longer be dropped in favor of newer ones.
+// The maximum bytes passed to gRPC at a time, enough to keep a connection busy. Such frames can no longer be dropped in
+// favor of newer ones.
 const inFlightBytesMax = 256 * 1024;
 
 // The memory overhead of a queued frame.

@@ -25,7 +25,7 @@ function memberNamesOf({ replica }: ServedReplica): readonly string[] {
   return configuration?.kind === "stable" ? configuration.members.map(({ node }) => node).toSorted() : [];
 }
 
-it("copies a value larger than the default frame size to a new member", async () => {
+it("a served replica copies a value larger than the default frame size to a new member", async () => {
   const limits = { payloadBytesMax: 5 * 2 ** 20, frameBytesMax: 10 * 2 ** 20 };
   const [a, b] = [await start("a", { limits }), await start("b", { limits })];
   await a.replica.form();
@@ -37,7 +37,7 @@ it("copies a value larger than the default frame size to a new member", async ()
   expect(memberNamesOf(b)).toEqual(["b"]);
 });
 
-it("rejects invalid member additions and removals with the matching reason", async () => {
+it("a served replica rejects invalid member additions and removals with the matching reason", async () => {
   const a = await start("a");
   const rejectionWith = (reason: string): object => ({ reason, outcome: "not-applied" });
   await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejectionWith("NOT_READY"));
@@ -49,7 +49,7 @@ it("rejects invalid member additions and removals with the matching reason", asy
   await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejectionWith("LAST_MEMBER"));
 });
 
-it("keeps every member whose addition succeeded when additions race", async () => {
+it("concurrent member additions keep every member whose addition succeeded", async () => {
   const [a, b, c] = [await start("a"), await start("b"), await start("c")];
   await a.replica.form();
   const results = await Promise.allSettled([b, c].map((member) => addMember(a.replica, member, deadline())));
@@ -58,7 +58,7 @@ it("keeps every member whose addition succeeded when additions race", async () =
   expect(memberNamesOf(a)).toEqual(["a", ...added]);
 });
 
-it("calls onFatal when the store fails", async () => {
+it("serveReplica calls onFatal when the store fails", async () => {
   const store = blankStore();
   const errors: Error[] = [];
   const a = await start("a", { store, onFatal: (error) => errors.push(error) });
@@ -68,7 +68,7 @@ it("calls onFatal when the store fails", async () => {
   expect(errors.map(({ message }) => message)).toEqual([expect.stringContaining("disk failure")]);
 });
 
-it("fails with an error that names the address if it is already in use", async () => {
+it("serveReplica fails with an error that names the address if it is already in use", async () => {
   const { address } = await start("a");
   await expect(start("b", { address })).rejects.toThrow(address);
 });
@@ -81,6 +81,6 @@ it.each<[Partial<ServeReplicaOptions>, string]>([
   [{ address: "http://0.0.0.0:0", insecure: true }, "0.0.0.0"],
   [{ address: "http://192.0.2.1:0" }, "insecure"],
   [{ limits: { payloadBytesMax: 2 ** 22 } }, "frameBytesMax"],
-])("rejects the invalid options %j", async (options, fact) => {
+])("serveReplica rejects the invalid options %j", async (options, fact) => {
   await expect(start("a", options)).rejects.toThrow(fact);
 });

@@ -33,7 +33,7 @@ test("the clock keeps running when the host program installs fake timers", async
   expect(systemClock.now() - startedAtMs).toBeGreaterThanOrEqual(delayMs);
 });
 
-test("a past deadline runs its task and a distant one does not, without a process warning", async () => {
+test("a timer with a past deadline runs and one with a distant deadline does not, and neither causes a process warning", async () => {
   const warn = vi.spyOn(process, "emitWarning");
   const distant = vi.fn<() => void>();
   const cancel = systemClock.after(2 ** 40, distant);
@@ -43,7 +43,7 @@ test("a past deadline runs its task and a distant one does not, without a proces
   warn.mockRestore();
 });
 
-test("random numbers do not repeat when the pool is refilled", () => {
+test("systemRandom does not repeat numbers when it refills its buffer", () => {
   const drawn = Array.from({ length: 2_000 }, () => systemRandom.uint32());
   // Among 2,000 32-bit numbers, one collision occurs once in 2,000 runs, and two practically never.
   expect(new Set(drawn).size).toBeGreaterThanOrEqual(1_999);

@@ -13,7 +13,7 @@ function clampDelay(delayMs: number): number {
   return Math.min(Math.max(0, delayMs), 2 ** 31 - 1);
 }
 
-/** The `Clock` port on the timers of Node.js. `now()` is `performance.now()`: monotonic milliseconds. */
+/** The `Clock` implementation that uses Node.js timers. `now()` is `performance.now()`: monotonic milliseconds. */
 export const systemClock: Clock = {
   now,
   after(delayMs, task) {
@@ -42,7 +42,10 @@ export function deadlineIn(timeoutMs: number): number {
 const pool = new Uint32Array(256);
 let next = pool.length;
 
-/** The `Random` port on the operating system's secure generator, as store, proposer and cluster ids require. */
+/**
+ * The `Random` implementation that uses the operating system's secure generator, as store, proposer and cluster ids
+ * require.
+ */
 export const systemRandom: Random = {
   uint32() {
     if (next === pool.length) {

@@ -33,7 +33,7 @@ transportSuite({ describe, it }, async () => {
 
 afterEach(cleanUp);
 
-it("raises the HTTP/2 flow control windows of an incoming peer connection to 1 MiB", async () => {
+it("the transport raises the HTTP/2 flow control windows of an incoming peer connection to 1 MiB", async () => {
   const peer = await openTestbed().start();
   const connection = connect(peer.address);
   try {
@@ -165,7 +165,7 @@ describe("large frames", () => {
     expect(Math.max(...inbox.frames.map((frame) => encodeFrame(frame).length))).toBeLessThanOrEqual(2_000);
   });
 
-  it("drop and report a single oversized message, and deliver the other messages", async () => {
+  it("are delivered without any single message that exceeds the limit, which is reported as dropped", async () => {
     const inbox = openInbox();
     const testbed = openTestbed();
     const a = await testbed.start({ limits: { frameBytesMax: 2_000 } });

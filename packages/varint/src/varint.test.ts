@@ -45,7 +45,7 @@ describe("a varint", () => {
     );
   });
 
-  it("reads as -2 above 2^53 - 1, and as -1 if it is longer than ten bytes", () => {
+  it("is read as the error code -2 if it exceeds 2^53 - 1, and as -1 if it is longer than ten bytes", () => {
     const above = Uint8Array.of(0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x10);
     expect([readVarint(above, 0, 8), varintEnd(above, 0, 8)]).toEqual([-2, 8]);
     const largest = new Uint8Array(10).fill(0xff, 0, 9).fill(0x01, 9);

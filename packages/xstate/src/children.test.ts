@@ -65,7 +65,7 @@ const kitchen = (world: TestEnvironment) =>
     },
   });
 
-describe("child machine, compared with createActor", () => {
+describe("a durable child machine behaves as under XState's createActor", () => {
   it("runs its own promises and delays, exchanges events with its parent and returns its output", async () => {
     const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread" }, 500, { type: "OPEN" }, 500, 100]);
     expect(hosted.state).toMatchObject({ value: "serving", children: {} });

@@ -39,7 +39,7 @@ interface Entry {
   stored: StoredDelay;
   /** The active state that the timer belongs to, if it is known. */
   readonly node: AnyStateNode | undefined;
-  /** Undefined if the current chart has no counterpart. */
+  /** The matching delay in the current statechart; undefined if there is none. */
   readonly current: Delay | undefined;
 }
 
@@ -60,7 +60,7 @@ export class Delays {
   /** The delays of the restored states that no stored timer belongs to. */
   readonly #unrecorded: readonly Delay[] = [];
 
-  /** `active` are the states of a restored actor. */
+  /** Restores an actor's stored timers. `active` lists the actor's active states. */
   constructor(chart: Chart, stored: readonly StoredDelay[] | undefined, active: readonly AnyStateNode[]) {
     this.#chart = chart;
     const delays = chart.delays.filter(({ node }) => active.includes(node));
@@ -141,7 +141,8 @@ export class Delays {
     if (candidates.some(({ stored }) => stored.inherited === "exited")) return {};
     const open = candidates.filter(({ stored, current }) => !stored.hasFired && current !== undefined);
     const remaining = open.map(({ stored }) => [alarmNameOf(stored), Number(stored.delay) - Number(delay)] as const);
-    // This delay was either lengthened or removed. In both cases, the longer ones must fire at their own times.
+    // The fired delay was either lengthened or removed by an edit. In both cases, the longer delays must fire at their
+    // own times.
     if (open.length > 0 && remaining.every(([, afterMs]) => afterMs > 0)) return { remaining };
     return this.#markFired(open.length === 1 ? open[0] : undefined, alarm);
   }

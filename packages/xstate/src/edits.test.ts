@@ -20,155 +20,158 @@ const waitingState = (after: object) => ({
   waiting: { after, on: { PAY: "paid", AGAIN: { target: "waiting", reenter: true } } },
 });
 
-describe.each(["this release", "an earlier release"])("editing the chart of an instance started by %s", (release) => {
-  const isOld = release !== "this release";
-  const startInstance = (states: object): HostedInstance => {
-    const hosted = new HostedInstance(orderMachine(states)).run("start");
-    return isOld ? hosted.asEarlierRelease() : hosted;
-  };
-
-  it.each([
-    ["a longer delay", orderMachine(waitingState({ 5000: "expired" }))],
-    ["a shorter delay", orderMachine(waitingState({ 3000: "expired" }))],
-    ["a named delay", orderMachine(waitingState({ patience: "expired" }))],
-    ["an added delay", orderMachine(waitingState({ 1000: "reminded", 4000: "expired" }))],
-    ["a renamed state", orderMachine({ open: { after: { 4000: "expired" } } }, { value: "open" })],
-    ["a state with a new id", orderMachine({ waiting: { id: "w", after: { 4000: "expired" } } })],
-    [
-      "a moved state",
-      orderMachine(
-        { open: { initial: "waiting", states: { waiting: { after: { 4000: "#order.expired" } } } } },
-        { value: { open: "waiting" } },
-      ),
-    ],
-    ["another machine id and delay", orderMachine(waitingState({ 5000: "expired" }), { id: "purchase" })],
-  ])("a timer survives an edit that introduces %s", (_, edited) => {
-    const hosted = startInstance(waitingState({ 4000: "expired" })).deploy(edited);
-    hosted.advanceTime(3_999);
-    expect(hosted.run("send", { type: "OTHER" }).state.value).not.toBe("expired");
-    hosted.advanceTime(1_001);
-    expect([hosted.state.value, hosted.alarms.size]).toEqual(["expired", 0]);
-  });
-
-  it("a timer survives two consecutive edits", () => {
-    const hosted = startInstance(waitingState({ 4000: "expired" })).deploy(
-      orderMachine(waitingState({ 3000: "expired" })),
-    );
-    hosted
-      .run("send", { type: "OTHER" })
-      .deploy(orderMachine({ open: { after: { 3000: "expired" } }, waiting: {} }, { value: "waiting" }));
-    hosted
-      .deploy(orderMachine(waitingState({ 2000: "expired" }), { id: "purchase", value: "waiting" }))
-      .advanceTime(4_000);
-    expect(hosted.state.value).toBe("expired");
-  });
-
-  it("cancels an edited timer when its state is exited, and uses the full new delay on re-entry", () => {
-    const edited = orderMachine(waitingState({ 5000: "expired" }));
-    const paid = startInstance(waitingState({ 4000: "expired" }))
-      .deploy(edited)
-      .run("send", { type: "PAY" });
-    paid.advanceTime(10_000);
-    const again = startInstance(waitingState({ 4000: "expired" })).deploy(edited);
-    again.advanceTime(3_000);
-    again.run("send", { type: "AGAIN" }).advanceTime(4_999);
-    expect([paid.state.value, again.state.value]).toEqual(["paid", "waiting"]);
-    again.advanceTime(1);
-    expect(again.state.value).toBe("expired");
-  });
-
-  it("does not fire another timer early when a timer was removed", () => {
-    const hosted = startInstance(waitingState({ 1000: "reminded", 4000: "expired" })).deploy(
-      orderMachine(waitingState({ 4000: "expired" })),
-    );
-    if (isOld) hosted.advanceTime(3_999);
-    else expect(() => hosted.advanceTime(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
-    expect(hosted.state.value).toBe("waiting");
-    hosted.advanceTime(4_000);
-    expect(hosted.state.value).toBe("expired");
-  });
-
-  it.each([
-    ["was removed", orderMachine(waitingState({}))],
-    [
-      "is in a state that migrate has left",
-      orderMachine({ ...waitingState({ 4000: "expired" }), kept: { after: { 9000: "paid" } } }, { value: "kept" }),
-    ],
-  ])("fails a timer that %s, and accepts its retry after the chart is restored", (_, edited) => {
-    const hosted = startInstance(waitingState({ 4000: "expired" }))
-      .deploy(edited)
-      .run("send", { type: "OTHER" });
-    const alarm = { type: "xstate.after.4000.order.waiting" };
-    expect(hosted.try("delayed", alarm)).toMatchObject({
-      isMistake: true,
-      message: expect.stringContaining("restore the delay"),
-    });
-    const state = JSON.stringify({ ...hosted.state, value: "waiting" });
-    expect(
-      new HostedInstance(orderMachine(waitingState({ 4000: "expired" })), state).run("delayed", alarm).state.value,
-    ).toBe("expired");
-  });
-
-  it.each([
-    ["a named actor", () => "charge"],
-    ["an inline actor", () => fromPromise(async () => "charged inline")],
-  ])("delivers the result of %s after its state or the machine id was renamed", async (_, src) => {
-    const invoke = () => ({ invoke: { src: src(), onDone: "paid" } });
-    for (const edited of [
-      orderMachine({ paying: invoke() }, { value: "paying" }),
-      orderMachine({ charging: invoke() }, { id: "b" }),
-    ]) {
-      const hosted = await startInstance({ charging: invoke() }).deploy(edited).runEffects();
-      expect([hosted.state.value, hosted.failures]).toEqual(["paid", []]);
-    }
-  });
-
-  it("routes results to their own transitions after the invokes were reordered or given ids", async () => {
-    const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
-    for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
-      const hosted = await startInstance({ busy: { invoke } })
-        .deploy(orderMachine({ busy: { invoke: edited } }))
-        .runEffects();
-      expect(hosted.state.context).toEqual({ charge: "charged", quote: "quoted" });
-    }
-  });
-
-  it("cancels a promise when its renamed state is exited", () => {
-    const state = { invoke: { src: "charge" }, on: { PAY: "paid" } };
-    const hosted = startInstance({ charging: state }).deploy(orderMachine({ paying: state }, { value: "paying" }));
-    expect(hosted.run("send", { type: "PAY" }).effects.size).toBe(0);
-  });
-
-  it("fails the result of a removed invoke, instead of routing it to another, until the invoke is restored", () => {
-    const states = { busy: { invoke: { src: "charge", onDone: "paid" } } };
-    const hosted = startInstance(states).deploy(
-      orderMachine({ busy: { invoke: { src: "quote", onDone: "expired" } } }),
-    );
-    const effect = { name: "x:1", id: "e" };
-    expect(hosted.run("send", { type: "OTHER" }).try("resolved", 1, effect)).toMatchObject({
-      isMistake: true,
-      message: expect.stringContaining("restore its invoke"),
-    });
-    expect(hosted.deploy(orderMachine(states)).run("resolved", 1, effect).state.value).toBe("paid");
-  });
-
-  it("keeps the timer and promise of an inline child machine when it and its parent are edited", async () => {
-    const child = (id: string, ms: number) => {
-      const states = {
-        a: { after: { [ms]: "b" } },
-        b: { invoke: { src: fromPromise(async () => 1), onDone: "c" } },
-        c: { type: "final" as const },
-      };
-      return { invoke: { src: createMachine({ id, initial: "a", states }), onDone: "paid" } };
+describe.each(["this release", "an earlier release"])(
+  "editing the statechart of an instance started by %s",
+  (release) => {
+    const isOld = release !== "this release";
+    const startInstance = (states: object): HostedInstance => {
+      const hosted = new HostedInstance(orderMachine(states)).run("start");
+      return isOld ? hosted.asEarlierRelease() : hosted;
     };
-    const hosted = startInstance({ shipping: child("parcel", 4000) });
-    hosted.deploy(orderMachine({ sending: child("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
-    await hosted.deploy(orderMachine({ sending: child("packet", 5000) }, { id: "b", value: "sending" })).runEffects();
-    expect(hosted.state.value).toBe("paid");
-  });
-});
 
-it("matches timers by their transitions when an edit gives one timer the delay of another", () => {
+    it.each([
+      ["a longer delay", orderMachine(waitingState({ 5000: "expired" }))],
+      ["a shorter delay", orderMachine(waitingState({ 3000: "expired" }))],
+      ["a named delay", orderMachine(waitingState({ patience: "expired" }))],
+      ["an added delay", orderMachine(waitingState({ 1000: "reminded", 4000: "expired" }))],
+      ["a renamed state", orderMachine({ open: { after: { 4000: "expired" } } }, { value: "open" })],
+      ["a state with a new id", orderMachine({ waiting: { id: "w", after: { 4000: "expired" } } })],
+      [
+        "a moved state",
+        orderMachine(
+          { open: { initial: "waiting", states: { waiting: { after: { 4000: "#order.expired" } } } } },
+          { value: { open: "waiting" } },
+        ),
+      ],
+      ["another machine id and delay", orderMachine(waitingState({ 5000: "expired" }), { id: "purchase" })],
+    ])("a timer survives an edit that introduces %s", (_, edited) => {
+      const hosted = startInstance(waitingState({ 4000: "expired" })).deploy(edited);
+      hosted.advanceTime(3_999);
+      expect(hosted.run("send", { type: "OTHER" }).state.value).not.toBe("expired");
+      hosted.advanceTime(1_001);
+      expect([hosted.state.value, hosted.alarms.size]).toEqual(["expired", 0]);
+    });
+
+    it("a timer survives two consecutive edits", () => {
+      const hosted = startInstance(waitingState({ 4000: "expired" })).deploy(
+        orderMachine(waitingState({ 3000: "expired" })),
+      );
+      hosted
+        .run("send", { type: "OTHER" })
+        .deploy(orderMachine({ open: { after: { 3000: "expired" } }, waiting: {} }, { value: "waiting" }));
+      hosted
+        .deploy(orderMachine(waitingState({ 2000: "expired" }), { id: "purchase", value: "waiting" }))
+        .advanceTime(4_000);
+      expect(hosted.state.value).toBe("expired");
+    });
+
+    it("cancels an edited timer when its state is exited, and uses the full new delay on re-entry", () => {
+      const edited = orderMachine(waitingState({ 5000: "expired" }));
+      const paid = startInstance(waitingState({ 4000: "expired" }))
+        .deploy(edited)
+        .run("send", { type: "PAY" });
+      paid.advanceTime(10_000);
+      const again = startInstance(waitingState({ 4000: "expired" })).deploy(edited);
+      again.advanceTime(3_000);
+      again.run("send", { type: "AGAIN" }).advanceTime(4_999);
+      expect([paid.state.value, again.state.value]).toEqual(["paid", "waiting"]);
+      again.advanceTime(1);
+      expect(again.state.value).toBe("expired");
+    });
+
+    it("does not fire another timer early when a timer was removed", () => {
+      const hosted = startInstance(waitingState({ 1000: "reminded", 4000: "expired" })).deploy(
+        orderMachine(waitingState({ 4000: "expired" })),
+      );
+      if (isOld) hosted.advanceTime(3_999);
+      else expect(() => hosted.advanceTime(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
+      expect(hosted.state.value).toBe("waiting");
+      hosted.advanceTime(4_000);
+      expect(hosted.state.value).toBe("expired");
+    });
+
+    it.each([
+      ["was removed", orderMachine(waitingState({}))],
+      [
+        "is in a state that migrate has left",
+        orderMachine({ ...waitingState({ 4000: "expired" }), kept: { after: { 9000: "paid" } } }, { value: "kept" }),
+      ],
+    ])("reports a failure for a timer that %s, and accepts its retry after the statechart is restored", (_, edited) => {
+      const hosted = startInstance(waitingState({ 4000: "expired" }))
+        .deploy(edited)
+        .run("send", { type: "OTHER" });
+      const alarm = { type: "xstate.after.4000.order.waiting" };
+      expect(hosted.try("delayed", alarm)).toMatchObject({
+        isMistake: true,
+        message: expect.stringContaining("restore the delay"),
+      });
+      const state = JSON.stringify({ ...hosted.state, value: "waiting" });
+      expect(
+        new HostedInstance(orderMachine(waitingState({ 4000: "expired" })), state).run("delayed", alarm).state.value,
+      ).toBe("expired");
+    });
+
+    it.each([
+      ["a named actor", () => "charge"],
+      ["an inline actor", () => fromPromise(async () => "charged inline")],
+    ])("delivers the result of %s after its state or the machine id was renamed", async (_, src) => {
+      const invoke = () => ({ invoke: { src: src(), onDone: "paid" } });
+      for (const edited of [
+        orderMachine({ paying: invoke() }, { value: "paying" }),
+        orderMachine({ charging: invoke() }, { id: "b" }),
+      ]) {
+        const hosted = await startInstance({ charging: invoke() }).deploy(edited).runEffects();
+        expect([hosted.state.value, hosted.failures]).toEqual(["paid", []]);
+      }
+    });
+
+    it("routes results to their own transitions after the invokes were reordered or given ids", async () => {
+      const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
+      for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
+        const hosted = await startInstance({ busy: { invoke } })
+          .deploy(orderMachine({ busy: { invoke: edited } }))
+          .runEffects();
+        expect(hosted.state.context).toEqual({ charge: "charged", quote: "quoted" });
+      }
+    });
+
+    it("cancels a promise when its renamed state is exited", () => {
+      const state = { invoke: { src: "charge" }, on: { PAY: "paid" } };
+      const hosted = startInstance({ charging: state }).deploy(orderMachine({ paying: state }, { value: "paying" }));
+      expect(hosted.run("send", { type: "PAY" }).effects.size).toBe(0);
+    });
+
+    it("fails the result of a removed invoke, instead of routing it to another, until the invoke is restored", () => {
+      const states = { busy: { invoke: { src: "charge", onDone: "paid" } } };
+      const hosted = startInstance(states).deploy(
+        orderMachine({ busy: { invoke: { src: "quote", onDone: "expired" } } }),
+      );
+      const effect = { name: "x:1", id: "e" };
+      expect(hosted.run("send", { type: "OTHER" }).try("resolved", 1, effect)).toMatchObject({
+        isMistake: true,
+        message: expect.stringContaining("restore its invoke"),
+      });
+      expect(hosted.deploy(orderMachine(states)).run("resolved", 1, effect).state.value).toBe("paid");
+    });
+
+    it("keeps the timer and promise of an inline child machine when it and its parent are edited", async () => {
+      const child = (id: string, ms: number) => {
+        const states = {
+          a: { after: { [ms]: "b" } },
+          b: { invoke: { src: fromPromise(async () => 1), onDone: "c" } },
+          c: { type: "final" as const },
+        };
+        return { invoke: { src: createMachine({ id, initial: "a", states }), onDone: "paid" } };
+      };
+      const hosted = startInstance({ shipping: child("parcel", 4000) });
+      hosted.deploy(orderMachine({ sending: child("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
+      await hosted.deploy(orderMachine({ sending: child("packet", 5000) }, { id: "b", value: "sending" })).runEffects();
+      expect(hosted.state.value).toBe("paid");
+    });
+  },
+);
+
+it("timers are matched by their transitions when an edit gives one timer the delay of another", () => {
   const remind = { actions: assign({ isReminded: true }) };
   const hosted = new HostedInstance(orderMachine(waitingState({ 1000: remind, 4000: "expired" }))).run("start");
   hosted.deploy(orderMachine(waitingState({ 4000: remind, 8000: "expired" }))).advanceTime(1_000);
@@ -177,7 +180,7 @@ it("matches timers by their transitions when an edit gives one timer the delay o
   expect(hosted.state.value).toBe("expired");
 });
 
-it("fails a timer set by an earlier release if it could match either of two delays", () => {
+it("an alarm set by an earlier release fails if it could match either of two delays", () => {
   const hosted = new HostedInstance(orderMachine(waitingState({ 4000: "reminded", 9000: "expired" })))
     .run("start")
     .asEarlierRelease();
@@ -188,7 +191,7 @@ it("fails a timer set by an earlier release if it could match either of two dela
   expect(hosted.run("send", { type: "xstate.after.3000.order.waiting" }).state.value).toBe("reminded");
 });
 
-it("matches reordered invokes by inline source, or by transitions if they use the same actor", async () => {
+it("reordered invokes are matched by their inline source, or by their transitions if they use the same actor", async () => {
   const invoke = [
     { src: fromPromise(async () => "a"), onDone: save("a") },
     { src: fromPromise(async () => "b"), onDone: save("b") },
@@ -200,14 +203,14 @@ it("matches reordered invokes by inline source, or by transitions if they use th
   expect((await hosted.runEffects()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
 });
 
-it("fails a delayed event whose transitions were all removed", () => {
+it("a delayed event fails if an edit removed all its transitions", () => {
   const entry = raise({ type: "LATE" }, { delay: 10 });
   const hosted = new HostedInstance(orderMachine({ a: { entry, on: { LATE: "expired" } } })).run("start");
   hosted.deploy(orderMachine({ a: { on: { OVERDUE: "expired" } } }));
   expect(() => hosted.advanceTime(10)).toThrow('no state handles the delayed event "LATE"');
 });
 
-it("keeps history states when the machine's id changes", () => {
+it("history states are preserved when the machine's id changes", () => {
   const states = {
     form: {
       initial: "a",
@@ -222,14 +225,14 @@ it("keeps history states when the machine's id changes", () => {
   });
 });
 
-it("does not attach a spawned actor to an invoke that was added later", async () => {
+it("a spawned actor is not matched to an invoke that a later edit added", async () => {
   const entry = spawnChild("charge", { id: "10.0.0.1" });
   const hosted = new HostedInstance(orderMachine({ busy: { entry } })).run("start");
   await hosted.deploy(orderMachine({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).runEffects();
   expect(hosted.state).toMatchObject({ value: "busy", children: { "10.0.0.1": { snapshot: { status: "done" } } } });
 });
 
-it("keeps pending work if migrate builds a new state", async () => {
+it("pending work is preserved if migrate builds a new state", async () => {
   const chart = (key: string) =>
     createMachine(
       { id: "m", initial: key, states: { [key]: { invoke: { src: "charge", onDone: "paid" } }, paid: {} } },

@@ -45,7 +45,7 @@ export function reactionOf(transitions: readonly AnyTransitionDefinition[], othe
   return { targets: targets || undefined, hash: hash([targets, ...code, fingerprintOf(other)].join("\n")) };
 }
 
-/** Whether two reactions have targets, and the same ones. */
+/** Whether two transition fingerprints have the same, non-empty targets. */
 export function haveSameTargets(one: Reaction, other: Reaction): boolean {
   return one.targets !== undefined && one.targets === other.targets;
 }

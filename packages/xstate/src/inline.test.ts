@@ -22,7 +22,7 @@ describe.each([
     "promise actor",
     (list: (() => unknown)[]) => ({ invoke: list.map((run) => ({ src: fromPromise(run as never), onError: {} })) }),
   ],
-])("a pending inline %s", (_, stateOf) => {
+])("a pending effect for an inline %s", (_, stateOf) => {
   const startInstance = (list: (() => unknown)[]) =>
     new HostedInstance(orderMachine({ paid: stateOf(list) })).run("start");
 
@@ -55,7 +55,7 @@ describe.each([
     expect(ran).toEqual([]);
   });
 
-  it("runs the function at its position with matchInline", async () => {
+  it("runs the function at its original position if the matchInline option selects matching by position", async () => {
     const hosted = new HostedInstance(orderMachine({ paid: stateOf([ship]) }, { matchInline: "position" })).run(
       "start",
     );
@@ -65,7 +65,7 @@ describe.each([
   });
 });
 
-it("fails an effect whose inline function is missing as retryable, except on the last attempt", async () => {
+it("an effect whose inline function is missing fails as retryable, except on the last attempt", async () => {
   const { effects } = new HostedInstance(orderMachine({ paid: { entry: ship } }, { effects: {} })).run("start");
   const handler = orderMachine({ paid: { entry: refund } }).handlers?.["xstate.inline"] as EffectHandler;
   const attempt = async (number: number) =>
@@ -74,7 +74,7 @@ it("fails an effect whose inline function is missing as retryable, except on the
   expect(await attempt(5)).toMatchObject([{ "quorate.failure": { code: "CODE_CHANGED" } }]);
 });
 
-it("normalizes the output of different compilers for one function to the same text", () => {
+it("the output of different compilers for one function is normalized to the same text", () => {
   const builds = [
     "async ({ context }          ) => { /* why */ await send('http://a', { rate }, 1_000, undefined) // later\n }",
     'async({context})=>{await (0, mail_1.send)("http://a",{rate:mail_1.rate},1e3,void 0);}',

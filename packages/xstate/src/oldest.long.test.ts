@@ -16,7 +16,7 @@ await import("./warnings.test.ts");
 await import("./differential.long.test.ts");
 await import("./differential-actors.long.test.ts");
 
-it("tests against the XState version that is the lower bound of the peer dependency range", async () => {
+it("the oldest tested XState version is the lower bound of the peer dependency range", async () => {
   const manifest = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
   const { version } = manifest("../node_modules/xstate-oldest/package.json");
   expect(manifest("../package.json").peerDependencies.xstate).toBe(`^${version}`);

@@ -39,7 +39,7 @@ const quote = (world: TestEnvironment) =>
   });
 const input = { parcel: "box" };
 
-describe("promise actor, compared with createActor", () => {
+describe("a durable promise actor behaves as under XState's createActor", () => {
   it.each([12, null, undefined])("takes onDone when it resolves with %s", async (output) => {
     const { hosted } = await expectSameWithWorker(quote, [{ settle: "box#1", output }], { input });
     expect(hosted.state).toMatchObject({ status: "done", value: "quoted" });

@@ -332,7 +332,7 @@ export class System {
     const { actor, source } = record;
     const { sessionId = `x:${++this.#sequence}`, id = actor.id, snapshot } = stored;
     Object.assign(actor, { sessionId, id });
-    // A `migrate` function may have dropped the counter.
+    // A `migrate` function may have dropped the stored counter from which actor ids are generated.
     this.#sequence = Math.max(this.#sequence, Number(sessionId.slice(2)) || 0);
     this.#actors.set(sessionId, record);
     record.wasRunning = snapshot.status === "active";
@@ -363,7 +363,8 @@ export class System {
       stopChild: (child) => this.#isStub(child) || given.stopChild(child),
       actionExecutor: (action) => {
         if (action.type === "xstate.spawnChild" && source.kind === "machine") {
-          // Unlike `spawn`, this has always failed for unsupported logic.
+          // Unlike `spawn`, `spawnChild` has failed for unsupported logic in every release, so it needs no
+          // compatibility exception.
           this.#runGuarded(record, () => source.chart.source((action.params as { src: unknown }).src));
         }
         if (systemActions.has(action.type)) return given.actionExecutor(action);

@@ -83,7 +83,7 @@ describe.each(["the root", "a child with onError"])("an unsupported operation in
   });
 });
 
-it("fails an event that actors would pass on forever", () => {
+it("fails an event that actors would forward to each other forever", () => {
   const echo = createMachine({ on: { GO: { actions: sendTo(({ self }) => self, { type: "GO" }) } } });
   expect(() => new HostedInstance(fromXState(echo)).run("send", { type: "GO" })).toThrow("more than 10000 events");
 });

@@ -19,7 +19,7 @@ function load(a: object, b: object = {}, options: object = {}) {
 const go = { type: "GO" };
 
 describe("a machine written for release 0.2.0", () => {
-  it("returns its inline actions under JavaScript's names for them, with one warning", () => {
+  it("returns its inline actions to the caller under their JavaScript function names, and logs one warning", () => {
     const enqueued = enqueueActions(({ enqueue }) => enqueue(() => never()));
     const { hosted, warnings } = load(
       { exit: [() => never()], on: { GO: { target: "b", actions: () => never() } } },
@@ -33,7 +33,7 @@ describe("a machine written for release 0.2.0", () => {
     expect(warnings).toEqual([expect.stringMatching(/m\.a \(exit\).*m\.b \(entry\) are not run.*actions: "worker"/)]);
   });
 
-  it("loads with a spawnChild that cannot run, and fails only its event", () => {
+  it("loads despite an unsupported spawnChild, and fails only the event that triggers it", () => {
     const { hosted, warnings } = load({ on: { GO: { actions: spawnChild("ticker") } } });
     expect(hosted.run("start").try("send", go)).toMatchObject({ isMistake: true });
     expect(warnings).toEqual([expect.stringContaining("m.a starts a fromCallback actor")]);

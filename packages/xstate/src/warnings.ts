@@ -48,7 +48,10 @@ export class Warnings {
     if (all.length > 0) this.warn(all.join("; "));
   }
 
-  /** Reports actions that a transition without a caller has returned, such as those of `enqueueActions`. */
+  /**
+   * Warns about actions that nothing will execute, because they were returned by a transition without a caller.
+   * `enqueueActions` can produce these at run time.
+   */
   reportLostActions(actions: readonly SentAction[]): void {
     const names = new Set(actions.filter(({ type }) => type !== "xstate.emit").map(({ type }) => JSON.stringify(type)));
     if (names.size > 0) this.warn(`${describeLostActions(names)}; to run them, ${this.#advice}`);

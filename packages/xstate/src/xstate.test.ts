@@ -151,14 +151,14 @@ describe("an XState instance stored by release 0.2.0", () => {
   });
 });
 
-it("lets clients call send and start, and delayed only if there is no actor to address", () => {
+it("fromXState exposes send and start to clients, and exposes delayed only if the machine invokes no actor", () => {
   const publicTransitions = ({ transitions }: AnyMachine) =>
     Object.keys(transitions).filter((name) => !transitions[name]?.internal);
   expect(publicTransitions(machine)).toEqual(["send", "start", "delayed"]);
   expect(publicTransitions(fromXState(createMachine({ invoke: { src: light } })))).toEqual(["send", "start"]);
 });
 
-it("rejects invalid options", () => {
+it("fromXState rejects invalid options", () => {
   expect(() => fromXState(light, { inputs: 1 } as never)).toThrow('did you mean "input"?');
   expect(() => fromXState(light, { actions: "run" } as never)).toThrow('actions must be "worker" or "return"');
   expect(() => fromXState(light, { onEmit: true } as never)).toThrow("onEmit must be a function");
@@ -179,7 +179,7 @@ const addGift = assign(({ context }) => {
   return context;
 });
 
-it.each(sharedContexts)("does not share %s between instances whose entry action mutates it", (_, definitionOf) => {
+it.each(sharedContexts)("instances do not share %s when an entry action mutates it", (_, definitionOf) => {
   const shared = { cart: { items: [] } };
   const [config, options] = definitionOf(shared);
   const shop = fromXState(createMachine({ ...config, entry: addGift }), options);
@@ -188,7 +188,7 @@ it.each(sharedContexts)("does not share %s between instances whose entry action 
   expect(shared.cart.items).toEqual([]);
 });
 
-it("does not share the constant context of a child whose entry action mutates it", () => {
+it("instances do not share the constant context of a child whose entry action mutates it", () => {
   const context: MachineContext = { cart: { items: [] } };
   const child = createMachine({ context, entry: addGift });
   const shop = fromXState(createMachine({ invoke: { id: "child", src: child } }));
@@ -197,7 +197,7 @@ it("does not share the constant context of a child whose entry action mutates it
   });
 });
 
-it.each(sharedContexts)("does not share %s between instances whose first event mutates it", (_, definitionOf) => {
+it.each(sharedContexts)("instances do not share %s when the first event mutates it", (_, definitionOf) => {
   const [config, options] = definitionOf({ cart: { items: [] } });
   const add = assign(({ context, event }) => {
     context["cart"].items.push(event["item"]);
@@ -211,7 +211,7 @@ it.each(sharedContexts)("does not share %s between instances whose first event m
 });
 
 it.each([undefined, { id: "light" }, fromCallback(() => {}), machine])(
-  "rejects a value that is not an XState machine (case %#)",
+  "fromXState rejects a value that is not an XState machine (case %#)",
   (given) => {
     expect(() => fromXState(given as never)).toThrow("machine must be the result of XState's createMachine");
   },
@@ -226,6 +226,6 @@ it.each([
   [() => ({ timeoutMs: "5s" }), 'effects.timeoutMs must be between 1 and 86400000 (24h), got "5s"'],
   [{ retry: 3 }, "effects.retry must be an object { attempts, delayMs, maxDelayMs }, got 3"],
   [{ retry: { attempts: 0 } }, "effects.retry.attempts must be an integer between 1 and 1000000, got 0"],
-])("rejects the effects option %j", (effects, message) => {
+])("fromXState rejects the effects option %j", (effects, message) => {
   expect(() => fromXState(light, { actions: "worker", effects: effects as never })).toThrow(message);
 });

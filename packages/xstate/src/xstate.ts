@@ -41,7 +41,9 @@ export interface StoredSnapshot<Machine extends AnyStateMachine> {
   readonly timers?: PendingTimers;
   /** Bookkeeping for the `after` timers of the active states; absent if there are none. */
   readonly delays?: readonly object[];
-  /** Numbers the instance's child actors and queued actions; absent until the first. */
+  /**
+   * The counter from which the instance's child actors and queued actions get their numbers. Absent until first used.
+   */
   readonly sequence?: number;
 }
 
@@ -89,17 +91,20 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
   /** The XState input of instances that are started without one. */
   readonly input?: InputFrom<Machine> | undefined;
   /**
-   * Whether `client.work` runs the machine's actions, or they are returned in `output.actions`. Default: "worker" if the
-   * machine has an `invoke`, and therefore needs a worker anyway; otherwise "return".
+   * Whether `client.work` runs the machine's actions, or the caller receives them in `output.actions`. Default:
+   * "worker" if the machine has an `invoke`, and therefore needs a worker anyway; otherwise "return".
    */
   readonly actions?: "worker" | "return" | undefined;
   /** Timeouts and retries for all promise actors and actions, or a function that returns them for an effect type. */
   readonly effects?: XStateEffectOptions | ((effectType: string) => XStateEffectOptions | undefined) | undefined;
-  /** Runs in a worker for each event that the machine emits. Without it, they are returned in `output.actions`. */
+  /**
+   * Runs in a worker for each event that the machine emits. If omitted, emitted events are returned in
+   * `output.actions`.
+   */
   readonly onEmit?: EmitHandler<EmittedFrom<Machine>> | undefined;
   /**
-   * How a worker finds the inline action or promise actor of a pending effect. With "position" it need not have the same
-   * source, but may run another function after an edit. Default: "source".
+   * How a worker finds the inline action or promise actor of a pending effect. "source" requires unchanged source text.
+   * "position" does not, but may run a different function after the machine is edited. Default: "source".
    */
   readonly matchInline?: "source" | "position" | undefined;
 }
@@ -136,7 +141,7 @@ export function fromXState<Machine extends AnyStateMachine>(
   const chart = new Chart(machine);
   const policy = policyOf(chart, options as FromXStateOptions<AnyStateMachine>);
   const warnings = new Warnings(name, policy);
-  // Release 0.2.0 loaded a machine without `invoke` regardless of what it spawned, so its problems are only warnings.
+  // Release 0.2.0 accepted any machine without `invoke`, so unsupported features in such a machine only cause warnings.
   const problems = chart.invokes || options.actions !== undefined ? undefined : [];
   warnings.check(chart.checkSupported(problems), policy, problems ?? []);
   const onInert = problems && ((problem: string) => warnings.warn(problem));
@@ -145,7 +150,7 @@ export function fromXState<Machine extends AnyStateMachine>(
     // The context is copied because reading its `id` throws if the caller has none.
     const { id = name, random } = { ...context };
     const work = new Work(policy);
-    // A machine that has ended ignores everything.
+    // A machine that has finished or failed ignores all events.
     if (state.isStarted && state.status !== "active") return resultOf(state, work, new Map());
     const system = new System(chart, state.isStarted ? state : undefined, { id, input, random, work, onInert });
     act?.(system);
@@ -173,8 +178,8 @@ type Step = (
 ) => TransitionStep<StoredSystem>;
 
 /**
- * Wraps `migrate` to keep the adapter's bookkeeping. A `migrate` that builds a new state usually omits it, and pending
- * work would be lost.
+ * Wraps `migrate` to keep the adapter's own fields, such as pending timers. A `migrate` that builds a new state usually
+ * omits them, which would lose pending work.
  */
 function preserveBookkeeping(migrate: (state: StoredSystem, version: number) => unknown): unknown {
   if (typeof migrate !== "function") return migrate;
@@ -188,7 +193,10 @@ function preserveBookkeeping(migrate: (state: StoredSystem, version: number) => 
 
 type MigrateEvent = (event: AnyEventObject, version: number) => object;
 
-/** Hides the routing properties of a delayed event, and the events of `after`, from `migrateEvent`. */
+/**
+ * Wraps `migrateEvent` so that it sees neither the routing properties of a delayed event nor the events of `after`
+ * timers.
+ */
 function preserveRouting(migrateEvent: MigrateEvent): MigrateEvent {
   return (delayed, version) => {
     if (isDelay(delayed.type)) return delayed;
@@ -309,8 +317,8 @@ function transitionsOf(
     start: { input: anyValue, apply: start },
     delayed: {
       ...internal<AnyEventObject>((system, event) => system.sendDelayed(event)),
-      // Release 0.2.0 let clients call `delayed`. Unless there are actors to address, it allows no more than `send`
-      // does.
+      // Release 0.2.0 let clients call the `delayed` transition. It stays public for a machine without child actors,
+      // where it allows no more than `send` does.
       internal: hasActors,
       input: typed("event"),
       migrateInput: migrateEvent && preserveRouting(migrateEvent),

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { DecodeError, readRequests } from "../codecs.ts";
 
-/** A `SessionRequests` message with the gets 1 and 3 around a request with these bytes. */
+/**
+ * Builds a `SessionRequests` message in which a request with these bytes lies between two valid gets with ids 1 and 3.
+ */
 function embedInBatch(...bytes: readonly number[]): Buffer {
   const get = (id: number) => [0x0a, 0x07, 0x08, id, 0x1a, 0x03, 0x0a, 0x01, 0x61];
   return Buffer.of(...get(1), 0x0a, bytes.length, ...bytes, ...get(3));
@@ -17,7 +19,7 @@ describe("a malformed request in a session message", () => {
     ["a wrong wire type", 2, [0x08, 0x02, 0x18, 0x01]],
     ["a truncated operation", 2, [0x08, 0x02, 0x1a, 0x7f]],
     ["the default id", 0, [0x18, 0x01]],
-  ])("leaves the others readable if it has %s", (_, id, bytes) => {
+  ])("does not prevent decoding the other requests if it has %s", (_, id, bytes) => {
     const malformed: unknown[] = [];
     const requests = readRequests(embedInBatch(...bytes), (...reported) => malformed.push(reported));
     expect(requests.map((request) => request.id)).toEqual([1, 3]);

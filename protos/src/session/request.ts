@@ -49,7 +49,7 @@ const idField = 1;
 /** The limit on the requests and transaction elements in one message. A two-byte request decodes to a much larger object. */
 export const elementsMax = 65_536;
 
-/** How much a request counts towards {@link elementsMax}. */
+/** Returns how many elements an operation counts towards the per-message limit {@link elementsMax}. */
 export function elementsOf(operation: SessionOperation | undefined): number {
   if (operation?.kind !== "txn") return 1;
   return 1 + operation.compare.length + operation.success.length + operation.failure.length;
@@ -91,7 +91,9 @@ function toWire(operation: SessionOperation): WireOperation {
   return { kind: "write", key, value, expected: condition, expiry, idempotencyKey };
 }
 
-/** Undefined for a `TxnOnceRequest` without a transaction. */
+/**
+ * Converts a decoded operation to a `SessionOperation`. Returns undefined for a `TxnOnceRequest` without a transaction.
+ */
 function fromWire(wire: WireOperation): SessionOperation | undefined {
   if (wire?.kind === "txnOnce") return wire.txn && { kind: "txn", ...wire.txn, idempotencyKey: wire.idempotencyKey };
   if (wire?.kind !== "write") return wire;
@@ -112,7 +114,7 @@ export function readRequests(
   } catch (error) {
     if (onMalformed === undefined || !(error instanceof DecodeError)) throw error;
   }
-  // A reader for each request is slower, but an error leaves the others readable.
+  // Decode each request with its own reader. This is slower, but a malformed request does not affect the others.
   return collectRequests(message, (reader) => {
     const bytes = reader.bytes();
     try {
@@ -163,7 +165,7 @@ function readRequestId(request: Buffer): number | string {
       else reader.skip();
     }
   } catch (error) {
-    // A response with a guessed id would report another operation as not applied.
+    // Do not guess the id: an error response with the wrong id would report another operation as not applied.
     if (id === undefined) throw error;
   }
   return id === undefined || Number.isSafeInteger(Number(id)) ? Number(id ?? 0) : id;

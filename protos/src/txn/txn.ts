@@ -13,14 +13,17 @@ export type TxnTarget = NonNullable<codec.TxnCompare["target"]>;
  */
 export interface TxnComparison extends codec.TxnCompare {}
 
-/** A transaction in session form. An operation that is unknown to this release is undefined. */
+/** A transaction as the session protocol represents it. An operation that is unknown to this release is undefined. */
 export interface Txn<Operation> extends Omit<codec.TxnRequest, "success" | "failure"> {
   readonly kind: "txn";
   readonly success: readonly (Operation | undefined)[];
   readonly failure: readonly (Operation | undefined)[];
 }
 
-/** The result of a transaction in session form. A result that is unknown to this release is undefined. */
+/**
+ * The result of a transaction as the session protocol represents it. A result that is unknown to this release is
+ * undefined.
+ */
 export interface TxnAnswer<Answer> extends Omit<codec.TxnResponse, "results"> {
   readonly kind: "txn";
   readonly results: readonly (Answer | undefined)[];
@@ -29,7 +32,7 @@ export interface TxnAnswer<Answer> extends Omit<codec.TxnResponse, "results"> {
 type Step = NonNullable<codec.TxnOperation>;
 type StepAnswer = NonNullable<codec.TxnResult>;
 
-/** Converts the request of `KV.Txn` to session form. */
+/** Converts a `KV.Txn` request to the session protocol's representation. */
 export function txnOf(request: TxnRequestReceived): Txn<Step> {
   const txn = codec.fromWireTxnRequest(request);
   // A version above 2^53 - 1 has been rounded. Dropping the target makes the node reject the comparison.
@@ -39,17 +42,17 @@ export function txnOf(request: TxnRequestReceived): Txn<Step> {
   return { kind: "txn", ...txn, compare };
 }
 
-/** Converts a transaction in session form to the request of `KV.Txn`. */
+/** Converts a transaction from the session protocol's representation to a `KV.Txn` request. */
 export function txnRequestOf(txn: Txn<Step>): TxnRequest {
   return codec.toWireTxnRequest(txn) as TxnRequest;
 }
 
-/** Converts the response of `KV.Txn` to session form. */
+/** Converts a `KV.Txn` response to the session protocol's representation. */
 export function txnAnswerOf(response: TxnResponseReceived): TxnAnswer<StepAnswer> {
   return { kind: "txn", ...codec.fromWireTxnResponse(response) };
 }
 
-/** Converts a transaction result in session form to the response of `KV.Txn`. */
+/** Converts a transaction result from the session protocol's representation to a `KV.Txn` response. */
 export function txnResponseOf(answer: TxnAnswer<StepAnswer>): TxnResponse {
   return codec.toWireTxnResponse(answer) as TxnResponse;
 }

@@ -3,7 +3,7 @@ export const varintType = 0;
 export const doubleType = 1;
 export const bytesType = 2;
 
-/** Up to this length a loop over the characters is cheaper than a call into the runtime. */
+/** Strings up to this length are converted in a JavaScript loop, which is cheaper than a native call. */
 export const shortTextLength = 48;
 
 export function viewOf({ buffer, byteOffset, byteLength }: Buffer): DataView {

@@ -141,7 +141,7 @@ export class WireReader {
     return outer;
   }
 
-  /** Returns to the enclosing message, after the nested one. */
+  /** Returns from a nested message to the enclosing one. `outer` is the result of {@link enter}. */
   leave(outer: number): void {
     this.#position = this.#end;
     this.#end = outer;

@@ -119,7 +119,7 @@ export class WireWriter {
     const moved = varintLength(length) - reserved;
     if (moved !== 0) {
       this.#reserve(moved);
-      // Reserving may have replaced the chunk.
+      // Read the offset again, because reserving space may have moved the message to a new buffer.
       content = this.#contents[level] ?? 0;
       this.#chunk.copyWithin(content + moved, content, content + length);
     }
@@ -174,10 +174,10 @@ export class WireWriter {
     if (this.#position + bytes > this.#chunk.length) this.#grow(bytes);
   }
 
-  /** Moves the message that is being written to the front of a new chunk. */
+  /** Allocates a new buffer and moves the unfinished message to its start. */
   #grow(bytes: number): void {
     const written = this.#position - this.#start;
-    // One large field does not predict another, so only the earlier bytes are doubled.
+    // Double only the bytes written so far, not the requested size: one large field does not predict another.
     const chunk = Buffer.allocUnsafeSlow(chunkBytes + 2 * written + bytes);
     this.#chunk.copy(chunk, 0, this.#start, this.#position);
     for (let level = 0; level < this.#depth; level++) {

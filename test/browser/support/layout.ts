@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 
 /** How the viewport is divided. Shares are fractions of its area, from 0 to 1. */
 export interface Layout {
-  /** The share of the drawing itself, without the margins that its aspect ratio leaves in its panel. */
+  /** The fraction of the viewport that the diagram covers, excluding the empty margins in its panel. */
   readonly diagram: number;
   readonly code: number;
   /** Names of the controls inside the viewport, including those of the site header. */

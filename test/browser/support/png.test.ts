@@ -4,7 +4,7 @@ import { recompressPng } from "./png.ts";
 
 const browserFixture = useBrowser();
 
-it("makes a screenshot smaller without changing its pixels", async () => {
+it("recompressPng makes a screenshot smaller without changing its pixels", async () => {
   const page = await browserFixture.visit();
   const png = await page.screenshot();
   const smaller = recompressPng(png);
@@ -14,7 +14,7 @@ it("makes a screenshot smaller without changing its pixels", async () => {
   expect(new Set(pixels[0]).size).toBeGreaterThan(10);
 });
 
-it("throws if the input is not a PNG", () => {
+it("recompressPng throws if the input is not a PNG", () => {
   expect(() => recompressPng(Buffer.from("no picture at all, but long enough to have a chunk"))).toThrow("not a PNG");
 });
 

@@ -10,7 +10,7 @@ import { FaultLog } from "./fault-log.ts";
 const seed = Number(process.env["SEED"]);
 const DEADLINE = { timeout: 20_000, interval: 20 };
 
-it(`keeps a joining node running after a change with an unknown outcome, until a later epoch shows the result (seed ${seed})`, async () => {
+it(`the administrator keeps a joining node running while the outcome of its membership change is unknown (seed ${seed})`, async () => {
   const requestEpochs: string[] = [];
   const nodes = await startSilentNodes((epoch) => requestEpochs.push(epoch));
   const slots = ["n1", "n2", "n3", "n4"].map((name) => slotOf(name, nodes.port));

@@ -59,7 +59,7 @@ export class Administrator {
       const members = this.#toMemberList([first, ...others]).map((member, index) =>
         this.#options.witness === true && index === size - 1 ? { ...member, role: "witness" as const } : member,
       );
-      // With a witness, a node that stalls for the failover timeout aborts the change. It then waits to be added again.
+      // Retry, because with a witness the change is aborted if a node stalls for the failover timeout.
       await eventually("the initial membership change", BOOTSTRAP_TIMEOUT_MS, () =>
         withClient({ endpoints: [first.url] }, (client) => client.reconfigure(members)),
       );
@@ -160,7 +160,7 @@ export class Administrator {
     if (view === undefined) throw new Error("the members do not agree");
     for (const slot of fleet.slots) {
       if (this.#members.includes(slot.name)) {
-        // The node was wrongly considered removed, or its removal was undone.
+        // Keep the node running: it was wrongly considered removed, or its removal was undone.
         slot.enlisted = true;
         continue;
       }
@@ -262,8 +262,8 @@ export class Administrator {
   }
 
   /**
-   * Kills one of two voters, and resolves once the other says that it is the only voter. Until then the killed one may
-   * have the only current copy, and wiping it would lose data by design.
+   * Kills one of two voters, and resolves once the other reports that it is the only voter. Until then the killed voter
+   * may have the only current copy, and wiping it would lose data by design.
    */
   async #suspend(slot: Slot): Promise<void> {
     await slot.kill();

@@ -13,7 +13,9 @@ const bootstrapTimeoutMs = 90_000;
 const replacedMs = 30_000;
 const pollMs = 200;
 
-/** Takes the place of the administrator: it only destroys voters, and leaves every membership change to autopilot. */
+/**
+ * Replaces `Administrator` in autopilot runs. It only destroys voters, and leaves every membership change to autopilot.
+ */
 export class AutopilotOperator {
   readonly #options: AdministratorOptions;
   /** Tracks the configuration, and changes nothing after the bootstrap. */
@@ -59,8 +61,8 @@ export class AutopilotOperator {
       tally.count(isDestroyed ? "disks wiped" : "long outages");
       slot.restartAt = Number.POSITIVE_INFINITY;
       await (isDestroyed ? fleet.dismiss(slot) : slot.kill());
-      // While the slot is enlisted, the other fault injectors count it as down and leave the remaining majority
-      // running.
+      // Mark the stopped node as one that should be running. The other fault injectors then count it as down, and leave
+      // the remaining majority running.
       slot.enlisted = true;
       // A second disk must not be lost before this one is replaced.
       await this.#waitUntilReplaced(storeId, isDestroyed ? Infinity : replacedMs);

@@ -1,6 +1,6 @@
 const programmingErrorTypes = [TypeError, RangeError, ReferenceError, SyntaxError];
 
-/** Counts the injected faults by kind and records their schedule. */
+/** Counts the injected faults by kind and records a timestamped log of them. */
 export class FaultLog {
   readonly #counts = new Map<string, number>();
   readonly #schedule: string[] = [];
@@ -24,7 +24,7 @@ export class FaultLog {
     return this.#counts;
   }
 
-  /** Adds a line to the schedule. */
+  /** Adds a timestamped line to the log. */
   record(what: string): void {
     const line = `${((performance.now() - this.#startedAt) / 1_000).toFixed(3)} ${what}`;
     this.#schedule.push(line);

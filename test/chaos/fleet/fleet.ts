@@ -12,13 +12,13 @@ import { type View, fetchView } from "./view.ts";
 export interface FleetOptions {
   readonly slots: number;
   readonly random: Random;
-  /** Receives events for the schedule. */
+  /** Receives events for the run's fault log. */
   readonly note: (what: string) => void;
   /** State machine files in addition to the demo's. */
   readonly machines?: readonly string[];
 }
 
-/** The party name for connections that do not come from nodes. */
+/** The source name under which the proxies group connections that do not come from nodes. */
 export const clients = "clients";
 
 const START_MS = 30_000;
@@ -54,7 +54,10 @@ export class Fleet {
     process.on("exit", this.#atExit);
   }
 
-  /** Creates slots without starting processes. If mounting is allowed, half of them get their own small file system. */
+  /**
+   * Allocates a name, address and disk for each node, without starting processes. If mounting is allowed, half of the
+   * nodes get their own small file system.
+   */
   static async create({ slots: count, random, note, machines = [] }: FleetOptions): Promise<Fleet> {
     const directory = await mkdtemp(join(tmpdir(), "quorate-chaos-"));
     const slots: Slot[] = [];
@@ -82,7 +85,7 @@ export class Fleet {
     return found;
   }
 
-  /** The slots whose process is running and not paused. */
+  /** The nodes whose process is running and not paused. */
   runningSlots(): readonly Slot[] {
     return this.slots.filter(({ condition }) => condition === "running");
   }

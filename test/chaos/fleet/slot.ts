@@ -103,7 +103,7 @@ export class Slot {
     return started;
   }
 
-  /** SIGKILL; resolves when the process is gone. */
+  /** Sends SIGKILL, and resolves when the process has exited. */
   async kill(): Promise<void> {
     if (this.condition === "off") return;
     this.#killed = true;
@@ -122,7 +122,7 @@ export class Slot {
     this.#process?.resume();
   }
 
-  /** SIGTERM; resolves when the process is gone. */
+  /** Sends SIGTERM, and resolves when the process has exited. */
   async stop(): Promise<void> {
     this.#killed = true;
     this.resume();

@@ -15,7 +15,7 @@ export interface View {
   readonly storeId: string;
   readonly epoch: number;
   readonly joint: boolean;
-  /** In a joint configuration, the old set. */
+  /** The members of the current configuration. In a joint configuration, these are the old members. */
   readonly members: readonly ViewedMember[];
   readonly registers: number;
 }

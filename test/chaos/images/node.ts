@@ -34,7 +34,7 @@ export async function damageNodes(
 ): Promise<readonly string[]> {
   const problems: string[] = [];
   const names = await readdir(images.directories.get("n1") ?? "");
-  // Files without data are covered by the store-level cases, which are faster.
+  // Skip files without data. The faster cases that open only the store cover them.
   const kinds = [...Map.groupBy(names, fileKind).keys()].filter((kind) => !["LOCK", "LOG", "LOG.old"].includes(kind));
   const all = random.shuffled(kinds.flatMap((file) => damageKinds.map((damage) => ({ file, damage }))));
   for (const [index, { file: kind, damage: way }] of all.slice(0, cases).entries()) {

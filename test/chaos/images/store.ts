@@ -10,7 +10,7 @@ import type { Results } from "./results.ts";
 
 /** The complete contents of a store. */
 interface Content {
-  /** The sequence number of the last batch. */
+  /** The sequence number of the last write batch. */
   readonly sequence: number;
   readonly registers: ReadonlyMap<string, Register>;
 }

@@ -8,7 +8,7 @@ import { copyDataDirectory, type Images, newestLog } from "./image.ts";
 
 /** The outcome for a node whose newest log was truncated. */
 export interface TruncationResult {
-  /** Whether the node abandoned its store because a peer had seen batches that it no longer has. */
+  /** Whether the node abandoned its store because a peer had seen write batches that the store no longer contains. */
   readonly caught: boolean;
   /** Reads that returned a value older than an acknowledged write. */
   readonly stale: readonly string[];
@@ -20,7 +20,9 @@ const KEYS = 40;
 const READY_MS = 20_000;
 const END_MS = 20_000;
 const READ_CONCURRENCY = 4;
-/** More batches than the `few` case loses. */
+/**
+ * The number of batches written after the truncation. It exceeds the number lost, so that sequence numbers are reused.
+ */
 const BATCHES_AGAIN = 10;
 
 /**

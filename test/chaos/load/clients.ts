@@ -1,7 +1,7 @@
 import { type ConnectOptions, QuorateError } from "@quorate/client";
 import type { Random } from "../random.ts";
 
-/** The options that all loads share. */
+/** The options that all workloads share. */
 export interface ClientOptions {
   readonly random: Random;
   /** The URLs of the nodes that are currently serving. */

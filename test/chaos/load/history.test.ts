@@ -98,7 +98,7 @@ describe("linearizability check of a key's history", () => {
   });
 });
 
-describe("revision and counter checks", () => {
+describe("the revision and counter consistency checks", () => {
   it("detect a revision shared by two values, and a value with two revisions", () => {
     const revisions = new Revisions();
     revisions.record("k", "a", "r1");

@@ -4,7 +4,7 @@ import { type CounterInput, counterModel, type KeyInput, keyModel, type KeyOutpu
 /** Operation counts, keyed by `op outcome reason`. */
 export type Outcomes = ReadonlyMap<string, number>;
 
-/** The history of one object and what is known about it. */
+/** The operation history of one key or counter, with its counts of pending and unknown outcomes. */
 interface ObjectHistory<Input, Output> {
   readonly operations: Operation<Input, Output>[];
   pending: number;

@@ -1,20 +1,23 @@
 import type { Random } from "../random.ts";
 
-/** What is known of one object's history so far. */
+/** The operation counts of one key's or counter's history so far. */
 export interface HistorySize {
   operations(key: string): number;
   unknown(key: string): number;
 }
 
 /**
- * The number of unknown outcomes after which an object is retired. Each can be linearized anywhere, which slows the
+ * A key or counter is no longer used after this many unknown outcomes. Each can be linearized anywhere, which slows the
  * check.
  */
 const UNKNOWN_MAX = 6;
 /** Limits the length of a history, so that violations are found during the run. */
 const OPERATIONS_MAX = 1_500;
 
-/** A fixed-size pool of objects that clients pick at random. An object is replaced when its history is long enough. */
+/**
+ * A fixed-size pool of key or counter names that clients pick at random. A name is retired and replaced when its
+ * history is long enough.
+ */
 export class ObjectPool {
   readonly #prefix: string;
   readonly #count: HistorySize;

@@ -10,20 +10,20 @@ import { type ClientOptions, randomNodeOptions } from "./clients.ts";
 /** The options of a {@link Load}. */
 type LoadOptions = ClientOptions & { readonly workers: number };
 
-/** The number of objects that clients contend for. */
+/** The number of keys that clients contend for. */
 const CONTENDED_KEYS = 6;
 const CONTENDED_COUNTERS = 2;
 const MANY_KEYS = 2_000;
 /** How long a client is used before it is replaced by one on another endpoint. */
 const CLIENT_LEAST_MS = 1_000;
 const CLIENT_MOST_MS = 5_000;
-/** Operations whose histories are kept; about half a gigabyte. */
+/** The maximum number of operations kept in histories, which take about half a gigabyte. */
 const OPERATIONS_KEPT_MAX = 1_000_000;
 const CHECK_BATCH_SIZE = 4;
 const THINKING_MS = 4;
 const AFTER_FAILURE_MS = 60;
 
-/** A period without any acknowledgement. */
+/** A period in which no operation was acknowledged. */
 export interface Stall {
   readonly fromMs: number;
   readonly toMs: number;
@@ -63,8 +63,8 @@ export class Load {
   }
 
   /**
-   * Checks some of the retired histories. When too many have passed, the oldest are discarded. All others are read and
-   * checked again at the end.
+   * Checks some histories of keys and counters that are no longer in use. When too many have passed, the oldest are
+   * discarded. All others are read and checked again at the end.
    */
   checkRetired(): readonly Finding[] {
     const takeRetired = (objects: ObjectPool, histories: Load["keys" | "counters"]) =>

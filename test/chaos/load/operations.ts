@@ -114,7 +114,7 @@ export class KeyClient {
     const returned = this.#histories.recordCall(this.#name, key, input);
     const end = await classifyResult(act);
     returned(end);
-    // Give the next comparison a chance to succeed.
+    // Forget the stale state after a mismatch, so that the next compare-and-set can succeed.
     if (end.outcome === "applied" && end.output.kind === "mismatch") this.#lastObserved.delete(key);
     return end;
   }

@@ -30,7 +30,7 @@ export class ServiceLoad {
   readonly #tokens = new Set<number>();
   #highestToken = 0;
   #expiring = 0;
-  /** The instances whose alarm was acknowledged. */
+  /** The ids of the reminder instances whose alarm was set successfully. */
   readonly #reminders: string[] = [];
   #remindersSent = 0;
 
@@ -45,7 +45,7 @@ export class ServiceLoad {
       this.#repeat("snapshot", 1_000, (client) => this.#snapshot(client)),
       this.#repeat("backup", 6_000, (client) => this.#backup(client)),
     ]);
-    // `stop` reports the failure.
+    // Avoid an unhandled rejection. `stop` reports the failure.
     this.#working.catch(() => undefined);
   }
 

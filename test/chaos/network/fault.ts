@@ -9,7 +9,7 @@ export type Impairment =
   /** Bytes are silently dropped. Connections that lost bytes are reset when the fault ends. */
   | { readonly kind: "drop" };
 
-/** A fault on a link, which is a pair of a connecting party and a target node. */
+/** A fault on a link, which comprises all connections from one source (a node or the clients) to one node. */
 export type Fault =
   /** `there` applies to the bytes that the connecting side sends. */
   | { readonly kind: "impair"; readonly there: Impairment; readonly back: Impairment }
@@ -23,7 +23,7 @@ export type Fault =
 /** No impairment. */
 export const noImpairment: Impairment = { kind: "none" };
 
-/** Describes a fault for the run's schedule. */
+/** Describes a fault for the run's fault log. */
 export function formatFault(fault: Fault): string {
   switch (fault.kind) {
     case "impair":

@@ -3,7 +3,7 @@ import type { Random } from "../random.ts";
 import { type Fault, type Impairment, noImpairment } from "./fault.ts";
 import { Pipe } from "./pipe.ts";
 
-/** All connections from one party to one node, and their current fault. */
+/** All connections from one source (a node or the clients) to one node, and their current fault. */
 export class Link {
   readonly #random: Random;
   readonly #connections = new Set<Connection>();

@@ -97,7 +97,7 @@ async function waitForSilence(): Promise<void> {
 }
 
 describe("chaos network link", () => {
-  it("forwards data and half-closes in both directions, and assigns the connection to its owner's link", async () => {
+  it("forwards data and half-closes in both directions, and is selected by the connecting process", async () => {
     const { near, far } = await openConnection();
     expect(link().connections).toBe(1);
     expect(network.link("somebody else", "b").connections).toBe(0);

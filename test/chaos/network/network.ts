@@ -4,13 +4,13 @@ import type { Random } from "../random.ts";
 import { Link } from "./link.ts";
 import { OwnerResolver } from "./owner.ts";
 
-/** Maps process ids to party names. Called when new connections arrive. */
+/** Returns the node name of each process id. Called when new connections arrive. */
 export type Parties = () => ReadonlyMap<number, string>;
 
 /**
- * Proxies in front of the nodes, with one link per pair of connecting party and target node. Peers get a node's address
- * from the configuration, so they all connect to the same proxy. The proxy finds a connection's link by asking the
- * kernel which process owns it.
+ * Proxies in front of the nodes, with one link for each pair of source (a node or the clients) and target node. Peers
+ * get a node's address from the configuration, so they all connect to the same proxy. The proxy finds a connection's
+ * link by asking the kernel which process owns it.
  */
 export class Network {
   readonly #random: Random;
@@ -20,7 +20,7 @@ export class Network {
   readonly #servers = new Map<string, Server>();
   readonly #links = new Map<string, Link>();
 
-  /** `others` is the party name for connections from unknown processes. */
+  /** `others` is the source name for connections from unknown processes. */
   constructor(random: Random, parties: Parties, others: string = "stranger") {
     this.#random = random;
     this.#parties = parties;
@@ -64,7 +64,7 @@ export class Network {
     const { remotePort = 0, localPort = 0 } = socket;
     const owner = await this.#owners.findOwner(remotePort, localPort);
     if (socket.destroyed) return;
-    // The connection was only a probe, and it has already succeeded.
+    // A connection that is already closed only checked that the port is open, so it need not be forwarded.
     if (owner === "gone") return void socket.destroy();
     const party = owner === undefined ? undefined : this.#parties().get(owner);
     this.link(party ?? this.#others, node).accept(socket, port);

@@ -59,7 +59,7 @@ export class Operator {
     const { stdout } = await this.#site.cli(["doctor", "-w", "json", "--timeout", "2s"]);
     const { findings } = JSON.parse(stdout) as { readonly findings: readonly Finding[] };
     return findings.filter(({ urgency, check, found }) => {
-      // These depend on the load of the machine that runs the test.
+      // Ignore clock and sync latency findings, which depend on the load of the test machine.
       if (check === "clocks" || found.startsWith("sync latency")) return false;
       return urgency === "must" || (urgency === "note" && ["members", "standbys", "change"].includes(check));
     });
@@ -115,7 +115,7 @@ export class Operator {
     if (!hasLostData(host)) return undefined;
     const isAtSameUrl = !command.includes(" NEW ");
     const isWaiting = this.#replacements.has(name);
-    // A running node either repairs itself, or waits for the command.
+    // A running node either repairs itself, or waits for the `member replace` command.
     if (host.process?.running() === true && !(isWaiting && isAtSameUrl)) return undefined;
     const follow = async (): Promise<void> => {
       if (isWaiting) await this.#run(this.#replacements.get(name) ?? command);

@@ -53,7 +53,10 @@ export class Site {
     return join(this.#cluster.directory, name);
   }
 
-  /** Gives a name an empty disk, and a new address unless `url` is set. Only a small disk can be filled. */
+  /**
+   * Gives the named host an empty disk, and a new address unless `url` is set. Only a disk created with `isSmall` can
+   * be filled.
+   */
   async provision(name: string, { url, isSmall = false }: { url?: string; isSmall?: boolean } = {}): Promise<Host> {
     const disk = this.file(`disk-${this.#disks++}`);
     mkdirSync(disk);
@@ -83,7 +86,7 @@ export class Site {
     return ["--join", this.urls.filter((other) => other !== url).join(), ...roleFlags(name)];
   }
 
-  /** Makes a cluster of all hosts. The first must be a voter, and starts with `flags`. */
+  /** Forms a cluster from all hosts. The first must be a voter, and starts with `flags`. */
   async form(flags: readonly string[]): Promise<void> {
     const hosts = [...this.hosts.values()];
     const members = hosts.filter(({ name }) => !name.startsWith("s"));

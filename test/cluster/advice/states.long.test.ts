@@ -80,12 +80,15 @@ const sample = createSeededRandom(readSeed(process.env["SEED"])).shuffled(pairs)
 const mayMount = canMount();
 const states = [...singles, ...(process.env["ADVICE_PAIRS"] === "all" ? pairs : sample)];
 
-it.concurrent.for(states.map((state) => [state.title, state] as const))("%s", async ([, state], { skip }) => {
-  skip(!mayMount && Object.values(state.broken).includes("full"), "filling a disk needs the right to mount");
-  await withSite((site) => breakAndRepair(site, state));
-});
+it.concurrent.for(states.map((state) => [state.title, state] as const))(
+  "following doctor's advice repairs %s",
+  async ([, state], { skip }) => {
+    skip(!mayMount && Object.values(state.broken).includes("full"), "filling a disk needs the right to mount");
+    await withSite((site) => breakAndRepair(site, state));
+  },
+);
 
-it.concurrent("recovers the data of the only remaining voter with the commands that a failed backup prints", async () => {
+it.concurrent("the commands that a failed backup prints recover the data of the only remaining voter", async () => {
   await withSite(async (site) => {
     await prepare(site, createState(degraded, {}));
     await site.injectFaults({ n2: "dead", w1: "dead" });
@@ -138,7 +141,10 @@ function keepsData(name: string, { broken }: State): boolean {
   return (broken[name] ?? "full") === "full";
 }
 
-/** The early keys are in every snapshot and in the backup. The late ones are only on the current voters. */
+/**
+ * Forms the cluster and writes two groups of keys. The "early" keys are in every disk snapshot and in the backup. The
+ * "late" keys are only on the current voters.
+ */
 async function prepare(site: Site, state: State): Promise<void> {
   const { layout, broken } = state;
   for (const name of new Set([...layout.members, ...Object.keys(broken)])) {

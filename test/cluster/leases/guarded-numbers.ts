@@ -22,7 +22,7 @@ export interface Totals {
   readonly lost: { readonly checked: number; readonly unchecked: number };
 }
 
-/** Numbers that only the holder of a lock may change, and the client processes that change them. */
+/** Counters that only the holder of a lock may change, and the client processes that change them. */
 export class GuardedNumbers {
   readonly #all = new Map<string, Guarded>();
   readonly #processes: ChildProcess[] = [];

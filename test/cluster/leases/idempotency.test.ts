@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { withCluster } from "../support/cluster-fixture.ts";
 import reminder from "./reminder.ts";
 
-it("applies each operation with an idempotency key exactly once while nodes are killed", async () => {
+it("each operation with an idempotency key is applied exactly once while nodes are killed", async () => {
   const names = ["n1", "n2", "n3"];
   await withCluster({ names, flags: ["--machines", join(import.meta.dirname, "reminder.ts")] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints(), timeoutMs: 30_000 });

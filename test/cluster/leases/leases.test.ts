@@ -13,7 +13,7 @@ const ttlMs = 1_000;
 /** Set these variables for a longer and larger run, which also replaces members. */
 const { LOCKS_FOR_MS: forMs = "6000", LOCKS_CLIENTS: clients = "24", LOCKS_NAMES: locks = "16" } = process.env;
 
-/** Once in this many turns, a node is lost permanently. */
+/** A node is lost permanently once in this many iterations of the fault loop. */
 const turnsPerReplacement = 10;
 
 /** Replaces a killed member with a new, empty node. */
@@ -28,7 +28,7 @@ async function replace(cluster: Cluster, dead: string, name: string, url: string
 }
 
 it(
-  "loses no update protected by a lock and its fencing token while holders are frozen and nodes are killed",
+  "no update protected by a lock and its fencing token is lost while holders are frozen and nodes are killed",
   async () => {
     const members = [...names];
     const runWithFaults = async (cluster: Cluster): Promise<void> => {
@@ -69,7 +69,7 @@ it(
   Number(forMs) + 120_000,
 );
 
-it("elects a new leader within the TTL plus one second after the leader is killed, and expires keys with a TTL", async () => {
+it("a new leader is elected within the TTL plus one second after the leader is killed, and keys with a TTL expire", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints("n2") });
     try {

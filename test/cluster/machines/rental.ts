@@ -1,7 +1,10 @@
 import { effectOf, fromXState } from "@quorate/xstate";
 import { assign, fromPromise, sendParent, setup } from "xstate";
 
-/** What promises and actions did in this process. It stays empty on nodes. */
+/**
+ * A log of the promise actors and actions that ran in this process. It stays empty on nodes, because only workers run
+ * them.
+ */
 export const journal: string[] = [];
 /** The effect ids with which each rider was charged. */
 export const charges: { readonly rider: string; readonly effectId: string | undefined }[] = [];

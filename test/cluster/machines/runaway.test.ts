@@ -32,7 +32,7 @@ describe("isolation of state machine code (R30)", () => {
     });
   });
 
-  it("fails a misbehaving transition with its name, and logs it only once", async () => {
+  it("fails a misbehaving transition with an error that names it, and logs it only once", async () => {
     await withCluster({ names: ["n1"], flags: FLAGS }, async (cluster) => {
       for (const transitionName of OTHERS) {
         for (const id of ["a", "a"])

@@ -22,7 +22,7 @@ export interface WriterReport {
   /** Descriptions of the failures that applied nothing, and of those with an unknown outcome. */
   readonly notApplied: readonly string[];
   readonly unknown: readonly string[];
-  /** The longest time without an acknowledgement while it wrote. */
+  /** The longest time that the writer went without an acknowledgement. */
   readonly longestPauseMs: number;
 }
 

@@ -11,7 +11,10 @@ import { collect } from "../../support/collect.ts";
 
 const faults = Number(process.env["WITNESS_FAULTS"] ?? 6);
 const keys = Number(process.env["WITNESS_KEYS"] ?? 1_000);
-/** The pause depends on the machine's load, so by default it is only reported. */
+/**
+ * The longest allowed gap between acknowledged writes. The gap depends on the machine's load, so by default it is only
+ * reported.
+ */
 const pauseMsMax = Number(process.env["WITNESS_PAUSE_MS"] ?? withinMs);
 
 const roles = { n1: "voter", n2: "voter", w1: "witness" };
@@ -76,7 +79,7 @@ class Probe {
   }
 }
 
-it(`survives ${faults} kills and isolations, of each node in turn, with ${keys} keys`, {
+it(`two voters and a witness with ${keys} keys survive ${faults} kills and isolations of each node in turn`, {
   timeout: (faults + 4) * withinMs,
 }, async () => {
   const fixture = await SecureCluster.create({ proxies: true });
@@ -133,7 +136,7 @@ it(`survives ${faults} kills and isolations, of each node in turn, with ${keys} 
   let found = 0;
   for await (const _ of fixture.client(["w1"]).listKeys({ prefix: marker })) found++;
   expect(found).toBe(keys);
-  // The only register is that of the configuration.
+  // The witness stores only the configuration register.
   expect(await filler.status(fixture.url("w1"))).toMatchObject({ role: "witness", registers: 1 });
   await Promise.all(names.map((name) => fixture.process(name).kill()));
   for (const text of [marker, "probe/", "bank/"]) {

@@ -94,7 +94,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 4 * with
     await fixture.client(["n2"]).put("expiring", "value", { ttlMs: 3_000 });
     await fixture.client(["n2"]).machine("reminder", "handover").execute("set", { afterMs: 3_000 });
     expect(await fixture.process("n2").stop()).toMatchObject({ code: 0 });
-    // Not polled: the failover must precede the exit.
+    // Check without polling, because the failover must complete before the voter exits.
     expect(await n1.status(fixture.url("n1"))).toMatchObject({ degraded: true, failuresTolerated: 0 });
     await w1.put("degraded", "written with one voter");
     await expect.poll(() => w1.get("expiring"), { timeout: withinMs }).toBeUndefined();
@@ -112,7 +112,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 4 * with
         code: 0,
       },
     );
-    // The cluster is already at the newest level, so the suspended voter need not respond.
+    // The cluster is already at the newest format level, so the suspended voter need not respond.
     expect(await fixture.cli("w1", "upgrade")).toMatchObject({ code: 0 });
   });
 

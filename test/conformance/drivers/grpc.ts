@@ -189,7 +189,7 @@ export const grpcDriver: Driver<Connection> = {
   prepare: (request) => callFor(calls, request),
 };
 
-/** The RPCs that wrote keys before `KV.Write`, each for its own set of options. */
+/** The driver for the write RPCs that predate `KV.Write`. Each supports only some of the write options. */
 export const grpcAliasDriver: Driver<Connection> = {
   ...grpcDriver,
   name: "gRPC aliases",

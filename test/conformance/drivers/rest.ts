@@ -73,7 +73,7 @@ async function sendRequest({ httpUrl, token, agent }: Connection, route: string,
 
 const parseFailure = ({ json: { reason, outcome } }: Response): Result => ({ reason, outcome });
 
-/** `missing` is the result that the 404 KEY_NOT_FOUND of this route stands for. */
+/** Describes a call of a REST route. `missing` is the result to report if the route returns 404 KEY_NOT_FOUND. */
 function call(
   route: string,
   message: Message,

@@ -59,7 +59,7 @@ export class Sandbox {
     try {
       process.kill(this.#inner, "SIGKILL");
     } catch {
-      // It has already exited.
+      // The sandbox process has already exited.
     }
     await ended;
     const left = [...containerGroups()].filter((group) => !this.#groupsBefore.has(group));

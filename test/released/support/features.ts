@@ -12,7 +12,10 @@ export interface Target {
   readonly httpUrl: string;
 }
 
-/** A release's responses for its features, and the handles that a later release must still accept. */
+/**
+ * The responses that a release gave for each stored feature, and the lease id and fencing token that a later release
+ * must still honor.
+ */
 export interface StoredFeatures {
   /** The lease that holds the lock `held` and the key `leased`. */
   readonly lease: string;

@@ -101,7 +101,10 @@ export const sendStep: Send = async (client, { id, conditions: [condition], succ
   return ["ok", done];
 };
 
-/** Sends a request through `client.txn`. `accounts` lists the subjects that are machines; all others are keys. */
+/**
+ * Sends a request through `client.txn`. `accounts` lists the names that refer to machine instances; all others are
+ * keys.
+ */
 export function sendTxn(accounts: readonly string[]): Send {
   const subjectOf = (name: string) => (accounts.includes(name) ? { machine: account.name, id: name } : { key: name });
   const comparisonOf = ({ subject, revision }: Condition): TxnComparison => ({

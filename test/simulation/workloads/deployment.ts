@@ -79,7 +79,10 @@ export class DeploymentWorkload implements Workload {
     return this.#stream.shuffled([...this.#context.simulation.cluster.nodes.map(({ name }) => name), ...workerNames]);
   }
 
-  /** Restarts each unit as soon as one payment of a burst has ended, so that all kinds of work are pending. */
+  /**
+   * Restarts each node or worker as soon as one payment of a burst has ended, so that messages, alarms and effects are
+   * all pending.
+   */
   async #rollOut(version: Version, units: readonly string[]): Promise<void> {
     const { plan, simulation, count } = this.#context;
     for (const unit of units) {

@@ -4,7 +4,7 @@ import { type ClientProcess, type Context, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
 
 const prefix = "bank/";
-/** Sorts before the accounts, so it is the primary key of every transaction that writes it. */
+/** This key sorts before the accounts, so it holds the commit record of every transaction that writes it. */
 const auditKey = "audit";
 const total = 100;
 
@@ -15,7 +15,7 @@ type Accounts = ReadonlyMap<string, Pick<Entry, "value">>;
 
 /** Moves money between accounts, and checks that `follow` and snapshots always show the same total (R32). */
 export class FollowedBankWorkload {
-  /** The number of concurrent tellers; 0 if the seed does not run this workload. */
+  /** The number of concurrent transfer loops; 0 if the seed does not run this workload. */
   readonly tellers: number;
   readonly #context: Context;
   readonly #stream: Stream;

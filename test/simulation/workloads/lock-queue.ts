@@ -55,11 +55,12 @@ export class LockQueueWorkload {
       if (last?.signal.aborted === false) {
         report("a lock has one holder", "R24", `${lock.fence} was granted during ${last.fence}`);
       } else if (last !== undefined && lock.fence <= last.fence) {
-        // Tokens are assigned on joining, so this also checks the order of service.
+        // Fencing tokens are assigned when a waiter joins the queue, so this also checks that waiters are served in
+        // order.
         report("fencing tokens increase", "R24", `${lock.fence} was granted after ${last.fence}`);
       }
       this.#last = lock;
-      // The first holder lets the queue grow.
+      // The first holder keeps the lock longer, so that the queue grows.
       await sleep(last === undefined ? 800 : 1);
     }
     await lock.release();

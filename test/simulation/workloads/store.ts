@@ -37,11 +37,13 @@ function keyOf({ id }: Request): { readonly idempotencyKey: string } {
   return { idempotencyKey: `key-${id}` };
 }
 
-/** Calls every kind of key, machine, lease and transaction operation on the same few subjects. */
+/** Calls every kind of key, machine, lease and transaction operation on the same few keys and accounts. */
 export class StoreWorkload {
   readonly #context: Context;
   readonly #stream: Stream;
-  /** The value of each subject that a caller saw last. It may be stale, so conditions both hold and fail. */
+  /**
+   * The last value that a caller saw for each key or account. It may be stale, so some conditions hold and others fail.
+   */
   readonly #seen = new Map<string, Condition>();
   /** For each lease, when its last acknowledged renewal was sent. */
   readonly #renewedAt = new Map<string, number>();
@@ -67,7 +69,9 @@ export class StoreWorkload {
     }
   }
 
-  /** Reads all subjects in one transaction, and retries until that succeeds. Resolves with the value of each. */
+  /**
+   * Reads all keys and accounts in one transaction, and retries until that succeeds. Resolves with the value of each.
+   */
   async readAll(process: ClientProcess): Promise<ReadonlyMap<string, string>> {
     const { plan, history } = this.#context;
     const steps = [

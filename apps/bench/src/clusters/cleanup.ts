@@ -22,7 +22,7 @@ export function killOnExit<Child extends ChildProcess>(child: Child): Child {
   installExitHandler();
   children.add(child);
   child.once("close", () => children.delete(child));
-  // Callers detect the failure through the `close` event.
+  // A spawn error needs no handling here: callers detect it through the `close` event.
   child.on("error", () => children.delete(child));
   return child;
 }

@@ -16,7 +16,10 @@ export async function scrapeRequestCounts(cluster: StoreCluster): Promise<Reques
 
 /** The replication work of a node since it started. */
 export interface ReplicationWork {
-  /** In quorate, the Paxos requests that it answered after a sync, one per key and phase. In etcd, Raft proposals. */
+  /**
+   * For quorate, the Paxos requests that the node answered after a disk sync, one per key and phase. For etcd, Raft
+   * proposals.
+   */
   readonly rounds: number;
   readonly syncs: number;
 }
@@ -49,7 +52,7 @@ export async function measureUsage<Result>(
   return { result, rounds: after.rounds - before.rounds, syncs: after.syncs - before.syncs, cpuSeconds, seconds };
 }
 
-/** Sums the work that Prometheus text reports. */
+/** Extracts a node's replication rounds and disk syncs from its Prometheus metrics. */
 export function parseReplicationWork(text: string, system: System): ReplicationWork {
   const sum = (names: string): number => sumSeries(text, `(?:${names})`);
   return { rounds: sum(workMetrics[system].rounds), syncs: sum(workMetrics[system].syncs) };

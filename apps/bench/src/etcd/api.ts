@@ -50,7 +50,7 @@ export interface TxnRequest {
 
 export interface TxnResponse {
   readonly succeeded: boolean;
-  /** One for each operation of the branch that ran. */
+  /** One response for each operation of the transaction branch that ran. */
   readonly responses: readonly { readonly responseRange?: RangeResponse }[];
 }
 

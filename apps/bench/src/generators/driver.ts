@@ -1,9 +1,9 @@
 /** The operations of a load, implemented for one client. Each rejects on a failure or an unexpected response. */
 export interface Driver {
   put(key: string, value: Buffer): Promise<void>;
-  /** A put that is applied at most once for its idempotency key. Only the application clients have it. */
+  /** A put that is applied at most once for its idempotency key. Absent in drivers whose client does not support it. */
   readonly putOnce?: (key: string, value: Buffer, idempotencyKey: string) => Promise<void>;
-  /** A put that expires after {@link TTL_SECONDS}. Only the application clients have it. */
+  /** A put that expires after {@link TTL_SECONDS}. Absent in drivers whose client does not support it. */
   readonly putWithTtl?: (key: string, value: Buffer) => Promise<void>;
   /** A linearizable read of an existing key. */
   get(key: string): Promise<void>;
@@ -63,5 +63,8 @@ export interface DriverOptions {
 /** The timeout of an operation. */
 export const OPERATION_TIMEOUT_MS = 10_000;
 
-/** Longer than a run, so that one system's expirations do not take CPU from the other's measurement. */
+/**
+ * The TTL of expiring puts. It outlasts a run, so that one system's expirations do not take CPU from the other's
+ * measurement.
+ */
 export const TTL_SECONDS = 6 * 3_600;

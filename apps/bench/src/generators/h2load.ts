@@ -17,7 +17,7 @@ export interface H2loadCall {
 export interface H2loadOptions {
   /** Each call gets its own process. */
   readonly calls: readonly H2loadCall[];
-  /** The total, divided evenly among the processes. */
+  /** The total number of requests in flight, divided evenly among the h2load processes. */
   readonly inFlight: number;
   readonly warmUpMs: number;
   readonly measureMs: number;

@@ -70,8 +70,8 @@ export interface Watching {
   /** `count` must be 10 to the power of `digits`. */
   readonly keys: Keys;
   /**
-   * A power of ten, or 0 to close the current watchers. They divide the keys evenly; if there are more watchers than
-   * keys, several watch the same key.
+   * The number of watchers: a power of ten, or 0 to close the current ones. They divide the keys evenly; if there are
+   * more watchers than keys, several watch the same key.
    */
   readonly watchers: number;
   readonly withinMs: number;

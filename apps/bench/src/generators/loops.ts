@@ -14,10 +14,10 @@ export interface RunningLoad {
   stop(): void;
 }
 
-/** The most operations in flight in a paced load. Further ones count as failed. */
+/** The maximum number of operations in flight in a fixed-rate load. Further ones count as failed. */
 const PACED_IN_FLIGHT_MAX = 10_000;
 const TICK_MS = 1;
-/** The number of keys in one page. */
+/** The number of keys in one page of a list. */
 const PAGE_KEYS = 1_000;
 /** The delay after a failure, so that a store that fails fast is not flooded. */
 const FAILURE_DELAY_MS = 10;

@@ -25,7 +25,7 @@ interface Interval {
   retries: number;
   longestGapMs: number;
   longestSilenceMs: number;
-  /** This and the CPU time are 0 until the interval ends. */
+  /** The length of the interval. Like the CPU time, it is 0 until the interval ends. */
   seconds: number;
   cpuSeconds: number;
 }
@@ -42,7 +42,7 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
     interval.longestSilenceMs = Math.max(interval.longestSilenceMs, now - anyAt);
   };
   const close = (now: number): void => {
-    // Count the gap of each loop that is still waiting.
+    // For each loop that is still waiting, record the time since its last completed operation.
     for (const loop of lastAt.keys()) recordGap(loop, now);
     const { user, system } = process.cpuUsage(interval.cpuStart);
     interval.seconds = (now - interval.startedAt) / 1_000;

@@ -2,7 +2,7 @@ import { connect } from "@quorate/client";
 import { type Driver, type ListedEntry, OPERATION_TIMEOUT_MS, TTL_SECONDS } from "./driver.ts";
 import { applyTransfer } from "./transfer.ts";
 
-/** quorate through `@quorate/client`. */
+/** Creates a driver that sends the load to quorate through `@quorate/client`. */
 export function sessionDriver(endpoints: readonly string[], directWrites = false): Driver {
   const client = connect({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites });
   return {

@@ -6,7 +6,7 @@ import { watchRanges, startWatchers } from "./watchers.ts";
 
 const keys = { prefix: "k", count: 1_000, digits: 3 };
 
-describe("watchRanges", () => {
+describe("assignWatchRanges", () => {
   it("assigns each watcher all keys, a prefix or one key, depending on the number of watchers", () => {
     expect(watchRanges(keys, 1)).toEqual(["k/"]);
     expect(watchRanges(keys, 100).slice(0, 13)).toEqual(

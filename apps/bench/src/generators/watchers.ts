@@ -58,7 +58,7 @@ export async function startWatchers(
     complete = Promise.withResolvers();
     for (const { key, value } of last) {
       const timestamp = readTimestamp(value);
-      // Not every system reports values that predate the watch.
+      // Skip values written before this load, because not every system reports values that predate the watch.
       if (!(timestamp >= startedAt && timestamp <= performance.now())) continue;
       for (const watcher of byRange.get(key.slice(0, rangeLength)) ?? []) {
         if (watcher.known.get(key) === timestamp) continue;

@@ -3,7 +3,7 @@ import { formatSize } from "../workloads/throughput.ts";
 import { BATCHES, measureBatchRate, measureSyncRate } from "./disk-rates.ts";
 import { measureEchoRates } from "./echo-rates.ts";
 
-/** The contender names of the component limits. */
+/** The names under which the throughput limit of each component appears in the results. */
 export const limits = {
   unary: "limit: unary echo",
   plain: "limit: unary echo, h2load",

@@ -7,21 +7,21 @@ interface Chunk {
 
 /** A timer may fire this late, so the rest of a delay is polled on each turn of the event loop. */
 const TIMER_SLACK_MS = 2;
-/** The sleep in each such turn. Spinning would take a CPU from the nodes under test. */
+/** How long to sleep between polls of a delay. Spinning would take a CPU from the nodes under test. */
 const SLEEP_MS = 0.1;
 /** Never notified, so that `Atomics.wait` on it is a plain sleep. */
 const SLEEP_CELL = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 /** The most queued bytes before the source is paused; more than is in flight on the link with the longest delay. */
 const WAITING_BYTES_MAX = 16 * 1024 ** 2;
 
-/** The current impairment of one direction of a connection. */
+/** The simulated network conditions of one direction of a connection. */
 export interface Impairment {
   readonly delayMs: number;
   /** Whether bytes are dropped silently. */
   readonly isPartitioned: boolean;
 }
 
-/** Forwards bytes from one socket to another with the current impairment. Delays are accurate to 0.1 ms. */
+/** Forwards bytes from one socket to another, with the simulated delay or partition. Delays are accurate to 0.1 ms. */
 export function forwardDelayed(from: Socket, to: Socket, impairment: () => Impairment): void {
   const waiting: Chunk[] = [];
   let waitingBytes = 0;

@@ -50,7 +50,7 @@ function waitForData(socket: Socket): Promise<void> {
 }
 
 describe("PeerProxies", () => {
-  it("forwards connections that do not come from a node without impairment", async () => {
+  it("does not delay or drop traffic from a process that is not a node", async () => {
     const socket = await dial();
     proxies.delay("near", "far", 1_000_000);
     proxies.isolate("far");

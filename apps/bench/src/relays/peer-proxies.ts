@@ -57,7 +57,7 @@ export function createPeerProxies(): PeerProxies {
     ] as const) {
       one.on("close", () => {
         connections.delete(connection);
-        // A close does not cross a partition.
+        // During a partition, the other side must not learn that the connection has closed.
         if (!isPartitioned(connection)) other.destroy();
       });
     }

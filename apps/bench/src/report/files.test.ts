@@ -14,27 +14,27 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const put = { cell: "put", samples: [sampleOf("a", 1, 5)] };
 const get = { cell: "get", samples: [] };
 
-it("saves finished cells so that a later run can resume", () => {
+it("finished benchmark results are saved so that a later run can resume", () => {
   expect(loadSavedCells(folder, "kept")).toEqual([]);
   saveCell(join(folder, "new"), "kept", put);
   saveCell(join(folder, "new"), "kept", get);
   expect(loadSavedCells(join(folder, "new"), "kept")).toEqual([put, get]);
 });
 
-it("ignores a truncated last line when loading saved cells", () => {
+it("loadSavedCells ignores a truncated last line", () => {
   saveCell(folder, "kept", put);
   appendFileSync(join(folder, "kept"), JSON.stringify(get).slice(0, 10));
   expect(loadSavedCells(folder, "kept")).toEqual([put]);
 });
 
-it("drops a truncated last line before saving the next cell", () => {
+it("saveCell drops a truncated last line before it appends a result", () => {
   saveCell(folder, "kept", put);
   appendFileSync(join(folder, "kept"), JSON.stringify(get).slice(0, 10));
   saveCell(folder, "kept", get);
   expect(loadSavedCells(folder, "kept")).toEqual([put, get]);
 });
 
-it("reports the file and line number of an invalid saved cell", () => {
+it("an invalid saved result is reported with its file and line number", () => {
   expect(() => parseSavedCells(`${JSON.stringify(put)}\n{}\n`, "kept")).toThrow("kept:2");
   expect(() => parseSavedCells("nothing\n", "kept")).toThrow("kept:1");
 });

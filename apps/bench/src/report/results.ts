@@ -12,7 +12,7 @@ export function indexByCell(cells: readonly CellResult[]): Results {
 /** Computes a value for each repetition; empty if the cells were not measured. */
 export type Query = (results: Results) => Series;
 
-/** A contender's metric in a cell. */
+/** Returns a query for one metric of one contender (a system with its load generator) in a benchmark cell. */
 export function metric(cell: string, contender: string, name = "perSecond"): Query {
   return (results) => series(results.get(cell) ?? [], contender, name);
 }

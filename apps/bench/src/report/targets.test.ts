@@ -58,7 +58,7 @@ describe("benchmark targets", () => {
     expect(targetValue("read-modify-write, 256 in flight: session vs etcd's get and put", results)).toBeCloseTo(5);
   });
 
-  it("measure a pause as its excess over the fault-free run", () => {
+  it("measure the stall caused by a fault as its excess over the fault-free run", () => {
     const metrics = { calmGapMs: 30, pauseGapMs: 150, isolateGapMs: 20, killGapMs: 30 };
     const results = new Map([["faults", [{ contender: "quorate", repetition: 1, metrics, errors: {} }]]]);
     expect(targetValue("fault-free run: pause", results)).toBe(120);

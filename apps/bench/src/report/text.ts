@@ -8,7 +8,7 @@ import { sumErrors, median, medianOf, ratios, series } from "../samples/statisti
 import { formatTable } from "./table.ts";
 import type { Target, Verdict } from "./targets.ts";
 
-/** Each value is written to three disks. */
+/** The number of replicas: each value is written to three disks. */
 const COPIES = 3;
 const NONE = "-";
 

@@ -17,7 +17,7 @@ export function handoverContender(waiters: number): string {
   return `quorate, ${waiters} waiters`;
 }
 
-/** Each measurement spans ten pages of a long queue. */
+/** The number of lock handovers per measurement. They span ten pages of a long waiter queue. */
 const HANDOVERS = 320;
 const UNMEASURED_HANDOVERS = 64;
 const NAMES_IN_FLIGHT = 192;
@@ -60,7 +60,7 @@ export function reclaimCell(names: number): Cell {
         const releasedAt = performance.now();
         let registers = await countRegisters(cluster, clients);
         log(`${baseline} registers before the first lock, ${registers} after the last`);
-        // One register remains for the whole cluster: the floor of the fencing tokens.
+        // One register remains for the whole cluster: it stores the lowest fencing token that may be issued.
         while (registers > baseline + 1 && performance.now() - releasedAt < RECLAIMED_WITHIN_MS) {
           await sleep(250);
           registers = await countRegisters(cluster, clients);

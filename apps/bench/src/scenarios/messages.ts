@@ -36,7 +36,7 @@ const POLL_MS = 25;
 const IDLE_MS = 10_000;
 
 const undelivered = "quorate_machine_messages_pending";
-/** The gauges of work that causes rounds after the last request has ended. */
+/** The gauges of background work that still causes Paxos rounds after the last request has ended. */
 const backlogs = [undelivered, "quorate_proposer_pending", "quorate_store_tombstones", "quorate_repair_missing"];
 
 type Operation = (client: Client) => Promise<unknown>;

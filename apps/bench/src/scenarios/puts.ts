@@ -8,7 +8,7 @@ import { loadMetrics } from "../workloads/contenders.ts";
 export const IN_FLIGHT = 256;
 const PRELOAD_IN_FLIGHT = 1_024;
 const START_MS = 60_000;
-/** The preload times out below this rate. */
+/** The preload times out if it writes fewer keys per second than this. */
 const PER_SECOND_MIN = 500;
 
 /** Writes every key once, as fast as the cluster allows. */

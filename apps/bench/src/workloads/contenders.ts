@@ -27,7 +27,7 @@ export const contenders = {
 
 export type Contender = (typeof contenders)[keyof typeof contenders];
 
-/** The kind of client whose keys each contender uses. */
+/** For each contender, the kind of client whose preloaded keys it uses. */
 export const keyOwnerByContender: Readonly<Record<Contender, DriverKind>> = {
   [contenders.quorateSession]: "session",
   [contenders.quorateSessions]: "sessions",

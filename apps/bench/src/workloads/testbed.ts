@@ -55,7 +55,7 @@ export function createTestbed(keysMax: number, log: (line: string) => void): Tes
     const goal = endpoints.join();
     const known = generators.get(kind);
     if (known?.goal === goal) return known.generator;
-    // etcd's leader has changed.
+    // The endpoints differ because etcd's leader has changed, so replace the load generator.
     await (await known?.generator)?.close();
     const isPerNode = kind === "clients" || kind === "direct" || kind === "etcd3";
     const started = startGenerator(

@@ -32,7 +32,7 @@ export default defineMachine({
         return { ...resultOf({ ...state, signed, launchedBy: signed }), alarms: { expire: null } };
       },
     },
-    /** The first sign-off of an order that expires unless another general signs in time. */
+    /** The first sign-off of a launch order, which expires unless a second person signs it in time. */
     order: {
       input: z.object({ general, withinMs: z.int().positive() }),
       apply: (state, { general, withinMs }) => {

@@ -18,11 +18,11 @@ function applyTransitions<State>(
   return decodeState(machine, payload) as State;
 }
 
-describe("launch machine", () => {
+describe("the missile launch state machine", () => {
   const lee = { general: "Lee" };
   const ross = { general: "Ross" };
 
-  it("launches at the second sign-off and records both generals", () => {
+  it("launches at the second sign-off and records both signers", () => {
     expect(applyTransitions<LaunchState>(icbm, [["sign", lee]]).launchedBy).toBeNull();
     expect(
       applyTransitions<LaunchState>(icbm, [
@@ -32,7 +32,7 @@ describe("launch machine", () => {
     ).toEqual(["Lee", "Ross"]);
   });
 
-  it("does not launch if one general signs twice, or if the first sign-off was revoked", () => {
+  it("does not launch if one person signs twice, or if the first sign-off was revoked", () => {
     expect(
       applyTransitions<LaunchState>(icbm, [
         ["sign", lee],

@@ -47,7 +47,7 @@ export class LogWriter {
   /** Flushes at process exit, where Node.js waits for writes that have started. */
   flushAtExit(): void {
     if (this.#writingSince !== undefined && performance.now() - this.#writingSince >= stuckMs) {
-      // The exit would block forever on this write.
+      // A normal exit would wait forever for the write that is blocked on a stalled reader.
       process.kill(process.pid, "SIGKILL");
     }
     if (this.#queue.length > 0) write(this.#descriptor, this.#queue.join(""), () => undefined);

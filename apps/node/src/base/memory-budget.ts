@@ -4,10 +4,10 @@ export const ampleMemoryBytes: number = 1024 * mebibyte;
 
 /** The baseline of a node: its code, loaded modules and native libraries. */
 const programBytes = 48 * mebibyte;
-/** Two idle machine processes, one of them a spare. */
+/** The memory of two idle state machine processes, one of them a spare. */
 const machinesBytes = 80 * mebibyte;
 
-/** Enough for tens of millions of small registers. */
+/** The maximum size of the packed register cache, enough for tens of millions of small registers. */
 const packedBytesMax = 8 * 1024 * mebibyte;
 
 /**

@@ -27,7 +27,7 @@ function runBuiltCli(...args: readonly string[]): { status: number | null; stder
   return { status, stderr, files: stdout.trim().replaceAll(dist.href, "").split("\n") };
 }
 
-it("runs quorate get without loading any module outside the bundle", async () => {
+it("the bundled CLI runs `quorate get` without loading any module outside the bundle", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
@@ -39,7 +39,7 @@ it("runs quorate get without loading any module outside the bundle", async () =>
   expect(files).toEqual(["main.js", "load-bundle.js"]);
 });
 
-it("reuses a command's code cache, and replaces a cache written by another build", () => {
+it("the bundled CLI reuses a command's code cache, and replaces a cache written by another build", () => {
   const cache = join(home, ".cache/quorate/version");
   expect(runBuiltCli("version").status).toBe(0);
   const { ino } = statSync(cache);
@@ -50,7 +50,7 @@ it("reuses a command's code cache, and replaces a cache written by another build
   expect(statSync(cache).ino).not.toBe(ino);
 });
 
-it("runs a command even if the code cache cannot be written", () => {
+it("the bundled CLI runs a command even if the code cache cannot be written", () => {
   rmSync(join(home, ".cache"), { recursive: true, force: true });
   writeFileSync(join(home, ".cache"), "");
   onTestFinished(() => rmSync(join(home, ".cache")));

@@ -1,6 +1,6 @@
 import type { Shell } from "./shell.ts";
 
-/** The interval between updates on a terminal, and between lines elsewhere. */
+/** The interval between progress updates on a terminal, and between progress lines on any other output. */
 const terminalIntervalMs = 100;
 const plainIntervalMs = 10_000;
 

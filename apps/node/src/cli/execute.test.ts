@@ -32,7 +32,7 @@ const job = `sh -c 'trap "sleep 0.2; : > cleaned; exit" TERM; echo $$ > ready; s
 it.each([
   ["end", 128 + 15],
   ["interrupt", 128 + 2],
-] as const)("on %s, signals the children of a script and waits for them", async (how, code) => {
+] as const)("on %s, the command runner signals the children of a script and waits for them", async (how, code) => {
   const { run, ready, path, ...controllers } = setUp();
   const ended = run(`${job} wait`);
   await ready();
@@ -40,7 +40,7 @@ it.each([
   expect([await ended, existsSync(path("cleaned"))]).toEqual([code, true]);
 });
 
-it("kills a child that ignores SIGTERM", async () => {
+it("the command runner kills a script's child that ignores SIGTERM", async () => {
   const { run, ready, path, end } = setUp();
   const ended = run(`sh -c 'trap "" TERM; echo $$ > ready; exec sleep 60' & wait`, 100);
   await ready();
@@ -48,20 +48,23 @@ it("kills a child that ignores SIGTERM", async () => {
   expect([await ended, isRunning(path("ready"))]).toEqual([128 + 15, false]);
 });
 
-it.each([false, true])("kills a program that ignores SIGTERM (foreground: %s)", async (isForeground) => {
-  const { run, ready, end } = setUp();
-  const ended = run(`trap "" TERM; echo > ready; exec sleep 60`, 100, isForeground);
-  await ready();
-  end.abort();
-  expect(await ended).toBe(128 + 9);
-});
+it.each([false, true])(
+  "the command runner kills a program that ignores SIGTERM (foreground: %s)",
+  async (isForeground) => {
+    const { run, ready, end } = setUp();
+    const ended = run(`trap "" TERM; echo > ready; exec sleep 60`, 100, isForeground);
+    await ready();
+    end.abort();
+    expect(await ended).toBe(128 + 9);
+  },
+);
 
-it("waits for background jobs that outlive a script", async () => {
+it("the command runner waits for background jobs that outlive a script", async () => {
   const { run, path } = setUp();
   expect([await run("(sleep 0.2; : > done) & exit 3"), existsSync(path("done"))]).toEqual([3, true]);
 });
 
-it("returns 127 and reports an error if the program does not exist", async () => {
+it("the command runner returns 127 and reports an error if the program does not exist", async () => {
   const { end, interrupt } = setUp();
   const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
   const options = { end: end.signal, interrupt: interrupt.signal, isForeground: false };
@@ -69,7 +72,7 @@ it("returns 127 and reports an error if the program does not exist", async () =>
   expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot run"));
 });
 
-it("kills the child's process group when the parent process is killed", async () => {
+it("the command runner kills the child's process group when the parent process is killed", async () => {
   const { path, ready } = setUp();
   const source = `import { runTo } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
     import { writeFileSync } from "node:fs";

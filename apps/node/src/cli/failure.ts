@@ -21,7 +21,9 @@ export interface CommandContext {
   readonly stateCommand?: string | undefined;
 }
 
-/** A failure as it is printed: the message, the target (`to`), the next step, and the codes for scripts. */
+/**
+ * A failure as it is printed: the message, the command's target (`to`), advice for the user, and the codes for scripts.
+ */
 export interface Explanation {
   readonly exitCode: ExitCode;
   readonly reason: string;
@@ -47,7 +49,7 @@ export class InvalidInput extends Error {
 
 type ErrorDetails = Pick<Explanation, "exitCode" | "reason" | "outcome" | "next" | "metadata">;
 
-/** A failure for which the command chooses the exit code and the next step. */
+/** A failure for which the command chooses the exit code and the advice for the user. */
 export class CommandError extends Error {
   override readonly name = "CommandError";
   readonly details: ErrorDetails;
@@ -104,7 +106,7 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   CORRUPT: "replace the corrupt member with `quorate member replace OLD NEW --peer-urls URL`",
 };
 
-/** The next step after a backup that the members could not take. */
+/** The advice that is printed if the members could not take a backup. */
 export const backupAdvice: string =
   "a backup needs a majority of the members, counting a witness, and no membership change in progress; " +
   "check with `quorate doctor`, then retry. If the majority is permanently lost, `quorate export FILE` saves the keys " +
@@ -182,7 +184,7 @@ function writeFailure(sink: Sink, writeOut: WriteOut | undefined, command: strin
   sink.write(lines.map((line) => `${line.replaceAll(/\s*\n\s*/g, " ")}\n`).join(""));
 }
 
-/** The next step after a connection failure with this message. */
+/** Returns advice for the user after a connection failure with this message. */
 export function connectionHint(message: string): string {
   return isTlsErrorMessage(message)
     ? "fix the TLS setting named in the message; see `quorate cert --help` to create certificates"

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runCli } from "./fake-cluster.test-support.ts";
 
-describe("D the check for flags that would give a wrong result if ignored", () => {
+describe("the check for flags that would give a wrong result if ignored", () => {
   it.each([
     [["put", "k", "v", "--if-revision", ""], "--if-revision must not be empty"],
     [["put", "k", "v", "--idempotency-key="], "--idempotency-key must not be empty"],
@@ -18,7 +18,7 @@ describe("D the check for flags that would give a wrong result if ignored", () =
     expect(stderr).toContain(message);
   });
 
-  it("skips the flags that follow start", async () => {
+  it("does not apply to the flags of `quorate start`", async () => {
     expect((await runCli(["start", "--form"])).code).toBe(0);
   });
 

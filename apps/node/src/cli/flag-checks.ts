@@ -12,7 +12,7 @@ const singleValued = /^(machine|id|kind|expected-epoch|idempotency-key|if-revisi
  */
 export function checkFlags(program: Command, start: Command, stderr: Sink): void {
   const warn = (message: string): void => void stderr.write(`warning: ${message}\n`);
-  // A wrapper script sets these and lets its caller override them, so the last value wins.
+  // A wrapper script may set the global options and let its caller override them, so their last value wins.
   const overridable = new Set(program.options.map((option) => option.name()));
   // `start` validates its values itself, together with those of the environment and the configuration file, and `doctor`
   // must accept the same command line.

@@ -65,7 +65,7 @@ describe("the quorate process", () => {
     });
   });
 
-  it("exits with 5 from endpoint health for both closed and unresponsive endpoints", SLOW, async () => {
+  it("exits with 5 if `endpoint health` finds a closed or unresponsive endpoint", SLOW, async () => {
     await withPort("closed", async (closed) => {
       await withPort("silent", async (silent) => {
         const argv = ["endpoint", "health", "--endpoints", `${closed},${silent}`, "--timeout", "500ms"];

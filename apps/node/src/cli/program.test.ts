@@ -3,8 +3,8 @@ import { clientError, runCli } from "./fake-cluster.test-support.ts";
 
 const FOUND = { value: Buffer.from("v"), revision: "r", version: 1 };
 
-describe("the common options", () => {
-  it("take precedence after the command, then before it, then from the environment", async () => {
+describe("the CLI's common options", () => {
+  it("are taken from flags after the command name, else from flags before it, else from the environment", async () => {
     const env = { QUORATE_ENDPOINTS: "http://env:1", QUORATE_TIMEOUT: "3s" };
     const answers = { get: FOUND };
     const connected = async (argv: readonly string[]) => (await runCli(argv, { env, answers })).connected[0];
@@ -68,7 +68,7 @@ describe("usage errors", () => {
   });
 });
 
-describe("help", () => {
+describe("the CLI help", () => {
   it.each([
     ["get"],
     ["put"],
@@ -93,7 +93,7 @@ describe("help", () => {
   });
 });
 
-describe("version", () => {
+describe("the CLI version", () => {
   it.each(["version", "--version"])("is printed by `%s` without contacting a node", async (word) => {
     const { code, stdout, connected } = await runCli([word]);
     expect([code, connected]).toEqual([0, []]);
@@ -106,7 +106,7 @@ describe("version", () => {
 });
 
 describe("error reporting", () => {
-  it("prints three lines: the message with its codes, the target, and the next step", async () => {
+  it("prints three lines: the message with its codes, the command's target, and advice", async () => {
     const { code, stdout, stderr, closed } = await runCli(["get", "k"], {
       answers: { get: clientError("NO_QUORUM", "not-applied", 14) },
     });
@@ -154,7 +154,7 @@ describe("error reporting", () => {
     ["the change was aborted by another coordinator; the old members are in force", false],
     ["the change was aborted because no majority of the new members answered for 10000 ms; silent: n4 at d:4", true],
   ])(
-    "decides from the abort message %j whether to suggest checking the unresponsive member (%s)",
+    "for a membership change aborted with the message %j, suggests checking the unresponsive member: %s",
     async (message, asks) => {
       const answers = { removeMember: clientError("RECONFIG_ABORTED", "not-applied", 9, message) };
       const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });

@@ -102,7 +102,10 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
   });
 }
 
-/** Retries work that was waiting for the reloaded code, which would otherwise be retried only after several seconds. */
+/**
+ * Retries alarms, messages and effects that were waiting for the reloaded code. They would otherwise be retried only
+ * after several seconds.
+ */
 function retryPendingWork({ failureLog, alarms, messages, effects }: Services): void {
   failureLog.reset();
   alarms.retryNow();

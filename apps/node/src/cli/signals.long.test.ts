@@ -52,7 +52,7 @@ async function startSupervisor(mode: "group" | "foreground" | "watch") {
   };
 }
 
-describe("a command that runs with a lock", { timeout: 30_000 }, () => {
+describe("a command that `quorate lock` runs", { timeout: 30_000 }, () => {
   it.each([
     ["SIGTERM", "group"],
     ["SIGHUP", "foreground"],

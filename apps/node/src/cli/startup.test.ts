@@ -16,7 +16,7 @@ function packagesLoadedBy(url: URL, seen: Set<string>): readonly string[] {
   );
 }
 
-it("loads neither the server nor the client to parse a command line", () => {
+it("the CLI loads neither the server nor the client to parse a command line", () => {
   const table = readFileSync(new URL("command-table.ts", import.meta.url), "utf8");
   const modules = ["./main.ts", ...[...table.matchAll(/import\("(.+?)"\)/g)].map(([, path = ""]) => path)];
   const seen = new Set<string>();
@@ -27,7 +27,7 @@ it("loads neither the server nor the client to parse a command line", () => {
   ).toEqual([]);
 });
 
-it("loads each command listed in the help by name, without loading the others", async () => {
+it("the CLI loads each command listed in the help by name, without loading the others", async () => {
   const { stdout } = await runCli(["--help"]);
   const names = [...stdout.slice(stdout.indexOf("Commands:")).matchAll(/^ {2}([a-z]+) /gm)].map(
     ([, name = ""]) => name,

@@ -138,7 +138,7 @@ it("backup save stops waiting for a snapshot at --timeout, and suggests export a
   expect([code, stderr]).toEqual([7, expect.stringMatching(/within 20ms[^]*quorate export [^]*quorate rescue /)]);
 });
 
-it("accepts a --timeout above 24 hours for lock, but not for get", async () => {
+it("`quorate lock` accepts a --timeout above 24 hours, but `quorate get` does not", async () => {
   const stderr = expect.stringContaining("--timeout must be at most 24h");
   expect(await runCli(argvOf("get", "48h"))).toMatchObject({ code: 64, stderr });
   const { calls } = await runCli(argvOf("lock", "48h"), { answers: { lock: clientError("LOCKED", "not-applied", 9) } });

@@ -6,8 +6,9 @@ const pollMs = 100;
 const deletionPolls = 5;
 
 /**
- * Watches the few paths on which a load depended. It polls them, because file system events cannot compare a file with
- * the version that was loaded, do not cover paths in missing directories, and are lost on many container mounts.
+ * Watches the few paths that the loaded state machine code depends on. It polls them, because file system events cannot
+ * compare a file with the version that was loaded, do not cover paths in missing directories, and are lost on many
+ * container mounts.
  */
 export class FileWatcher {
   readonly #stamps = new Map<string, string>();

@@ -40,8 +40,8 @@ async function retryFailures({ client }: DevProcess): Promise<void> {
   for await (const { failureId } of client.failures.list()) await client.failures.retry(failureId);
 }
 
-describe("pending work under quorate dev", { timeout: 120_000 }, () => {
-  it("survives a reload", async () => {
+describe("pending alarms, messages and effects under quorate dev", { timeout: 120_000 }, () => {
+  it("survive a code reload", async () => {
     const [project, dev] = await startWithFailedMessage(
       `${send}, alarms: { later: { afterMs: 3_600_000, transition: "ring" } }, effects: { mail: { type: "email" } }`,
     );
@@ -57,7 +57,7 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
     expect(await dev.restRequest("machines/a/1/pending")).toEqual(pending);
   });
 
-  it("delivers a waiting message as soon as its receiver is loaded", async () => {
+  it("a waiting message is delivered as soon as the receiving state machine is loaded", async () => {
     const [project, dev] = await startWithFailedMessage(send);
     // The message starts to wait just before the load ends, so its next retry is 10 s away however slow the load is.
     const gate = `import { existsSync } from "node:fs";
@@ -72,7 +72,7 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
     await expect.poll(() => stateOf(dev, "b/1"), promptly).toEqual(["receive"]);
   });
 
-  it("fires an overdue alarm as soon as a file that was broken at startup is fixed", async () => {
+  it("an overdue alarm fires as soon as a file that was broken at startup is fixed", async () => {
     // The alarm repeats, so that it is pending however long the first node takes to stop.
     const tickingMachineSource = (label: string): string =>
       moduleSource(`export default defineMachine({ name: "a", initial: "", transitions: {
@@ -92,7 +92,7 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
     await expect.poll(() => stateOf(dev, "a/1"), promptly).toBe("fixed");
   });
 
-  it("keeps a worker connected, and applies the result of a running effect with the new code", async () => {
+  it("a worker stays connected during a reload, and the result of its running effect is applied with the new code", async () => {
     const work = 'effects: { mail: { type: "email", onDone: "mailed" } }';
     const project = new Project({ "m.ts": moduleSource(machineSource("a", ["mailed"], work)) });
     const dev = await project.startDev("m.ts");
@@ -126,7 +126,7 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
     expect(errors).toEqual([]);
   });
 
-  it("reports work whose transition was removed as a failure, which can be retried after another reload", async () => {
+  it("work whose transition was removed is reported as a failure, which can be retried after another reload", async () => {
     const [project, dev] = await startWithFailedMessage(send);
     await retryFailures(dev);
     project.write("m.ts", moduleSource(machineSource("a", []), machineSource("b", ["renamed"])));

@@ -2,7 +2,7 @@ import { FileWatcher } from "./file-watcher.ts";
 import { reloadWarnings } from "./reload-warnings.ts";
 import type { ReloadableMachines } from "./reloadable-machines.ts";
 
-/** A load that uses this much CPU time is assumed to be in an endless loop. */
+/** Loading the state machine files is assumed to be in an endless loop once it has used this much CPU time. */
 const cpuMsMax = 5_000;
 
 /** The result of a load, with the machines that are in use after it. */

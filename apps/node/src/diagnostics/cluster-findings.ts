@@ -122,7 +122,7 @@ function memberFindings(
     } else if (error?.reason === "UNIMPLEMENTED") {
       findings.note("members", `${name} runs an older release that does not support diagnostics`, "upgrade that node");
     } else if (error !== undefined && badCertificate.test(error.message)) {
-      // The others still reach it only because their connections are older than its certificate.
+      // The other members still reach this member only because their connections predate its current certificate.
       const todo =
         "renew its certificate with a trusted CA before any node restarts, or add its CA to --cacert and to every node";
       findings.fail("certificate", `${name} presents a certificate that is not accepted: ${why}`, todo);
@@ -258,7 +258,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, reports: readonly 
     );
   }
   if (room !== "ample") {
-    // Deletes reach only voters.
+    // Deleting keys frees disk space only on voters.
     const todo = isVoter(status) ? "delete keys or free up disk space" : "free up disk space";
     findings.fail("space", "the disk is full, so the node rejects new data", todo);
   }

@@ -18,7 +18,8 @@ export function quorumFindings(
   if (survivor !== undefined && voters.length === 1 && members.length > 1) {
     addSoleVoterFindings(findings, survivor, condition);
   } else if (!joint && voters.length === 2 && members.length === 3) {
-    // Any two of the three can serve: both voters, or one voter that fails over with the witness (W2).
+    // With two voters and a witness, any two of them can serve: both voters, or one voter that fails over with the
+    // witness (W2).
     addMajorityFindings(findings, members, condition, { noun: "member", suffix: "" });
   } else addMajorityFindings(findings, voters, condition, { noun: nounFor(members), suffix: "" });
   if (joint) {

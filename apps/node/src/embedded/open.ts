@@ -138,8 +138,8 @@ function createEmbeddedClient(
   });
   const close = async (given?: CloseOptions): Promise<void> => {
     const isLeaving = readLeaveOption(given);
-    // Workers need a running node to release their claims. If there are no workers, new calls are rejected before this
-    // function first yields.
+    // Effect workers need a running node to release the effects that they have claimed. If there are no workers, new
+    // calls are rejected before this function first yields.
     const workers = connection.closeWorkers();
     if (workers !== undefined) await workers;
     host.begun = connection.drain();
@@ -162,7 +162,7 @@ function createEmbeddedClient(
   };
 }
 
-/** `close` is often passed as a listener, so arguments without the field are not an error. */
+/** `close` is often passed as an event listener, so an argument without a `leave` field is not an error. */
 function readLeaveOption(options: CloseOptions | undefined): boolean {
   const leave: unknown = options?.leave ?? false;
   if (typeof leave !== "boolean") throw new TypeError(`\`leave\` must be a boolean, got ${describeType(leave)}`);

@@ -159,7 +159,7 @@ it("a standby with the name of a member is rejected with MEMBER_EXISTS", async (
   });
 });
 
-it("a voter returns as a standby after autopilot has replaced it, and a leaving voter transfers its vote", async () => {
+it("a voter that autopilot replaced rejoins as a standby, and a voter that leaves transfers its vote to a standby", async () => {
   const { start } = testNodes();
   const a = await start("a");
   const token = await addAdministrator(a);

@@ -120,7 +120,7 @@ class GrpcCall implements RpcCall {
   credentials(): Credentials {
     const call = this.#call;
     const getCertificate = () => call.getAuthContext().sslPeerCertificate;
-    // grpc-js does not expose the HTTP/2 session, which is the cache key for the name.
+    // grpc-js does not expose the HTTP/2 session, which is the cache key for the client certificate's common name.
     const { stream } = (call as { readonly call?: { readonly stream?: { readonly session?: object } } }).call ?? {};
     return {
       authorization: this.metadata("authorization")[0],

@@ -90,7 +90,7 @@ describe("the client's idempotencyKey", () => {
     expect([error, replica.registers.has("kv/k")]).toMatchObject([{ code: status.INVALID_ARGUMENT }, false]);
   });
 
-  it("is ignored as metadata of a read, a lease call, and a write that has its own key", async () => {
+  it("is ignored as gRPC metadata of a read, a lease call, or a write that has its own idempotency key", async () => {
     const { port } = await setUp();
     const kv = new clients.KV(`127.0.0.1:${port}`, credentials.createInsecure());
     const leases = new clients.Lease(`127.0.0.1:${port}`, credentials.createInsecure());
@@ -145,7 +145,7 @@ describe("idempotency keys with authentication", () => {
     expect((await ada.get("k"))?.version).toBe(2);
   });
 
-  /** Ada and then Bob use one key, and Ada's record expires. */
+  /** The users Ada and then Bob use the same idempotency key, and Ada's record expires. */
   async function setUpWithExpiredFirstRecord() {
     const all = await setUp();
     const { ada, bob, enable, replica, records: recordKeys } = all;

@@ -74,7 +74,7 @@ describe("a lease", () => {
     expect(await client.get("d")).toBeUndefined();
   });
 
-  it("implied by a key's TTL is replaced on each write and is not listed", async () => {
+  it("that is created implicitly for a key's TTL is replaced on each write and is not listed", async () => {
     const first = await client.put("a", "1", { ttlMs: 1_500 });
     const second = await client.put("a", "2", { ttlMs: 60_000 });
     expect([first.version, second.version]).toEqual([1, 2]);

@@ -41,7 +41,7 @@ async function serve([certificates, secrets]: readonly [Certificates | undefined
 
 const setUpPlaintext = async () => [undefined, credentials.createInsecure()] as const;
 
-describe("memory limits that depend on private fields", () => {
+describe("memory limits that depend on private fields of grpc-js and Node.js", () => {
   // With a peer CA, another interceptor comes first.
   it.each([
     ["plaintext", setUpPlaintext],

@@ -103,7 +103,7 @@ const counter = defineMachine({
   },
 });
 
-describe("a session", () => {
+describe("a gRPC session stream", () => {
   it("responds to every kind of operation with its request ID, and identifies the node in the first header", async () => {
     const { caller } = await serve(memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) }));
     caller.send(put(1, "a"));

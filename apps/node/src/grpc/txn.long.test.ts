@@ -214,7 +214,7 @@ describe.each([
   });
 });
 
-describe("update", () => {
+describe("client.update", () => {
   it("updates a JSON value, and retries after a concurrent write", async () => {
     const { client } = connectInProcess(new MemoryReplica());
     await expect(client.update("config", (old) => ({ ...old, beta: true }))).resolves.toMatchObject({

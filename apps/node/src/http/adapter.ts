@@ -70,7 +70,7 @@ async function serve(
   // The caller is identified after the body is read: an upload can take an hour, during which authentication may be
   // enabled.
   const context = contextOf(request);
-  // The key is accepted with and without quotes.
+  // The idempotency key is accepted with and without quotes.
   const idempotencyKey = isWrite
     ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1")
     : undefined;

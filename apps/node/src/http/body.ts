@@ -21,7 +21,10 @@ export async function readBody(node: Services, request: FastifyRequest, payload:
   return await collectBody(payload, connection, { limit, contentLength, admit });
 }
 
-/** Reserves memory until the response ends. Returns undefined if it is free now; rejects with OVERLOADED on timeout. */
+/**
+ * Reserves memory for a request body until the response ends. Returns undefined if the memory is available now; rejects
+ * with OVERLOADED on timeout.
+ */
 function reserveMemory(
   { arriving, clock, requestTimeoutMs }: Services,
   bytes: number,

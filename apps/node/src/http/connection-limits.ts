@@ -3,7 +3,7 @@ import type { FastifyInstance } from "fastify";
 import { type ConnectionLimiter, remoteAddressOf, tooManyConnectionsError } from "../net/connection-limiter.ts";
 import type { Services } from "@quorate/services/internal";
 
-/** Probes and metrics are also served on the spare connections. */
+/** Health probes and metrics are also served on connections beyond the client limit. */
 const alwaysServedPaths: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);
 
 /** Responds with OVERLOADED on connections beyond the client limit, and closes idle connections to free slots. */

@@ -52,8 +52,8 @@ export function rejectUnsupported(request: FastifyRequest): void {
     const advice = route.path === "/v1/txn" ? "; use the comparisons of the transaction" : "";
     throw invalidRequestError(400, `${method} ${route.path} does not support If-Match or If-None-Match${advice}`);
   }
-  // Only a PUT is checked: proxies forward a bodiless POST in this form, whereas a PUT with a missed body would
-  // overwrite the value with an empty one.
+  // An HTTP/1.0 request without Content-Length is rejected only if it is a PUT: proxies forward a bodiless POST in this
+  // form, whereas a PUT with a missed body would overwrite the value with an empty one.
   if (raw.httpVersion === "1.0" && method === "PUT" && headers["content-length"] === undefined) {
     throw invalidRequestError(411, "an HTTP/1.0 PUT must have a Content-Length header");
   }

@@ -37,7 +37,7 @@ interface Description<Query, Content, Result> {
   /** Any other query parameter is rejected. */
   readonly query?: { readonly [Name in keyof Query]: Parameter<Query[Name]> };
   readonly body?: Body<Content>;
-  /** `valueBytesMax` by default. */
+  /** The maximum size of the request body. Default: `valueBytesMax`. */
   readonly bodyLimit?: number;
   /** The request headers that the route honours. A write without `If-Match` in this list rejects both conditional headers. */
   readonly headers?: readonly ("If-Match" | "If-None-Match" | "Last-Event-ID")[];
@@ -51,7 +51,7 @@ interface Description<Query, Content, Result> {
   readonly errors?: readonly ErrorReason[];
 }
 
-/** A route that only decodes and encodes, and leaves the rest to an operation. */
+/** A route that only decodes the request and encodes the response, and delegates the work to a service operation. */
 interface OperationRoute<Query, Content, Input, Output, Result> extends Description<Query, Content, Result> {
   readonly operation: Operation<Input, Output>;
   /**

@@ -29,7 +29,7 @@ async function createNodeOpener() {
   return () => open({ name: "a", dir, listen, http, machines: [order] });
 }
 
-it("a worker over gRPC finishes its running effect within the grace period of close, and claims no more", async () => {
+it("an effect worker over gRPC finishes its running effect within the grace period of close(), and claims no more effects", async () => {
   await using db = await (await createNodeOpener())();
   const client = connect({ endpoints: [db.url] });
   onTestFinished(() => client.close());
@@ -58,7 +58,7 @@ it("a worker over gRPC finishes its running effect within the grace period of cl
   expect(errors).toEqual([new Error("connection refused")]);
 });
 
-it("an embedded worker releases its claims when its node closes, and a REST worker can then complete the effect", async () => {
+it("an embedded effect worker releases its claimed effect when its node closes, and a REST worker can then complete it", async () => {
   const start = await createNodeOpener();
   const first = await start();
   const started = Promise.withResolvers<void>();

@@ -72,7 +72,7 @@ async function setUp(via: "voter" | "standby" = "voter") {
 }
 
 it.each(["voter", "standby"] as const)(
-  "failures can be listed, retried and discarded through every interface of a %s",
+  "failed background work can be listed, retried and discarded through every interface of a %s",
   async (via) => {
     const { node, client, rest: callRest, cli, added: readAdded } = await setUp(via);
     const path = (failureId: string) => `/v1/failures/${encodeURIComponent(failureId)}`;
@@ -234,7 +234,7 @@ it("`quorate state` shows only alarms for a node of release 0.2.0, which has no 
 });
 
 it.each(["voter", "standby"] as const)(
-  "failure calls over TLS to a %s are checked against the user's permissions",
+  "calls that manage failed work, sent over TLS to a %s, are checked against the user's permissions",
   async (via) => {
     const { issue } = testPki();
     const { start } = testNodes();

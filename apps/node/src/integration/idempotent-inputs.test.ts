@@ -37,7 +37,7 @@ describe.each([
     return { send, setLevel };
   }
 
-  it("may reorder the keys of its input from format level 5, but not its arrays or values", async () => {
+  it("may reorder the properties of its JSON input from format level 5 on, but may not change its arrays or values", async () => {
     const { send, setLevel } = setUp();
     setLevel(5);
     expect([await send(first), await send(reordered), await send(first)]).toEqual(["1", "1", "1"]);

@@ -164,7 +164,7 @@ it("a lock's queue entry is removed when all its requests abort, or when the lat
     ended.abort();
     expect([await result, queue().length]).toEqual(["LOCKED", 2 - index]);
   }
-  // Like a request whose node crashed, this one never withdraws.
+  // Like a request whose node crashed, this request never removes its queue entry.
   await acquireLock(node, lockRequest("a"), 0);
   expect([await attempt("a", 5).result, queue()]).toEqual(["LOCKED", ["first"]]);
 });
@@ -204,7 +204,7 @@ describe("a cancelled gRPC lock acquisition", () => {
 });
 
 describe("R24: a lock whose holder's lease has ended", () => {
-  it.each([3, 4])("is not revived by granting the same lease ID again (level %i)", async (level) => {
+  it.each([3, 4])("is not revived by granting the same lease ID again (format level %i)", async (level) => {
     const { node, replica, party: lockRequest } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
     const regrantLease = async () => {

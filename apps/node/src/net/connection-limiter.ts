@@ -7,7 +7,7 @@ import type { Logger } from "../base/log.ts";
 export interface ConnectionLimits {
   /** Client connections, gRPC and HTTP together. */
   readonly clients: number;
-  /** Additional connections, for peers and for returning OVERLOADED to clients. */
+  /** The number of connections beyond the client limit, for peers and for returning OVERLOADED to clients. */
   readonly spare: number;
 }
 
@@ -103,7 +103,7 @@ export function remoteAddressOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress}:${remotePort}`;
 }
 
-/** The error for a request on a spare connection. */
+/** The error for a request on a connection beyond the client limit. */
 export function tooManyConnectionsError({ name }: { readonly name: string }): ServiceError {
   return new ServiceError("OVERLOADED", `${name} has too many connections; use another node or open fewer connections`);
 }

@@ -32,10 +32,15 @@ import { type Request, type Response, packResult } from "./messages.ts";
 
 /** Results are reported after this much work, so that the node can continue and does not treat the process as hung. */
 const respondAfterMs = 0.5;
-/** A run returns early after this time or this many characters; the node resubmits the remaining steps. */
+/**
+ * A job returns early after this time or this many characters of results; the node resubmits the remaining transitions.
+ */
 const runMsMax = 50;
 const runLengthMax = 4 * 1024 * 1024;
-/** The maximum characters of a state or output. The node's main thread parses them, and it stores much less. */
+/**
+ * The maximum length of a state or output, in characters. The node's main thread must parse it, and the storage limit
+ * is far lower.
+ */
 const textLengthMax = 16 * 1024 * 1024;
 
 type RunArguments = readonly [
@@ -54,7 +59,7 @@ let waiting: Job[] = [];
  * return.
  */
 let isWorking = true;
-/** The 1-based number of the running job, or 0. The lifeline thread reports it to the node. */
+/** The 1-based number of the running job, or 0. It is shared with the worker thread that reports it to the node. */
 const progress = new Int32Array(new SharedArrayBuffer(4));
 let startedJobs = 0;
 /** After an uncaught exception, Node.js itself sets a timer to resume. */
@@ -210,7 +215,10 @@ function restrictProcess(): void {
   }
 }
 
-/** Resolves when the lifeline thread is running. This process does not outlive that thread. */
+/**
+ * Starts the worker thread that kills this process if the node dies. Resolves when it is running. The process does not
+ * outlive that thread.
+ */
 async function startLifeline(): Promise<void> {
   try {
     const worker = new Worker(new URL(`./lifeline${extname(import.meta.url)}`, import.meta.url), {

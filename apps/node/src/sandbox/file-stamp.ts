@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { tryOrUndefined } from "../base/try.ts";
 
-/** The stamp of a path that is not a readable regular file. */
+/** What `fileStampOf` returns for a path that is not a readable regular file. */
 export const absentStamp = "absent";
 
 /** A string that changes whenever the file is written, replaced, created or deleted. Follows symbolic links. */

@@ -3,7 +3,7 @@ import type { Checked, Step } from "@quorate/services/runner";
 /** Validates inputs of one machine in order. May return fewer results if time runs out. */
 export type CheckAll = (machine: string, steps: readonly Step[], submittedAt: number) => Promise<readonly Checked[]>;
 
-/** The maximum batch, so that the first operations need not wait for all checks. */
+/** The maximum batch size, so that the first operations need not wait for all input checks. */
 const batchSizeMax = 256;
 
 interface CheckBatch {
@@ -39,7 +39,7 @@ export class InputChecks {
     if (this.#batches.get(machine) !== batch) return;
     this.#batches.delete(machine);
     const { steps, settle } = batch;
-    // The caller runs a single check itself, so that a failure is attributed to it.
+    // A lone input is left for the caller to validate, so that a process failure is attributed to that input.
     const results = steps.length === 1 ? [] : await this.#checkAll(machine, steps, submittedAt);
     for (const [index, resolve] of settle.entries()) resolve(results[index]);
   }

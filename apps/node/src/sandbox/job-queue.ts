@@ -24,7 +24,7 @@ export interface JobQueueOptions {
    * which runs one job at a time, does not have this function.
    */
   readonly swapProcess?: (child: MachineProcess, sent: Task[][]) => MachineProcess | undefined;
-  /** How long to wait before the next message. */
+  /** Returns how long to wait before the next batch of jobs is sent to the process. */
   readonly pauseMs: () => number;
   /** A job that has been queued this long is not started. */
   readonly queueTimeoutMs: number;
@@ -35,7 +35,7 @@ export interface JobQueueOptions {
 export interface JobSubmitter {
   /** Whether the job came from this node's own client. Only such a job is retried in isolation. */
   readonly isOwn: boolean;
-  /** When the job was first queued, in either queue. */
+  /** When the job was first queued, whether for the shared or the isolated process. */
   readonly submittedAt: number;
   /** Records that the job stopped a process. `isCertain` means that it ran alone and had its full time. */
   readonly blame: (isCertain: boolean) => void;
@@ -151,7 +151,8 @@ export class JobQueue {
       if (delayMs > 0) return this.#flushIn(delayMs);
       if (this.#child === undefined) this.#attachProcess(start());
       const child = this.#child as MachineProcess;
-      // Suspects were sent first, so they are at the head of the queue.
+      // Jobs suspected of stopping a process were sent first, so they are at the head of the queue. Each is resent
+      // alone.
       const tasks = this.#waiting.splice(0, this.#waiting[0]?.isSuspect === true ? 1 : jobsMax);
       this.#sent.push(tasks);
       child.send(tasks.map(({ job }) => job));
@@ -219,7 +220,7 @@ export class JobQueue {
     this.#waiting = [...retried, ...this.#waiting];
     this.#failQueuedJobs(isIsolated ? "barred" : why, isIsolated, ({ client }) => client.isSuspect());
     onFailure(why);
-    // The other jobs may run twice; only one result is used.
+    // The jobs that did not cause the failure may run twice; only one result of each is used.
     const sent = all.map((task) =>
       task === culprit ? task : ({ ...task, settle: () => undefined, isForgotten: true } as const),
     );

@@ -30,7 +30,7 @@ function startMachineProcess(
   return { process, marker };
 }
 
-it("a machine process runs no machine code if its lifeline thread cannot start", async () => {
+it("a machine process runs no user code if the thread that detects the node's death cannot start", async () => {
   const { process, marker } = startMachineProcess(() => 'throw new Error("no thread");');
   await expect(process.loaded).rejects.toThrow(
     "cannot start the thread that supervises machine code: Error: no thread",
@@ -38,7 +38,7 @@ it("a machine process runs no machine code if its lifeline thread cannot start",
   expect(existsSync(marker)).toBe(false);
 });
 
-it("a machine process exits if its lifeline thread fails while machine code is in an endless loop", async () => {
+it("a machine process in an endless loop exits if the thread that detects the node's death fails", async () => {
   const failOnceLoaded = (marker: string) =>
     `setInterval(() => { if (require("node:fs").existsSync(${marker})) throw new Error("thread failed"); }, 10);`;
   const { process } = startMachineProcess(failOnceLoaded, "for (;;);");

@@ -21,13 +21,16 @@ const heapMebibytes = 384;
 /** Flags that a child must not inherit: heap sizes, profilers and the inspector port. */
 const uninheritedFlags = /^--(max[-_](semi|old)[-_]space|inspect|no-allocation-site|cpu-prof|heap-prof)/;
 
-/** Machine output goes to the node's stderr. The last descriptor is the lifeline, which closes when the node exits. */
+/**
+ * The child's output goes to the node's stderr. The last descriptor is a pipe whose closing signals that the node has
+ * exited.
+ */
 const stdio = ["ignore", 2, 2, "ipc", "pipe"] as const;
 
 const program = fileURLToPath(new URL(`./child${extname(import.meta.url)}`, import.meta.url));
 const ticksPerSecond = 100;
 const pageBytes = 4096;
-/** The timeout for asking which job is running; the lifeline thread may be dead too. */
+/** The timeout for querying which job is running, because the child's thread that responds may be dead too. */
 const runningJobTimeoutMs = 1_000;
 /** The timeout for asking where a load is stuck, which starts a debugger. */
 const locateTimeoutMs = 3_000;
@@ -69,7 +72,7 @@ export interface LoadSupervisor {
   readonly signal: AbortSignal;
   /** The load fails when it has used this much CPU time. */
   readonly cpuMsMax: number;
-  /** Called with each path that affects the result of the load, and its stamp at that time. */
+  /** Called with each path that affects the result of the load, and its `fileStampOf` value at that time. */
   readonly onDependency: (path: string, stamp: string) => void;
 }
 
@@ -112,7 +115,7 @@ export class MachineProcess {
     this.#process = spawnChild(args);
     this.#log = options.log;
     this.loaded = this.#load(options);
-    // A spare process has no waiter, so its rejection must not be unhandled.
+    // Nothing awaits a spare process, so prevent an unhandled rejection if its load fails.
     this.loaded.catch(() => undefined);
     // The child must not keep the node's process alive.
     this.#process.unref();
@@ -135,7 +138,7 @@ export class MachineProcess {
       : undefined;
   }
 
-  /** Sends a request to the lifeline thread. Resolves with an empty string if the thread does not respond in time. */
+  /** Queries the child's monitoring (lifeline) thread. Resolves with an empty string if it does not respond in time. */
   async #queryLifeline(query: "?" | "!", timeoutMs: number): Promise<string> {
     const pipe = this.#lifeline;
     if (pipe === undefined) return "";

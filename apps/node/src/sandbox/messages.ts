@@ -8,7 +8,7 @@ export type Request =
       readonly kind: "load";
       readonly files: readonly string[];
       readonly timeoutMs: number;
-      /** Overrides the current contents of those files. */
+      /** Recorded module sources, which take precedence over the files on disk. */
       readonly sources: ModuleSnapshot;
     }
   | { readonly kind: "work"; readonly jobs: readonly Job[] };

@@ -25,7 +25,10 @@ export class Quarantine {
   /** Blocked transitions, and when each block expires. */
   readonly #blocked = new Map<string, number>();
 
-  /** A transition is suspect in all instances if it failed in several, or failed in one and has never completed. */
+  /**
+   * Whether the transition must run in isolation. That applies to all instances if it failed in several, or failed in
+   * one and has never completed.
+   */
   isSuspect(machine: string, transition: string, id: string): boolean {
     // Fast path: no transition has been killed.
     if (this.#killed.size === 0) return false;

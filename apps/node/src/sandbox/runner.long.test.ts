@@ -11,7 +11,7 @@ const execFileAsync = promisify(execFile);
 const queueTimeoutMs = 60_000;
 const untidy = fileURLToPath(new URL("./untidy.test-support.ts", import.meta.url));
 
-describe("Runner", () => {
+describe("the sandboxed state machine Runner", () => {
   let runner: Runner;
   const log: Logger = pino({ level: "silent" });
   const runInInstance = (id: string, ...transitions: readonly string[]) => {

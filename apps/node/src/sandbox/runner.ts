@@ -27,8 +27,8 @@ const limits = { cpuMs: 500, waitingMs: 1_000 };
 const sharedLimits = { cpuMs: 100, waitingMs: 200, silentMs: Number.POSITIVE_INFINITY };
 
 /**
- * The delay before a forwarded job is declined. It exceeds the time for which a replica lets other operations wait for
- * a pending change.
+ * The delay before a forwarded job is handed back to the forwarding node without being run. It exceeds the time for
+ * which a replica lets other operations wait for a pending change.
  */
 const declinedMs = 50;
 
@@ -147,7 +147,10 @@ export class Runner {
     return [];
   }
 
-  /** Returns undefined if a step is suspect and must run in isolation. */
+  /**
+   * Runs the job in the shared process. Returns undefined if one of its transitions was killed recently and must run in
+   * isolation.
+   */
   async #runShared(subject: Subject, job: Job, steps: readonly Step[]): Promise<Done | Stopped | undefined> {
     const isSuspect = (): boolean => steps.some((step) => this.isSuspect(subject, step));
     if (isSuspect()) return undefined;
@@ -161,7 +164,7 @@ export class Runner {
     return done.kind === "stopped" && !done.wasIsolated ? undefined : done;
   }
 
-  /** Runs the job in isolation, unless it is blocked. */
+  /** Runs the job alone in the isolated process, unless its transition is quarantined. */
   async #runIsolated({ submittedAt }: Subject, job: Job, step: Step): Promise<Done | Stopped> {
     const attempt = attemptOf(job, step);
     const isSuspect = (): boolean => this.#quarantine.isBlocked(attempt);
@@ -194,7 +197,7 @@ export class Runner {
           : [this.#rejectStoppedStep(subject, step, done)];
       if (result === undefined) return results;
       results.push(result);
-      // The remaining steps are resubmitted, so that the earlier ones need not wait.
+      // The remaining transitions are resubmitted, so that the results of the earlier ones are not delayed.
       if ("isFinal" in result) return results;
       if (result.kind !== "applied" || result.state === undefined) continue;
       at = { state: result.isDeleted === true ? undefined : result.state, version: this.#versionOf(subject.machine) };

@@ -37,8 +37,8 @@ export function compile(source: string, url: string): string {
 }
 
 /**
- * Finds the file that TypeScript means by an import that Node cannot resolve, and returns its URL. Calls `dependOn` with
- * each path whose creation or change could alter the result.
+ * Applies TypeScript's resolution rules to an import that Node cannot resolve, and returns the file's URL. Calls
+ * `dependOn` with each path whose creation or change could alter the result.
  */
 export function findImport(specifier: string, parentUrl: string, dependOn: (path: string) => void): string | undefined {
   const isPath = /^(\.\.?(\/|$)|\/)/.test(specifier);

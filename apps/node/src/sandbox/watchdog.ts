@@ -5,17 +5,17 @@ export type JobFailure = "time" | "memory" | "death" | "start" | "late" | "barre
 
 /** How long a process may work without responding. Time lost to a busy host counts only against `silentMs`. */
 export interface Limits {
-  /** CPU time used. */
+  /** The maximum CPU time. */
   readonly cpuMs: number;
-  /** Time blocked on something other than the CPU. */
+  /** The maximum time blocked on something other than the CPU. */
   readonly waitingMs: number;
-  /** Total time, so that callers get a response even if the process is starved of CPU. */
+  /** The maximum elapsed time, so that callers get a response even if the process is starved of CPU. */
   readonly silentMs: number;
 }
 
 /** How often a busy process is checked. */
 const checkMs = 20;
-/** The most time that one check accounts for. On a busy host checks are far apart, and one sample proves little. */
+/** The maximum time attributed to one sample. On a busy host samples are far apart, and a single one is unreliable. */
 const awakeMsMax = 100;
 /** Memory is checked periodically even if every job is short, because jobs can leak. */
 const checksPerMemoryCheck = 50;

@@ -157,7 +157,7 @@ function createNodeMetrics(node: Services, options: StartOptions, sources: Diagn
   const { peers, status, certificates } = sources;
   const monitor = new FailoverMonitor(node.log);
   const onAdopted = (): void => monitor.observe(status()?.configuration);
-  // The first role change is the opening of the store, which gives the monitor its baseline.
+  // The first role change occurs when the store opens, and gives the failover monitor its initial configuration.
   node.role.onChange(onAdopted);
   return createMetrics({
     work: node,

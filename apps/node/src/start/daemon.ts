@@ -19,7 +19,7 @@ export function daemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   };
 }
 
-/** Flushes the spans of the shutdown before exiting. */
+/** Exports the remaining trace spans, then exits. */
 async function flushAndExit(tracing: Tracing | undefined, exitCode: ExitCode): Promise<never> {
   if (tracing !== undefined) await tracing.close();
   process.exit(exitCode);

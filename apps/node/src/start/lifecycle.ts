@@ -42,7 +42,7 @@ export async function runLifecycle(
   }
 }
 
-/** Returns the nodes to register with, or undefined unless the node starts as a standby. */
+/** Returns the nodes that a standby registers with; undefined if this node does not start as a standby. */
 function standbyContactsOf({ replica, options: { role, bootstrapMode } }: StandbyNode): Contacts | undefined {
   if (replica.status().stage.kind === "member") return undefined;
   if (bootstrapMode.kind === "registered") return { cluster: bootstrapMode.cluster, seeds: bootstrapMode.urls };

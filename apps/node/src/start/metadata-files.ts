@@ -93,7 +93,7 @@ class MetadataFile<Content> {
 }
 
 export const memberFile: MetadataFile<Membership> = new MetadataFile("quorate-member.json", membership);
-/** Tells a supervisor that the member was removed and its data directory is obsolete. */
+/** The file that shows a supervisor that the member was removed and its data directory is obsolete. */
 export const removedFile: MetadataFile<RemovedMember> = new MetadataFile(
   "quorate-removed.json",
   v.object({ node: text, store: text }),

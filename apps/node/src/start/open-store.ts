@@ -180,7 +180,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
   });
   const replica = await opening;
   saveMemberFile();
-  // A removed node exits immediately, so wait for the file.
+  // A removed node exits immediately, so wait until the file that records the removal is written.
   if (replica.status().stage.kind === "retired") await memberFileSaved;
   return replica;
 }

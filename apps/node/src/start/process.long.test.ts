@@ -117,7 +117,7 @@ describe("a single-node cluster", () => {
     client.close();
   });
 
-  it("leaves no session operation with an unknown outcome on SIGTERM", slow, async () => {
+  it("leaves no client write with an unknown outcome when it is stopped with SIGTERM", slow, async () => {
     const one = startNamedNode("n1", ["--form"]);
     const client = connect({ endpoints: [(await one.ready()).grpcUrl], timeoutMs: 2_000 });
     let written = 0;

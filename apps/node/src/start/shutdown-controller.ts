@@ -33,7 +33,10 @@ export class ShutdownController {
     return this.#stopping.signal;
   }
 
-  /** Stops gracefully, without the delay that follows a removal. A voter that is leaving first hands over its vote. */
+  /**
+   * Stops gracefully, without the grace period that follows a removal. A voter that is leaving first transfers its vote
+   * to a standby.
+   */
   stop(isLeaving = false): void {
     if (!this.#isStopping) this.#isLeaving = isLeaving;
     this.#removalGrace.abort();

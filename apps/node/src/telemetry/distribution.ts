@@ -17,7 +17,7 @@ export class Distribution {
     this.#sum += value;
   }
 
-  /** Formats it as a Prometheus histogram. */
+  /** Formats the distribution as the lines of a Prometheus histogram. */
   toPrometheusLines(name: string, label: string): readonly string[] {
     let total = 0;
     const buckets = this.#counts.map((count, index) => {

@@ -25,7 +25,7 @@ const healthy = withWitness(["a", "b", "w"]);
 const degraded = withWitness(["a", "b", "w"], "b");
 
 describe("FailoverMonitor", () => {
-  it("counts and logs each failover once, and logs how the suspension ends", () => {
+  it("counts and logs each failover once, and logs when the suspended voter returns or is removed", () => {
     const suspension = "voter b is suspended; a has the only current copy of the data";
     expect(observeAll(healthy, degraded, degraded, healthy, degraded, withWitness(["a", "w"]))).toEqual({
       failovers: 2,
@@ -33,7 +33,7 @@ describe("FailoverMonitor", () => {
     });
   });
 
-  it("logs but does not count a suspension that began before the node started", () => {
+  it("logs but does not count a failover that happened before the node started", () => {
     expect(observeAll(undefined, degraded)).toEqual({
       failovers: 0,
       lines: [expect.stringContaining("b is suspended")],

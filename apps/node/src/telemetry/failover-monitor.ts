@@ -1,7 +1,7 @@
 import { type Configuration, type Member, findMember, suspendedIn, votersOf } from "@quorate/membership";
 import type { Logger } from "../base/log.ts";
 
-/** Counts and logs failovers, and logs the end of each suspension. */
+/** Counts and logs failovers, and logs when a voter that was failed over is no longer suspended. */
 export class FailoverMonitor {
   /** The number of failovers that this process has seen. */
   failovers = 0;
@@ -14,7 +14,8 @@ export class FailoverMonitor {
   }
 
   /**
-   * Processes the node's latest configuration. A suspension in the first one predates this process, and is not counted.
+   * Processes the node's latest configuration. A voter that is already suspended in the first one is not counted as a
+   * failover.
    */
   observe(configuration: Configuration | undefined): void {
     if (configuration === undefined) return;

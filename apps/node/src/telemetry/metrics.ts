@@ -23,7 +23,7 @@ export interface Metrics {
 /** The values that are read on each scrape. */
 export interface MetricsSources {
   readonly version: string;
-  /** Undefined until the store is open. */
+  /** Returns the replica's status; undefined until the store is open. */
   readonly status: () => ReplicaStatus | undefined;
   /** Whether the stream to each peer is up, by address. */
   readonly peers: () => Iterable<readonly [address: string, up: boolean]>;
@@ -295,7 +295,7 @@ function addDiskMetrics(registry: MetricRegistry, { dataDirectory }: MetricsSour
   const gauge = (name: string, help: string, field: "bavail" | "blocks"): void =>
     registry.gauge(name, help, async () => {
       const stats = dataDirectory === undefined ? undefined : await statfs(dataDirectory).catch(() => undefined);
-      // Some file systems report no size. No sample is better than a zero that looks like a full disk.
+      // Some file systems report no size. Omit the sample, because a zero would suggest a full disk.
       return stats === undefined || stats.blocks === 0 ? [] : stats[field] * stats.bsize;
     });
   gauge("quorate_disk_available_bytes", "Free space on the file system of the data directory", "bavail");

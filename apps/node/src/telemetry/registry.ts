@@ -3,7 +3,7 @@ import { Counter, Gauge, Histogram, Registry } from "prom-client";
 /** One value of a metric with labels. */
 export type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
 
-/** A number for a metric without labels. An empty list leaves the metric without samples. */
+/** The current value of a metric: a number, or labelled samples. An empty list leaves the metric without samples. */
 type Reading = number | readonly Sample[];
 
 /** A Prometheus registry that also creates its metrics. */

@@ -43,7 +43,7 @@ export class RequestMetrics {
     this.#rounds[operation].observe(count);
   }
 
-  /** The histograms, which the registry does not have. */
+  /** Formats the request histograms, which are not in the registry, as Prometheus text. */
   text(): string {
     const formatHistogram = (
       name: string,

@@ -6,12 +6,12 @@ import { RecentSteps, isStepOfOperation } from "./steps.ts";
 /** After a slow operation is logged, further ones are only counted for this long. */
 const quietMs = 60_000;
 
-/** Steps are recorded if they take at least the slow threshold divided by this. */
+/** A protocol step is recorded if it takes at least the slow-operation threshold divided by this number. */
 const stepShare = 10;
-/** The most keys whose steps are recorded. */
+/** The maximum number of keys whose protocol steps are recorded. */
 const keysMax = 1_000;
 const syncsMax = 16;
-/** The most characters of a key in a log line. */
+/** The maximum length of a key in a log line. */
 const keyMax = 100;
 
 /** Excludes the node's internal reads, such as readiness probes. */
@@ -38,7 +38,7 @@ export interface SlowFacts {
   readonly transactionMs?: number;
   /** The member whose response completed the longest step. */
   readonly last?: string;
-  /** The members that had not responded by then. */
+  /** The members that had not responded when the longest protocol step completed. */
   readonly silent?: readonly string[];
   /** The longest local fsync during the operation. */
   readonly syncMs?: number;

@@ -1,10 +1,10 @@
 import type { SlowStep } from "@quorate/replica";
 import { BoundedMap } from "@quorate/primitives";
 
-/** The most steps that are kept per key. */
+/** The maximum number of protocol steps that are kept per key. */
 const stepsMax = 16;
 
-/** A step, and when it ended. */
+/** A timed protocol step, such as a prepare or accept phase, with its end time. */
 export type EndedStep = SlowStep & { readonly endedAtMs: number };
 
 /** The latest steps of recently active keys. */

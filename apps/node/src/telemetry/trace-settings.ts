@@ -12,7 +12,7 @@ const samplers = [...roots, ...roots.map((root) => `parentbased_${root}` as cons
 export interface TraceSettings {
   readonly endpoint: string | undefined;
   readonly sampler: Root | `parentbased_${Root}`;
-  /** Only for the `traceidratio` samplers. */
+  /** The sampling ratio, used only by the `traceidratio` samplers. */
   readonly ratio: number;
   /** Whether to continue the traces of callers. */
   readonly isPropagating: boolean;
@@ -90,7 +90,7 @@ class Variables {
     return text === undefined ? undefined : this.#oneOf(name, text, choices);
   }
 
-  /** Leaves out the entries that are not supported. */
+  /** Reads a comma-separated variable, omitting entries that are not among `choices`. */
   list(name: string, choices: readonly string[]): readonly string[] | undefined {
     const entries = this.text(name)?.split(/\s*,\s*/);
     return entries?.filter((entry) => entry !== "").flatMap((entry) => this.#oneOf(name, entry, choices) ?? []);

@@ -156,7 +156,7 @@ describe("OpenTelemetry environment variables", () => {
     [{ OTEL_PROPAGATORS: "none" }, ["root", "child"]],
     [{ OTEL_PROPAGATORS: "b3,tracecontext" }, ["root"], "b3"],
     [{ OTEL_BSP_MAX_QUEUE_SIZE: "0" }, ["root"], "OTEL_BSP_MAX_QUEUE_SIZE must be"],
-  ])("%j export the spans %j", async (variables, names, warning) => {
+  ])("set to %j cause the spans %j to be exported", async (variables, names, warning) => {
     const collector = new OtlpReceiver();
     vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
     try {
@@ -190,7 +190,7 @@ describe("OpenTelemetry environment variables", () => {
     }
   });
 
-  it("may name a collector that rejects the export, which is logged", async () => {
+  it("that point to a collector that rejects exports cause the failure to be logged", async () => {
     const failingCollector = new OtlpReceiver();
     failingCollector.status = 400;
     const variables = { OTEL_EXPORTER_OTLP_ENDPOINT: await failingCollector.listen() };

@@ -31,7 +31,7 @@ import type { TraceHeaders, Tracing } from "@quorate/services/internal";
 
 /** How long a shutdown waits for the last spans to be exported. */
 const closeMs = 1_000;
-/** The most keys whose steps are recorded. */
+/** The maximum number of keys whose protocol steps are recorded. */
 const keysMax = 10_000;
 
 /** A request that is being served. */

@@ -25,7 +25,7 @@ export function nodePositions(names: readonly string[]): ReadonlyMap<string, Poi
 export interface PositionedFrame {
   readonly frame: FrameView;
   readonly position: Point;
-  /** Its direction, in degrees clockwise from the right. */
+  /** The frame's direction of travel, in degrees clockwise from the positive x axis. */
   readonly angle: number;
   readonly line: Line;
 }
@@ -34,7 +34,7 @@ export interface PositionedFrame {
 const marginOfNode = nodeRadius + 12;
 /** Each direction of a link has its own lane, at this offset from the centre line. */
 const laneOffset = 10;
-/** The spacing of held frames, which queue in their lane with the oldest in front. */
+/** The spacing of frames whose delivery is paused. They queue along their link with the oldest in front. */
 const queueGap = 0.13;
 
 /** Positions in-flight frames by their progress, and held frames in a queue. */

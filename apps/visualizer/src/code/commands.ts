@@ -48,7 +48,7 @@ export class Commands {
     this.#session.performAll(actionsUntilOperationReturns(compiled.peek(), world.peek(), general));
   }
 
-  /** Starts or stops running one general while the others are paused. */
+  /** Starts or stops running one client process (general) while the others are paused. */
   run(general: number): void {
     this.#recordGeneralPress(general, labels.run);
     this.#player.toggle({ kind: "general", general });

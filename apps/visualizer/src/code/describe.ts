@@ -29,13 +29,13 @@ export function messageName(message: Message, network: readonly Message[]): stri
   return `${title}${copy}${hasSameTitle ? ` #${message.id}` : ""}`;
 }
 
-/** The index of the general whose proposer owns a ballot; undefined if there is none. */
+/** The index of the client process (general) whose proposer owns a ballot; undefined if there is none. */
 export function ballotOwner(ballot: number, owners: readonly number[]): number | undefined {
   return owners[ballot % 100];
 }
 
 /**
- * Maps each proposer id of a run to its general. The initial ids follow the order of the generals, and each restart
+ * Maps each proposer id to the index of its client process. The initial ids follow the process order, and each restart
  * takes the next id.
  */
 export function proposerOwners(generals: number, restarts: readonly number[]): readonly number[] {
@@ -57,7 +57,7 @@ function missingResponses(compiled: CompiledScenario, general: General): number 
   return undefined;
 }
 
-/** The latest call or quorum decision of a general. */
+/** The latest operation call or quorum decision of a client process. */
 export function lastCallOrDecision(history: readonly WorldEvent[], general: number): WorldEvent | undefined {
   return history.findLast((each) => (each.kind === "decided" || each.kind === "called") && each.general === general);
 }

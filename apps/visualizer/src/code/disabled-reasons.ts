@@ -1,16 +1,16 @@
 import type { General } from "../world/index.ts";
 import { labels } from "./labels.ts";
 
-/** The reason why each of a general's buttons is disabled; undefined if it is enabled. */
+/** The reason why each button of a client process (general) is disabled; undefined if it is enabled. */
 export interface DisabledReasons {
   readonly start: string | undefined;
-  /** Applies to Step, Step over and To next message. */
+  /** The reason for the "Step", "Step over" and "To next message" buttons. */
   readonly step: string | undefined;
   readonly run: string | undefined;
   readonly giveUp: string | undefined;
 }
 
-/** The reasons why a general's actions are currently unavailable. */
+/** Returns the reasons why the actions of a client process are currently unavailable. */
 export function disabledReasonsOf(general: General | undefined): DisabledReasons {
   const { reasons } = labels;
   switch (general?.phase) {

@@ -4,18 +4,20 @@ import { type Action, type CompiledScenario, type World, apply, possibleActions 
 /** The maximum length of an action sequence. */
 const actionsMax = 2000;
 
-/** The actions of a step over: they run the general until it returns to its initial call depth, waits or ends. */
+/**
+ * The actions of a debugger "step over": they run the client until it returns to its initial call depth, waits or ends.
+ */
 export function stepOver(compiled: CompiledScenario, world: World, general: number): readonly Action[] {
   const depth = callDepthOf(world, general);
   return stepsUntil(compiled, world, general, (after) => callDepthOf(after, general) <= depth);
 }
 
-/** The actions that run a general until it waits for messages or ends. */
+/** The actions that run a client until it waits for messages or ends. */
 export function actionsUntilNextMessage(compiled: CompiledScenario, world: World, general: number): readonly Action[] {
   return stepsUntil(compiled, world, general, () => false);
 }
 
-/** The actions that complete a general's next `execute` call, including all of its messages. */
+/** The actions that complete a client's next `execute` call, including all of its messages. */
 export function actionsUntilOperationReturns(
   compiled: CompiledScenario,
   world: World,
@@ -38,7 +40,7 @@ export function actionsUntilOperationReturns(
   return actions;
 }
 
-/** The action that delivers a remaining message to or from a general whose operation has returned. */
+/** The action that delivers a remaining message to or from a client whose operation has returned. */
 function lateDeliveryAction({ generals, network }: World, index: number): Action | undefined {
   const name = generals[index]?.name;
   const message = network.find(({ from, to }) => from === name || to === name);
@@ -70,8 +72,8 @@ function stepsUntil(
 }
 
 /**
- * The next action of a general that runs alone: a step, or the delivery of the first message that lets it progress.
- * Undefined if the general has ended or can only give up.
+ * The next action of a client that runs alone: a step, or the delivery of the first message that lets it progress.
+ * Undefined if the client has ended or can only time out.
  */
 export function nextActionOf({ generals, acceptors, network }: World, index: number): Action | undefined {
   const general = generals[index];
@@ -118,7 +120,7 @@ const faultWeights: Readonly<Record<string, number>> = {
 };
 
 /**
- * Picks a random action, deterministically for a given seed and world. A general that has ended is not started again.
+ * Picks a random action, deterministically for a given seed and state. A client that has ended is not started again.
  * With `hasFaults`, messages are dropped and duplicated, and processes crash without losing their disks.
  */
 export function randomChoice(world: World, seed: number, hasFaults: boolean): Action | undefined {

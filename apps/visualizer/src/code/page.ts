@@ -68,7 +68,7 @@ export class Page {
       });
     });
     this.lessonProgress = new LessonProgress(session, this.violationSearch, this.verdict);
-    // Keyboard shortcuts act on the selected general, so the selection follows the lesson.
+    // Keyboard shortcuts act on the selected client, so the selection follows the lesson.
     effect(() => {
       const hint = this.lessonProgress.hint.value;
       if (hint?.kind !== "general") return;
@@ -219,7 +219,7 @@ export class Page {
     return hashOf({ kind: "run", text: await encodeRun(this.session.run.peek()) });
   }
 
-  /** Selects the general at this index, if it exists. */
+  /** Selects the client process at this index, if it exists. */
   select(general: number): void {
     if (general in this.session.world.peek().generals) this.session.selected.value = general;
   }

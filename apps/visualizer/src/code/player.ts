@@ -6,7 +6,7 @@ import { nextActionOf, randomChoice } from "./next-actions.ts";
 import type { Session } from "./session.ts";
 import { labels } from "./labels.ts";
 
-/** The playback mode: stopped, random, random at full speed, a single general, or a replay of the branch. */
+/** The playback mode: stopped, random, random at full speed, a single client, or a replay of the current branch. */
 export type PlaybackMode =
   | { readonly kind: "nothing" | "all" | "end" | "branch" }
   | { readonly kind: "general"; readonly general: number };

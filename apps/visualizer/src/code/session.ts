@@ -49,7 +49,7 @@ export class Session {
   /** The editor contents. While they have errors, the run continues with its own source. */
   readonly drafts: Signal<Texts>;
   readonly problems: Signal<readonly Problem[]> = signal([]);
-  /** The index of the general that keyboard shortcuts and the phone toolbar act on. */
+  /** The index of the client that keyboard shortcuts and the phone toolbar act on. */
   readonly selected: Signal<number> = signal(0);
   readonly messageId: Signal<number | undefined> = signal(undefined);
 
@@ -77,7 +77,7 @@ export class Session {
   });
   /** The ids of the run tree's nodes from the start, through the cursor, to the end of its branch. */
   readonly branch: ReadonlySignal<readonly number[]> = computed(() => currentBranch(this.run.value));
-  /** The general of each proposer id. */
+  /** Maps each proposer id to the index of its client process. */
   readonly owners: ReadonlySignal<readonly number[]> = computed(() => {
     const { moments, scenario } = this.run.value;
     const actions = this.path.value.map((id) => moments[id]?.action);

@@ -23,7 +23,7 @@ export interface Machine {
   budget: number;
   /** Positive inside calls that run without pausing: boundaries do not stop execution, and host calls fail. */
   nesting: number;
-  /** The number of frames at which the innermost run ends. */
+  /** The call stack depth at which the innermost `run` returns. */
   floor: number;
   result: Value;
   readonly trace: SourceLine[] | undefined;

@@ -20,7 +20,7 @@ export function run(machine: Machine): void {
   }
 }
 
-/** Jumps to the innermost handler above the machine's floor. Rethrows if there is none. */
+/** Jumps to the innermost exception handler in the frames of the current `run`. Rethrows if there is none. */
 export function unwindToHandler(machine: Machine, thrown: Thrown): void {
   const { frames, stack } = machine.thread;
   for (let index = frames.length - 1; index >= machine.floor; index -= 1) {

@@ -141,7 +141,7 @@ describe("interpreter stepping", () => {
 });
 
 describe("interpreter thread inspection", () => {
-  it("notifies a watch of each call of its function, and of each return or exception", () => {
+  it("notifies an observer of each call of the watched function, and of each return or exception", () => {
     const program = compileProgram(`function run() {
       const first = work(1);
       try {

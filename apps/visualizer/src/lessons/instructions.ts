@@ -44,7 +44,7 @@ export function exchange(request: string, general: string, ...acceptors: readonl
   ]);
 }
 
-/** Like `exchange`, for acceptors that reject the request. */
+/** The instructions to deliver a request to acceptors that reject it, and each rejection back. */
 export function rejectedExchange(
   request: string,
   general: string,
@@ -56,12 +56,12 @@ export function rejectedExchange(
   ]);
 }
 
-/** Delivers messages. */
+/** The instructions to deliver the messages with these titles. */
 export function deliver(...titles: readonly string[]): readonly Instruction[] {
   return titles.map((title) => ({ kind: "message", title, press: "Deliver" }));
 }
 
-/** Drops messages. */
+/** The instructions to drop the messages with these titles. */
 export function drop(...titles: readonly string[]): readonly Instruction[] {
   return titles.map((title) => ({ kind: "message", title, press: "Drop" }));
 }

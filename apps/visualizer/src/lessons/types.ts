@@ -31,7 +31,7 @@ export interface Lesson {
   readonly title: string;
   /** The id of the preset that provides the source. */
   readonly preset: string;
-  /** Overrides the preset's number of generals. */
+  /** Overrides the preset's number of client processes (generals). */
   readonly generals?: number;
   readonly steps: readonly LessonStep[];
   readonly goal: { readonly words: string; readonly isReached: (view: LessonView) => boolean };

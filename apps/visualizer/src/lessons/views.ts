@@ -34,12 +34,12 @@ export function countOutcomes(
   ).length;
 }
 
-/** Whether a general's client program has finished. */
+/** Whether the program of the named client has finished. */
 export function hasEnded(view: LessonView, name: string): boolean {
   return generalOf(view, name).phase === "ended";
 }
 
-/** A general's operations that returned a result other than "unknown". */
+/** The named client's operations that returned a result other than "unknown". */
 export function completedOperations(view: LessonView, name: string): readonly Operation[] {
   const index = view.world.generals.indexOf(generalOf(view, name));
   return view.world.operations.filter(

@@ -20,7 +20,7 @@ interface Subject {
 /** The state of an instance, and its pending alarms, messages and effects. */
 export function InstanceDetails(subject: Subject): JSX.Element {
   const { id, state } = subject.instance;
-  // Browsers remove these segments from a URL path, even if they are percent-encoded.
+  // Browsers remove the segments "." and ".." from a URL path, even if they are percent-encoded.
   const isAddressable = id !== "." && id !== "..";
   return (
     <div class="live-instance">

@@ -37,7 +37,7 @@ function historyOf(...readings: readonly ReturnType<typeof reading>[]): MetricsH
 }
 
 describe("live metrics history", () => {
-  it("computes rates per second from the difference between two readings", () => {
+  it("computes rates per second from the difference between two scrapes", () => {
     const { dataPoints } = historyOf(
       reading(1_000, { changes: 100, reads: 10, syncs: 5 }),
       reading(3_000, { changes: 120, reads: 11, syncs: 15 }),
@@ -46,7 +46,7 @@ describe("live metrics history", () => {
     expect(dataPoints[0]).toMatchObject({ atMs: 3_000, rates: { changes: 10, reads: 0.5, syncs: 5, unknown: 0 } });
   });
 
-  it("has no data point after only one reading", () => {
+  it("has no data point after only one scrape", () => {
     expect(historyOf(reading(1_000, { changes: 100 })).dataPoints).toEqual([]);
   });
 

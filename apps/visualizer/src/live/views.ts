@@ -7,7 +7,7 @@ import { changePhases } from "../ui/labels.ts";
 /** A member, as a row of the members table and a dot in the drawing. */
 export interface MemberRow extends MemberInSets {
   readonly reach: "self" | "up" | "down" | "unknown";
-  /** Whether its data is up to date. */
+  /** A description of whether the member's data is up to date. */
   readonly data: string;
 }
 
@@ -37,7 +37,7 @@ export function standbyRows({ membership, status }: LiveState): readonly MemberR
   }));
 }
 
-/** A member's role and, during a change, its part in it. */
+/** Formats a member's role and, during a membership change, whether it is leaving, staying or joining. */
 export function roleText({ role = "voter", part }: MemberInSets): string {
   return part === "member" ? role : `${role}, ${labels.members.parts[part]}`;
 }

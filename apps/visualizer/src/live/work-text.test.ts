@@ -19,19 +19,19 @@ it.each<[Partial<PendingWork["effects"][number]>, string]>([
   [{ attempt: 2, atMs: 3 * 3_600_000, error: "down" }, "attempt 3 of 5 starts in 3 h; last error: down"],
   [{ attempt: 2, atMs: -1 }, "attempt 3 of 5 is waiting for a worker"],
   [{ attempt: 5, atMs: -1 }, "attempt 5 of 5 has ended"],
-])("describes the effect %j as %j", (fields, status) => {
+])("a pending effect with the fields %j is displayed with the status %j", (fields, status) => {
   const effects = [{ ...effect, attempt: 0, atMs: 0, ...fields }];
   expect(workLines({ alarms: [], messages: [], effects }, 0).effects).toEqual([{ call: "mail: email()", status }]);
 });
 
-it("describes an effect as queued while an earlier effect in its queue is pending", () => {
+it("an effect is displayed as queued while an earlier effect in its queue is pending", () => {
   const effects = ["a", "b", "a"].map((queue, index) => ({ ...effect, name: `e${index}`, queue, attempt: 0, atMs: 0 }));
   const statuses = workLines({ alarms: [], messages: [], effects }, 0).effects.map(({ status }) => status);
   const waiting = "attempt 1 of 5 is waiting for a worker";
   expect(statuses).toEqual([waiting, waiting, "queued behind e0"]);
 });
 
-it("shows JSON on one line without changing its strings, and does not truncate inside a character", () => {
+it("jsonText formats JSON on one line without changing its strings, and does not truncate inside a character", () => {
   expect(jsonText({ a: ["x\n  y"] }, 100)).toBe('{ "a": [ "x\\n  y" ] }');
   expect(jsonText("a😀b", 3)).toBe('"a…');
 });

@@ -31,7 +31,7 @@ export function encodeAction(action: Action): string {
   }
 }
 
-/** Decodes an action; undefined if the text is invalid. Does not check that the general or message exists. */
+/** Decodes an action; undefined if the text is invalid. Does not check that the process or message exists. */
 export function decodeAction(text: string): Action | undefined {
   const moved = /^m(\d{1,9})<(\d{0,9})$/.exec(text);
   if (moved !== null) {

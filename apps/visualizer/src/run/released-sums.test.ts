@@ -13,9 +13,12 @@ const released = [
   ["joint", 1269157900, 4127990864],
 ] as const;
 
-it.each(released)("opens a link that 0.2.0 made for the example %s", async (id, engineSum, machineSum) => {
-  const link = [1, { preset: id, sum: engineSum }, { preset: id, sum: machineSum }, 2, 3, "s0", 1, []];
-  const { scenario } = await decodeRun(await pack(JSON.stringify(link)));
-  const { engine, machine } = presets.find((preset) => preset.id === id) ?? expect.unreachable();
-  expect(scenario.texts).toEqual({ engine, machine });
-});
+it.each(released)(
+  "a shared link that release 0.2.0 created for the example %s still opens",
+  async (id, engineSum, machineSum) => {
+    const link = [1, { preset: id, sum: engineSum }, { preset: id, sum: machineSum }, 2, 3, "s0", 1, []];
+    const { scenario } = await decodeRun(await pack(JSON.stringify(link)));
+    const { engine, machine } = presets.find((preset) => preset.id === id) ?? expect.unreachable();
+    expect(scenario.texts).toEqual({ engine, machine });
+  },
+);

@@ -55,7 +55,7 @@ export class RunBuilder {
     return this.#replayCache.eventsAt(this.run, this.run.cursor);
   }
 
-  /** Steps a general until it waits or ends. */
+  /** Steps a client until it waits or ends. */
   runUntilBlocked(general: number): this {
     while (this.world.generals[general]?.phase === "ready") this.perform({ kind: "step", general });
     return this;

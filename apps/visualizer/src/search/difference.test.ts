@@ -3,7 +3,7 @@ import { compilePreset } from "../run/runs.test-support.ts";
 import { type Action, type CompiledScenario, apply, initialWorld, messageTitle } from "../world/index.ts";
 import { firstDifference } from "./difference.ts";
 
-/** Builds actions from a script: a general's index runs it until it waits, and a title delivers that message. */
+/** Builds actions from a script: a number runs that client until it waits, and a title delivers that message. */
 function actionsOf(compiled: CompiledScenario, script: readonly (number | string)[]): readonly Action[] {
   const actions: Action[] = [];
   let world = initialWorld(compiled);

@@ -11,9 +11,9 @@ import { labels } from "./labels.ts";
 
 type NoViolation = SearchResult & { readonly kind: "none" };
 
-/** The fractions of the time limit by which the smallest scope and the random runs must finish. */
+/** The fractions of the time limit by which the search with the tightest bounds and the random runs must finish. */
 const timeFractions = { smallest: 0.4, walks: 0.6 };
-/** The extra counter range allowed in random runs. */
+/** How far the ballot counter may exceed its bound in random runs. */
 const extraCounterRange = 3;
 
 /**
@@ -47,7 +47,7 @@ export function searchForViolation(
   return { ...last, finished, undecided, progress: tracker.progress() };
 }
 
-/** Increasing scopes, ending with the one that the options specify. */
+/** The search bounds to try in increasing order, ending with those that the options specify. */
 function scopesOf(options: SearchOptions): readonly [SearchOptions, ...SearchOptions[]] {
   const counterMax = Math.min(options.counterMax, 2);
   const smallest = { ...options, counterMax, giveUps: 0 };

@@ -50,7 +50,7 @@ function formatTimes(number: number): string {
   return number === 1 ? "once" : `${number} times`;
 }
 
-/** The numbers of generals and acceptors. */
+/** The numbers of client processes (generals) and acceptors. */
 type ProcessCounts = Pick<Scenario, "generals" | "acceptors">;
 
 interface OperationSummary {

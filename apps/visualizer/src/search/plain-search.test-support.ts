@@ -15,7 +15,7 @@ import type { Choice } from "./system/choice.ts";
 import { SearchSystem } from "./system/system.ts";
 import { TestRun } from "../world/stage.test-support.ts";
 
-/** The generals' memory and results, if all of them are waiting or have ended. */
+/** The clients' memory and results, if all of them are waiting or have ended. */
 function observationOf(generals: readonly General[]): string | undefined {
   if (generals.some(({ phase }) => phase === "ready")) return undefined;
   return generals
@@ -74,7 +74,7 @@ export function observeWithoutReductions(
     if (found !== undefined) seen.add(found);
     const enqueue = (action: Action, left = timeoutsLeft): void => {
       const after = runUntilBlocked(compiled, applyOrThrow(compiled, world, action));
-      // A running general with this counter would be pruned, but one that has ended is not.
+      // A running client with this ballot counter would be pruned, but one that has ended is not.
       const isPruned = after.generals.some(
         ({ memory, phase }) => phase === "waiting" && Number(Object(memory)["counter"]) > counterMax,
       );
@@ -96,7 +96,7 @@ function applyOrThrow(compiled: CompiledScenario, world: World, action: Action):
   return after.world;
 }
 
-/** Steps the generals until none can do anything but wait. */
+/** Steps the clients until all of them are waiting or have ended. */
 function runUntilBlocked(compiled: CompiledScenario, world: World): World {
   const general = world.generals.findIndex(({ phase }) => phase === "ready");
   return general < 0 ? world : runUntilBlocked(compiled, applyOrThrow(compiled, world, { kind: "step", general }));

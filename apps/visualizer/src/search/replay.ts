@@ -128,7 +128,7 @@ class Script {
     });
   }
 
-  /** Steps a general until it waits, ends or is about to call an operation. `mayCall` allows one call first. */
+  /** Steps a client until it waits, ends or is about to call an operation. `mayCall` allows one call first. */
   #runUntilBlocked(index: number, mayCall: boolean): true {
     let isCallLeft = mayCall;
     for (let count = 0; this.#world.generals[index]?.phase === "ready" && count < statementsMax; count++) {

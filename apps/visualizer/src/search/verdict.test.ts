@@ -39,7 +39,7 @@ function stateSignedBy(...names: string[]): Value {
 }
 
 describe("linearizability verdict", () => {
-  it("is too-few until an operation returns a definite result", () => {
+  it("reports too few operations until one returns a definite result", () => {
     expect(checkCalls([])).toEqual({ kind: "too-few" });
     expect(checkCalls([{ by: 0, at: [1] }])).toEqual({ kind: "too-few" });
     expect(checkCalls([{ by: 0, at: [1, 2], told: "unknown" }])).toEqual({ kind: "too-few" });

@@ -3,7 +3,7 @@ import { tryCopyData } from "./data.ts";
 import { initialMemory } from "./stage.ts";
 import type { ActionResult, Failure, General, WorldEvent, CompiledScenario, World } from "./types.ts";
 
-/** A pending change to one general, not yet applied to the simulation state. */
+/** A pending change to one client process (general), not yet applied to the simulation state. */
 export interface Draft {
   readonly compiled: CompiledScenario;
   world: World;
@@ -17,7 +17,7 @@ export function impossible(why: string): ActionResult {
   return { kind: "impossible", why };
 }
 
-/** Starts a draft for the general at an index; undefined if there is no such general. */
+/** Starts a pending change to the client process at an index; undefined if there is no such process. */
 export function draftOf(compiled: CompiledScenario, world: World, index: number): Draft | undefined {
   const general = world.generals[index];
   return general && { compiled, world, general, index, events: [] };
@@ -29,7 +29,7 @@ export function commitDraft({ world, general, index, events }: Draft): ActionRes
   return { kind: "applied", world: { ...world, generals, moment: world.moment + 1 }, events };
 }
 
-/** Ends a general's program with a runtime error. */
+/** Ends a client's program with a runtime error. */
 export function fail(draft: Draft, { message, position }: Failure): void {
   const { name, proposer } = draft.general;
   const memory = tryCopyData(draft.general.memory);

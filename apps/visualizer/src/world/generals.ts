@@ -6,7 +6,7 @@ import { broadcastRequest } from "./requests.ts";
 import { newGeneral } from "./stage.ts";
 import type { ActionResult, CompiledScenario, World } from "./types.ts";
 
-/** Starts the client program of a general that is not already running it. */
+/** Starts the program of a client process (general) that is not already running it. */
 export function startGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
   const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -21,7 +21,7 @@ export function startGeneral(compiled: CompiledScenario, world: World, index: nu
   return commitDraft(draft);
 }
 
-/** Executes one statement of a general's program. */
+/** Executes one statement of a client's program. */
 export function stepGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
   const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -56,7 +56,7 @@ function finishProgram(draft: Draft, result: Value): void {
   draft.events.push({ kind: "ended", general: index });
 }
 
-/** Crashes a general's process, discarding its program, memory and pending request. */
+/** Crashes a client process, discarding its program, memory and pending request. */
 export function crashGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
   const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -74,7 +74,7 @@ export function crashGeneral(compiled: CompiledScenario, world: World, index: nu
   return commitDraft(draft);
 }
 
-/** Restarts a crashed general as a new process with a new proposer id (R1). */
+/** Restarts a crashed client as a new process with a new proposer id (R1). */
 export function restartGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
   const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);

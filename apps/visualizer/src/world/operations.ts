@@ -2,7 +2,7 @@ import { type Value, type Watch, copyValue, describeValue, isFunctionValue } fro
 import { type Draft, functionNameOf } from "./draft.ts";
 import type { Operation } from "./types.ts";
 
-/** Records the general's operations while its program runs. */
+/** Creates an observer that records a client's operations while its program runs. */
 export function operationRecorder(draft: Draft): Watch {
   return {
     functionName: "execute",

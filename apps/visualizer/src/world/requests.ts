@@ -18,7 +18,7 @@ import { operationRecorder } from "./operations.ts";
 import { requestNameOf } from "./message-names.ts";
 import type { ActionResult, General, Message, PendingRequest, CompiledScenario, World } from "./types.ts";
 
-/** Sends a request to acceptors and makes the general wait. */
+/** Sends a request to acceptors and suspends the client until they respond. */
 export function broadcastRequest(draft: Draft, thread: Thread, args: readonly Value[]): void {
   const { world, general, compiled } = draft;
   const [names, handler, request, isQuorum] = args;
@@ -89,7 +89,7 @@ function validateAskArguments(
   if (new Set(names).size < names.length) return "the acceptor names passed to `ask` must be unique";
   if (!isFunctionValue(handler))
     return "the second argument of `ask` must be the function that acceptors run, such as `promise`";
-  // Acceptors share the source, but cannot access the requesting general's variables.
+  // Acceptors share the source, but cannot access the requesting client's variables.
   if (getFunction(program, functionNameOf(program, handler))?.code !== handler.code)
     return "the second argument of `ask` must be a top-level function, such as `promise`";
   if (!isFunctionValue(isQuorum))
@@ -97,7 +97,7 @@ function validateAskArguments(
   return undefined;
 }
 
-/** Resumes a general if its request has reached a quorum or can no longer reach one. */
+/** Resumes a client if its request has reached a quorum or can no longer reach one. */
 function checkQuorum(draft: Draft): void {
   const { general, compiled } = draft;
   const { pendingRequest, thread } = general;
@@ -120,7 +120,7 @@ function checkQuorum(draft: Draft): void {
   if (isPossible === false) resumeWithResponses(draft, refused, "refused");
 }
 
-/** Resumes a waiting general with the responses received so far. */
+/** Resumes a waiting client with the responses received so far. */
 function resumeWithResponses(draft: Draft, names: readonly string[], as: "quorum" | "refused" | "gave-up"): void {
   const { general, index, compiled } = draft;
   const { pendingRequest, thread } = general as General & {
@@ -148,7 +148,7 @@ function resumeWithResponses(draft: Draft, names: readonly string[], as: "quorum
   draft.events.push({ kind: "decided", general: index, handler: pendingRequest.handler, names, as });
 }
 
-/** Times out a waiting general, which continues with the responses that it has. */
+/** Times out a waiting client, which continues with the responses that it has. */
 export function timeOutRequest(compiled: CompiledScenario, world: World, index: number): ActionResult {
   const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -162,7 +162,7 @@ export function timeOutRequest(compiled: CompiledScenario, world: World, index: 
   return commitDraft(draft);
 }
 
-/** Delivers a response to a general. It counts once per acceptor, and only if it belongs to the current request. */
+/** Delivers a response to a client. It counts once per acceptor, and only if it belongs to the current request. */
 export function deliverResponse(
   compiled: CompiledScenario,
   world: World,

@@ -55,13 +55,13 @@ export class TestRun {
     return applied.kind === "impossible" ? applied.why : undefined;
   }
 
-  /** Steps a general until it cannot step. */
+  /** Steps a client until it waits or ends. */
   run(general: number): this {
     while (this.world.generals[general]?.phase === "ready") this.perform({ kind: "step", general });
     return this;
   }
 
-  /** Starts a general and runs it to its first wait. */
+  /** Starts a client and runs it until it first waits. */
   start(general: number): this {
     return this.perform({ kind: "start", general }).run(general);
   }

@@ -22,7 +22,7 @@ const generalNames = ["Lee", "Ross", "Grant"];
 export const engineSource = "engine";
 export const machineSource = "machine";
 
-/** The allowed numbers of generals and acceptors. */
+/** The allowed numbers of client processes (generals) and acceptors. */
 export const bounds = { generals: { least: 1, most: 3 }, acceptors: { least: 3, most: 5 } } as const;
 
 const required: readonly { readonly name: string; readonly source: string; readonly use: string }[] = [
@@ -30,7 +30,7 @@ const required: readonly { readonly name: string; readonly source: string; reado
   { name: "general", source: machineSource, use: "it is the program that each general runs" },
 ];
 
-/** Compiles the source of a scenario. Throws a RangeError if the number of generals or acceptors is out of range. */
+/** Compiles the source of a scenario. Throws a RangeError if the number of clients or acceptors is out of range. */
 export function compileScenario(scenario: Scenario): CompileResult {
   for (const kind of ["generals", "acceptors"] as const) {
     const { least, most } = bounds[kind];
@@ -85,7 +85,7 @@ export function initialMemory(program: Program, proposer: number): Value {
   return { ...(copyValue(fields) as Record<string, Value>), id: proposer };
 }
 
-/** A general whose process just started. */
+/** The state of a client process (general) that has just started. */
 export function newGeneral(program: Program, name: string, proposer: number): General {
   return {
     name,

@@ -1,6 +1,6 @@
 import type { Position, Program, SourceLine, Thread, Value } from "../language/index.ts";
 
-/** The two source texts on the page: the replication engine, and the state machine with the generals' program. */
+/** The two source texts on the page: the replication engine, and the state machine with the clients' program. */
 export interface Texts {
   readonly engine: string;
   readonly machine: string;
@@ -39,7 +39,7 @@ export interface Message {
   readonly ballot: number | undefined;
   /** A short description of the request in the paper's terms: `prepare 100`, `adopt epoch 2`. */
   readonly about: string;
-  /** Identifies the general's request. Responses to an earlier request never count for a later one. */
+  /** Identifies the client's request. Responses to an earlier request never count for a later one. */
   readonly attempt: number;
   /** For a duplicate, the id of the original message. */
   readonly copyOf: number | undefined;
@@ -51,7 +51,7 @@ export interface Failure {
   readonly position: Position | undefined;
 }
 
-/** The request that a general is waiting on. */
+/** The request whose responses a client is waiting for. */
 export interface PendingRequest {
   readonly attempt: number;
   readonly handler: string;
@@ -61,7 +61,7 @@ export interface PendingRequest {
   readonly answers: readonly { readonly from: string; readonly body: Value; readonly isRefusal: boolean }[];
 }
 
-/** A general's state: `ready` can step, and `waiting` needs messages first. */
+/** The state of a client process: `ready` can step, and `waiting` needs messages first. */
 export type Phase = "idle" | "ready" | "waiting" | "ended" | "failed" | "crashed";
 
 /** A general: one process that runs a client program and its own proposer. */

@@ -3,12 +3,12 @@ import { responseNameOf } from "./message-names.ts";
 import { isRejectionBody } from "./requests.ts";
 import type { General, Message, CompiledScenario } from "./types.ts";
 
-/** Returns the stack of a general's program, innermost frame first. It is empty if no program is running. */
+/** Returns the stack of a client's program, innermost frame first. It is empty if no program is running. */
 export function framesOfGeneral({ program }: CompiledScenario, { thread }: General): readonly FrameView[] {
   return thread === undefined ? [] : framesOf(program, thread);
 }
 
-/** The statement that a general runs next, or at which it waits or failed. */
+/** The statement that a client runs next, or at which it waits or failed. */
 export function positionOfGeneral({ program }: CompiledScenario, { failure, thread }: General): Position | undefined {
   return failure?.position ?? (thread && positionOf(program, thread));
 }

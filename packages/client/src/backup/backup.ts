@@ -172,10 +172,10 @@ async function* readEntries(
 
 type Next = BackupPartReceived | SessionFailure;
 
-/** The client's end of one `Maintenance.Backup`. */
+/** The client side of one `Maintenance.Backup` stream. */
 class BackupStream {
   readonly endpoint: Endpoint;
-  /** The header of the first part. */
+  /** The header of the stream's first message. */
   header: SessionHeader | null = null;
   private call: Call | undefined;
   private readonly buffered: Next[] = [];
@@ -222,7 +222,7 @@ class BackupStream {
     else onAbort(signal, this.stop);
   }
 
-  /** Rejects if the signal has cancelled the stream. */
+  /** Resolves with the next stream event. Rejects if the signal has cancelled the stream. */
   async next(): Promise<Next> {
     if (this.buffered.length === 0 && this.stopped === undefined) {
       await new Promise<void>((resolve) => {

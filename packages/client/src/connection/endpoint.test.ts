@@ -29,7 +29,7 @@ class SilentConnection implements Connection {
   }
 }
 
-it("closes every connection when a reconnect overlaps the replacement of a silent connection", async () => {
+it("an Endpoint closes every connection when a reconnect overlaps the replacement of an unresponsive connection", async () => {
   const attempts: ((connection: Connection) => void)[] = [];
   const transport: Transport = {
     connect: () => ({ ready: new Promise((resolve) => attempts.push(resolve)), cancel() {} }),

@@ -3,7 +3,7 @@ import type { Method } from "./method.ts";
 /** The serving status that a node reports through `grpc.health.v1`. */
 export type Health = "serving" | "not-serving";
 
-// HealthCheckResponse.ServingStatus
+// The value SERVING of `HealthCheckResponse.ServingStatus`.
 const serving = 1;
 
 /** The `grpc.health.v1.Health/Check` method for the whole node. Each message has one field, so no codec is needed. */

@@ -15,7 +15,7 @@ function createPool(seeds: readonly string[], discovery = true): EndpointPool {
 const advertised = ["http://member:1", "https://member:2", "http://joining:1", "http://hinted:1", "https://hinted:2"];
 const advertisedUrlsIn = (pool: EndpointPool): string[] => advertised.filter((url) => pool.find(url) !== undefined);
 
-describe("advertised URLs", () => {
+describe("the URLs that members advertise", () => {
   it("are all used by a client with plaintext endpoints", () => {
     expect(advertisedUrlsIn(createPool(["http://seed:1"]))).toEqual(advertised);
   });
@@ -40,7 +40,7 @@ describe("advertised URLs", () => {
   });
 });
 
-it("rejects a serverName that is not a host name", () => {
+it("the client rejects a TLS serverName that is not a host name", () => {
   const endpoints = ["https://seed:1"];
   expect(() => connect({ endpoints, tls: { serverName: "10.0.0.1" } })).toThrow("serverName must be a host name");
 });

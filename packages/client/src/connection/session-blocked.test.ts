@@ -33,7 +33,7 @@ class FullCall {
   readonly end = vi.fn<() => void>();
 }
 
-it("drops expired calls while the stream is blocked, so that the idle session closes", () => {
+it("a session drops expired calls while its stream is blocked by backpressure, so that it closes when idle", () => {
   const stream = new FullCall();
   const connection = { call: () => stream } as unknown as Connection;
   const closed = vi.fn<() => void>();

@@ -17,8 +17,8 @@ function times<Result>(count: number, make: (index: number) => Result): Result[]
   return Array.from({ length: count }, (_, index) => make(index));
 }
 
-describe("a session", () => {
-  it("carries all operations of a tick in one message", async () => {
+describe("a client session (one multiplexed gRPC stream)", () => {
+  it("sends all operations of one event loop turn in one message", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     await client.put("first", "v");
@@ -70,7 +70,7 @@ describe("a session", () => {
     expect(node.values.size).toBe(10_001);
   });
 
-  it("when it breaks, fails writes with an unknown outcome and retries only reads on another node", async () => {
+  it("fails writes with an unknown outcome and retries only reads on another node when its stream breaks", async () => {
     const [first, second] = await startFakeNodes(2);
     const client = connectTo([first, second]);
     await client.put("k", "v");
@@ -178,7 +178,7 @@ describe("a session", () => {
     expect(await write).toMatchObject({ revision: "late" });
   });
 
-  it("is not requested again from a node without sessions until the node restarts", async () => {
+  it("is not reopened on a node that does not support sessions until that node restarts", async () => {
     FakeNode.hasSessions = false;
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);

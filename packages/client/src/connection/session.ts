@@ -35,13 +35,13 @@ const scratch = new WireWriter();
 
 /** The events that a session reports to its endpoint. */
 export interface SessionEvents {
-  /** A message arrived. */
+  /** Called when a message arrives from the node. */
   heard(): void;
   /** No message has arrived for `silenceMs` since a write was sent. */
   silent(): void;
   /** No message has arrived for `pingAfterMs` although a response is pending, so the connection may be dead. */
   doubted(): void;
-  /** The node forwards most of its writes to the member with this URL. */
+  /** Called when the node reports that it forwards most of its writes to the member with this URL. */
   hinted(ownerUrl: string): void;
   /** The node runs an older release, whose sessions do not support write options. */
   outdated(): void;
@@ -49,7 +49,7 @@ export interface SessionEvents {
   draining(): void;
   /** The session accepts no more calls, but pending calls may still complete. */
   closed(): void;
-  /** The session for calls that no longer fit into this one. */
+  /** Returns the session for calls that no longer fit into this one. */
   successor(): Session;
   /** The stream has ended, and the remaining calls are about to fail. Invoked once, after `closed`. */
   ended(how: "ok" | "broken" | "unsupported"): void;

@@ -27,7 +27,10 @@ export interface ConnectAttempt {
 export interface Connection {
   /** Whether the connection accepts new calls. */
   readonly isOpen: boolean;
-  /** Whether a response came through an HTTP proxy. Known before the first write, which always follows a response. */
+  /**
+   * Whether any response on this connection came through an HTTP proxy. This is known before the first write, because a
+   * write is sent only after the node has responded.
+   */
   readonly isProxied: boolean;
   /** Starts a call of the gRPC method at `path`. The node is given `timeoutMs` to respond; undefined means no deadline. */
   call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: TraceHeaders): Call;

@@ -90,7 +90,10 @@ export function callUnary(
 
 type Put = SessionOperation & { readonly kind: "put" };
 
-/** Prefers the RPCs of release 0.2.0, so that a rolling upgrade does not interrupt writes. */
+/**
+ * Selects the RPC for a put. Prefers RPCs that release 0.2.0 supports, so that a rolling upgrade does not interrupt
+ * writes.
+ */
 function putMethod(put: Put): typeof services.KV.Write {
   if (put.condition !== undefined || put.idempotencyKey !== undefined) return services.KV.Write;
   return put.expiry === undefined ? services.KV.Put : services.Lease.Put;

@@ -12,11 +12,14 @@ import {
   undeliverableOutcome,
 } from "./outcome.ts";
 
-/** How long a handler may continue after its signal is aborted. After that, it no longer counts towards the concurrency. */
+/**
+ * How long an effect handler may keep running after its signal is aborted, before it stops counting towards the
+ * worker's concurrency limit.
+ */
 export const abortGraceMs = 5_000;
 /**
- * A failed report is retried until the attempt's timeout, and for at least this long, because rerunning the handler
- * costs more.
+ * If reporting an effect's result fails, the report is retried until the attempt's timeout and for at least this long,
+ * because rerunning the handler costs more.
  */
 const reportMsMin = 60_000;
 const reportPauseMs = 1_000;
@@ -34,7 +37,7 @@ export interface AttemptOwner {
   readonly ended: AbortSignal;
 }
 
-/** Runs the handler for one claim, and reports its result. */
+/** One attempt of an effect that this worker has claimed. Runs the handler and reports its result to the cluster. */
 export class EffectRun {
   readonly effect: ClaimedEffectReceived;
   readonly #owner: AttemptOwner;
@@ -70,8 +73,8 @@ export class EffectRun {
   }
 
   /**
-   * Resolves when the result has been reported or reporting was abandoned. Calls `onIdle` if only a slow report
-   * remains. Never rejects.
+   * Runs the handler and resolves when its result has been reported, or reporting was abandoned. Calls `onIdle` if
+   * reporting takes longer than `abortGraceMs`. Never rejects.
    */
   async run(onIdle: () => void): Promise<void> {
     const { runner, ended } = this.#owner;
@@ -80,7 +83,7 @@ export class EffectRun {
     let waited = await waitWithTimeout(platform, handled, this.effect.timeoutMs, this.#abort.signal);
     if (waited.kind === "late") this.fail(timeoutOutcome(this.effect.timeoutMs), "TimeoutError");
     if (waited.kind !== "value") waited = await waitWithTimeout(platform, handled, abortGraceMs, ended);
-    // A late output is still accepted if the effect is pending.
+    // Report an output that arrives after the timeout too: the cluster accepts it if the effect is still pending.
     const outcome = waited.kind === "value" ? waited.value : undefined;
     const timer = platform.setTimeout(onIdle, abortGraceMs);
     await Promise.all([this.#failureReport, outcome && this.#reportWithRetries(outcome)]);

@@ -53,11 +53,11 @@ export interface WorkSettings {
   readonly concurrency: number;
   readonly ttlMs: number;
   readonly signal: AbortSignal | undefined;
-  /** Never throws. */
+  /** Passes an error to the user's `onError`, or emits a process warning. Never throws. */
   readonly report: NonNullable<WorkOptions["onError"]>;
 }
 
-/** The maximum number of types and of claims in one poll. */
+/** The maximum number of effect types, and of claimed effects, in one poll request. */
 export const countMax = 1_000;
 
 /** Validates the arguments of `client.work`. Throws INVALID_ARGUMENT. */
@@ -108,7 +108,7 @@ function requireRange(name: string, value: number, min: number, max: number): nu
   throw invalidArgument(`${name} must be an integer between ${min} and ${max}, got ${describeValue(value)}`);
 }
 
-/** A callback that throws or rejects must not stop the worker. */
+/** Calls the user's `onError` callback. If the callback throws or rejects, the worker keeps running. */
 async function callOnError(
   machine: string,
   onError: ((error: unknown, attempt?: EffectAttempt) => unknown) | undefined,

@@ -2,7 +2,7 @@ import { cutText } from "@quorate/protos/calls";
 import { invalidArgument } from "../input/validate.ts";
 import { stringifyExactly } from "./exact-json.ts";
 
-// Converts what a handler returns or throws into what a node accepts.
+// Converts the return value or error of an effect handler to the result that is reported to a node.
 
 /** A failed attempt, in the fields of `Effect.Fail`. */
 export interface Failed {
@@ -22,9 +22,10 @@ const codeBytesMax = 256;
 const outputBytesMax = 128 * 1024;
 const dataBytesMax = 16 * 1024;
 /**
- * A node of release 0.3.0 does not know the reserved output, but records an output that is not a valid input as a
- * failure. It accepts 250 levels of nesting in a request and only 200 in an input, so this value never reaches
- * `onDone`, even with a schema that allows any value.
+ * A deeply nested value that makes a node of release 0.3.0 record an undeliverable output as a failure. That release
+ * has no special handling for such outputs, but fails any output that is not a valid input. It accepts 250 levels of
+ * nesting in a request and only 200 in an input, so this value never reaches `onDone`, even with a schema that allows
+ * any value.
  */
 const tooDeep: unknown = JSON.parse("[".repeat(205) + "]".repeat(205));
 
@@ -38,8 +39,8 @@ export function successOutcome(output: unknown): Outcome {
 }
 
 /**
- * The outcome of a handler whose output cannot be stored. It is not an error, because a retry or `onError` could repeat
- * the handler's side effects (R34). The node lists this reserved output as a failure.
+ * The outcome of a handler whose output cannot be stored. It is reported as a success with a placeholder output,
+ * because a retry or `onError` could repeat the handler's side effects (R34). The node lists the effect as a failure.
  */
 export function undeliverableOutcome(error: unknown): Outcome {
   const cause = cutText(errorOutcome(error).message, causeLengthMax).toWellFormed();
@@ -82,7 +83,9 @@ export function errorOutcome(thrown: unknown): Failed {
   }
 }
 
-/** The name of an error, and those of its own enumerable fields that are JSON and fit. */
+/**
+ * Serializes an error's name and its own enumerable fields, omitting fields that are not JSON or exceed the size limit.
+ */
 function serializeErrorFields(error: Error, isRejection: boolean): string {
   const fields = new Map<string, string>();
   let bytes = 2;
@@ -96,7 +99,7 @@ function serializeErrorFields(error: Error, isRejection: boolean): string {
   return `{${[...fields.values()].join(",")}}`;
 }
 
-/** Empty if the value is not JSON or too large. */
+/** Serializes a value as JSON. Returns an empty string if the value is not JSON or is too large. */
 function toJsonOrEmpty(value: unknown): string {
   try {
     const json = stringifyExactly(value, "data");

@@ -23,11 +23,17 @@ export interface Worker extends AsyncDisposable {
   close(options?: { readonly graceMs?: number | undefined }): Promise<void>;
 }
 
-/** A worker without a free slot waits this long for one, before it starts a poll that it may have to cancel. */
+/**
+ * How long a worker at its concurrency limit waits for a handler to finish, before it starts a poll that it may have to
+ * cancel.
+ */
 const slotWaitMs = 250;
 const pauseMsMin = 100;
 const pauseMsMax = 5_000;
-/** The time for reporting the last results, and again for releasing the remaining claims. */
+/**
+ * On shutdown, the timeout for reporting the last results, and separately for releasing the effects that are still
+ * claimed.
+ */
 const closingMs = 2_000;
 /** The fraction of the TTL that remains on the lease when a poll returns. */
 const safeTtlFraction = 0.9;
@@ -45,17 +51,17 @@ export class PollingWorker implements Worker {
   readonly #runner: Runner;
   readonly #settings: WorkSettings;
   readonly #id: string;
-  /** The attempts that run or are being reported, by claim. */
+  /** The attempts that are running or reporting their result, keyed by claim. */
   readonly #attempts = new Map<string, { readonly attempt: EffectRun; readonly finished: Promise<void> }>();
-  /** The attempts whose claim the worker still holds. */
+  /** The attempts whose effect is still claimed by this worker. */
   readonly #claimed = new Set<EffectRun>();
-  /** The attempts that count towards the concurrency. */
+  /** The attempts that count towards the concurrency limit. */
   readonly #active = new Set<EffectRun>();
   readonly #ended = new AbortController();
   readonly #owner: AttemptOwner;
   readonly #unregisterFromClient: () => void;
   readonly #polling: Promise<void>;
-  /** Ends the current poll or pause. */
+  /** Interrupts the current poll, or the wait between polls. */
   #interrupt = new AbortController();
   #isWaitingForSlot = false;
   #renewedAt = 0;
@@ -107,7 +113,8 @@ export class PollingWorker implements Worker {
     await waitWithTimeout(platform, finished, abortGraceMs + closingMs, signal);
     this.#end("the worker was closed");
     await this.#polling;
-    // A poll that lists no claims releases them all. If it fails, the lease expires instead.
+    // Release all claimed effects by polling with an empty `running` list. If this fails, they are released when the
+    // worker's lease expires.
     const release = { ...this.#buildPollRequest(0), running: [], waitMs: 0 };
     const options = { timeoutMs: closingMs };
     await this.#runner.unary("worker shutdown", "read", services.Effect.Poll, release, options).catch(() => undefined);
@@ -167,7 +174,10 @@ export class PollingWorker implements Worker {
     return { machine, version, types: [...handlers.keys()], limit, worker: this.#id, ttlMs, running };
   }
 
-  /** Aborts the handlers if the next poll does not return before the cluster may give their effects to another worker. */
+  /**
+   * Records a lease renewal and restarts the timer that fails the claimed attempts before the cluster can reassign
+   * their effects to another worker.
+   */
   #recordRenewal(): void {
     const { platform } = this.#runner;
     this.#renewedAt = platform.now();

@@ -49,7 +49,7 @@ function isLossy(given: unknown, value: unknown): boolean {
   // An invalid Date serializes as null.
   if (value === null) return given !== null;
   if (typeof value !== "object") return true;
-  // This includes Buffer, whose JSON form is never converted back.
+  // Typed arrays and Buffers are lossy: parsing their JSON form does not restore them.
   if (ArrayBuffer.isView(given)) return true;
   return given === value && !Array.isArray(value) && !isPlain(value) && hidesContent(value);
 }

@@ -80,7 +80,7 @@ describe("R28: an unknown option that would give a wrong result if ignored", () 
   });
 });
 
-// test/released/harmless-input.long.test.ts runs the other calls against a node.
+// Only some calls are tested here. test/released/harmless-input.long.test.ts tests the others against a real node.
 describe("R28: a harmless unknown option", () => {
   it("is ignored with one warning per name", async () => {
     const warnings = spyOnWarnings();

@@ -1,14 +1,14 @@
-// An option that a call does not have is ignored with a warning, unless ignoring it would give a wrong result (R28).
+// Unknown options are ignored with a warning, unless ignoring one would give a wrong result (R28).
 
 /** Matches the unknown options that a call must reject. The names are in lower case, without `-` and `_`. */
 export type Significant = readonly { test(name: string): boolean }[];
 
-// Families of names, which include misspellings and the names that comparable stores use.
+// Patterns for related option names, including misspellings and the names that comparable stores use.
 const condition = /^(if|unless|expect|prev(value|rev|exist|index)|dryrun|(revision|epoch|absent|cas|nx|xx)$)/;
 const expiry = /^(ttl|lease|expir|(ex|px)$)/;
 const idempotency = /^idempot/;
 
-/** What each kind of call must not ignore. */
+/** The unknown options that each kind of call rejects instead of ignoring. */
 export const significant: Readonly<
   Record<"all" | "write" | "delete" | "expiry" | "condition" | "selection", Significant>
 > = {
@@ -36,7 +36,8 @@ export function findOptionsProblem(
   const type = Object.prototype.toString.call(options).slice("[object ".length, -1);
   if (type !== "Object" && type !== "Module") {
     const problem = `options must be an object, got ${typeof options === "object" ? type : typeof options}`;
-    // A string may be meant as a revision or a lease. A number is usually the index that `Array.map` passes.
+    // Reject a string, which may be meant as a revision or lease ID. Ignore a number, which is usually the index that
+    // `Array.map` passes.
     if (rejected === significant.all || (typeof options === "string" && rejected.length > 0)) return problem;
     warnOnce(`${problem}; the argument is ignored`);
     return undefined;

@@ -36,7 +36,7 @@ export function requireSize(what: string, bytes: number): void {
   throw createError("VALUE_TOO_LARGE", `${what} must be at most ${valueBytesMax} bytes, got ${bytes}`, { metadata });
 }
 
-/** The requirement on `timeoutMs`, for error messages. */
+/** The error message that describes a valid `timeoutMs`. */
 export const timeoutForm: string = `timeoutMs must be a number between 1 and ${timeoutMsMax}`;
 
 export function isTimeout(timeoutMs: unknown): timeoutMs is number {
@@ -78,7 +78,10 @@ function isEmptyObject(options: unknown): boolean {
   return true;
 }
 
-/** Checks an object that has only `names`, and neither a timeout nor a signal. By default, rejects any other property. */
+/**
+ * Validates an object whose only known properties are `names`; `timeoutMs` and `signal` are not implied. By default,
+ * rejects any other property.
+ */
 export function requireOnly(options: unknown, names: readonly string[], rejected: Significant = significant.all): void {
   const problem = findOptionsProblem(options, names, rejected);
   if (problem !== undefined) throw invalidArgument(problem);

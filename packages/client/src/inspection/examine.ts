@@ -13,7 +13,7 @@ export interface HostFacts {
    * The typical latency of a small synced write to the data directory, in microseconds. Undefined if the write failed.
    */
   readonly syncUs: number | undefined;
-  /** The highest latency measured for that write, in microseconds. Undefined if the write failed. */
+  /** The highest latency of a small synced write, in microseconds. Undefined if the write failed. */
   readonly syncUsMax: number | undefined;
   /** The reason why the test write failed. Empty if it succeeded. */
   readonly problem: string;

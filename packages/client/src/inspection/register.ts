@@ -43,7 +43,10 @@ export interface StoredRegister {
    */
   readonly note: { readonly transaction: string; readonly registers: readonly string[] } | undefined;
   readonly alarms: readonly Omit<PendingAlarm, "input">[];
-  /** Present if a state machine instance has undelivered messages or pending effects. A `stateless` one is deleted. */
+  /**
+   * The numbers of undelivered messages and pending effects of a state machine instance, if it has any. `stateless`
+   * means that the instance has been deleted.
+   */
   readonly pending?: { readonly messages: number; readonly effects: number; readonly stateless: boolean };
   /** The garbage collection state of a tombstone: `unseen`, `waiting` or `trying`. */
   readonly collection: string | undefined;

@@ -32,8 +32,8 @@ afterEach(() => {
 
 const grantLease = (): Promise<Lease> => grantRenewedLease(runner, { ttlMs: 8_000 });
 
-describe("R24: a client considers its lease valid", () => {
-  it("as long as renewals succeed", async () => {
+describe("R24: a client-side lease", () => {
+  it("stays valid as long as renewals succeed", async () => {
     const lease = await grantLease();
     await vi.advanceTimersByTimeAsync(60_000);
     expect(lease.signal.aborted).toBe(false);
@@ -42,7 +42,7 @@ describe("R24: a client considers its lease valid", () => {
     expect([lease.signal.aborted, calls.at(-1)]).toEqual([true, "lease revocation"]);
   });
 
-  it("for 7/8 of the TTL after the last successful renewal was sent", async () => {
+  it("stays valid for 7/8 of the TTL after the last successful renewal was sent", async () => {
     const lease = await grantLease();
     // The renewal is sent at 2.75 s and succeeds at 5.75 s. No later renewal gets a response.
     renewals = [{ afterMs: 3_000 }, ...Array.from({ length: 99 }, () => ({ afterMs: 1e9 }))];
@@ -61,7 +61,7 @@ describe("R24: a client considers its lease valid", () => {
     expect(lease.signal.aborted).toBe(true);
   });
 
-  it("until a renewal fails with LEASE_NOT_FOUND, and retries after other errors", async () => {
+  it("is lost when a renewal fails with LEASE_NOT_FOUND, but retries renewals after other errors", async () => {
     const lease = await grantLease();
     renewals = [
       { afterMs: 10, reason: "NO_QUORUM" },

@@ -96,7 +96,7 @@ export class RenewedLease implements Lease {
   }
 
   get signal(): AbortSignal {
-    // After a pause, the process can read the signal before its timers have run.
+    // Check for expiry here, because a process that was paused can read the signal before its timers have run.
     if (this.isExpired) this.markLost("it could not be renewed in time");
     return this.loss.signal;
   }
@@ -153,7 +153,7 @@ export class RenewedLease implements Lease {
       await this.runner.unary("renewal", "read", services.Lease.KeepAlive, { id: this.id }, options);
       if (!this.isExpired) this.sentAt = sentAt;
     } catch (error) {
-      // Any other failure is retried until the lease expires.
+      // Only LEASE_NOT_FOUND ends the lease. After any other error, renewal is retried until the lease expires.
       if (error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND")
         this.markLost("it has expired or was revoked", error);
     } finally {

@@ -4,7 +4,7 @@ import { QuorateError } from "../error.ts";
 import { nodePlatform } from "../platform.ts";
 import { JoinLimiter } from "./lock-joins.ts";
 
-/** Starts one join per name. Each stays in flight until the test finishes it. */
+/** Starts one request to join a lock's queue for each lock name. Each stays in flight until the test finishes it. */
 function startJoins(names: readonly string[]) {
   const limiter = new JoinLimiter(nodePlatform);
   const started: { readonly name: string; readonly finish: () => void }[] = [];
@@ -22,7 +22,7 @@ function startJoins(names: readonly string[]) {
 }
 
 describe("JoinLimiter", () => {
-  it("limits the concurrent joins of distinct locks", async () => {
+  it("limits the total number of concurrent requests to join the queues of different locks", async () => {
     const { started, finishAll } = startJoins(Array.from({ length: 100 }, (_, index) => `lock/${index}`));
     await nextTurn();
     expect(started).toHaveLength(40);
@@ -30,13 +30,13 @@ describe("JoinLimiter", () => {
     expect(started).toHaveLength(100);
   });
 
-  it("does not queue a lock behind all the joins of another", async () => {
+  it("does not delay a request for one lock behind the backlog of another lock", async () => {
     const { started, finishAll } = startJoins([...Array.from({ length: 100 }, () => "busy"), "other"]);
     await finishAll();
     expect(started.findIndex(({ name }) => name === "other")).toBe(32);
   });
 
-  it("admits 32 joins at a time in order, and admits a call early on timeout, cancellation or outage", async () => {
+  it("runs 32 requests per lock at a time in arrival order, and starts a delayed one early on timeout, cancellation or outage", async () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     const limiter = new JoinLimiter(nodePlatform);
@@ -59,7 +59,7 @@ describe("JoinLimiter", () => {
     expect(await startedAfter(500)).toEqual([32, "try", "other", "cancelled", "timed"]);
     const facts = { reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 } as const;
     started.get(1)?.reject(new QuorateError("no node", facts));
-    // Call 0 succeeded while call 1 ran, so the cluster was only slow.
+    // Call 0 succeeded while call 1 was running, so the failure of call 1 does not count as an outage.
     expect(await startedAfter(0)).toHaveLength(5);
     started.get("try")?.reject(new QuorateError("no node", facts));
     // The delayed calls now wait only for the limit that all locks share, which the next failure lifts.

@@ -4,8 +4,8 @@ import type { Platform } from "../platform.ts";
 import { waitWithTimeout } from "../wait.ts";
 
 /**
- * The maximum number of concurrent calls that join the queue of one lock, and of all locks. The difference keeps one
- * busy lock from blocking the others.
+ * The limits on concurrent calls that join a lock's wait queue: per lock, and for all locks together. The total is
+ * higher so that one busy lock cannot block the others.
  */
 const joinsMax = 32;
 const allJoinsMax = 40;

@@ -15,7 +15,7 @@ interface Call {
   readonly request: { readonly lease?: string; readonly id?: string; readonly by?: string };
 }
 
-/** The scripted result of a call. Calls without a plan succeed immediately and find the lock free. */
+/** The scripted result of a call. Calls without one succeed immediately and find the lock free. */
 type Plan = {
   readonly afterMs?: number;
   readonly reason?: string;
@@ -119,7 +119,7 @@ describe("acquiring a lock", () => {
   });
 });
 
-describe("during an outage", () => {
+describe("locks and elections during a cluster outage", () => {
   const startOutage = () => {
     const planFailures = () => Array.from({ length: 9_999 }, () => ({ afterMs: 500, reason: "UNREACHABLE" }));
     plans = { lease: planFailures(), lock: planFailures(), renewal: planFailures(), release: planFailures() };
@@ -208,7 +208,7 @@ it("a lock waiter that loses its lease rejoins the queue with a new lease", asyn
 });
 
 describe("releasing a lock", () => {
-  it("repeats the release and retires the lease if a frozen node may still process the acquire request", async () => {
+  it("is repeated, and the lease is no longer shared, if a frozen node may still process the acquire request", async () => {
     const other = await advanceAndAwait(locks.acquire("other"));
     // The delay simulates a failover from a frozen node to a second one.
     plans["lock"] = [{ afterMs: 1_300 }];

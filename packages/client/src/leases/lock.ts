@@ -88,7 +88,7 @@ export class Locks {
     const { platform } = this.runner;
     const endsAt = platform.now() + timeoutMs;
     const { timeoutMs: callMs } = this.runner.resolveOptions("lock", { signal });
-    // A single attempt does not wait for the lock, but needs as much time as any other call.
+    // With a timeout of 0 the call does not wait for the lock, but its one request still gets the default timeout.
     const leftMs = (): number => (timeoutMs === 0 ? callMs : Math.max(0, endsAt - platform.now()) + responseMarginMs);
     const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, leftMs()), signal });
     for (let outlastsOutage = waitsForCluster; ; ) {

@@ -11,7 +11,10 @@ import type { Platform, Timer } from "../platform.ts";
 /** The duration of one long poll, which is the maximum that a node allows. */
 const waitMsMax = 30_000;
 
-/** A proxy answers pings itself, so only the end of a call shows that the node behind it is alive. */
+/**
+ * The duration of a long poll through a proxy. It is short because a proxy answers pings itself, so only a completed
+ * call shows that the node is alive.
+ */
 const proxiedWaitMs = 1_000;
 
 /** A long poll: a read to which the node responds when a lock changes. */

@@ -10,7 +10,10 @@ import type { LeaseRef } from "./shared-leases.ts";
 /** The interval between repeated releases, as a fraction of the lease's TTL. */
 const releaseIntervalFraction = 1 / 3;
 
-/** How long the call that joins the queue waits on the node. Most of the timeout of a read attempt is left for a busy node. */
+/**
+ * How long the request that joins the queue waits for the lock. It is well below the timeout of a read attempt, so that
+ * a busy node can still respond in time.
+ */
 const joinMs = 250;
 
 /** The position of an entry in the wait queue. */
@@ -58,7 +61,8 @@ export class QueueEntry {
         this.join(value, isBusy ? 0 : Math.min(joinMs, endsAt - this.runner.platform.now()), call()),
       );
     }
-    // Release 0.2.0 ignores the token and joins the queue, so an abandoned request can create the entry there too.
+    // Release 0.2.0 ignores `resumeFence` and joins the queue, so on such a node an abandoned request can recreate the
+    // entry.
     const request = { ...this.request, value, resumeFence: this.fence };
     const onAbandoned = (): void => void (this.isInDoubt = true);
     const wait = {

@@ -13,7 +13,10 @@ export interface DirectCallOwner {
   verifyCluster(endpoint: Endpoint, header: SessionHeader | null): boolean;
   /** Completes the operation with its response. */
   complete(call: DirectCall, answer: SessionAnswer): void;
-  /** Continues with the general retry loop after a failed attempt. `answer` is undefined if nothing could be sent. */
+  /**
+   * Passes the operation to the retry loop after its first attempt has failed. `answer` is undefined if nothing could
+   * be sent.
+   */
   continueWithRetries(call: DirectCall, endpoint: Endpoint, answer: CallResult<OperationResponse> | undefined): void;
 }
 

@@ -42,7 +42,7 @@ describe("endpoint selection", () => {
     expect([other.callCount("Put"), given.callCount("Put")]).toEqual([0, 21]);
   });
 
-  it("stays on the new endpoint after a failover, so that only one operation pays for it", async () => {
+  it("stays on the new endpoint after a failover, so that only one operation is delayed", async () => {
     const [first, second] = await startFakeNodes(2);
     first.on["Put"] = () => {
       throw new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied");

@@ -14,11 +14,11 @@ import type { EndpointPool } from "./pool.ts";
 /** An operation that is retried across endpoints. */
 export interface RetriedOperation<Response> {
   readonly kind: OperationKind;
-  /** It is retried like a read, but must not reach a node of another cluster. */
+  /** Marks a write that is retried like a read, but must never be sent to a node of another cluster. */
   readonly isIdempotentWrite?: boolean;
   /** The overall timeout of the operation. */
   readonly timeoutMs: number;
-  /** The time allowed for finding an endpoint to send it to. */
+  /** The time allowed for finding an endpoint that accepts the operation. */
   readonly startMs: number;
   readonly call: (endpoint: Endpoint, limitMs: number) => Promise<CallResult<Response>>;
   readonly header: (response: Response) => SessionHeader | null;
@@ -98,14 +98,14 @@ export async function runWithFailover<Response>(
           : classifyResult(network, operation, endpoint, first.answer, interruption);
       first = undefined;
       if (last.kind === "done") {
-        // Stay on this endpoint, so that only one operation pays for the failover.
+        // Prefer this endpoint from now on, so that later operations are not delayed by the same failover.
         if (attempts > 1) network.pool.prefer(endpoint);
         return last.response;
       }
       if (last.kind === "over") throw last.error;
       if (hasTimedOut(last, platform.now() - attemptedAt)) timeouts++;
       rejection = mostInformativeFailure(rejection, last);
-      // A connection attempt that the deadline cut short does not contradict the failed attempts before it.
+      // A connection attempt that was interrupted by the deadline does not show that any endpoint is reachable.
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
       if (last.kind === "refused" && last.classification.pause) await sleepWithBackoff(platform, round, startBy, stop);
     }
@@ -117,14 +117,14 @@ export async function runWithFailover<Response>(
 }
 
 /**
- * Whether an attempt ran out of time, in the client or on the node, whose deadline is earlier. The next attempt then gets
- * longer: on a slow cluster, equally short attempts would all fail, and compete with each other for the same keys.
+ * Whether an attempt timed out, in the client or on the node, whose deadline is earlier. The next attempt then gets a
+ * longer timeout: on a slow cluster, equally short attempts would all fail and contend for the same keys.
  */
 function hasTimedOut({ kind }: AttemptOutcome<unknown>, tookMs: number): boolean {
   return kind === "late" || (kind === "refused" && tookMs >= readAttemptMs / 2);
 }
 
-/** An error from a node is more informative than a later timeout or broken connection. */
+/** Selects the error to report. An error from a node takes precedence over a later timeout or broken connection. */
 function mostInformativeFailure(
   before: FailureClassification | undefined,
   last: AttemptOutcome<unknown>,

@@ -6,7 +6,9 @@ import { type FakeNode, NodeRejection } from "../fake-node.test-support.ts";
 import { connectTo, startFakeNodes } from "../harness.test-support.ts";
 import { ownerHintTtlMs } from "../limits.ts";
 
-/** Starts three members and connects a client to the first, which names the second in its owner hints. */
+/**
+ * Starts three members and connects a client to the first, whose responses name the second as the owner of the keys.
+ */
 async function startCluster(options: Omit<ConnectOptions, "endpoints"> = {}) {
   useEventLoopClock();
   const all = await startFakeNodes(3);
@@ -28,12 +30,12 @@ async function putUntilRoutedTo(client: Client, node: FakeNode): Promise<void> {
   await putUntil(client, () => node.callCount("Put") > before);
 }
 
-/** Sends several times as many puts as the client needs to follow a hint. */
+/** Sends several times as many puts as the client needs to switch to a suggested owner. */
 async function putMany(client: Client): Promise<void> {
   for (let puts = 0; puts < 60; puts++) await client.put("k", "v");
 }
 
-describe("an owner hint", () => {
+describe("a node's hint that another member owns the keys", () => {
   it("redirects writes to the owner, but not reads", async () => {
     const { home: preferred, owner, client } = await startCluster();
     await putUntilRoutedTo(client, owner);
@@ -60,7 +62,7 @@ describe("an owner hint", () => {
     await putUntilRoutedTo(client, third);
   });
 
-  it("is dropped when the owner hints at a third node, and that second hint is not followed", async () => {
+  it("is dropped when the owner suggests a third node, which the client does not follow", async () => {
     const { home: preferred, owner, third, client } = await startCluster();
     await putUntilRoutedTo(client, owner);
     [preferred.ownerUrl, owner.ownerUrl] = ["", third.url];
@@ -86,7 +88,7 @@ describe("an owner hint", () => {
     expect(owner.calls).toEqual([]);
   });
 
-  it("is followed without discovery only to a configured endpoint", async () => {
+  it("is followed only to a configured endpoint if discovery is disabled", async () => {
     const { home: preferred, owner, client } = await startCluster({ discovery: false });
     await putMany(client);
     expect(owner.calls).toEqual([]);

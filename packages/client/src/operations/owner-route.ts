@@ -16,7 +16,7 @@ export class OwnerRoute {
   private readonly closing: AbortSignal;
   private owner: Endpoint | undefined;
   private followUntil: number = Number.NEGATIVE_INFINITY;
-  /** Hints are ignored until this time, which limits the connection attempts that they cause. */
+  /** Owner hints are ignored until this time, to limit the connection attempts that they cause. */
   private ignoreUntil: number = Number.NEGATIVE_INFINITY;
 
   constructor(network: Network, closing: AbortSignal) {
@@ -30,7 +30,7 @@ export class OwnerRoute {
     return kind === "put" || kind === "delete" || kind === "compareAndSet" ? this.usableOwner(time) : undefined;
   }
 
-  /** Handles a hint from an endpoint of this cluster. */
+  /** Handles a response in which an endpoint of this cluster names `url` as the owner of the keys being written. */
   handleHint(from: Endpoint, url: string): void {
     const { pool } = this.network;
     const time = this.network.pool.platform.now();
@@ -61,7 +61,7 @@ export class OwnerRoute {
     owner.openSession();
     this.owner = owner;
     this.followUntil = this.network.pool.platform.now() + ownerHintTtlMs;
-    // Let the nodes' statistics reflect the move before acting on them again.
+    // Ignore further hints until the nodes' forwarding statistics reflect the switch to this owner.
     this.ignoreUntil = this.network.pool.platform.now() + sessionIdleMs;
   }
 }

@@ -83,7 +83,10 @@ export class EndpointPool {
     return this.firstSeed;
   }
 
-  /** Switches to the members' URLs. Those of a joining set are used only if no member serves. */
+  /**
+   * Replaces the URLs in use with those of the members. The URLs of joining members are used only if no member serves
+   * requests.
+   */
   setMembers(members: readonly string[], joining: readonly string[]): void {
     this.members = this.filterAdvertised(members).slice(0, endpointsMax);
     this.fallback = this.filterAdvertised(joining).slice(0, endpointsMax);

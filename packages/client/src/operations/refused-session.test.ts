@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { neverRespond } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
-it("does not resend a write if a session stream that has already returned responses is reset with REFUSED_STREAM", async () => {
+it("the client does not resend a write if a session stream that has already returned responses is reset with REFUSED_STREAM", async () => {
   const [first, second] = await startFakeNodes(2);
   const client = connectTo([first, second]);
   await client.put("k", "before");

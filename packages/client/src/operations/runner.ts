@@ -39,7 +39,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** `idempotent` is a write that is always safe to retry. */
+/** The retry class of a call. `idempotent` is a write that is always safe to retry. */
 export type CallKind = OperationKind | "idempotent";
 
 /** Makes one attempt on an endpoint. */
@@ -218,7 +218,8 @@ export class Runner implements DirectCallOwner, Operator {
   ): Promise<SessionAnswer> {
     const call: RetriedCall<OperationResponse> = {
       kind: isIdempotent(operation) ? "idempotent" : kind,
-      // A session treats an idempotent write as a write: it must not send duplicates that the retry loop cannot count.
+      // Pass an idempotent write to the session as a plain write, so that the session does not resend it without the
+      // retry loop counting the attempt.
       attempt: (endpoint, limitMs, stop) => endpoint.operate(operation, kind, limitMs, stop),
       header: (response) => response.header,
     };
@@ -292,7 +293,7 @@ export class Runner implements DirectCallOwner, Operator {
     }
   }
 
-  /** Runs a read whose attempts the caller makes, such as a long poll, with failover. */
+  /** Runs a read with failover, using the caller's function for each attempt. Long polls use this. */
   open<Opened extends { readonly header: SessionHeader | null }>(
     name: string,
     options: CallOptions,

@@ -3,7 +3,7 @@ import { QuorateError } from "../error.ts";
 import { classifyFailure } from "../classify-failure.ts";
 import { status } from "../status.ts";
 
-/** Callers assume that these reasons mean that nothing changed, without checking the outcome. */
+/** Error reasons from which callers conclude that nothing changed, without checking the error's outcome. */
 const machineReasons: ReadonlySet<string> = new Set(["REJECTED_BY_TRANSITION", "TRANSITION_FAILED"]);
 
 /**
@@ -22,7 +22,10 @@ export class SentAttempts {
       answer.kind !== "refused" || classifyFailure(answer.error, "write", "").error.outcome !== "not-applied";
   }
 
-  /** The error for the caller, given the one that ended the retries. */
+  /**
+   * Returns the error to report to the caller: the last attempt's error, adjusted for earlier attempts that may have
+   * been applied.
+   */
   finalError(name: string, error: QuorateError): QuorateError {
     // A rejection that is recorded under the idempotency key is the result of every attempt.
     if (error.metadata["recorded"] === "true") return error;

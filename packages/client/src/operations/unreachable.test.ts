@@ -7,7 +7,7 @@ import { connectTo, rejectionOf } from "../harness.test-support.ts";
 beforeEach(useEventLoopClock);
 
 // Node.js rounds timers to whole milliseconds, so a timer can fire just before performance.now() reaches the deadline.
-it("reports UNREACHABLE when the timer of the last connection attempt fires early", async () => {
+it("an operation fails with UNREACHABLE even if the timer of its last connection attempt fires early", async () => {
   const connected = vi.spyOn(Endpoint.prototype, "connected").mockResolvedValueOnce("failed").mockResolvedValue("late");
   onTestFinished(() => connected.mockRestore());
   const error = await rejectionOf(connectTo([await unusedUrl()], { timeoutMs: 200 }).get("k"));

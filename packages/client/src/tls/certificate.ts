@@ -101,7 +101,10 @@ export function lacksUsage(certificate: X509Certificate, use: keyof typeof usage
   return keyUsage?.includes(usageIds[use]) === false;
 }
 
-/** OpenSSL reports one code for the key usage and the extended key usage of every certificate in the chain. */
+/**
+ * Explains a key usage error. OpenSSL reports the same code for the key usage and the extended key usage of any
+ * certificate in the chain.
+ */
 function explainWrongKeyUsage(certificate: X509Certificate, use: keyof typeof usageIds): string {
   if (lacksUsage(certificate, use)) return `its extended key usage lacks ${use}`;
   const issuers = `its issuer ${commonNameOf(certificate.issuer)} or of a CA above it`;

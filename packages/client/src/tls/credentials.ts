@@ -105,7 +105,10 @@ export function pairOf(cert: Pem, key: Pem): Pair {
   return requireUsable({ certificate, origin: cert.origin, chain, key: pkcs8 });
 }
 
-/** OpenSSL rejects weak keys and signatures only when it loads them, and does not name the file. */
+/**
+ * Loads the pair into OpenSSL to detect weak keys and signatures early. OpenSSL rejects them only on loading, and its
+ * error does not name the file.
+ */
 function requireUsable(pair: Pair): Pair {
   const { certificate, origin, chain, key } = pair;
   try {

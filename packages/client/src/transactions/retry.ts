@@ -8,8 +8,8 @@ import { sleep, waitWithTimeout } from "../wait.ts";
 import type { OnceOptions } from "../operations/idempotency.ts";
 
 /**
- * The maximum backoff before a function runs again. The backoff is at most the duration of the last run, and shrinks
- * with each conflict, so that a transaction that has lost often goes next.
+ * The maximum backoff before a transaction function is retried. The backoff is at most the duration of the last run and
+ * shrinks with each conflict, which favours transactions that have conflicted often.
  */
 const backoffMsMax = 250;
 
@@ -17,8 +17,8 @@ const backoffMsMax = 250;
 const currentRun = new AsyncLocalStorage<{ readonly operator: Operator; isOver: boolean }>();
 
 /**
- * The result of one run. `changed` means that its reads are out of date and it must run again. `isRefreshed`
- * means that the next run has the current values, which a backoff would only let go stale.
+ * The result of one run of a transaction function. `changed` means that its reads are stale and it must be retried.
+ * `isRefreshed` means that the current values are already cached, so a backoff would only let them go stale.
  */
 export type RunResult<Result> =
   | { readonly kind: "done"; readonly result: Result }

@@ -62,7 +62,7 @@ type Execute = Omit<TxnStep & { readonly kind: "execute" }, "moment"> & { moment
 /** The reads and writes of one run on one key or instance. */
 interface RegisterAccess {
   readonly name: Pick<TxnComparison, "key" | "machine" | "id">;
-  /** The operation that reads it. */
+  /** The transaction operation that reads the key or instance. */
   readonly readStep: TxnStep & { readonly kind: "get" | "readState" };
   /** The revision at the first read. Empty if the key or instance did not exist. */
   readRevision: string | undefined;
@@ -103,7 +103,7 @@ export class TransactionRun implements Transaction {
     }));
   }
 
-  /** Whether every value that the run read belongs to the atomic read with which it started. */
+  /** Whether every value that this run read came from the snapshot that was cached before it started. */
   get isSnapshot(): boolean {
     return this.readSet.every(({ name, readRevision }) => {
       const cached = this.cache.get(cacheKeyOf(name));

@@ -8,7 +8,7 @@ interface Request {
 }
 
 describe("a transaction function", () => {
-  it("releases its reservation if it ends without a commit", async () => {
+  it("releases the keys that a node reserved for it if it ends without a commit", async () => {
     const [node] = await startFakeNodes(1);
     const validations: Request[] = [];
     node.on["Txn"] = (request: Request) => {

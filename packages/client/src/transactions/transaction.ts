@@ -33,7 +33,7 @@ export async function runTransaction<Result>(
   let [runs, id] = [0, ""];
   // The duration of the fastest request so far, as an estimate of the round trip to the node.
   let fastestMs: number | undefined;
-  /** The last request, if it left a reservation at the node. */
+  /** The last request, if it caused the node to reserve the transaction's keys. */
   let reserving: Txn<TxnStep> | undefined;
   const runOnce = async (attempt: RunContext): Promise<RunResult<Result>> => {
     // After a conflict, the node reserves the transaction's keys, so that older transactions commit first.
@@ -59,7 +59,8 @@ export async function runTransaction<Result>(
     const ended = await runAndCommit(run, send, attempt, act);
     if (ended.kind === "done") return ended;
     cache = run.toReadCache(ended.reread);
-    // Commits of one key are not routed to one node, so only a backoff keeps the nodes from preempting each other.
+    // Single-key commits can be proposed by different nodes, so only a backoff keeps their ballots from preempting each
+    // other.
     return { kind: "changed", isRefreshed: cache.size > 1 };
   };
   try {
@@ -80,7 +81,10 @@ function releaseReservation(operator: Operator, reserving: Txn<TxnStep>): void {
     .catch(() => undefined);
 }
 
-/** `reread` has the current values of the read set, or is empty if they are not known. */
+/**
+ * The result of one run of a transaction function. After a conflict, `reread` has the current values of the read set,
+ * or is empty if they are not known.
+ */
 type RunOutcome<Result> =
   | { readonly kind: "done"; readonly result: Result }
   | { readonly kind: "changed"; readonly reread: Validation["results"] };
@@ -97,7 +101,7 @@ async function runAndCommit<Result>(
   act: (transaction: Transaction) => Result | Promise<Result>,
 ): Promise<RunOutcome<Result>> {
   const acting = attempt.runCallback(() => act(run));
-  // The run ends on a timeout too, so that a function that is still running can do nothing more.
+  // End the run on a timeout too, so that a function that is still running cannot start further operations.
   await Promise.allSettled([acting]);
   await run.end();
   const acted = await acting;

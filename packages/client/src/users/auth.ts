@@ -118,13 +118,15 @@ const changeNames = [
   "revoke",
 ];
 
-/** Unknown properties that would add to a change, or restrict it. */
+/** Unknown properties that are rejected, because the caller may expect them to extend or restrict the change. */
 const significantChangeProperties = [
   ...significant.expiry,
   /^(add|delete|give|take|grant|revoke|user|role|perm|right|pref|key|machine)/,
 ];
 
-/** Protobuf encoding would silently drop unknown properties, and all changes but one. */
+/**
+ * Validates a change. Protobuf encoding would silently drop unknown properties, and keep only one of several changes.
+ */
 function requireChange(change: AuthChange): AuthChangeRequest {
   requireOnly(change, changeNames, significantChangeProperties);
   const request = change as AuthChangeRequest;

@@ -21,8 +21,8 @@ export class EventDeduplicator {
   private heldBack: Map<string, DeliverableEvent> | undefined;
   private isSynced = false;
   /**
-   * The last change of an incomplete group (R32). The event that ends the group may turn out to be a duplicate, and this
-   * change must then be delivered without `more`.
+   * The latest change of an incomplete atomic group of events (R32). It is withheld because the event that ends the
+   * group may be a duplicate, in which case this change is delivered without `more`.
    */
   private withheld: DeliverableEvent | undefined;
 
@@ -41,7 +41,10 @@ export class EventDeduplicator {
     return output;
   }
 
-  /** Whether the event belongs to the current values after a reset, which form one group with the earlier changes. */
+  /**
+   * Whether the event is one of the current values that a node resends after a reset. These are delivered atomically
+   * with the earlier changes.
+   */
   private isRelisting({ kind }: Told): boolean {
     return this.isSynced && (kind === "RESET" || this.heldBack !== undefined);
   }

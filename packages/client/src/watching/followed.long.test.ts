@@ -43,7 +43,7 @@ describe("client.follow when its endpoint starts serving a different cluster", l
 });
 
 describe("currentAt of a followed map", longTimeout, () => {
-  it("advances without changes, and not on heartbeats of a node without a quorum", async () => {
+  it("advances while no key changes, but not while the node lacks a quorum", async () => {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
     onTestFinished(() => void vi.useRealTimers());
     const [node] = await startFakeNodes(1);

@@ -68,7 +68,10 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
   private readonly listeners = new Set<(change: Change) => void>();
   private readonly startedAt: Date;
   private isReady = false;
-  /** The value of `currentAt` while a group is incomplete: the watch counts its changes as handled, but the map lacks them. */
+  /**
+   * The value of `currentAt` while an atomic group of changes is incomplete: the watch counts those changes as handled,
+   * but they are not in the map yet.
+   */
   private frozenAt: Date | undefined;
 
   constructor(startedAt: Date, watching: Watching<AnyEvent>) {
@@ -107,7 +110,10 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
   }
 
   private async consumeEvents(resolveReady: () => void): Promise<void> {
-    /** The last change of each key in the current group. The initial contents are one group. */
+    /**
+     * The last change of each key in the group of events that is applied atomically next. The initial contents are one
+     * group.
+     */
     const group = new Map<string, Change>();
     for await (const event of this.watching) {
       if (event.type !== "synced") group.set(nameOf(event), event);
@@ -124,7 +130,7 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
     }
   }
 
-  /** Updates the map synchronously, so that no caller sees part of a group (R32). */
+  /** Applies a group of changes synchronously, so that no caller sees part of a transaction (R32). */
   private apply(group: readonly Change[]): void {
     const changes = group.filter((change) => change.type === "put" || this.delete(nameOf(change)));
     for (const change of changes) if (change.type === "put") this.set(nameOf(change), mapValueOf(change));

@@ -7,7 +7,7 @@ function createEvent(kind: DeliverableEvent["kind"], key: string, revision: stri
   return { kind, key, revision, value: new Uint8Array(1), version: 1, position: "p" };
 }
 
-it("compaction delivers every initial value before SYNCED, even if the key has changed since", () => {
+it("a compacted watch queue delivers every initial value before SYNCED, even if the key has changed since", () => {
   const queue = new WatchEventQueue();
   queue.push(createEvent("PUT", "a", "1"));
   queue.push(createEvent("PUT", "b", "1"));

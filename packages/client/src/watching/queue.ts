@@ -53,7 +53,8 @@ export class WatchEventQueue {
       // Every initial value must be delivered before SYNCED, even if it has changed since.
       if (one.kind === "SYNCED") parts.push(new Map());
     }
-    // Compaction drops and reorders the events of transactions, so the remaining ones form one group (R32).
+    // Compaction drops and reorders the events of transactions, so the remaining events must be applied atomically as
+    // one group (R32).
     const hasGroups = this.isInGroup || unread.some(({ more }) => more);
     this.replaceEvents(parts.flatMap((part) => (hasGroups ? markAsOneGroup([...part.values()]) : [...part.values()])));
     this.bytes = this.events.reduce((sum, one) => sum + sizeOf(one), 0);

@@ -38,7 +38,10 @@ export interface Listener {
   readonly deadline: number;
   /** Whether any event has arrived. After that, the watch has no deadline. */
   readonly hasStarted: boolean;
-  /** Set by the source when it creates the watch or requests progress; cleared by the listener when the mark arrives. */
+  /**
+   * The SYNCED or PROGRESS event that is awaited. The source sets it when it creates the watch or requests progress,
+   * and the listener clears it when the event arrives.
+   */
   awaitedMark: AwaitedMark | undefined;
   receive(events: readonly Told[]): void;
   /** Returns undefined if the buffer has space. Otherwise returns a promise that resolves when it has. */
@@ -53,6 +56,6 @@ export interface Listener {
 export interface Source {
   add(listener: Listener): void;
   remove(listener: Listener): void;
-  /** Requests progress marks for a listener until it is removed. */
+  /** Periodically requests PROGRESS events for a listener until it is removed. */
   trackProgress(listener: Listener): void;
 }

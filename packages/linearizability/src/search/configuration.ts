@@ -2,22 +2,25 @@
 export interface Path<State> {
   readonly kind: "required" | "optional";
   readonly number: number;
-  /** The state it led to. */
+  /** The object's state after this operation. */
   readonly state: State;
   readonly before: Path<State> | undefined;
 }
 
-/** A partial linearization at a decision. It includes every required operation with a lower number. */
+/**
+ * A partial linearization, at the point where the search must place the next completed (required) operation. It
+ * includes every operation that returned earlier.
+ */
 export interface Configuration<State> {
   readonly state: State;
-  /** The required operations that were linearized before they returned, ascending. */
+  /** The numbers of the completed operations that were linearized ahead of their return, in ascending order. */
   readonly ahead: readonly number[];
-  /** The optional operations that took effect, ascending. */
+  /** The numbers of the operations with an unknown outcome that were linearized, in ascending order. */
   readonly spent: readonly number[];
   readonly path: Path<State> | undefined;
 }
 
-/** The configuration after one more required operation. */
+/** Returns the configuration after linearizing one more completed (required) operation. */
 export function withRequired<State>(from: Configuration<State>, number: number, state: State): Configuration<State> {
   const path = { kind: "required", number, state, before: from.path } as const;
   return { state, ahead: insertSorted(from.ahead, number), spent: from.spent, path };
@@ -34,13 +37,13 @@ export function withReadOnly<State>(from: Configuration<State>, numbers: readonl
   return { state: from.state, ahead, spent: from.spent, path };
 }
 
-/** The configuration after one more optional operation. */
+/** Returns the configuration after linearizing one more optional operation, whose outcome is unknown. */
 export function withOptional<State>(from: Configuration<State>, number: number, state: State): Configuration<State> {
   const path = { kind: "optional", number, state, before: from.path } as const;
   return { state, ahead: from.ahead, spent: insertSorted(from.spent, number), path };
 }
 
-/** Advances a configuration by `count` decisions, whose operations must already be linearized. */
+/** Advances a configuration past the returns of the next `count` operations, which must already be linearized. */
 export function advanceDecisions<State>(from: Configuration<State>, count: number): Configuration<State> {
   return { state: from.state, ahead: from.ahead.slice(count), spent: from.spent, path: from.path };
 }
@@ -58,8 +61,8 @@ export function contains(numbers: readonly number[], number: number): boolean {
 }
 
 /**
- * The configurations visited at one decision. Of two with the same state and linearized required operations, the one
- * that used fewer optional operations subsumes the other.
+ * The partial linearizations visited at one point of the search. Of two with the same state and the same completed
+ * operations, the one that used fewer operations of unknown outcome subsumes the other.
  */
 export class Visited {
   readonly #spent = new Map<string, (readonly number[])[]>();

@@ -3,9 +3,9 @@ import type { Model } from "../model.ts";
 
 /** The point at which every order fails: the operation that cannot be linearized, and the search state there. */
 export interface DeadEnd<State> {
-  /** The number of the required operation that cannot be linearized. All lower ones can. */
+  /** The index, in return order, of the operation that cannot be linearized. All earlier ones can. */
   readonly decision: number;
-  /** The order with the most required operations that was found. */
+  /** The longest valid order that was found, counting only completed operations. */
   readonly path: Path<State> | undefined;
   /** Up to 16 states that the object could have had when the operation was tried. */
   readonly states: readonly State[];
@@ -13,13 +13,13 @@ export interface DeadEnd<State> {
 
 const statesMax = 16;
 
-/** Tracks the furthest decision that a search has reached. */
+/** Tracks the furthest point in the history that a search has reached. */
 export class Furthest<State> {
   #decision = -1;
   #longest: Configuration<State> | undefined;
   #states: State[] = [];
 
-  /** Records a configuration from which a decision was tried. */
+  /** Records a partial linearization from which the search tried to place operation number `decision`. */
   record(decision: number, configuration: Configuration<State>): void {
     if (decision < this.#decision) return;
     if (decision > this.#decision) {

@@ -1,9 +1,10 @@
 import type { Schedule } from "./schedule.ts";
 
 /**
- * The required operations that are open at a decision: called but not yet returned. They are kept in two doubly linked
- * lists in call order, one for writes and one for reads. Decided operations are unlinked, and relinked in reverse on
- * backtracking, so the cost of a step does not grow with the length of the history.
+ * The completed operations that are in progress at the search's current point in the history: called but not yet
+ * returned. They are kept in two doubly linked lists in call order, one for writes and one for reads. Operations are
+ * unlinked as the search passes them, and relinked in reverse on backtracking, so the cost of a step does not grow with
+ * the length of the history.
  */
 export class OpenCalls {
   readonly #calls: Float64Array;
@@ -31,23 +32,26 @@ export class OpenCalls {
     }
   }
 
-  /** Updates the lists to hold the operations that are open at `decision`, which may be earlier or later. */
+  /**
+   * Updates the lists to hold the operations in progress when operation number `decision` returns. The search may move
+   * forwards or backwards.
+   */
   moveTo(decision: number): void {
     while (this.#decision < decision) this.#remove(this.#decision++);
     while (this.#decision > decision) this.#restore(--this.#decision);
   }
 
-  /** The first open operation that may change a state, in the order of the calls. */
+  /** Returns the earliest-called operation in progress that may change the state. */
   firstWrite(): number | undefined {
     return this.nextAfter(this.#end);
   }
 
-  /** The first open operation that changes nothing, in the order of the calls. */
+  /** Returns the earliest-called read-only operation in progress. */
   firstRead(): number | undefined {
     return this.nextAfter(this.#end + 1);
   }
 
-  /** The open operation of the same kind called after this one. */
+  /** Returns the next operation in the same list (reads or writes), in call order. */
   nextAfter(number: number): number | undefined {
     const next = this.#next[number] ?? this.#end;
     if (next >= this.#end) return undefined;

@@ -6,10 +6,10 @@ import { sameData } from "./same-data.ts";
 export interface Entry<Input, Output> {
   readonly operation: Operation<Input, Output>;
   readonly input: Input;
-  /** Undefined matches any output. */
+  /** The operation's output. Undefined matches any output. */
   readonly output: Output | undefined;
   readonly call: number;
-  /** Infinity if the operation may take effect at any time after its call, or never. */
+  /** The return time, or Infinity if the operation may take effect at any time after its call, or never. */
   readonly return: number;
 }
 
@@ -25,9 +25,13 @@ export interface Schedule<Input, Output> {
   readonly readOnly: readonly boolean[];
   /** The numbers of the required operations, sorted by call time. */
   readonly callOrder: readonly number[];
-  /** How many optional operations were called by decision `d`. */
+  /**
+   * For each completed operation, the number of operations with an unknown outcome that were called before it returned.
+   */
   readonly optionalCount: readonly number[];
-  /** For each optional operation, the previous one with the same input and output, or -1. */
+  /**
+   * For each operation with an unknown outcome, the index of the previous one with the same input and output, or -1.
+   */
   readonly previousDuplicate: readonly number[];
 }
 
@@ -57,7 +61,7 @@ export function scheduleOf<State, Input, Output>(
   };
 }
 
-/** Orders by call. */
+/** Compares two operations by call time. */
 export function byCall(a: { readonly call: number }, b: { readonly call: number }): number {
   return a.call - b.call;
 }
@@ -95,7 +99,7 @@ function findPreviousDuplicates<Input, Output>(optional: readonly Entry<Input, O
   });
 }
 
-/** A coarse grouping. Inputs in the same bucket are still compared. */
+/** Returns a coarse hash key for an input. Inputs with the same key are still compared in full. */
 function bucketOf(input: unknown): string | undefined {
   try {
     return JSON.stringify(input);

@@ -112,14 +112,17 @@ class Search<State, Input, Output> {
     return count;
   }
 
-  /** Pushes a backtracking point for a decision, unless this configuration is known to be a dead end. */
+  /**
+   * Pushes a backtracking point for placing operation number `decision`, unless this configuration is known to be a
+   * dead end.
+   */
   #pushFrame(decision: number, configuration: Configuration<State>): void {
     const visited = this.#visited.get(decision);
     if (visited !== undefined && !visited.add(this.#keyOf(configuration), configuration)) return;
     this.#frames.push({ decision, queue: [configuration], head: 0, successors: undefined, optionalHead: 0 });
   }
 
-  /** Returns the next alternative of the latest decision that has one. */
+  /** Returns the next untried alternative of the most recent backtracking point that has one. */
   #next(): Next<State> | undefined {
     for (let frame = this.#frames.at(-1); frame !== undefined; frame = this.#frames.at(-1)) {
       this.#openCalls.moveTo(frame.decision);
@@ -153,7 +156,7 @@ class Search<State, Input, Output> {
     }
   }
 
-  /** Linearizes the decision's operation at this point, if possible. */
+  /** Linearizes operation number `decision` next, if the model allows it. */
   #linearizeDecision(decision: number, from: Configuration<State>): Configuration<State>[] {
     if (from.ahead[0] === decision) return [advanceDecisions(from, 1)];
     if (this.#schedule.readOnly[decision]) return [];
@@ -176,7 +179,7 @@ class Search<State, Input, Output> {
     }
   }
 
-  /** Queues the configurations that result from one more optional operation. */
+  /** Queues the configurations that result from linearizing one more operation with an unknown outcome. */
   #expandOptional(frame: Frame<State>, from: Configuration<State>): void {
     const { optional, optionalCount, previousDuplicate } = this.#schedule;
     const count = optionalCount[frame.decision] ?? 0;
@@ -196,7 +199,8 @@ class Search<State, Input, Output> {
     if (visited === undefined) {
       visited = new Visited(this.#charge);
       this.#visited.set(frame.decision, visited);
-      // Recorded lazily: most decisions are never revisited, so their configurations need no key.
+      // Mark the frame's first configuration as visited only now: most frames are never revisited, so computing its key
+      // earlier would be wasted.
       const [entered] = frame.queue;
       if (entered !== undefined) visited.add(this.#keyOf(entered), entered);
     }

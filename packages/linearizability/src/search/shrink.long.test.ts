@@ -17,7 +17,7 @@ const entries = [
 ].map(entryOf);
 const stuck = entries.at(-1)!;
 
-describe("shrink", () => {
+describe("counterexample shrinking", () => {
   it("removes operations that do not contribute to the violation", () => {
     const bounds = { stepsPerAttempt: 1000, stepsMax: 10_000 };
     expect(shrink(registerModel<number>(0), { entries, stuck, states: [3] }, bounds)).toEqual({

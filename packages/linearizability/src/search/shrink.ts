@@ -11,7 +11,10 @@ export interface ShrinkBounds {
 /** Entries that cannot be linearized. */
 export interface Contradiction<State, Input, Output> {
   readonly entries: readonly Entry<Input, Output>[];
-  /** The entry that cannot be linearized. It is never relaxed: without its output, the entries can be linearized. */
+  /**
+   * The entry that cannot be linearized. It is never treated as unknown, because without its output the entries can be
+   * linearized.
+   */
   readonly stuck: Entry<Input, Output>;
   /** The states that the object could have had when `stuck` was tried. */
   readonly states: readonly State[];
@@ -43,7 +46,10 @@ class Shrinker<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #contradiction: Contradiction<State, Input, Output>;
   readonly #bounds: ShrinkBounds;
-  /** The entries that are not relaxed, in call order, excluding the stuck one. */
+  /**
+   * The entries that keep their recorded output and return time, in call order, excluding the one that cannot be
+   * linearized.
+   */
   #fixed: Set<Entry<Input, Output>>;
   #steps = 0;
   #isMinimal = true;
@@ -65,7 +71,8 @@ class Shrinker<State, Input, Output> {
   }
 
   run(): ShrinkResult<Input, Output> {
-    // Relax reads first: that makes the search cheaper, and a write explains a violation better than another read.
+    // Drop the constraints of reads first: that makes the search cheaper, and a write explains a violation better than
+    // another read.
     this.#relaxEntries([...this.#fixed].filter((entry) => this.#isReadOnly(entry)));
     this.#tryLikelySubset();
     this.#relaxEntries([...this.#fixed].filter((entry) => !this.#isReadOnly(entry)));
@@ -73,12 +80,12 @@ class Shrinker<State, Input, Output> {
   }
 
   /**
-   * Most violations involve only the stuck operation, the writes that could explain its output, and the last write
-   * before it. Trying that set first is much faster than bisecting many writes.
+   * Most violations involve only the non-linearizable operation, the writes that could explain its output, and the last
+   * write before it. Trying that set first is much faster than bisecting many writes.
    */
   #tryLikelySubset(): void {
     const { size } = this.#fixed;
-    // The search tries every pair of relaxed writes, so its cost is quadratic.
+    // The search tries every pair of the writes that are treated as unknown, so its cost is quadratic.
     if (2 * size ** 2 > this.#bounds.stepsPerAttempt) return;
     const isKept = (entry: Entry<Input, Output>) => this.#isReadOnly(entry) || this.#couldExplain(entry);
     const certain = [...this.#fixed].filter(isKept);
@@ -109,7 +116,10 @@ class Shrinker<State, Input, Output> {
     }
   }
 
-  /** Checks whether the violation remains if all entries except `kept` and the stuck one are relaxed. */
+  /**
+   * Checks whether the violation remains if all entries except `kept` and the non-linearizable one are treated as
+   * having unknown outcomes.
+   */
   #checkSubset(kept: ReadonlySet<Entry<Input, Output>>): "contradiction" | "order" | "undecided" | "no budget" {
     const { entries, stuck } = this.#contradiction;
     const { stepsPerAttempt, stepsMax } = this.#bounds;
@@ -123,7 +133,7 @@ class Shrinker<State, Input, Output> {
     return result.kind === "ordered" ? "order" : "undecided";
   }
 
-  /** Whether an operation leads from a possible state to one in which the stuck operation is valid. */
+  /** Whether an operation leads from a possible state to one in which the non-linearizable operation would be valid. */
   #couldExplain({ input }: Entry<Input, Output>): boolean {
     const { stuck, states } = this.#contradiction;
     const { step } = this.#model;

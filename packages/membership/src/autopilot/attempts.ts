@@ -4,12 +4,15 @@ import type { AutopilotAttempt, AutopilotView } from "./types.ts";
 
 const backoffMsMax = 15 * 60_000;
 
-/** An attempt that has not reached its joint configuration in this time has failed. Its probes take 5 s at most. */
+/**
+ * A membership change started by autopilot counts as failed if it has not reached its joint configuration within this
+ * time. Its initial probes take at most 5 s.
+ */
 const startMsMax = 15_000;
 
 /**
- * Derives the outcome of a running attempt from the configuration, because its coordinator may have crashed or been
- * removed before it could record one.
+ * Derives the outcome of an autopilot membership change from the current configuration, because its coordinator may
+ * have crashed or been removed before it could record one.
  */
 export function attemptOutcomeOf(
   { action: { add, remove }, epoch }: AutopilotAttempt,
@@ -29,7 +32,10 @@ export function candidateBackoffMs({ attempts, settings }: AutopilotView, node: 
   return remainingBackoffMs(own, Math.min(settings.replaceAfterMs, 10_000));
 }
 
-/** Returns how long any action must wait after consecutive failures, whose cause may not be the standby. */
+/**
+ * Returns how long autopilot must wait before any membership change after consecutive failures, because their cause may
+ * not be the standby.
+ */
 export function clusterBackoffMs({ attempts }: AutopilotView): number {
   return remainingBackoffMs(attempts, 250);
 }

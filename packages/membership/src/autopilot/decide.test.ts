@@ -171,7 +171,7 @@ describe("autopilot decisions", () => {
     expect(request.target.map(({ node }) => node)).toEqual(["n1", "n2", "s1"]);
   });
 
-  it("derives an attempt's outcome from the configuration if its coordinator recorded none", () => {
+  it("infers whether a membership change succeeded from the configuration if its coordinator recorded no outcome", () => {
     const attempt = { ...failedAttempt("s1", 0), outcome: "running" } as const;
     const [before, after] = [viewOf(three, []).configuration, viewOf(["n1", "s1"], []).configuration];
     expect(attemptOutcomeOf(attempt, before, 1_000)).toBe("running");

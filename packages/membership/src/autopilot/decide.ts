@@ -21,8 +21,8 @@ export function decideAutopilot(view: AutopilotView): AutopilotDecision {
 }
 
 /**
- * Returns the request for an action that was decided in `configuration`. It applies to that epoch only, and commits only
- * a newcomer that has all data (G4).
+ * Builds the membership change request for an autopilot action decided in `configuration`. The request is valid only in
+ * that epoch, and commits only once the new member has all data (G4).
  */
 export function autopilotRequestOf({ add, remove }: AutopilotAction, configuration: Configuration): ChangeRequest {
   const remaining = decidersOf(configuration).filter(({ store }) => store !== remove?.store);
@@ -62,7 +62,8 @@ function planNextAction(view: AutopilotView, members: readonly Member[]): Autopi
 
   const swap = findZoneSpreadSwap(view, members);
   if (swap === undefined) return { state: "idle", reason: voters.length > target ? "above-target" : "healthy" };
-  // A zone that has just recovered may fail again.
+  // Delay the swap until the standby has been reachable for long enough, because a zone that has just recovered may
+  // fail again.
   const steadyMs = Math.min(view.settledMs, nodeHealthOf(view, swap.add.store).forMs);
   return postponeFor(settings.replaceAfterMs - steadyMs, "rate-limited", {
     state: "ready",
@@ -76,7 +77,8 @@ function planRemoval(view: AutopilotView, remove: Member, shrinks: boolean): Aut
   const health = nodeHealthOf(view, remove.store);
   const isLeaving = view.leaving.includes(remove.store);
   if (health.state !== "unreachable" && !isLeaving) return undefined;
-  // A sole voter has the only current copy, and any change that keeps its suspended peer must restore that peer first.
+  // While a voter is suspended, only that voter may be removed. The active voter has the only current copy, and any
+  // change that keeps the suspended voter must restore it first.
   if (suspendedIn(configuration) !== undefined && remove.role !== "suspended") return undefined;
 
   const cause = isLeaving ? "leaving" : "dead";
@@ -84,7 +86,8 @@ function planRemoval(view: AutopilotView, remove: Member, shrinks: boolean): Aut
   const decision: AutopilotDecision = shrinks
     ? { state: "ready", next: { cause: "shrink", remove } }
     : planPromotion(view, remaining, { cause, remove });
-  // A sole voter cannot hand over before its suspended peer is replaced, and would leave with the only copy.
+  // Replace a suspended voter without delay if the active voter is leaving, because the active voter has the only
+  // current copy and cannot leave until then.
   const blocksHandover = remove.role === "suspended" && remaining.some(({ store }) => view.leaving.includes(store));
   if (isLeaving || blocksHandover) return decision;
   const waitMs = settings.replaceAfterMs - health.forMs;
@@ -101,7 +104,8 @@ function checkClusterHealth(view: AutopilotView, members: readonly Member[]): Au
   if (members.some(({ role }, index) => role === "witness" && states[index] === "unreachable")) {
     return { state: "blocked", reason: "witness-unreachable" };
   }
-  // Replacing the member would copy the same data to a disk that may be no larger, so an operator decides.
+  // Do not replace a member whose disk is full: that would copy the same data to a disk that may be no larger. An
+  // operator must decide.
   if (members.some(({ store }) => view.full?.includes(store))) return { state: "blocked", reason: "disk-full" };
   if (states.every((state) => state === "unknown")) return { state: "waiting", reason: "observing" };
   const isConnected = members.every((from) =>
@@ -121,7 +125,10 @@ function planGrowth(view: AutopilotView, members: readonly Member[], needsTwo: b
   return { state: "blocked", reason: "too-few-standbys", next: decision.next };
 }
 
-/** Completes an action with the best standby. Without one, the action waits: a voter is never simply removed (G5). */
+/**
+ * Selects the best standby to promote for an action. If there is none, the action waits: a voter is never removed
+ * without a replacement (G5).
+ */
 function planPromotion(view: AutopilotView, remaining: readonly Member[], next: AutopilotAction): AutopilotDecision {
   const [add] = rankCandidates(view, remaining);
   if (add !== undefined) return { state: "ready", next: { ...next, add } };

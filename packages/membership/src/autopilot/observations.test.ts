@@ -5,8 +5,8 @@ import { type Observation, recordSurvey } from "./observations.ts";
 const [observer, target] = ["n1", "n3"] as [StoreId, StoreId];
 
 /**
- * Returns the target's recorded downtime after surveys with a timeout of 1 s. Each survey is given by its time, and by
- * default fails to reach the target.
+ * Returns the downtime recorded for a store after rounds of health probes with a 1 s timeout. Each round is given by
+ * its time, and by default fails to reach the store.
  */
 function downtimeAfter(
   ...surveys: readonly (number | { atMs: number; process?: string; isReached?: true })[]
@@ -20,17 +20,17 @@ function downtimeAfter(
   return observations[0]?.contacts.get(target)?.forMs;
 }
 
-it("counts a store's downtime from the first failed probe, and resets it on any response", () => {
+it("autopilot counts a store's downtime from the first failed probe, and resets it on any response", () => {
   expect(downtimeAfter(0, 1_000, 2_000)).toBe(2_000);
   expect(downtimeAfter(0, 1_000, { atMs: 2_000, isReached: true }, 3_000, 4_000)).toBe(1_000);
 });
 
-it("counts at most one probe timeout of downtime per survey", () => {
+it("autopilot counts at most one probe timeout of downtime per round of probes", () => {
   expect(downtimeAfter(0, 3_000, 6_000)).toBe(2_000);
   expect(downtimeAfter(0, 100, 200)).toBe(200);
 });
 
-it("resets a store's downtime after the observer was paused", () => {
+it("autopilot resets a store's downtime after the probing member was paused", () => {
   expect(downtimeAfter(0, 1_000, 2_000, 60_000, 61_000)).toBe(1_000);
 });
 

@@ -2,18 +2,21 @@ import { type StoreId, majority } from "@quorate/synod";
 import type { Configuration } from "../configuration.ts";
 import { decidersOf } from "../roles.ts";
 
-/** The result of one member's probes in one survey. */
+/**
+ * The results of one member's health probes in one survey, which is a round in which every member probes the other
+ * nodes.
+ */
 export interface SurveyReport {
   readonly observer: StoreId;
-  /** Identifies the observer's process, so that a restart is noticed. */
+  /** The process id of the probing member, used to detect its restarts. */
   readonly process: string;
-  /** Whether each probed store answered within the survey's timeout. */
+  /** For each probed store, whether it responded within the probe timeout. */
   readonly reached: ReadonlyMap<StoreId, boolean>;
   /** The probed stores, including the observer's own, whose disks are full. */
   readonly full?: readonly StoreId[];
 }
 
-/** How long an observer has continuously reached, or failed to reach, a store. */
+/** How long a probing member has continuously reached, or failed to reach, a store. */
 interface Contact {
   readonly isReachable: boolean;
   readonly forMs: number;
@@ -23,7 +26,7 @@ interface Contact {
 export interface Observation {
   readonly observer: StoreId;
   readonly process: string;
-  /** The time of its latest report, on the clock of the voter that runs the surveys. */
+  /** The time of the member's latest report, on the clock of the voter that collects the reports. */
   readonly atMs: number;
   readonly contacts: ReadonlyMap<StoreId, Contact>;
 }
@@ -34,15 +37,15 @@ export interface NodeHealth {
   readonly forMs: number;
 }
 
-/** Returns the interval between surveys, which is also the timeout of their probes. */
+/** Returns the interval between rounds of health probes, which is also the timeout of each probe. */
 export function surveyIntervalMs(replaceAfterMs: number): number {
   return Math.min(1_000, Math.ceil(replaceAfterMs / 4));
 }
 
 /**
- * Adds the reports of one survey to the observations (G6). A failed probe counts for at most its timeout, so time in
- * which an observer was not probing never counts as downtime. The count restarts if the observer restarts, or if
- * several of its reports are missing, because the store may have recovered in the meantime.
+ * Adds the reports of one round of health probes to the observations (G6). A failed probe counts for at most its
+ * timeout, so time in which a member was not probing never counts as downtime. The count restarts if the probing member
+ * restarts, or if several of its reports are missing, because the store may have recovered in the meantime.
  */
 export function recordSurvey(
   observations: readonly Observation[],

@@ -42,7 +42,7 @@ export function findPromotionObstacle(
  * A witness counts, because the cluster must not lose it together with a voter.
  */
 export function rankCandidates(view: AutopilotView, remaining: readonly Member[]): readonly Candidate[] {
-  // A standby without a zone may be in any zone, so it ranks behind one in an empty zone.
+  // A standby without a zone could be in any zone, so it ranks behind a standby in a zone that has no members.
   const zoneSizeOf = ({ zone }: Candidate): number =>
     countMembersInZone(view, remaining, zone) + (zone === undefined ? 0.5 : 0);
   return view.candidates
@@ -50,7 +50,7 @@ export function rankCandidates(view: AutopilotView, remaining: readonly Member[]
     .toSorted((a, b) => zoneSizeOf(a) - zoneSizeOf(b) || compareByCodePoint(a.node, b.node));
 }
 
-/** Returns the voters, those in the most crowded zone first. */
+/** Returns the voters, sorted so that those in the zone with the most members come first. */
 export function rankVoters(view: AutopilotView, members: readonly Member[]): readonly Member[] {
   const zoneSizeOf = ({ node }: Member): number => countMembersInZone(view, members, view.zones.get(node));
   return members

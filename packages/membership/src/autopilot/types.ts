@@ -2,7 +2,7 @@ import type { StoreId } from "@quorate/synod";
 import type { Configuration, Member, NodeId } from "../configuration.ts";
 import type { Observation } from "./observations.ts";
 
-/** What the operator asked autopilot to do. */
+/** The operator's settings for autopilot, which replaces failed voters automatically. */
 export interface AutopilotSettings {
   /** The target number of voters. */
   readonly voters: number;
@@ -19,9 +19,9 @@ export interface AutopilotSettings {
 /** A standby that autopilot may promote. */
 export interface Candidate extends Pick<Member, "node" | "store" | "address"> {
   readonly zone?: string | undefined;
-  /** The names of the state machines that it runs. */
+  /** The names of the state machines that the standby has loaded. */
   readonly machines: readonly string[];
-  /** Whether it was started with the option that forbids its promotion. */
+  /** Whether the standby was started with the option that forbids its promotion. */
   readonly neverPromote?: boolean | undefined;
 }
 
@@ -51,11 +51,14 @@ export interface AutopilotView {
   readonly machines: readonly string[];
   /** The members that are leaving permanently. */
   readonly leaving: readonly StoreId[];
-  /** The members and standbys whose disks were full in the latest survey. */
+  /** The members and standbys whose disks were full in the latest round of health probes. */
   readonly full?: readonly StoreId[];
-  /** The observations of the members that reported in the latest survey. */
+  /** The observations of the members that reported in the latest round of health probes. */
   readonly observations: readonly Observation[];
-  /** The recent attempts, oldest first, each with the time since it got its outcome. */
+  /**
+   * The membership changes that autopilot started recently, oldest first, each with the time since its outcome was
+   * recorded.
+   */
   readonly attempts: readonly (AutopilotAttempt & { readonly ageMs: number })[];
   /** The time since a member was last added or removed. */
   readonly settledMs: number;
@@ -63,13 +66,13 @@ export interface AutopilotView {
 
 /** Why autopilot does not act now. */
 export type AutopilotReason =
-  /** The voters are as the settings require. */
+  /** The voters match the settings, so there is nothing to do. */
   | "healthy"
   /** An operator added voters beyond the target. */
   | "above-target"
   | "paused"
   | "change-in-progress"
-  /** No majority has reported yet, or not on every standby. */
+  /** A majority of the members has not yet reported health probes, or their reports do not yet cover every standby. */
   | "observing"
   /** A voter is unreachable, but not yet for `replaceAfterMs`. */
   | "voter-unreachable"
@@ -93,6 +96,6 @@ export type AutopilotDecision =
       readonly reason: AutopilotReason;
       /** The action that is running or planned. It has no `add` if it lacks a standby. */
       readonly next?: AutopilotAction | undefined;
-      /** The remaining time, if it is known. */
+      /** How much longer autopilot will wait, if that is known. */
       readonly waitMs?: number;
     };

@@ -31,7 +31,9 @@ export function candidateOf(node: TestNode): Candidate {
   return { ...identityOf(node), zone: node.zone, machines: [] };
 }
 
-/** The view of a cluster that has been settled for a long time, with a target of three voters. */
+/**
+ * Builds autopilot's view of a cluster whose members have not changed for a long time, with a target of three voters.
+ */
 export function viewOf(
   memberList: readonly (string | TestNode)[],
   standbyList: readonly (string | TestNode)[],

@@ -91,7 +91,7 @@ function acknowledgeBatch(store: string, batch: number, ...refused: string[]): v
 }
 
 describe("bulk copy catch-up", () => {
-  it("requests values from the local store and digests from the rest of a minimal old majority", () => {
+  it("requests values from the local store, and only keys and ballots from the other stores of a minimal old majority", () => {
     beginCatchUp("1 2 3", "1 2 3 4");
     expect(takeEffects("scan")).toEqual(["values @s1", "digest @s2"]);
     expect(stepName(state)).toBe("reconfig-list");
@@ -109,7 +109,7 @@ describe("bulk copy catch-up", () => {
     expect(progressOf(state)).toMatchObject({ keysDone: 2, keysTotal: 5, bytesDone: 22 });
   });
 
-  it("does not count a remaining store that lacks keys until it acknowledges them (R6)", () => {
+  it("does not count an existing member that lacks keys towards the new majority until it acknowledges their copies (R6)", () => {
     beginCatchUp("1 2 3", "1 2 4");
     sendScanPage("1", "a b", { values: true });
     sendScanPage("2", "a");
@@ -148,7 +148,7 @@ describe("bulk copy catch-up", () => {
     expect(progressOf(state)).toMatchObject({ keysDone: 2 });
   });
 
-  it("runs an identity round for a key that appears only in a digest, and copies the others", () => {
+  it("rewrites a key with a Paxos round if no scanned page has its value, and copies the other keys", () => {
     beginCatchUp("1 2 3", "1 2 3 4");
     sendScanPage("1", "a", { values: true });
     sendScanPage("2", "a b");
@@ -179,7 +179,7 @@ describe("unacknowledged copy batches", () => {
     expect(batchSendTimesUntil(40_000)).toEqual(new Map([["0: a@s2", times]]));
   });
 
-  it("give the next batch a slightly shorter retry interval than their own, but at least retryMs", () => {
+  it("cause the next batch to start with a slightly shorter retry interval than theirs, but at least retryMs", () => {
     beginCatchUp("1", "1 2", noRateLimit);
     sendScanPage("1", "a", { values: true, end: "a" });
     batchSendTimesUntil(2_000);
@@ -193,7 +193,7 @@ describe("unacknowledged copy batches", () => {
   });
 });
 
-describe("identity rounds during a bulk copy", () => {
+describe("Paxos rounds that rewrite keys which a bulk copy cannot copy", () => {
   const keys = Array.from({ length: 1_000 }, (_, index) => `k${String(index).padStart(4, "0")}`);
   let running: Set<string>;
 
@@ -210,7 +210,7 @@ describe("identity rounds during a bulk copy", () => {
   beforeEach(() => {
     running = new Set();
     beginCatchUp("1 2 3", "1 2 3 4");
-    // The keys appear only in a digest, so each needs an identity round.
+    // The keys appear only in a page without values, so each must be rewritten by a Paxos round.
     sendScanPage("1", "", { values: true });
     sendScanPage("2", keys.join(" "));
     collectRounds();

@@ -15,16 +15,18 @@ import { majorityOfVoters, votersIn } from "../roles.ts";
 import { isValidScanPage, mergeScanPages } from "./merge.ts";
 import { lastResponseTimeMs } from "./failure-detector.ts";
 
-/** The maximum number of batches in flight. Those that arrive during a sync are committed together. */
+/**
+ * The maximum number of copy batches in flight. A store commits the batches that arrive during a disk sync together.
+ */
 const batchesMax = 4;
 
-/** Scanning pauses while this many keys wait for an identity round. */
+/** Scanning pauses while this many keys wait to be rewritten by a Paxos round. */
 const roundsMax = 4 * copyKeysMax;
 
 /**
- * Starts a catch-up by copying, from the first key (R9). Values from a majority of the old voters are merged (R6) and
- * written to the new voters (R7). Keys that cannot be copied get an identity round. A witness takes no part, and a
- * suspended voter supplies no values (W7).
+ * Starts copying data to the new members, from the first key (R9). Values from a majority of the old voters are merged
+ * (R6) and written to the new voters (R7). Keys that cannot be copied are rewritten by a Paxos round instead. A witness
+ * takes no part, and a suspended voter supplies no values (W7).
  */
 export function beginBulkCopy({ nowMs }: ChangeState, stage: InJoint): InJoint {
   const task: BulkCopy = {
@@ -98,7 +100,10 @@ function handleScanned(stage: InJoint, task: BulkCopy, event: EventOf<"scanned">
   return { ...stage, keysTotal, task: { ...task, slow, pages: new Map(task.pages).set(store, page) } };
 }
 
-/** Keys that a store rejected need an identity round, because it may have overwritten the only scanned copy (R7). */
+/**
+ * Handles a store's acknowledgement of a copy batch. Keys that the store rejected must be rewritten by a Paxos round,
+ * because it may have overwritten the only scanned copy (R7).
+ */
 function handleFilled(task: BulkCopy, store: StoreId, number: number, refused: readonly string[]): BulkCopy {
   const batch = task.batches.find((each) => each.number === number);
   if (batch === undefined || batch.holders.has(store)) return task;
@@ -221,7 +226,7 @@ function scanEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readon
   const isLate = state.nowMs - task.pagesSinceMs >= state.limits.retryMs;
   const targets = isLate ? storesIn(votersIn(configuration.old)) : selected;
   return targets.flatMap((store): Effect[] => {
-    // One page with values is enough. If its store does not answer, ask the others.
+    // Only one store needs to return values. If it does not respond in time, request values from the other stores too.
     const values = !hasValues && (isLate || store === selected[0]);
     const has = pages.get(store);
     if (has !== undefined && !(values && has.values === undefined)) return [];

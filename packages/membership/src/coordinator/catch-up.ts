@@ -11,7 +11,7 @@ export const copyKeysMax = 256;
 type Listing = JointTask & { readonly kind: "list" };
 type Copying = JointTask & { readonly kind: "copy" };
 
-/** Starts an epoch's catch-up from the first key (R9). */
+/** Starts bringing the new members up to date by rewriting every key in a Paxos round, from the first key (R9). */
 export function beginCatchUp(stage: InJoint): InJoint {
   return { ...stage, keysDone: 0, task: startListing(undefined) };
 }

@@ -40,7 +40,7 @@ export interface Probing {
   readonly entries: readonly PlanEntry[];
   /** The cluster's id. */
   readonly cluster: string;
-  /** The base version of frames and records that new members must use. */
+  /** The base version of the wire and storage formats that new members must use. */
   readonly version: number;
   /** Whether the change ends after the probe, because it is a dry run or the members are already as requested. */
   readonly probesOnly: boolean;
@@ -81,7 +81,7 @@ export interface CopyBatch {
   readonly lacking: ReadonlyMap<StoreId, Copies>;
   /** The stores in the new set that have the entire batch on disk (R6). */
   readonly holders: ReadonlySet<StoreId>;
-  /** The number of keys that a store rejected. Each needs an identity round. */
+  /** The number of keys whose copy a store rejected. Each must be rewritten by a Paxos round. */
   readonly refused: number;
   /** When the batch was created. */
   readonly sinceMs: number;
@@ -92,7 +92,9 @@ export interface BulkCopy {
   readonly kind: "fill";
   /** The key after which the current or next range starts. */
   readonly cursor: string | undefined;
-  /** Each store's page for that range, or undefined if the range has not been requested yet. */
+  /**
+   * Each store's page for the key range that starts at `cursor`, or undefined if the range has not been requested yet.
+   */
   readonly pages: ReadonlyMap<StoreId, ScanPage> | undefined;
   /** When the current range was requested. */
   readonly pagesSinceMs: number;
@@ -102,9 +104,9 @@ export interface BulkCopy {
   readonly slow: ReadonlySet<StoreId>;
   /** The batches in flight. */
   readonly batches: readonly CopyBatch[];
-  /** The keys whose identity round is still pending. */
+  /** The keys that could not be copied and still have to be rewritten by a Paxos round. */
   readonly rounds: ReadonlySet<string>;
-  /** The number of identity rounds, both pending and finished. */
+  /** The number of Paxos rounds for keys that could not be copied, both pending and finished. */
   readonly roundsTotal: number;
   /** The earliest time at which the rate limits allow the next range to be scanned. */
   readonly notBeforeMs: number;
@@ -135,7 +137,7 @@ export type JointTask =
       /** The keys of the range that are still to be copied, in order. */
       readonly waiting: readonly string[];
       readonly copying: ReadonlySet<string>;
-      /** The initial size of `copying`. */
+      /** The number of keys that `copying` held when the batch started. */
       readonly batch: number;
     }
   | BulkCopy
@@ -179,7 +181,7 @@ export interface Leaving extends CatchUpCounters {
   readonly kind: "leaving";
   /** The joint configuration that is ending. */
   readonly joint: Joint;
-  /** Its chosen successor. */
+  /** The chosen successor of the joint configuration. */
   readonly link: StableEntry;
   /** The reason for the abort, or undefined if the change was committed. */
   readonly aborted: string | undefined;
@@ -236,7 +238,7 @@ export interface Upgrading {
   readonly next: Stable;
   /** Whether this is a dry run, which ends after the members have reported their levels. */
   readonly asksOnly: boolean;
-  /** The current step. */
+  /** The current step of the upgrade. */
   readonly task: UpgradeTask;
   /** When the current step began. */
   readonly sinceMs: number;
@@ -348,7 +350,7 @@ export function inFlightBatchNumbers({ stage }: ChangeState): readonly number[] 
   return stage.kind === "joint" && stage.task.kind === "fill" ? stage.task.batches.map(({ number }) => number) : [];
 }
 
-/** Returns the task that follows a complete catch-up. */
+/** Returns the task that commits the change, which starts once all data has been copied. */
 export function beginCommitting({ nowMs }: Pick<ChangeState, "nowMs">): Committing {
   return { kind: "commit", answered: new Set(), sinceMs: nowMs };
 }

@@ -66,7 +66,8 @@ class CoordinatorChecker {
   #coordinators = 0;
   #joint: Joint | undefined;
   #emittedMs = new Map<string, number>();
-  // The events that the current coordinator has received. Its successor starts without them (R9).
+  // The events that the current coordinator has received. A coordinator that takes over after a crash starts without
+  // them (R9).
   #pages: (readonly [store: StoreId, after: string | undefined, page: Page])[] = [];
   #copied = new Set<string>();
   #installed = new Set<StoreId>();

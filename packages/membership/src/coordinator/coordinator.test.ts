@@ -123,7 +123,7 @@ describe("successful membership change", () => {
   });
 });
 
-describe("request for the current members", () => {
+describe("a change request that lists the current members", () => {
   it("succeeds only once a majority has adopted the current configuration", async () => {
     const cluster = createCluster("1 2 3", "");
     for (const name of ["2", "3"]) cluster.store(name).epoch = 6;
@@ -146,7 +146,7 @@ describe("request for the current members", () => {
   });
 });
 
-describe("membership change that leaves the configuration unchanged", () => {
+describe("a membership change that ends before its joint configuration is chosen", () => {
   it("is rejected with MEMBER_UNREACHABLE if a joining node does not respond", async () => {
     const cluster = createCluster("1 2 3", "4");
     cluster.store("4").isUp = false;

@@ -33,7 +33,7 @@ export interface ChangeStep {
   readonly effects: readonly Effect[];
 }
 
-/** A catch-up by copying requests more identity rounds each time this many have finished. */
+/** A bulk copy requests more Paxos rounds, for keys that it cannot copy, each time this many have finished. */
 const roundsPerRefill = copyKeysMax / 4;
 
 /** A new batch's first retry interval, as a fraction of the longest one among the batches in flight. */
@@ -61,7 +61,7 @@ export interface BeginChange extends CoordinatorOptions {
   readonly request: ChangeRequest;
   /** The cluster's id. */
   readonly cluster: string;
-  /** The base version of frames and records that new members must use. */
+  /** The base version of the wire and storage formats that new members must use. */
   readonly version: number;
 }
 

@@ -9,7 +9,8 @@ import { concurrentChangeRejection, finishChange, finishOvertaken, rejectChange,
 export function stepEntering(state: ChangeState, stage: Entering, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
-      // The proposal may already have been accepted, so the register must be consulted.
+      // The joint configuration may already have been accepted, so read the configuration register before reporting an
+      // abort.
       return { ...stage, aborting: true };
     case "decided":
       return handleDecided(state, stage, event.link);
@@ -19,8 +20,8 @@ export function stepEntering(state: ChangeState, stage: Entering, event: ChangeE
 }
 
 /**
- * Ends with an unknown outcome on a timeout (R16). If the joint configuration was chosen, another member finishes or
- * aborts the change (R9).
+ * Ends the change with an unknown outcome if the proposal times out (R16). If the joint configuration was chosen,
+ * another member finishes or aborts the change (R9).
  */
 export function advanceEntering(state: ChangeState, stage: Entering): ChangeStage {
   if (state.nowMs - stage.sinceMs < state.limits.reachMs) return stage;

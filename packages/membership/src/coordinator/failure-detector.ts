@@ -76,7 +76,7 @@ function detectLostFaultTolerance(state: ChangeState, stage: InJoint): string | 
     : `because ${formatNodes(missing)} did not answer, and ${noFaultToleranceMessage}`;
 }
 
-/** Describes the condition that requires `allowDegraded` (R31). */
+/** The error text for a change that would leave no fault tolerance, and therefore requires `allowDegraded` (R31). */
 export const noFaultToleranceMessage = "after the change, one more failure would cost the cluster its quorum";
 
 /** Returns the latest time since which a majority of `members` has responded. */

@@ -26,7 +26,10 @@ export const limits: ChangeLimits = {
 
 export const cluster = "c1";
 
-/** `1` is node n1 with store s1 at http://n1; `2b` is node n2 with store s2b; `3@url` is n3 with s3 at url. */
+/**
+ * Parses a member: `1` is node n1 with store s1 at http://n1; `2b` is node n2 with store s2b; `3@url` is n3 with s3 at
+ * url.
+ */
 export function member(name: string): Member {
   const [short = "", address] = name.split("@");
   const node = `n${short.replace(/[a-z]$/, "")}` as NodeId;

@@ -112,7 +112,10 @@ function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
   }
 }
 
-/** An abort may be requested during a commit, because the configuration register decides between them. */
+/**
+ * Returns the task that follows an abort request. An abort is allowed even while the commit is being proposed, because
+ * the configuration register chooses only one of the two.
+ */
 function taskAfterAbortRequest(task: JointTask, reason: string): JointTask {
   const abort = abortReason(task) ?? reason;
   return task.kind === "consult" ? { kind: "consult", abort } : { kind: "abort", reason: abort };
@@ -155,7 +158,10 @@ function handleHeartbeatResponse(stage: InJoint, { store, phase }: EventOf<"reac
   return { ...stage, task: { ...task, answered: new Set(task.answered).add(store) } };
 }
 
-/** Requires a majority of both sets, and the coordinator itself, whose next rounds run in the joint configuration. */
+/**
+ * Whether a majority of both member sets has adopted the joint configuration. The coordinator's own store must have
+ * too, because its next rounds run in that configuration.
+ */
 function isAdoptedByQuorum({ self }: ChangeState, { link, adopted }: InJoint): boolean {
   const { configuration } = link;
   const includesSelf = adopted.has(self) || findMember(configuration, self) === undefined;

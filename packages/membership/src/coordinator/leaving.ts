@@ -56,14 +56,15 @@ export function beginLeaving(
   };
 }
 
-/** Handles one event in the leaving stage. */
+/** Handles one event while the configuration that ends the joint phase is distributed to the members. */
 export function stepLeaving(stage: Leaving, event: ChangeEvent): Leaving {
   if (event.kind !== "installed" && event.kind !== "adopted") return stage;
   if (findMember(stage.joint, event.store) === undefined) return stage;
   const installed = new Set(stage.installed).add(event.store);
   if (event.kind === "installed") return { ...stage, installed };
   if (event.epoch < stage.link.configuration.epoch) return stage;
-  // Adoption writes the register too, in the same batch (R3).
+  // A store that adopts the configuration also writes it to its configuration register in the same batch, so it counts
+  // as installed too (R3).
   return { ...stage, installed, adopted: new Set(stage.adopted).add(event.store) };
 }
 

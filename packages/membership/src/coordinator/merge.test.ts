@@ -44,7 +44,7 @@ describe("merging scan pages by highest ballot (R6)", () => {
     expect(result).toMatchObject({ copies: "a3 b2 c1", lacking: ["s1: ", "s2: a3 b2", "s3: a3 c1"], rounds: [] });
   });
 
-  it("schedules an identity round for a key whose highest ballot appears only in a digest", () => {
+  it("schedules a Paxos round for a key whose highest ballot appears only in a page without values", () => {
     const result = mergeAndDescribe({ s1: parsePage("a1 b2"), s2: parsePage("a3 b2 c1", undefined, digest) });
     expect(result).toMatchObject({ copies: "b2", lacking: ["s1: ", "s2: "], rounds: ["a", "c"] });
   });
@@ -83,7 +83,7 @@ describe("scan page validation", () => {
     expect(isValidScanPage(wrong, after, 7)).toBe(false);
   });
 
-  it("accepts empty pages, digests, and ballots of the current epoch", () => {
+  it("accepts empty pages, pages without values, and ballots of the current epoch", () => {
     for (const sound of [parsePage("b1 c2@7"), parsePage("", "b"), parsePage("b1", "c", digest), parsePage("")]) {
       expect(isValidScanPage(sound, "a", 7)).toBe(true);
     }

@@ -10,7 +10,7 @@ export interface MergedRange {
   readonly copies: Copies;
   /** For each scanned store, the copies that it lacks. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
-  /** The keys whose highest ballot appeared only in digests. They need an identity round. */
+  /** The keys whose highest ballot appeared only in pages without values. They must be rewritten by a Paxos round. */
   readonly rounds: readonly string[];
   /** The approximate size of the keys and values in `copies`. */
   readonly bytes: number;

@@ -19,7 +19,7 @@ export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEve
     case "abort":
       return finishUnchanged(state, stage.current);
     case "decided": {
-      // A failover invalidates the plan. The host plans the request again.
+      // A failover to a single voter invalidates the plan, so reject the change. The host then plans the request again.
       const { configuration } = event.link;
       const isLater = configuration.epoch > stage.current.configuration.epoch;
       return isLater && suspendedIn(configuration) !== undefined

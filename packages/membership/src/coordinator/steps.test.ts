@@ -50,7 +50,7 @@ function copiedKeysIn(effects: readonly Effect[]): readonly (readonly string[])[
   return effects.flatMap((effect) => (effect.kind === "copy" ? [effect.keys] : []));
 }
 
-describe("catch-up by identity rounds (R5)", () => {
+describe("catching up new members by rewriting each key in a Paxos round (R5)", () => {
   it("starts only after majorities of both sets and the coordinator have adopted the joint configuration", () => {
     expect(stepName(resumeAdoptedBy("1 2").state)).toBe("reconfig-adopt-joint");
     expect(stepName(resumeAdoptedBy("2 3 4").state)).toBe("reconfig-adopt-joint");
@@ -63,7 +63,7 @@ describe("catch-up by identity rounds (R5)", () => {
     expect(copiedKeysIn(step.effects)).toEqual([["a", "b", "c", "d"]]);
   });
 
-  it("copies all listed keys if every page is its store's last", () => {
+  it("copies all listed keys if every store has returned its last page", () => {
     const step = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "3", { keys: ["b"] }), "2", { keys: ["a", "c"] });
     expect(copiedKeysIn(step.effects)).toEqual([["a", "b", "c"]]);
   });

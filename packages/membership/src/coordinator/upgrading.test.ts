@@ -105,7 +105,7 @@ describe("format level upgrade (R26)", () => {
     const joint = enterJoint(cluster.register.configuration, members("1 2"), "j8" as ConfigurationId);
     const second = runUntilProposal().send({ kind: "decided", link: { configuration: joint, ballot: ballot(7, 1) } });
     expect(second.result).toMatchObject({ kind: "refused", refusal: { reason: "RECONFIG_IN_PROGRESS" } });
-    // This epoch may have come after the level was raised.
+    // The level may have been raised before this later epoch, so the outcome is unknown.
     const later = { configuration: leaveJoint(joint, "s9" as ConfigurationId), ballot: ballot(8, 1) };
     expect(runUntilProposal().send({ kind: "decided", link: later }).result).toMatchObject({ kind: "unknown" });
   });

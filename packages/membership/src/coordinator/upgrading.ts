@@ -40,7 +40,8 @@ export function stepUpgrading(state: ChangeState, stage: Upgrading, event: Chang
   const { task, current } = stage;
   switch (event.kind) {
     case "abort": {
-      // A round for the new epoch may already have been sent. It is harmless, so the upgrade continues.
+      // Ignore an abort request once the new configuration may have been proposed. The upgrade is harmless, so it
+      // continues.
       if (task.kind === "decide" || task.kind === "adopt") return stage;
       const detail = `aborted on request; the format level stays ${levelOf(current.configuration)}`;
       return finishedStage({ kind: "aborted", link: current, detail }, { ...progressOf(state), phase: "ABORTED" });
@@ -168,7 +169,7 @@ function handleDecided(
 ): ChangeStage {
   const { current, next, task } = stage;
   if (task.kind === "adopt" || configuration.epoch <= current.configuration.epoch) return stage;
-  // Our own configuration, or the same upgrade by another coordinator.
+  // The upgrade succeeded if this coordinator's configuration was chosen, or the same upgrade by another coordinator.
   const hasTargetLevel = levelOf(configuration) >= levelOf(next);
   if (configuration.kind === "stable" && isValidSuccessor(current.configuration, configuration) && hasTargetLevel) {
     const link = { configuration, ballot };

@@ -55,7 +55,7 @@ async function readStored(key: string): Promise<unknown> {
   return (await test.store.get([key]))[0];
 }
 
-describe("R7: a catch-up copy from an older epoch", () => {
+describe("R7: a value copied to a new member, with a ballot from an older epoch", () => {
   it("is stored despite a higher promise, and does not lower the promise", async () => {
     await send({ kind: "prepare", key: "k", ballot: ballotOf(50) }, test.first);
     await adoptJoint();
@@ -78,7 +78,7 @@ describe("R7: a catch-up copy from an older epoch", () => {
     expect(await readStored("k")).toMatchObject({ accepted: ballotOf(7), value: other });
   });
 
-  it("is stored below the floor, which becomes the register's promise", async () => {
+  it("is stored even below the store-wide minimum promise, which becomes the register's promise", async () => {
     await send({ kind: "accept", key: "k", ballot: ballotOf(20), value: tombstone, next: undefined }, test.first);
     await send({ kind: "collect", key: "k", ballot: ballotOf(20) }, test.first);
     await adoptJoint();
@@ -87,7 +87,7 @@ describe("R7: a catch-up copy from an older epoch", () => {
   });
 });
 
-describe("R7: a catch-up copy from the current epoch", () => {
+describe("R7: a value copied to a new member, with a ballot from the current epoch", () => {
   it("is rejected by a higher promise, without affecting the other keys of the request (C6)", async () => {
     await adoptJoint();
     await send({ kind: "prepare", key: "k", ballot: ballotOf(9, 2) });
@@ -110,7 +110,7 @@ describe("R7: a catch-up copy from the current epoch", () => {
   });
 });
 
-describe("a catch-up copy", () => {
+describe("a value copied to a new member during a membership change", () => {
   it("is written in one batch with the rest of its request, and acknowledged after the sync (R18)", async () => {
     await adoptJoint();
     const batches = test.store.batches.length;

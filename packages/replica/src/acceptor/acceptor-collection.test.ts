@@ -13,7 +13,8 @@ import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { configurationKey } from "../encoding/keys.ts";
 
-// Tests R14 on a single store: which registers it removes, when, and how it raises its floor.
+// Tests garbage collection (R14) on a single store: which registers it removes, when, and how it raises the minimum
+// promise that applies to absent keys.
 
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(3) });
 const live = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(3), version: 1, payload: Uint8Array.of(7) });
@@ -38,8 +39,8 @@ async function sendEach(test: TestHost & Awaited<ReturnType<typeof startMember>>
   return responses;
 }
 
-describe("R14: an acceptor that receives a collect request", () => {
-  it("removes the tombstone and persists the raised floor in one batch", async () => {
+describe("R14: an acceptor that is asked to garbage-collect a tombstone", () => {
+  it("removes the tombstone and persists the raised minimum promise for absent keys in one batch", async () => {
     const test = await startMember();
     const before = test.host.registers;
     await sendEach(test, accept(5, tombstone));
@@ -158,7 +159,7 @@ describe("R14: an acceptor that receives a collect request", () => {
     ]);
   });
 
-  it("keeps one floor for all keys, at the highest ballot that it removed", async () => {
+  it("keeps one minimum promise for all absent keys, at the highest ballot that it removed", async () => {
     const test = await startMember();
     const keys = ["a", "b", "c"];
     for (const [index, key] of keys.entries()) await sendEach(test, accept(5 + index, tombstone, key));
@@ -171,7 +172,7 @@ describe("R14: an acceptor that receives a collect request", () => {
 });
 
 describe("R14: registers that hold only a promise", () => {
-  it("are removed in one batch that raises the floor to the highest of their promises", async () => {
+  it("are removed in one batch that raises the minimum promise for absent keys to the highest of their promises", async () => {
     const test = await startMember();
     const before = test.host.registers;
     const keys = Array.from({ length: 20 }, (_, index) => `k${index}`);

@@ -105,7 +105,7 @@ describe("R18: group commit", () => {
     expect(test.store.batches.map(({ registers }) => registers.length)).toEqual([1, 10]);
   });
 
-  it("serves a read of a cached register synchronously while the pipeline is idle", async () => {
+  it("serves a read of a cached register synchronously while no batch is in progress", async () => {
     const test = await startMember();
     test.request(accept("key", 5), test.first);
     await test.clock.settle();
@@ -118,7 +118,7 @@ describe("R18: group commit", () => {
     expect(test.request({ kind: "read", key: "key" }, test.first)).toEqual([]);
   });
 
-  it("confirms only the last accepted ballot, and otherwise returns the stored value", async () => {
+  it("confirms a ballot only if it is the last accepted one, and otherwise returns the stored value", async () => {
     const test = await startMember();
     test.request(accept("key", 5), test.first);
     test.request(prepare("key", 7), test.first);
@@ -238,7 +238,7 @@ describe("a stopped AcceptorHost", () => {
 });
 
 describe("R4: adopting a configuration is a barrier", () => {
-  it("rejects requests of the old epoch after it, and of the new epoch before it", async () => {
+  it("rejects old-epoch requests queued after the adoption, and new-epoch requests queued before it", async () => {
     const test = await startMember();
     const release = test.store.block("write");
     const before = test.request(accept("a", 5), test.first);
@@ -258,7 +258,7 @@ describe("R4: adopting a configuration is a barrier", () => {
     expect(writtenKeys(test)).toEqual([["a", configurationKey, "d"]]);
   });
 
-  it("is acknowledged and reported locally only after it and all earlier batches are durable", async () => {
+  it("the adoption is acknowledged and reported locally only after its batch and all earlier ones are durable", async () => {
     const test = await startMember();
     const release = test.store.block("write");
     test.request(accept("a", 5), test.first);
@@ -333,7 +333,7 @@ describe("AcceptorHost limits", () => {
     expect(second).toMatchObject([{ page: { keys: ["b"], last: true } }]);
   });
 
-  it("tracks the durable batches of members only, and forgets removed members (R19)", async () => {
+  it("tracks the durable batch numbers that peers report only for members, and forgets removed members (R19)", async () => {
     const test = await startMember();
     const [b, nonMember] = [memberOf("b"), memberOf("stranger")];
     const process = "process-of-b" as ProposerId;

@@ -68,7 +68,7 @@ export interface AcceptorHostOptions extends Pick<BackupSnapshotsOptions, "mayBe
   ) => void;
 }
 
-/** The range cache may use 1/`rangesShare` of the register cache's memory. */
+/** The cache of listed key ranges may use 1/`rangesShare` of the register cache's memory. */
 const rangesShare = 4;
 
 /**
@@ -97,7 +97,10 @@ export class AcceptorHost {
   #durable: number;
   /** Whether this process has been allowed to vote in any configuration. */
   #hasVoted = false;
-  /** The members whose observed batch numbers for this store have been checked against its disk (R19). */
+  /**
+   * The members that have reported which of this store's batch numbers they have seen, and whose reports showed no
+   * rollback of its disk (R19).
+   */
   readonly #checkedBy = new Set<StoreId>();
   #registers: number;
 
@@ -128,7 +131,10 @@ export class AcceptorHost {
     this.#fence = new Fence(() => this.#state, mayVote, options.role);
   }
 
-  /** The state after all steps so far. Parts that are not durable yet have not been sent to anyone. */
+  /**
+   * The acceptor's state after all requests applied so far. Parts that are not durable yet have not been sent to any
+   * node.
+   */
   get state(): DurableState {
     return this.#state;
   }
@@ -195,20 +201,23 @@ export class AcceptorHost {
   registerOf(key: string): Promise<Register | undefined> {
     if (this.#cache.has(key)) return Promise.resolve(this.#cache.get(key));
     return new Promise((resolve) => {
-      // This resolves before the batch is durable. Other steps on this key can only come from a competing proposer, and
-      // they invalidate a promise that is recovered from this register.
+      // This resolves before the batch is durable, which is safe: other requests for this key can only come from a
+      // competing proposer, and they invalidate any promise that is recovered from this register.
       const step = (pending: PendingBatch) => resolve(pending.get(key));
       const abandon = () => resolve(undefined);
       this.#enqueue({ kind: "local", keys: [key], step, bytes: 0, abandon, bypassesCache: false });
     });
   }
 
-  /** Returns the highest durable batches that a store was seen to report. */
+  /** Returns the highest durable batch numbers that a peer's store has reported, by reporting process. */
   sightingsOf(store: StoreId): readonly Sighting[] {
     return this.#seen.sightingsOf(store);
   }
 
-  /** Records the durable batch that a store reported in a frame (R19). */
+  /**
+   * Records the durable batch number that a peer's store reported, so that a later rollback of its disk can be detected
+   * (R19).
+   */
   recordSighting(store: StoreId, sighting: Sighting): void {
     const configuration = adoptedConfiguration(this.#state);
     this.#seen.record(store, sighting, configuration);
@@ -233,7 +242,7 @@ export class AcceptorHost {
     if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes });
   }
 
-  /** Changes the store's identity durably, in the pipeline's order. */
+  /** Durably changes the store's identity record, in order with the queued requests. */
   updateIdentity(change: (identity: Identity) => Identity): Promise<void> {
     return this.#runLocalStep([], (pending) => {
       this.#state = { ...this.#state, identity: change(this.#state.identity) };
@@ -350,7 +359,8 @@ export class AcceptorHost {
       return pending.runDurableCallbacks();
     }
     const startedAt = clock.now();
-    // On a voter, these two records are only written along with other changes, never in a batch of their own (R19).
+    // Add the peers' batch numbers and this store's restart history if they are due. On a voter they are written only
+    // along with other changes, never in a batch of their own (R19).
     for (const due of [this.#seen.takeDue(), startHistory.takeDue()]) if (due !== undefined) pending.putMeta(due);
     this.#registers += pending.growth;
     if (pending.floor !== this.#state.floor) this.#state = { ...this.#state, floor: pending.floor };
@@ -385,7 +395,7 @@ export class AcceptorHost {
         this.#options.onAnnounce(body, from);
         return { kind: "announced" };
       case "follow":
-        // Keep the step order, so that a later adoption cancels the subscription (R4).
+        // Register the subscription in queue order, so that a configuration adopted after it cancels it (R4).
         pending.whenDurable(() => this.#options.onFollow(body, from, respond));
         return () => {};
       case "reserve":

@@ -22,7 +22,7 @@ const [self, b, c] = [memberOf("self"), memberOf("b"), memberOf("c")];
 const { first, joint, last } = growthHistory([b, c, self]);
 const next = changeTo(last, [b, self]);
 
-/** The same three epochs at level 3, where no gap can be crossed. */
+/** The same three epochs at format level 3, where a store cannot skip missing epochs. */
 const firstAtLevel3 = { ...first, configuration: initialConfiguration(b, first.configuration.id, 3) };
 const jointAtLevel3 = enterJoint(firstAtLevel3.configuration, [b, c, self], joint.configuration.id);
 const lastAtLevel3 = { ...last, configuration: leaveJoint(jointAtLevel3, last.configuration.id) };
@@ -172,12 +172,12 @@ describe("R3, R12: a store without a configuration", () => {
 
   const reservedBy = (former: StoreId) => stateOf([], { token: "t", list: [], former });
 
-  it("adopts a configuration that includes the store that reserved it, and clears the reservation", () => {
+  it("adopts a configuration that includes the node that reserved it for bootstrap, and clears the reservation", () => {
     const { state } = runAdoption(reservedBy(b.store), [joint]);
     expect(state.identity).toMatchObject({ cluster, reservation: undefined });
   });
 
-  it("rejects a configuration that lacks the store that reserved it", () => {
+  it("rejects a configuration that lacks the node that reserved it for bootstrap", () => {
     expect(runAdoption(reservedBy("store-other" as StoreId), [joint]).answer).toMatchObject({ why: "not-voting" });
   });
 });

@@ -109,7 +109,7 @@ function retirementAfter(state: DurableState, history: ConfigurationHistory): Re
   const wasMember = before.kind === "member" || before.kind === "forming";
   const [adopted, first] = [adoptedConfiguration(state), history[0]?.configuration];
   if (adopted !== undefined && first !== undefined && first.epoch > adopted.epoch) {
-    // After a jump, the store may have been removed by one of the skipped configurations (T3).
+    // If epochs were skipped, one of the skipped configurations may have removed this store (T3).
     const isIncluded = findMember(first, identity.store) !== undefined;
     if (!isIncluded || rejoinedAfter(first, identity.store, adopted.epoch)) return { removed: wasMember };
   }
@@ -119,7 +119,10 @@ function retirementAfter(state: DurableState, history: ConfigurationHistory): Re
 
 const knownLevels = `this release supports levels up to ${newestLevel}`;
 
-/** Handles a `note` request (R26). Releases that do not support the recorded level can no longer open the store. */
+/**
+ * Handles a request to record a format level durably (R26). Releases that do not support the recorded level can no
+ * longer open the store.
+ */
 export function handleFormatLevel(
   pending: PendingBatch,
   state: DurableState,

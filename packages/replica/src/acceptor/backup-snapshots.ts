@@ -13,7 +13,10 @@ export interface BackupSnapshotsOptions {
   readonly pageBytesMax: number;
   /** Whether the disk is low on space. An open snapshot uses more with every write. */
   readonly isFull: () => boolean;
-  /** Whether this node knows that data rounds may start (R25). */
+  /**
+   * Whether this node knows that all snapshotting stores have adopted the backup configuration, so that Paxos rounds on
+   * data may start (R25).
+   */
   readonly mayBegin: () => boolean;
   /** Returns the adopted epoch. */
   readonly epoch: () => number;
@@ -52,7 +55,8 @@ export class BackupSnapshots {
   readonly #options: BackupSnapshotsOptions;
   readonly #kept = new Map<number, OpenSnapshot>();
   /**
-   * The highest epoch that was released. A release can arrive before a lagging store adopts the backup configuration.
+   * The highest epoch whose snapshot a backup has released. The release can arrive before a lagging store adopts the
+   * backup configuration.
    */
   #releasedEpoch = 0;
   #cancelExpiryCheck: (() => void) | undefined;
@@ -67,7 +71,10 @@ export class BackupSnapshots {
     return this.#kept.size;
   }
 
-  /** Responds once the batch is durable, so that an adoption in the same batch has taken effect. */
+  /**
+   * Handles a backup request. Responds once the current batch is durable, so that a configuration adopted in the same
+   * batch has taken effect.
+   */
   vote(body: BackupRequest): Vote {
     const { mayBegin, epoch, onFailure } = this.#options;
     const requestEpoch = epoch();
@@ -113,7 +120,7 @@ export class BackupSnapshots {
       kind: "scan",
       after: skipReservedKeys(after),
       values: true,
-      // A store treats a limit below 1 as a bug in its own node, which would stop the process.
+      // Raise the limit to at least 1, because the store treats a lower limit as a local bug and stops the process.
       entriesMax: Math.max(1, entriesMax),
       ...(end === undefined ? {} : { end }),
       ...(sum === undefined ? {} : { sum }),
@@ -130,7 +137,7 @@ export class BackupSnapshots {
   #release(epoch: number): void {
     const kept = this.#kept.get(epoch);
     this.#kept.delete(epoch);
-    // The store reports any failure itself.
+    // Ignore errors in closing the snapshot, because the store reports them itself.
     void kept?.snapshot.close().catch(() => undefined);
   }
 

@@ -37,7 +37,7 @@ describe("a value that repair copies from another member", () => {
     expect(await offerCopy("k", ballotOf(21), tombstone)).toBe("taken");
   });
 
-  it("is rejected below a promise or the garbage collection floor, regardless of its epoch", async () => {
+  it("is rejected if its ballot is below the key's promise or the minimum promise left by garbage collection, regardless of its epoch", async () => {
     test.request({ kind: "prepare", key: "k", ballot: ballotOf(30) }, test.first);
     await test.clock.settle();
     expect(await offerCopy("k", ballotOf(29), live)).toBe("refused");

@@ -49,7 +49,10 @@ function checkCopiedBallot(reporters: Reporters, epoch: number, ballot: Ballot):
 export interface RepairResult {
   /** The number of copies that were newer than the stored value, and were written. */
   readonly taken: number;
-  /** The keys whose copy a promise or the floor rejected. Each needs an identity round. */
+  /**
+   * The keys whose copy was rejected by the key's promise or the store-wide minimum promise. Each must be rewritten by
+   * a Paxos round.
+   */
   readonly refused: readonly string[];
 }
 

@@ -78,7 +78,7 @@ describe("members whose disks are full", () => {
     const { cluster, disks } = await start(8);
     const n1 = cluster.node("n1");
     await cluster.put(n1, "key", "again");
-    // n1 still holds the promise of the next round, and its own store accepts.
+    // n1 still holds a promise for its next round, so it skips the prepare phase, and its own store accepts the delete.
     setFreeSpace(disks.slice(1), "none");
     const deleted = cluster.change(n1, "key", () => ({ kind: "delete", output: undefined }), 1_000);
     await expect(deleted).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });

@@ -66,7 +66,7 @@ function admittedRequests(store: StoreId, configuration: Configuration): readonl
   return [...data, ...membership].filter((body) => fence.check(header, body) === undefined);
 }
 
-describe("Fence roles", () => {
+describe("request admission by member role", () => {
   it.each<[string, StoreId, Configuration]>([
     ["a witness", w.store, pair],
     ["a witness in a joint configuration", w.store, returning],

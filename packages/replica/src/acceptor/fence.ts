@@ -11,7 +11,7 @@ import { type DurableState, adoptedConfiguration, stageOf } from "../encoding/du
 import type { ResponseBody, ControlBody, FencedBody, FrameHeader, Rejection } from "../api/frame.ts";
 import { configurationKey } from "../encoding/keys.ts";
 
-/** The base version of frames and records. Nodes with different versions cannot be in one cluster. */
+/** The base version of the wire and storage formats. Nodes with different versions cannot be in one cluster. */
 export const formatVersion = 2;
 
 /** The reason why a bootstrap that involves a witness is rejected. */
@@ -64,7 +64,7 @@ export class Fence {
       );
     }
     if (body.kind === "probe" || body.kind === "adopt") return undefined;
-    // A backup snapshot outlives its epoch (R25).
+    // Backup requests skip the epoch check, because a backup snapshot outlives its epoch (R25).
     if (body.kind === "cut" || body.kind === "release") return undefined;
     if (body.kind === "reserve") return this.#checkReservable(state);
     return this.#checkEpoch(state, header) ?? this.#checkRole(state, body);

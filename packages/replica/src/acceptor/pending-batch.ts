@@ -39,7 +39,7 @@ export class PendingBatch {
     this.#floor = floor;
   }
 
-  /** The store's promise floor, including the pending writes (R14). */
+  /** The minimum promise that applies to absent keys after garbage collection, including the pending writes (R14). */
   get floor(): Ballot {
     return this.#floor;
   }
@@ -74,12 +74,12 @@ export class PendingBatch {
     return cached;
   }
 
-  /** Returns a register together with the promise floor. */
+  /** Returns a register together with the store's minimum promise for absent keys. */
   slot(key: string): Slot {
     return { register: this.get(key), floor: this.#floor };
   }
 
-  /** Removes a register, and raises the promise floor to `floor` in the same batch (R14). */
+  /** Removes a register, and raises the minimum promise for absent keys to `floor` in the same batch (R14). */
   remove(key: string, floor: Ballot): void {
     this.put(key, undefined);
     this.#floor = floor;

@@ -8,7 +8,7 @@ import type { Observer } from "../api/ports.ts";
 export interface Reporters {
   /** Checks and tracks ballot counters. */
   readonly ballots: Ballots;
-  /** Receives the reports. */
+  /** Receives the events that report implausible ballots and invalid configurations. */
   readonly observe: Observer;
 }
 

@@ -19,16 +19,16 @@ export interface QueuedPeerRequest {
   readonly bytes: number;
 }
 
-/** A request from this process. Its batch delivers the result once that is durable. */
+/** A request from this process. Its result is delivered once its batch is durable. */
 export interface QueuedLocalRequest {
   readonly kind: "local";
-  /** The registers that the step needs in memory. */
+  /** The keys of the registers that must be loaded before the request runs. */
   readonly keys: readonly string[];
   readonly step: (pending: PendingBatch) => void;
   readonly bytes: number;
-  /** Called if the host stops before the step is durable. */
+  /** Called if the acceptor stops before the request's batch is durable. */
   readonly abandon: () => void;
-  /** Whether the step only stores copies, in which case its registers are not cached. */
+  /** Whether the request only stores values copied from other members, in which case its registers are not cached. */
   readonly bypassesCache: boolean;
 }
 
@@ -126,7 +126,7 @@ export async function loadRegisters(
   return { loaded: new Map(wanted.map((key, index) => [key, registers[index]])), uncached };
 }
 
-/** Responds to the requests of a batch. Local entries already got their results from their step. */
+/** Responds to the peer requests of a batch. Local requests deliver their results themselves. */
 export function respondToBatch(batch: readonly QueueEntry[], votes: readonly (Vote | void)[]): void {
   let index = 0;
   for (const entry of batch) {

@@ -5,13 +5,13 @@ import type { Sighting } from "../api/frame.ts";
 import { mayShareStart, startsMax } from "./start-history.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** The minimum interval at which the numbers are persisted along with a batch. */
+/** The minimum interval between writes of the peers' batch numbers, which are persisted along with another batch. */
 const persistMs = 1000;
 
 /**
- * The number of sightings kept per store: one for each start that the store records, and one for a process that it has
- * no record of because that process's batches were lost. The highest are kept, because processes whose batches all
- * survived reported lower numbers.
+ * The number of reported batch numbers kept per peer store: one for each process start that the store records, and one
+ * for a process that it has no record of because that process's batches were lost. The highest are kept, because
+ * processes whose batches all survived reported lower numbers.
  */
 const sightingsMax = startsMax + 1;
 
@@ -36,7 +36,7 @@ export class SeenBatches {
     return this.#seen.get(store) ?? [];
   }
 
-  /** Records a store's durable batch. Only members vote, so other stores are ignored. */
+  /** Records the durable batch number that a peer's store reported. Only members vote, so other stores are ignored. */
   record(store: StoreId, sighting: Sighting, configuration: Configuration | undefined): void {
     const known = this.sightingsOf(store);
     const { process, durable } = sighting;
@@ -74,12 +74,15 @@ export class SeenBatches {
     }
   }
 
-  /** Returns the record to add to the current batch, or undefined if it was persisted recently. */
+  /**
+   * Returns the metadata record of the peers' batch numbers to add to the current batch, or undefined if it was
+   * persisted recently.
+   */
   takeDue(): MetaEntry | undefined {
     return this.#clock.now() - this.#persistedAt < persistMs ? undefined : this.take();
   }
 
-  /** Returns the record, which the caller must write. */
+  /** Returns the metadata record of the peers' batch numbers, which the caller must write. */
   take(): MetaEntry {
     this.#persistedAt = this.#clock.now();
     this.#isDirty = false;

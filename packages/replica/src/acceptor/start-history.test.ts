@@ -45,7 +45,7 @@ class Disk {
 const isLost = (startHistory: StartHistory, process: ProposerId, durable: number) =>
   durable > startHistory.batchLimitOf(process);
 
-describe("R19: the first start after all members confirmed the store", () => {
+describe("R19: disk rollback detection in a store with no earlier process starts on record", () => {
   it("detects a lost batch of an earlier process, regardless of later writes", () => {
     const disk = new Disk();
     const startHistory = disk.open();
@@ -55,7 +55,7 @@ describe("R19: the first start after all members confirmed the store", () => {
     expect(isLost(startHistory, startHistory.process, disk.sequence)).toBe(false);
   });
 
-  it("remains the baseline for the next process, although the disk has more batches by then", () => {
+  it("keeps the first start as the baseline for the next process, although the disk has more batches by then", () => {
     const disk = new Disk();
     disk.write(disk.open(), 20);
     const next = disk.open();
@@ -64,8 +64,8 @@ describe("R19: the first start after all members confirmed the store", () => {
   });
 });
 
-describe("R19: a restarted process", () => {
-  it("accepts each predecessor's reported batches up to the batch that its successor found on disk", () => {
+describe("R19: disk rollback detection after a restart", () => {
+  it("reports no loss for a batch of an earlier process that the following process found on disk", () => {
     const disk = new Disk();
     const first = disk.open();
     disk.write(first, 5);
@@ -104,7 +104,7 @@ describe("R19: a restarted process", () => {
   });
 });
 
-describe("R19: after all members have confirmed the store", () => {
+describe("R19: after all other members have confirmed that the store lost no batches", () => {
   it("the next batch deletes the start record, and the next process begins a new history", () => {
     const disk = new Disk();
     const first = disk.open();
@@ -120,7 +120,7 @@ describe("R19: after all members have confirmed the store", () => {
     }
   });
 
-  it("later reports are still checked against the batch at which this process started", () => {
+  it("batch numbers that peers report later are still checked against the batch at which this process started", () => {
     const disk = new Disk();
     const startHistory = disk.open();
     startHistory.markConfirmed();

@@ -9,19 +9,23 @@ interface Start {
   readonly at: number;
 }
 
-/** The starts since all other members last confirmed this store's state, oldest first. */
+/** The process starts since all other members last confirmed that this store lost no batches, oldest first. */
 type Starts = readonly [Start, ...Start[]];
 
 const startsRecordName: MetaName = "opening";
 
-/** The number of starts that are recorded separately. All later ones share the last slot. */
+/** The number of process starts that are recorded separately. All later starts share the last entry. */
 export const startsMax = 8;
 
-/** The length of the id prefix common to the processes in the shared slot: 32 of their 96 random bits. */
+/**
+ * The length of the id prefix common to the processes that share the last entry of the history: 32 of their 96 random
+ * bits.
+ */
 const sharedLength = 8;
 
 /**
- * Whether two processes of a store may share a slot. If so, only the higher of their reported batches needs to be kept.
+ * Whether two processes of a store may share one entry of its start history. If so, only the higher of their reported
+ * batch numbers needs to be kept.
  */
 export function mayShareStart(one: ProposerId, other: ProposerId): boolean {
   return one.slice(0, sharedLength) === other.slice(0, sharedLength);
@@ -69,11 +73,14 @@ export class StartHistory {
     if (process === this.process) return Number.POSITIVE_INFINITY;
     const index = this.#starts.findIndex(({ name }) => process.startsWith(name));
     if (index < 0) return this.#starts[0].at;
-    // Processes in the shared slot are indistinguishable, so use the start of this process, the latest of them.
+    // Processes that share the last entry are indistinguishable, so use the start of this process, the latest of them.
     return this.#starts[index + 1]?.at ?? this.#at;
   }
 
-  /** Called once all other members have responded and none saw a missing batch. The record is then obsolete. */
+  /**
+   * Marks the start history as obsolete. Called once all other members have responded and none has seen a batch that
+   * this store lacks.
+   */
   markConfirmed(): void {
     this.#isDue = true;
   }

@@ -28,7 +28,7 @@ export interface StoreContext extends StoreRanges {
 const pageEntries = 256;
 const pagesMax = 3;
 
-/** The size of the first read, which shows how large the values are. */
+/** The number of keys in the first read of a fetch, which is used to estimate the size of the values. */
 const firstRead = 8;
 
 /** Serves a request from the store. */

@@ -89,7 +89,7 @@ function diskWith(member: Member, links: readonly ConfigurationEntry[], retained
 const addedTwice = historyOf(4, toggleMember(x), abort, backup, toggleMember(x), commit);
 const backups = historyOf(4, backup, backup, backup, backup);
 
-describe("T1 to T3: all configuration histories of up to seven epochs", () => {
+describe("T1 to T3: a store that skips epochs, in every configuration history of up to seven epochs", () => {
   function* histories(history: readonly ConfigurationEntry[]): Generator<readonly ConfigurationEntry[]> {
     yield history;
     const last = history.at(-1)?.configuration as Configuration;
@@ -118,7 +118,7 @@ describe("T1 to T3: all configuration histories of up to seven epochs", () => {
   });
 });
 
-describe("T2: retirement", () => {
+describe("T2: the retirement of a removed store", () => {
   it("persists across a restart after the configuration that caused it is truncated", () => {
     const disk = diskWith(x, addedTwice.slice(0, 2), 1);
     for (const link of addedTwice.slice(2)) disk.adopt([link]);
@@ -143,7 +143,7 @@ describe("T2: retirement", () => {
   });
 });
 
-describe("T3: a jump over missing configurations", () => {
+describe("T3: skipping over missing configurations", () => {
   it("is rejected by a store whose join was aborted, and retires it even if it was added again", () => {
     const disk = diskWith(x, addedTwice.slice(0, 2));
     expect(disk.adopt(addedTwice.slice(-1)).answer).toMatchObject({ kind: "refused", why: "not-voting" });
@@ -163,7 +163,7 @@ describe("T3: a jump over missing configurations", () => {
   });
 });
 
-describe("T4: truncation", () => {
+describe("T4: a store that truncates its configuration history", () => {
   it("keeps only the most recent configurations", () => {
     const disk = diskWith(a, backups.slice(0, 4), 3);
     expect(disk.epochs).toEqual([2, 3, 4]);
@@ -171,7 +171,7 @@ describe("T4: truncation", () => {
     expect(disk.epochs).toEqual([3, 4, 5]);
   });
 
-  it("writes the entry and the register of a jump, and deletes all older entries, in one batch", () => {
+  it("writes the new entry and the configuration register, and deletes all older entries, in one batch when it skips epochs", () => {
     const disk = diskWith(a, backups.slice(0, 2));
     const { answer, registers, level } = disk.adopt(backups.slice(-1));
     expect({ answer, level }).toEqual({ answer: { kind: "adopted", epoch: 5 }, level: 4 });
@@ -184,15 +184,15 @@ describe("T4: truncation", () => {
     ["an implausibly high ballot", (link) => ({ ...link, ballot: ballotOf(2 ** 52, 4) }), "absurd-counter"],
     ["an unknown level", (link) => ({ ...link, configuration: { ...link.configuration, level: 99 } }), "not-voting"],
     ["no `joined`", (link) => ({ ...link, configuration: { ...link.configuration, joined: [] } }), "wrong-epoch"],
-  ])("rejects a jump to a configuration with %s", (_, change, why) => {
+  ])("refuses to skip ahead to a configuration with %s", (_, change, why) => {
     const disk = diskWith(a, backups.slice(0, 2));
     expect(disk.adopt(backups.slice(-1).map(change)).answer).toMatchObject({ kind: "refused", why });
     expect(disk.epochs).toEqual([1, 2]);
   });
 });
 
-describe("T5: below format level 4", () => {
-  it("keeps all configurations and rejects a jump over a gap", () => {
+describe("T5: a store below format level 4", () => {
+  it("keeps its entire configuration history, and refuses to skip missing epochs", () => {
     const history = historyOf(3, backup, backup, backup, backup);
     const disk = diskWith(a, history.slice(0, 3), 1);
     expect(disk.adopt(history.slice(-1)).answer).toEqual({ kind: "refused", why: "behind", epoch: 3 });

@@ -4,7 +4,7 @@ import { type ScriptedMember, startScriptedMember } from "../test-support/script
 let node: ScriptedMember;
 afterEach(() => node.replica.close());
 
-it("rejects a request from a later protocol version, and serves the other requests of its frame", async () => {
+it("an acceptor rejects a request from a later protocol version, and serves the other requests in the same frame", async () => {
   node = await startScriptedMember();
   const responses = node.request(node.b, node.last, { kind: "read", key: "k" }, { unread: [7] });
   await node.clock.settle();

@@ -92,8 +92,8 @@ export function bytesOf(body: FencedBody | ControlBody): number {
 }
 
 /**
- * Handles an `install` of the current configuration or its successor (R10). The ballot may be from an earlier epoch,
- * because a configuration is chosen in the epoch before its own.
+ * Handles a request to write the current configuration or its successor to the configuration register (R10). The ballot
+ * may be from an earlier epoch, because a configuration is chosen in the epoch before its own.
  */
 function install(
   pending: PendingBatch,
@@ -122,15 +122,16 @@ export function installConfiguration(pending: PendingBatch, entry: Configuration
 }
 
 /**
- * Removes a tombstone (R14, step b), after the checks that synod cannot make: the configuration must be stable, and the
- * value must be a tombstone.
+ * Removes a tombstone (R14, step b), after the checks that the single-register Paxos code cannot make: the
+ * configuration must be stable, and the value must be a tombstone.
  */
 function collectTombstone(
   pending: PendingBatch,
   adopted: Configuration,
   { key, ballot }: Extract<RegisterBody, { readonly kind: "collect" }>,
 ): ResponseBody {
-  // While joint, a store of one set may lack a tombstone that all members of the other set accepted.
+  // In a joint configuration, a store of one member set may lack a tombstone that all members of the other set
+  // accepted.
   if (adopted.kind === "joint") {
     const detail = `garbage collection is paused during the membership change of epoch ${adopted.epoch}`;
     return { kind: "refused", why: "wrong-epoch", detail };

@@ -39,7 +39,7 @@ export type Decision<Output> =
  */
 export type Change<Output> = (current: Current | undefined) => Decision<Output>;
 
-/** The result of a change or a read, available once its round is chosen. */
+/** The result of a change or a read, available once its Paxos round has chosen a value. */
 export interface Applied<Output> {
   /** The output that the change returned. */
   readonly output: Output;

@@ -34,7 +34,7 @@ async function start(lateMs: { now: number }) {
 }
 
 describe("slow operation reports", () => {
-  it("cover only slow operations, and include each step's last responder", async () => {
+  it("are made only for slow operations, and name the last store to respond in each step", async () => {
     const late = { now: 0 };
     const { operations, steps } = await start(late);
     const a = cluster.node("a");
@@ -50,7 +50,7 @@ describe("slow operation reports", () => {
     expect(step?.silent).toHaveLength(1);
   });
 
-  it("cover failed operations, and list the members that did not respond", async () => {
+  it("are also made for a failed operation, and list the members that did not respond", async () => {
     const { operations, steps } = await start({ now: 0 });
     await cluster.put(cluster.node("a"), "k", "v");
     for (const name of ["b", "c"]) cluster.node(name).crash();

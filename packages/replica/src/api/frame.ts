@@ -28,22 +28,30 @@ export interface Frame {
   readonly cluster: string;
   /** The sender. */
   readonly from: FrameSource;
-  /** The destination store. Empty only for probes and reservations, whose sender does not know the store id yet. */
+  /**
+   * The destination store. Empty only in `probe` and `reserve` requests, whose sender does not know the store id yet.
+   */
   readonly to: StoreId | "";
   /** The epoch in which the messages were sent or answered, or 0 if the sender has no configuration. */
   readonly epoch: number;
   /** The id of the configuration of `epoch`, or an empty string if the sender has none. */
   readonly configuration: string;
-  /** The sequence number of the sender's last durable batch, or 0 if a restarted sender does not report it yet (R19). */
+  /**
+   * The sequence number of the sender's last durable write batch, or 0 if the sender has restarted and does not report
+   * it yet (R19).
+   */
   readonly durable: number;
   /**
-   * The durable batches that the sender has seen the destination store report. A store that restarted with fewer has
-   * lost data, and its process stops (R19).
+   * The highest durable batch sequence numbers that the destination store has reported to the sender. A store that
+   * restarted with a lower number has lost data, and its process stops (R19).
    */
   readonly seen: readonly Sighting[];
   /** Present while the sender's disk is too full to accept new data. */
   readonly isFull?: true;
-  /** Present while the sender is shutting down and requests that the other voter continue alone (W8). */
+  /**
+   * Present while the sender is shutting down and asks the other voter of a cluster with a witness to continue alone
+   * (W8).
+   */
   readonly isLeaving?: true;
   /** The sender's wall-clock time, included periodically (R24). */
   readonly wallMs?: number;
@@ -59,8 +67,8 @@ export interface Frame {
 }
 
 /**
- * The highest durable batch that one process reported for its store. Peers keep the highest few per store, each from a
- * different process, so that repeated restarts cannot hide a loss of data (R19).
+ * The highest durable batch sequence number that one process reported for its store. Peers keep the highest few per
+ * store, each from a different process, so that repeated restarts cannot hide a loss of data (R19).
  */
 export interface Sighting {
   /** The process that reported the batch. */
@@ -102,7 +110,7 @@ export interface PeerResponse {
 /** A request or a reply in the peer protocol. */
 export type Message = PeerRequest | PeerResponse;
 
-/** The requests that an acceptor processes only if the frame's epoch is its current one (R2). */
+/** The requests that an acceptor processes only if the frame's configuration epoch equals its own (R2). */
 export type FencedBody =
   | { readonly kind: "prepare"; readonly key: string; readonly ballot: Ballot }
   | {
@@ -148,13 +156,13 @@ export type FencedBody =
   /** Read the accepted ballots and values of these keys (R29). */
   | { readonly kind: "fetch"; readonly keys: readonly string[] }
   /**
-   * Subscribe to the ballots that the store accepts in a key range (R22). The subscription lapses unless it is renewed,
-   * about once a second. The latest range applies, and subsequent notifications carry its `number`.
+   * Subscribe to the ballots that the store accepts in a key range (R22). The subscription expires unless it is renewed
+   * about once a second. A renewal replaces the range, and later notifications carry its `number`.
    */
   | { readonly kind: "follow"; readonly from: string; readonly end: string | undefined; readonly number: number }
   | { readonly kind: "install"; readonly link: ConfigurationLink }
   | { readonly kind: "announce"; readonly progress: Progress }
-  /** Record a format level durably, before any configuration uses it (R26). */
+  /** Durably record a storage format level, before any configuration uses that level (R26). */
   | { readonly kind: "note"; readonly level: number }
   /**
    * Check whether the store has adopted the frame's configuration, and whether it has that configuration's backup
@@ -181,8 +189,8 @@ export type ControlBody =
   | { readonly kind: "release"; readonly epoch: number };
 
 /**
- * Operations on one key, forwarded to the node that probably holds the promise for its next round. They are applied in
- * order, all in one round or not at all. Their origin is the process that sends the frame.
+ * Operations on one key, forwarded to the node that probably holds the promise for the key's next Paxos round. They are
+ * applied in order, all in one round or not at all. The process that sends the frame is called their origin.
  */
 export interface ForwardBody {
   readonly kind: "forward";
@@ -196,7 +204,7 @@ export interface ForwardBody {
 
 /** One change or read in a {@link ForwardBody}. */
 export interface ForwardedOperation {
-  /** The sequence number that the origin assigned to the change, or 0 for a read. */
+  /** The sequence number that the forwarding process assigned to the change, or 0 for a read. */
   readonly number: number;
   /** The encoded {@link Command}, or undefined for a read. */
   readonly command: Uint8Array | undefined;
@@ -210,8 +218,8 @@ export type ForwardReply =
    */
   | { readonly kind: "attempted"; readonly ballot: Ballot; readonly answers: readonly ForwardedResult[] }
   /**
-   * A quorum accepted a value that records the operations as applied at `ballot`. `alone` is true if only their origin
-   * changed the key in the last two rounds.
+   * A quorum accepted a value that records the operations as applied at `ballot`. `alone` is true if no node but the
+   * forwarding one changed the key in the last two rounds.
    */
   | { readonly kind: "chosen"; readonly ballot: Ballot; readonly alone: boolean }
   /** The receiver will not attempt the operations, or has stopped attempting them. */
@@ -236,7 +244,7 @@ export type ForwardedOutput =
   | { readonly kind: "too-large"; readonly bytes: number }
   | { readonly kind: "threw"; readonly error: string };
 
-/** An application's request for the transaction coordinator. The replica does not interpret it. */
+/** An application's opaque request to the member that coordinates conflicting transactions. */
 export interface RelayBody {
   readonly kind: "relay";
   /** The only process that may serve the request. */
@@ -272,8 +280,8 @@ export type ResponseBody =
   | { readonly kind: "page"; readonly page: Page }
   | { readonly kind: "scanned"; readonly page: ScanPage }
   /**
-   * All copies were stored except those of the `refused` keys, which have a higher promise or value in the current
-   * epoch (R7).
+   * The store wrote all values of a `fill` request, except those of the `refused` keys, which have a higher promise or
+   * value in the current epoch (R7).
    */
   | { readonly kind: "filled"; readonly refused: readonly string[] }
   /** The compared range is identical on both stores. */
@@ -291,8 +299,8 @@ export type ResponseBody =
   /** The format level that the store has recorded, which may be higher than requested. */
   | { readonly kind: "noted"; readonly level: number }
   /**
-   * The store is in the request's epoch. `mayBegin` is true if its node knows that all stores in the backup snapshot
-   * have adopted that epoch. `isKept` is true if the store has its snapshot.
+   * The reply to `meet`: the store is in the request's epoch. `mayBegin` is true if its node knows that all stores in
+   * the backup snapshot have adopted that epoch. `isKept` is true if the store still has its snapshot.
    */
   | { readonly kind: "met"; readonly mayBegin: boolean; readonly isKept: boolean }
   | { readonly kind: "released" }
@@ -312,9 +320,9 @@ export interface AcceptNotification {
   readonly kind: "told";
   /** The `number` of the subscription. */
   readonly number: number;
-  /** The sequence number of the last batch before those covered. */
+  /** The sequence number of the last write batch before those that this notification covers. */
   readonly after: number;
-  /** The sequence number of the last batch covered. */
+  /** The sequence number of the last write batch that this notification covers. */
   readonly upTo: number;
   /** The keys for which a value was accepted. */
   readonly keys: readonly string[];
@@ -348,7 +356,7 @@ export type FrameHeader = Pick<Frame, "cluster" | "to" | "epoch" | "configuratio
 
 /** The static properties of a request kind. */
 export interface RequestKind {
-  /** The peer protocol version that introduced it. Release 0.1.0 has version 3. */
+  /** The peer protocol version that introduced this kind of request. Release 0.1.0 has version 3. */
   readonly since: number;
   /** Whether the request makes the store write, and so is rejected on a full disk. */
   readonly isWritten: boolean;

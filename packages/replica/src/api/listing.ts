@@ -42,7 +42,8 @@ export interface Listing {
   /** The entries, in the requested key order. */
   readonly entries: readonly ListedEntry[];
   /**
-   * The cursor: the rest of the range lies above this key, or below it with `reverse`. Undefined if nothing remains.
+   * The cursor for the next page: the remaining keys are above this key, or below it with `reverse`. Undefined if no
+   * keys remain.
    */
   readonly next: string | undefined;
 }

@@ -10,13 +10,16 @@ export interface PeerChannel {
    * or losing a ballot, or would encounter such a lock now.
    */
   isContended(key: string, sinceMs: number): boolean;
-  /** The typical latency of a Paxos phase on this node, from which callers derive their timeouts. */
+  /** The typical latency of a Paxos prepare or accept phase on this node. Callers derive their timeouts from it. */
   readonly phaseMs?: number;
   /** Whether the local cache shows that another member holds the Paxos promise for a key's next round. */
   isOwnedElsewhere(key: string): boolean;
   /** Whether the round trip to a member is short, as within one region. */
   isNear(store: StoreId): boolean;
-  /** The current coordinator. Undefined if it is this node, or if the cluster's format level is below 4. */
+  /**
+   * Returns the member that coordinates conflicting transactions. Returns undefined if that is this node, or if the
+   * cluster's format level is below 4.
+   */
   coordinator(): StoreId | undefined;
   /**
    * Passes a request to the {@link PeerChannelHandler} of a member, at most once. Resolves with the response, or with

@@ -12,13 +12,13 @@ const emptyPayload = new Uint8Array(0);
  */
 export class PendingDecision<Output = unknown> implements Current {
   readonly kind = "keep";
-  /** Always undefined: it only gives this class the shape of a decision. */
+  /** Always undefined. The field exists only so that this class has the same shape as a change's result. */
   readonly output: Output = undefined as Output;
-  /** An empty placeholder. */
+  /** Always empty, because the new value is not known yet. */
   readonly payload: Uint8Array = emptyPayload;
-  /** An empty placeholder. */
+  /** Always empty, because the new revision is not known yet. */
   readonly revision: string = "";
-  /** A placeholder, always 0. */
+  /** Always 0, because the new version is not known yet. */
   readonly version: number = 0;
   /** Resolves when the change should be called again. */
   readonly ready: Promise<void>;

@@ -2,8 +2,8 @@ import type { Ballot, Register, StoreId } from "@quorate/synod";
 import type { Frame } from "./frame.ts";
 
 /**
- * The ports of a replica. None has a default: the host supplies all of them, so that the same code runs on a real disk
- * and network, in a browser and in virtual time.
+ * The interfaces through which a replica uses its environment. None has a default: the host supplies all of them, so
+ * that the same code runs on a real disk and network, in a browser and in virtual time.
  */
 
 /**
@@ -18,7 +18,7 @@ export interface StoreBatch {
   readonly registers: readonly (readonly [key: string, register: Register | undefined])[];
   /** The metadata records to write. An undefined value removes the record. */
   readonly meta: readonly (readonly [name: MetaName, value: Uint8Array | undefined])[];
-  /** The highest ballot counter seen (R20). It is stored with the batch's sequence number. */
+  /** The highest ballot counter that the replica has seen (R20). It is stored with the batch's sequence number. */
   readonly counter: number;
   /**
    * The number of registers after this batch. The caller counts them, so the store only needs to persist the number.
@@ -42,11 +42,11 @@ export interface StoreHead {
   readonly sequence: number;
   /** The number of registers: the `registersTotal` of the last batch. */
   readonly registers: number;
-  /** The `counter` of the last batch. */
+  /** The highest ballot counter, as stored with the last batch. */
   readonly counter: number;
   /** All metadata records. */
   readonly meta: ReadonlyMap<MetaName, Uint8Array>;
-  /** The last format level recorded. Default: 1. */
+  /** The last storage format level that a batch recorded. Default: 1. */
   readonly level?: number;
 }
 

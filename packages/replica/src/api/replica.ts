@@ -50,11 +50,14 @@ export interface ReplicaLimits {
   readonly pendingOperationsMax: number;
   /** How long a round waits for a quorum before it is retried with a higher ballot. */
   readonly roundMs: number;
-  /** The lower bound of the jittered backoff after a conflict. Half the latency of a phase applies if that is longer. */
+  /**
+   * The lower bound of the jittered backoff after a ballot conflict. Half the latency of a Paxos phase applies if that
+   * is longer.
+   */
   readonly backoffMinMs: number;
   /**
-   * The upper bound of the jittered backoff after a conflict. Four times the latency of a phase applies if that is
-   * longer.
+   * The upper bound of the jittered backoff after a ballot conflict. Four times the latency of a Paxos phase applies if
+   * that is longer.
    */
   readonly backoffMaxMs: number;
   /**
@@ -73,8 +76,8 @@ export interface ReplicaLimits {
    */
   readonly retainedLinks?: number;
   /**
-   * The timing of failovers and returns, used only with a witness (W8, W9). Default: a timeout of `roundMs`, and a delay
-   * of 2 to 60 timeouts before a return.
+   * The timing for suspending a failed voter and for restoring it, used only with a witness (W8, W9). Default: a
+   * failure timeout of `roundMs`, and a delay of 2 to 60 timeouts before the voter is restored.
    */
   readonly failover?: FailoverLimits;
 }
@@ -126,9 +129,11 @@ export interface WriteSubscription {
   readonly prefix: string;
   /** Selects one additional key. */
   readonly key?: string;
-  /** Selects the keys with this prefix that have a tag, or had one. */
+  /** Selects the keys with this prefix whose value has, or had, a metadata tag. */
   readonly taggedPrefix?: string;
-  /** Selects among the remaining keys. It is called for every write, so it must be cheap. */
+  /**
+   * A predicate for the keys that the other fields do not select. It is called for every write, so it must be cheap.
+   */
   readonly selects?: (key: string, isTagged: boolean) => boolean;
   /**
    * Called when the store has durably written a selected key, or finds one at startup. The value is not necessarily
@@ -177,7 +182,7 @@ export interface ReplicaStatus {
   readonly full?: readonly StoreId[] | undefined;
   /** The latest configuration that this node has adopted. */
   readonly configuration: Configuration | undefined;
-  /** The progress of the running membership change, which this node either coordinates or was last notified of. */
+  /** The progress of the running membership change, as coordinated by this node or as last announced to it. */
   readonly progress: Progress | undefined;
   /** A description of the result of the last membership change that this node coordinated. */
   readonly lastChange?: string | undefined;
@@ -208,7 +213,9 @@ export interface CollectionStatus {
    * scanned, after a start or a bulk delete.
    */
   readonly waiting: number;
-  /** The members that did not respond to the last attempt. Nothing is collected until they do. */
+  /**
+   * The members that did not respond to the last garbage collection attempt. No tombstone is collected until they do.
+   */
   readonly blockedBy: readonly NodeId[];
   /** The number of tombstones removed from this store since the node started, by any member's collector. */
   readonly collected: number;
@@ -251,10 +258,13 @@ export interface StoredRegister {
   readonly payload?: Uint8Array;
   /** The metadata stored with the payload, if any. */
   readonly tag?: string;
-  /** The transaction that has locked the key, if any. `home` is its primary key (R23). */
+  /**
+   * The transaction that has locked the key, if any. `home` is the key whose register decides whether it commits (R23).
+   */
   readonly hold?: { readonly transaction: string; readonly home: string };
   /**
-   * The commit record of a transaction whose primary key this is, with the other keys that it may still have to update.
+   * The commit record of a transaction that uses this key as its primary key. It lists the other keys that the
+   * transaction may still have to update.
    */
   readonly note?: { readonly transaction: string; readonly keys: readonly string[] };
 }
@@ -395,8 +405,8 @@ export interface Replica {
    */
   time?(): number | undefined;
   /**
-   * Like {@link Replica.time}, but errs on the late side if one clock is wrong and another is unknown. Compute an
-   * expiry time from this value, and compare it with `time()`.
+   * Returns an upper estimate of {@link Replica.time}, which differs if one member's clock is wrong and another's is
+   * unknown. Compute an expiry time from this value, and compare it with `time()`.
    */
   timeAtMost?(): number | undefined;
   /** Returns the size of a key's value if it is cached on this node, and undefined otherwise. */

@@ -3,7 +3,8 @@ import type { StoreId } from "@quorate/synod";
 /** A store's own estimate of its replication lag (R29). */
 export interface ReplicationLag {
   /**
-   * Whether the store may be missing data, because it is still copying or has not been compared since it was opened.
+   * Whether the store may be missing data, because it is still copying or has not been compared with the other members
+   * since it was opened.
    */
   readonly isBehind: boolean;
   /** The number of registers that the store is known to be missing. */

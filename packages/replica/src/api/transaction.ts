@@ -10,8 +10,8 @@ export interface Resolution<Output> {
   /** The metadata to store with the new payloads, by key. */
   readonly tags?: ReadonlyMap<string, string> | undefined;
   /**
-   * Requests another run after the later transactions of its group, if there are no writes and one of those changes a
-   * key. The caller then gets the latest values, on which a retry can succeed.
+   * If true and this transaction writes nothing, it runs again when a later transaction in the same group commit
+   * changes one of its keys. The caller then gets the latest values, on which a retry can succeed.
    */
   readonly prefersLatest?: boolean | undefined;
   /** Has no effect: the size limit of a value always applies to each payload, and the writes must fit into a peer message. */

@@ -44,7 +44,7 @@ describe("backup snapshot (R25)", () => {
     await expect(contentsOf(snapshot)).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
   });
 
-  it("does not force the next read of a key to write", async () => {
+  it("does not cause a disk write on the next read of a key", async () => {
     cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const a = cluster.node("a");
     await cluster.put(a, "key", "1");

@@ -33,7 +33,7 @@ async function start(names: readonly string[], seed = 1) {
     return Object.assign(inner, { snapshot: () => withCounting(take()) });
   };
   cluster = await startVirtualCluster(names, seed, { store });
-  // Well before the stores would free an unread snapshot by themselves.
+  // This wait times out long before the stores' idle timeout would free an unread snapshot.
   const waitUntilAllClosed = () => cluster.until("all snapshots are closed", () => snapshots.open === 0);
   return { snapshots, waitUntilAllClosed };
 }

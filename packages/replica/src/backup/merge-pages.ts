@@ -11,8 +11,8 @@ export interface SnapshotPage {
 }
 
 /**
- * Merges pages that start at the same key, such as those of a majority (R6, R25). Takes each key's value with the
- * highest ballot, up to the lowest end of any page.
+ * Merges pages from several stores that start at the same key (R6, R25). For each key, keeps the value with the highest
+ * ballot. The result ends where the shortest page ends.
  */
 export function mergeSnapshotPages(pages: readonly SnapshotPage[]): {
   readonly entries: readonly BackupSnapshotEntry[];

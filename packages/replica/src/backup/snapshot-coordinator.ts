@@ -30,19 +30,25 @@ export interface SnapshotCoordinatorOptions extends Omit<WriteBarrierOptions, "o
 export const snapshotFailpoints = ["cut-ask", "cut-decide", "cut-adopt", "cut-confirm"] as const;
 
 /**
- * How many round timeouts an attempt waits for the snapshotting members. The write barriers abandon a snapshot well
- * before that.
+ * How many round timeouts an attempt waits for the snapshotting members to adopt the new epoch. `WriteBarrier` abandons
+ * the snapshot well before that.
  */
 const gateRoundsMax = 10;
 
-/** How many failed proposals are remembered. The stores free the snapshots of any others after their idle timeout. */
+/**
+ * The maximum number of failed snapshot proposals that are remembered for release. The stores free the snapshots of
+ * older ones after their idle timeout.
+ */
 const abandonedMax = 16;
 
 /** Takes consistent snapshots of all registers, for backups (R25). */
 export class SnapshotCoordinator {
   readonly #options: SnapshotCoordinatorOptions;
   readonly #queue: SnapshotQueue;
-  /** Proposals of failed attempts whose epoch is not adopted here yet. They may still be chosen. */
+  /**
+   * The configurations that failed snapshot attempts proposed, for epochs that this node has not adopted yet. They may
+   * still be chosen.
+   */
   #abandoned: readonly Stable[] = [];
 
   constructor(options: SnapshotCoordinatorOptions) {
@@ -56,7 +62,7 @@ export class SnapshotCoordinator {
     return this.#queue.waiting;
   }
 
-  /** See `Replica.cut`. */
+  /** Takes a consistent snapshot of all registers. Implements `Replica.cut`. */
   take(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
     return this.#queue.take(deadline, isWanted);
   }
@@ -98,7 +104,7 @@ export class SnapshotCoordinator {
     await this.#confirm(next);
   }
 
-  /** Returns the current configuration, and throws unless a snapshot epoch can follow it. */
+  /** Returns the current configuration. Throws if this node cannot start a backup snapshot in it. */
   #requireStableConfiguration(): Stable {
     const { currentConfiguration, self } = this.#options;
     const { configuration } = currentConfiguration;
@@ -118,7 +124,7 @@ export class SnapshotCoordinator {
     return configuration;
   }
 
-  /** Returns the first voters to answer that form a majority of the voters with this one. */
+  /** Returns a majority of the voters, made up of this node and the first others to respond. */
   async #selectResponsiveMajority({ members }: Stable): Promise<readonly StoreId[]> {
     const { currentConfiguration, self } = this.#options;
     const { quorum } = currentConfiguration.dataQuorumContext();

@@ -3,7 +3,7 @@ import type { BackupSnapshot } from "../api/backup-snapshot.ts";
 import { type Reason, notAppliedError } from "../api/error.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
-/** An attempt failed for a transient reason, without affecting client data. */
+/** A snapshot attempt failed for a transient reason, without affecting client data. */
 export class SnapshotAttemptError extends Error {
   readonly reason: Reason;
 
@@ -23,8 +23,8 @@ export interface ConfirmedSnapshot {
 
 export interface SnapshotQueueOptions extends Pick<Dependencies, "clock" | "random" | "roundMs"> {
   /**
-   * Makes one attempt, which ends in bounded time. Rejects with {@link SnapshotAttemptError} if another attempt may
-   * succeed.
+   * Makes one attempt to take a snapshot, which ends in bounded time. Rejects with {@link SnapshotAttemptError} if
+   * another attempt may succeed.
    */
   readonly attempt: () => Promise<ConfirmedSnapshot>;
 }
@@ -62,7 +62,7 @@ export class SnapshotQueue {
     return this.#waiting.size;
   }
 
-  /** See `Replica.cut`. */
+  /** Queues a request, and resolves with a snapshot taken after this call. See `Replica.cut`. */
   async take(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
     const { clock } = this.#options;
     this.#dropCancelled();

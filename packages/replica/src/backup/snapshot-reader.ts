@@ -44,7 +44,7 @@ const pageMs = 8;
 /** The number of attempts for an unresponsive member. Each waits for one round timeout. */
 const attemptsMax = 10;
 
-/** Reads a backup snapshot from the members that hold it (R25). */
+/** Reads a backup snapshot page by page from the members that hold it (R25). */
 export class SnapshotReader implements BackupSnapshot {
   readonly epoch: number;
   readonly level: number;
@@ -101,7 +101,9 @@ export class SnapshotReader implements BackupSnapshot {
     );
   }
 
-  /** Reads a page of this node's own store, and asks the others whether they hold the same. */
+  /**
+   * Reads a page of the local store's snapshot, and requests the same range from the other members if theirs differs.
+   */
   async #startPage(startPageAfter: string | undefined): Promise<StartedPage> {
     const { snapshotMembers, self, clock } = this.#options;
     const paused = sleep(clock, pageMs);
@@ -114,7 +116,7 @@ export class SnapshotReader implements BackupSnapshot {
     return { page, parts: suppressUnhandledRejection(parts), paused };
   }
 
-  /** Returns another member's snapshot of the page's range, or nothing if it is identical. */
+  /** Returns another member's snapshot of the page's range, or an empty page if it is identical. */
   async #fetchIfDifferent(
     member: Member,
     startPageAfter: string | undefined,

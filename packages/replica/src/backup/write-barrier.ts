@@ -16,14 +16,14 @@ export interface WriteBarrierOptions
 const pollIntervalShare = 1 / 20;
 
 /**
- * The wait for the members is this fraction of the round timeout, or `phases` phase latencies if longer, up to
- * `timeoutFactorMax` round timeouts.
+ * The timeout for members to adopt a snapshot's epoch, as a fraction of the round timeout. It is extended to `phases`
+ * Paxos phase latencies, up to `timeoutFactorMax` round timeouts.
  */
 const timeoutShare = 1 / 2;
 const phases = 8;
 const timeoutFactorMax = 2;
 
-/** Only the requests that may still be answered are kept, because a member may be down for days. */
+/** The maximum number of outstanding poll requests. Older ones are cancelled, because a member may be down for days. */
 const requestsMax = (2 * timeoutFactorMax) / pollIntervalShare;
 
 /**
@@ -65,10 +65,10 @@ export class WriteBarrier {
     const { adopted } = currentConfiguration;
     if (adopted === undefined || this.#isOpen) return;
     const rank = votersOf(adopted.configuration).findIndex(({ store }) => store === self);
-    // Only voters run data rounds, so no other store needs an open gate.
+    // Only voters run Paxos rounds on data, so other stores need not wait for the snapshot.
     if (rank < 0) return;
     this.#pollVoters();
-    // Stagger the timeouts by rank, so that usually only one member abandons the snapshot.
+    // Stagger the timeouts by position in the voter list, so that usually only one member abandons the snapshot.
     const usualMs = Math.min(timeoutFactorMax * roundMs, Math.max(timeoutShare * roundMs, phases * phaseMs()));
     const timeoutMs = usualMs * (1 + rank / 4 + random.uint32() / 2 ** 34);
     this.#cancelAbandonTimer = clock.after(timeoutMs, () => this.#abandonSnapshot(adopted));

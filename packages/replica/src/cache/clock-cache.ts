@@ -6,7 +6,7 @@ interface Slot<Value> {
   readonly sweep: number;
 }
 
-/** A small cache restarts its iterator after this many deletions. */
+/** The number of deletions after which a small cache restarts its eviction iterator. */
 const deletionsMax = 1024;
 
 /**

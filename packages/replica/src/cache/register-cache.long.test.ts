@@ -15,7 +15,7 @@ function registerOf(version: number): Register {
 }
 
 describe("RegisterCache", () => {
-  it("returns the last written register from either tier, and nothing for a removed one", () => {
+  it("returns the last written register from the heap or off-heap tier, and nothing for a removed one", () => {
     const cache = new RegisterCache(8 * 1024, 32 * 1024);
     const written = new Map<string, Register | undefined>();
     let [state, found] = [5, 0];
@@ -41,7 +41,7 @@ describe("RegisterCache", () => {
     expect(found).toBeGreaterThan(15_000);
   });
 
-  it("does not modify a returned register when its packed bytes are reused", () => {
+  it("does not modify a returned register when its off-heap memory is reused", () => {
     const cache = new RegisterCache(0, 8 * 1024);
     cache.set("a", registerOf(50));
     const shown = cache.get("a");

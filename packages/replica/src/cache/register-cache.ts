@@ -49,7 +49,7 @@ export class RegisterCache {
 
   /** Caches a register, or its absence. */
   set(key: string, register: Register | undefined): void {
-    // The packed copy is now stale.
+    // Any off-heap copy of this register is now stale.
     if (!this.#registers.has(key)) this.#packed?.delete(key);
     this.#registers.set(key, register, registerBytes + 2 * key.length + (register?.value?.length ?? 0));
   }

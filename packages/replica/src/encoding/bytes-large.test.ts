@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 
-it("a large record is not overwritten by later ones, and retains little spare memory", () => {
+it("ByteWriter does not overwrite a finished large record, and retains little spare memory for it", () => {
   const writer = new ByteWriter();
   const sizes = [100_000, 60_000, 70_000, 10, 200_000];
   const records = sizes.map((size, index) => writer.bytes(new Uint8Array(size).fill(index)).text("end").finish());

@@ -12,7 +12,7 @@ const keptBytesMax = 64 * 1024;
 /** Space for the fields that follow a large payload, so that they do not double the buffer. */
 const spareBytes = 1024;
 
-/** The most recently read short ASCII strings. */
+/** A cache of the most recently decoded short ASCII strings, so that repeated ids are not decoded again. */
 const recentTexts: string[] = [];
 const recentTextsMax = 8;
 let nextRecent = 0;

@@ -1,4 +1,6 @@
-/** A map is copied after this many deletions per remaining entry, and after no fewer than `deletionsMin`. */
+/**
+ * The entries are moved to a new Map after this many deletions per remaining entry, but no fewer than `deletionsMin`.
+ */
 const deletionsPerEntry = 4;
 const deletionsMin = 256;
 

@@ -62,7 +62,7 @@ function canonicalConfiguration(value: unknown): Configuration {
   );
 }
 
-/** Copies the lineage fields. Their values are validated with the rest of the configuration. */
+/** Copies the `since` and `joined` fields of a configuration. They are validated later, with its other fields. */
 function parseLineage(since: unknown, joined: unknown): Lineage {
   if (since === undefined && joined === undefined) return {};
   assert(Array.isArray(joined), "joined must be a list of epochs");

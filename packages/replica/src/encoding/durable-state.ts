@@ -37,12 +37,13 @@ export interface Identity {
   /** The claim of a node that is bootstrapping a cluster with this store, if any. */
   readonly reservation: Reservation | undefined;
   /**
-   * Set by the adoption that retires the store, because the configuration that excluded it may be truncated later (T2).
+   * Set when the store adopts a configuration that excludes it. It is stored because that configuration may later be
+   * truncated from the history (T2).
    */
   readonly retired?: Retirement;
 }
 
-/** `removed` distinguishes a former member from the newcomer of an aborted change. */
+/** Why a store is retired: it was removed as a member, or the change that would have added it was aborted. */
 export interface Retirement {
   /** True for a former member, and false after an aborted join. */
   readonly removed: boolean;
@@ -54,7 +55,7 @@ export interface DurableState {
   readonly identity: Identity;
   /** The chosen configurations that this store adopted and retains, oldest first (R3, T4). */
   readonly history: ConfigurationHistory;
-  /** The highest durable batches that each other store was seen to report (R19). */
+  /** The highest durable batch sequence numbers that each other store has reported to this one (R19). */
   readonly seen: ReadonlyMap<StoreId, readonly Sighting[]>;
   /** The promise floor: the implied promise of every absent register (R14). It never decreases. */
   readonly floor: Ballot;
@@ -178,14 +179,15 @@ function computeStage(identity: Identity, history: ConfigurationHistory): Stage 
   // to 0.2.0 do not store the retirement, but never delete an entry.
   const joined = history.findIndex(includesStore);
   if (joined < 0 || !history.slice(joined).every(includesStore)) {
-    // After a jump, the old set of a joint configuration may be the only record that the store was a member (T3).
+    // If the store skipped epochs, the old member set of a joint configuration may be the only record that it was a
+    // member (T3).
     return { kind: "retired", removed: history.some((link) => isCommitted(link.configuration, identity.store)) };
   }
   if (identity.forming !== undefined) return { kind: "forming" };
   return isCommitted(configuration, identity.store) ? { kind: "member" } : { kind: "joining" };
 }
 
-/** Whether a store is a member, and not merely the newcomer of a change in progress. */
+/** Whether a store is a committed member, and not one that a running change is still adding. */
 export function isCommitted(configuration: Configuration, store: StoreId): boolean {
   const members = configuration.kind === "stable" ? configuration.members : configuration.old;
   return members.some((member) => member.store === store);

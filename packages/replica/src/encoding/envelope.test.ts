@@ -31,21 +31,21 @@ describe("R17: detecting whether an in-doubt operation was applied", () => {
   const suspect = { origin, number: 5, lowerBound: ballot(10) };
   const checkPresence = (envelope: Envelope) => presenceOf(suspect, envelope);
 
-  it("reports it as applied, at the entry's ballot, if its origin's entry has the same or a higher number", () => {
+  it("reports it as applied if the register records the same or a higher operation number for its process", () => {
     expect(checkPresence(withEntry(5, 12))).toEqual({ kind: "in", ballot: ballot(12) });
     expect(checkPresence(withEntry(6, 13))).toEqual({ kind: "in", ballot: ballot(13) });
   });
 
-  it("reports it as not applied if its origin's entry has a lower number", () => {
+  it("reports it as not applied if the register records a lower operation number for its process", () => {
     expect(checkPresence(withEntry(4, 12))).toEqual({ kind: "not-in" });
   });
 
-  it("reports it as not applied if it has no entry and none above its lower-bound ballot was evicted", () => {
+  it("reports it as not applied if it has no deduplication entry, and none that could be its own was evicted", () => {
     expect(checkPresence({ ...emptyEnvelope, forgotten: ballot(10) })).toEqual({ kind: "not-in" });
     expect(checkPresence({ ...emptyEnvelope, forgotten: zeroBallot })).toEqual({ kind: "not-in" });
   });
 
-  it("reports unknown if an entry above its lower-bound ballot was evicted", () => {
+  it("reports unknown if an evicted deduplication entry could have been its own", () => {
     expect(checkPresence({ ...emptyEnvelope, forgotten: ballot(11) })).toEqual({ kind: "unknown" });
   });
 
@@ -55,7 +55,7 @@ describe("R17: detecting whether an in-doubt operation was applied", () => {
     ["the next epoch and no floor", 2, zeroBallot, "not-in"],
     ["the next epoch and a floor above the lower bound", 2, ballot(11), "unknown"],
     ["a later epoch", 3, zeroBallot, "unknown"],
-  ])("decides from the epoch and floor of an absent register: %s", (_, epoch, floor, expected) => {
+  ])("decides from the epoch and promise floor if the register is absent: %s", (_, epoch, floor, expected) => {
     expect(presenceOf(suspect, absentEnvelope({ floor, epoch })).kind).toBe(expected);
   });
 
@@ -69,12 +69,12 @@ describe("R17: detecting whether an in-doubt operation was applied", () => {
     expect(envelope.forgotten).toEqual(ballot(2));
   });
 
-  it("throws if an origin's operations are recorded out of order", () => {
+  it("throws if one process's operations are recorded out of order", () => {
     expect(() => recordApplied(withEntry(5, 12), { origin, number: 5, ballot: ballot(13) })).toThrow(/sequence order/);
   });
 });
 
-describe("the envelope codec", () => {
+describe("the encoding of a register's value", () => {
   it("round-trips values, tombstones and deduplication entries", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 3, forgotten: ballot(2) };
     const tombstone: Envelope = { ...live, payload: undefined, version: 0 };
@@ -106,7 +106,7 @@ describe("the envelope codec", () => {
     expect([hasTransactionState(encodeEnvelope(deleted)), isTombstone(encodeEnvelope(deleted))]).toEqual([false, true]);
   });
 
-  it("round-trips a tag, with or without transaction state", () => {
+  it("round-trips a metadata tag, with or without transaction state", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 3, tag: "a lease" };
     const secondaryUpdates = [{ key: "b", write: { payload: Uint8Array.of(1), tag: "another" } }];
     const transactionState = { lock: undefined, commitRecord: { transaction: "p.6", secondaryUpdates } };

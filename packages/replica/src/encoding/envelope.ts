@@ -18,7 +18,7 @@ import {
 } from "./transaction-state.ts";
 import { copyForCaller } from "./slab.ts";
 
-/** The last operation from one origin that was applied to a register. It is used to detect duplicates (R17). */
+/** The last operation from one process that was applied to a register. It is used to detect duplicates (R17). */
 export interface AppliedEntry {
   /** The process that submitted the operation. */
   readonly origin: ProposerId;
@@ -59,9 +59,11 @@ export interface Content {
  * (R17).
  */
 export interface Envelope extends Content {
-  /** The last applied operation of each recent origin. */
+  /** The deduplication entries: the last applied operation of each process that wrote recently. */
   readonly entries: readonly AppliedEntry[];
-  /** Entries up to this ballot may be missing, because they were evicted or the key was garbage-collected. */
+  /**
+   * Deduplication entries up to this ballot may be missing, because they were evicted or the key was garbage-collected.
+   */
   readonly forgotten: Ballot;
 }
 
@@ -82,12 +84,12 @@ export type Presence =
   | { readonly kind: "unknown" };
 
 /**
- * The number of origins that a register records. A higher number costs bytes in every register, and a lower one leaves
- * more outcomes unknown.
+ * The number of processes for which a register keeps a deduplication entry. A higher number costs bytes in every
+ * register, and a lower one leaves more outcomes unknown.
  */
 export const originsMax = 16;
 
-/** The format of everything that a replica keeps in its store. */
+/** The version of the encoding of everything that a replica keeps in its store. */
 export const formatVersion = 2;
 
 /**
@@ -132,13 +134,13 @@ export function presenceOf(operation: InDoubtOperation, envelope: Envelope): Pre
   const notIn: Presence = { kind: "not-in" };
   const entry = envelope.entries.find(({ origin }) => origin === operation.origin);
   if (entry !== undefined) return entry.number >= operation.number ? { kind: "in", ballot: entry.ballot } : notIn;
-  // If the operation had been applied and its entry evicted, `forgotten` would be above its lower-bound ballot.
+  // If the operation had been applied and its entry evicted, `forgotten` would be above `operation.lowerBound`.
   return compareBallots(envelope.forgotten, operation.lowerBound) <= 0 ? notIn : { kind: "unknown" };
 }
 
 /**
- * Records that an origin's operation was applied. If there are too many origins, evicts the entry with the lowest
- * ballot.
+ * Records that a process's operation was applied. If there are too many deduplication entries, evicts the one with the
+ * lowest ballot.
  */
 export function recordApplied(envelope: Envelope, entry: AppliedEntry): Envelope {
   const entries: AppliedEntry[] = [];
@@ -226,7 +228,7 @@ function hasFlag(format: number | undefined, flag: number): boolean {
   return ((format - formatVersion) & flag) !== 0;
 }
 
-/** Returns whether an encoded envelope has a {@link Stamp}. */
+/** Returns whether an encoded register value names the last transaction that wrote it (see {@link Stamp}). */
 export function hasStamp(bytes: Uint8Array): boolean {
   return hasFlag(bytes[0], stampedFlag);
 }
@@ -236,7 +238,7 @@ export function hasTransactionState(bytes: Uint8Array): boolean {
   return hasFlag(bytes[0], transactionStateFlag);
 }
 
-/** Returns whether an encoded envelope has a tag. */
+/** Returns whether an encoded register value has a metadata tag. */
 export function hasTag(bytes: Uint8Array): boolean {
   return hasFlag(bytes[0], taggedFlag);
 }
@@ -252,8 +254,8 @@ export function isTombstone(bytes: Uint8Array): boolean {
     if (format !== formatVersion && format !== formatVersion + stampedFlag) return false;
     // Read no further than needed, because the store calls this for every value written.
     reader.skipFirstBallot();
-    reader.number(); // the index
-    reader.number(); // the version
+    reader.number(); // Skip the index.
+    reader.number(); // Skip the version.
     return reader.number() === 0;
   } catch {
     return false;

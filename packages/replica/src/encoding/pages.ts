@@ -2,7 +2,10 @@ import type { ScanPage } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
 import type { StorePage } from "../api/ports.ts";
 
-/** Converts a store's page to a scan reply, without bare promises. `total` is the number of registers in the store. */
+/**
+ * Converts a store's page to a scan reply, omitting registers that hold only a promise. `total` is the number of
+ * registers in the store.
+ */
 export function toScanPage({ entries, last }: StorePage, total: number, withValues: boolean): ScanPage {
   const keys: string[] = [];
   const ballots: Ballot[] = [];

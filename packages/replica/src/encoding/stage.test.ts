@@ -26,7 +26,7 @@ const joint = enterJoint(alone, [member("a"), member("b")], id("2"));
 const both = leaveJoint(joint, id("3"));
 const aborted = abortJoint(joint, id("4"));
 
-describe("R12: a store's lifecycle stage", () => {
+describe("R12: a store's membership stage", () => {
   it.each([
     ["blank without any configuration", "b", historyOf(), { kind: "blank" }],
     ["joining while only the new member set includes it", "b", historyOf(joint), { kind: "joining" }],

@@ -1,4 +1,4 @@
-// Every runtime has these, including browsers, but this package's `lib` setting does not declare them.
+// Every runtime has `TextEncoder` and `TextDecoder`, but this package's `lib` setting does not declare them.
 declare class TextEncoder {
   encode(text: string): Uint8Array;
 }

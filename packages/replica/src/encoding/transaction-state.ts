@@ -26,7 +26,7 @@ export interface Write {
   /** The metadata to store with the payload. */
   readonly tag?: string | undefined;
   /**
-   * The revision and version to store, if the write is the last of a group's writes to the key. Without them, the round
+   * The revision and version to store, if this is the last write to the key in a group commit. Without them, the round
    * that applies the write assigns them. Requires the `groupCommit` feature.
    */
   readonly assigned?: (Position & { readonly version: number }) | undefined;

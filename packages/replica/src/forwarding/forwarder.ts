@@ -16,11 +16,11 @@ import type { Dependencies } from "../membership/dependencies.ts";
 export interface Owner {
   readonly member: Member;
   readonly promised: Ballot;
-  /** Whether the node is to take over the key from the probable holder of that promise. */
+  /** Whether this member is asked to take over the key from the node that probably holds the promise. */
   readonly isNew?: boolean;
 }
 
-/** The result of forwarding. Unless the operations were chosen, the origin runs them itself immediately. */
+/** The result of forwarding operations. Unless they were chosen, this node runs them itself immediately. */
 export type ForwardResult =
   /** The result of each operation. Undefined for a read whose result is unknown, which is then repeated. */
   | { readonly kind: "chosen"; readonly results: readonly (Applied<unknown> | undefined)[] }
@@ -34,7 +34,7 @@ export interface ForwarderOptions extends Dependencies {
   readonly batchBytesMax: number;
 }
 
-/** A forwarded batch, and the owner's replies so far. */
+/** A batch of forwarded operations, and the replies received for it so far. */
 interface OpenForward {
   readonly owner: Owner;
   readonly operations: readonly Operation[];
@@ -54,13 +54,15 @@ interface Wait {
   end: (end: ForwardResult) => void;
 }
 
-/** The maximum number of attempts kept per batch. Each comes from another duplicate. */
+/**
+ * The maximum number of reported attempts kept per forwarded batch. Each network duplicate of the batch can add one.
+ */
 const attemptsMax = 8;
 
 /** If a timer fires later than this, the process has stalled, and received messages may still be unread. */
 const stallMs = 5;
 
-/** The maximum number of keys whose streaks are tracked. */
+/** The maximum number of keys for which consecutive uncontended batches are counted. */
 const streaksMax = 4096;
 
 /**
@@ -93,8 +95,8 @@ export class Forwarder {
     const { self, process, host, peers, currentConfiguration, isEnabled } = this.#options;
     if (!isEnabled) return undefined;
     const known = host.promisedOf(key);
-    // A competing ballot alone may be just a promise floor. An operation whose lower-bound ballot is below the floor
-    // could not be proven unapplied on an absent register.
+    // Do not forward because of a competing ballot alone, which may be just a store's promise floor. If the register is
+    // absent and the operation's lower-bound ballot is below that floor, its outcome could not be determined.
     if (known === undefined) return undefined;
     const promised = competingBallot === undefined ? known : maxBallot(known, competingBallot);
     if (promised.proposer === process) return undefined;
@@ -113,14 +115,14 @@ export class Forwarder {
     return this.#shouldForwardTo(member.store, configuration) ? { member, promised } : undefined;
   }
 
-  /** Whether this node takes shared keys over when others forward their operations to it. */
+  /** Whether this node becomes the proposer for keys that several nodes write, when they forward operations to it. */
   get takesOverSharedKeys(): boolean {
     const { isEnabled, currentConfiguration } = this.#options;
     const { configuration } = currentConfiguration;
     return isEnabled && configuration !== undefined && this.#sharing.mayOwnSharedKeys(votersOf(configuration).length);
   }
 
-  /** Selects the operations of a queue that can be forwarded to this owner. */
+  /** Selects the queued operations that can be forwarded in one batch to the given node. */
   selectBatch({ operations }: KeyQueue, { promised }: Owner): ForwardedBatch {
     return selectForwardable(operations, promised, this.#options.batchBytesMax);
   }
@@ -200,7 +202,10 @@ export class Forwarder {
     }
   }
 
-  /** The owner may now apply the operations with these results, so they are in doubt as after a local accept (R17). */
+  /**
+   * Records the results of an attempt that the remote proposer reported. It may now apply the operations, so they are
+   * in doubt as after a local accept (R17).
+   */
   #recordAttempt(
     { operations, attempts }: OpenForward,
     reply: Extract<ForwardReply, { readonly kind: "attempted" }>,
@@ -218,7 +223,7 @@ export class Forwarder {
     }
   }
 
-  /** Adjusts the pending bytes of an owner, and returns the new total. */
+  /** Adjusts the total size of the unanswered commands forwarded to a store, and returns the new total. */
   #addPending(owner: StoreId, bytes: number): number {
     const total = (this.#pendingBytes.get(owner) ?? 0) + bytes;
     if (total === 0) this.#pendingBytes.delete(owner);
@@ -226,7 +231,7 @@ export class Forwarder {
     return total;
   }
 
-  /** Times out owners that are unresponsive, or alive but too slow. */
+  /** Times out the batches that were forwarded to unresponsive or slow nodes. */
   #checkTimeouts(dueMs: number): void {
     const { clock, peers, exchange } = this.#options;
     const nowMs = clock.now();

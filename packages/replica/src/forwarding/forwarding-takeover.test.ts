@@ -30,8 +30,8 @@ function appliedEntryOf({ frame }: Sent): Envelope["entries"][number] {
   return { origin: frame.from.process, number: 1, ballot: node.ballotOfB(20) };
 }
 
-describe("forwarding: taking a key over from its owner", () => {
-  it("starts immediately if the owner declines, and applies the operation exactly once", async () => {
+describe("taking over a key from the node that operations are forwarded to", () => {
+  it("starts immediately if that node declines the operation, which is then applied exactly once", async () => {
     const change = node.startAppend("a");
     const sent = await node.takeForward();
     await node.reply(sent, { kind: "declined" });
@@ -44,7 +44,7 @@ describe("forwarding: taking a key over from its owner", () => {
     expect(change.result()).toMatchObject({ output: "xa" });
   });
 
-  it("starts after 30 ms if the owner does not respond, and stops further forwarding to that owner", async () => {
+  it("starts after 30 ms if that node does not respond, and stops further forwarding to it", async () => {
     node.startAppend("a");
     await node.takeForward();
     await node.clock.advance(29);
@@ -213,7 +213,7 @@ describe("forwarding: taking a key over from its owner", () => {
   });
 });
 
-describe("forwarding: a key whose owner responds", () => {
+describe("a key whose operations are forwarded to a responsive node", () => {
   /** Returns how many operations are forwarded before this node takes the key over, or 100 if it never does. */
   async function countForwardsUntilTakeover(isAlone: (count: number) => boolean): Promise<number> {
     for (let count = 0; count < 100; count++) {
@@ -226,7 +226,7 @@ describe("forwarding: a key whose owner responds", () => {
     return 100;
   }
 
-  it("is taken over after three consecutive operations without another writer", async () => {
+  it("is taken over locally after three consecutive operations without another writer", async () => {
     expect(await countForwardsUntilTakeover(() => true)).toBe(3);
   });
 

@@ -21,7 +21,7 @@ const appendUnlessClosed =
       ? { kind: "keep", output: "closed" }
       : append(letter)(current);
 
-/** The command that encodes {@link appendUnlessClosed}. */
+/** Returns the forwardable command for {@link appendUnlessClosed}. */
 const appendCommand = (letter: string): Command<string> => ({
   encode: () => encodeText(letter),
   decode: decodeText,
@@ -45,7 +45,7 @@ export interface PendingChange {
 export interface Forwarding extends ScriptedMember {
   /** Returns how many commands this node has decoded. */
   readonly decodedCount: () => number;
-  /** A ballot of b's process. */
+  /** Returns a ballot of member b's process. */
   readonly ballotOfB: (counter: number) => Ballot;
   /** Starts a forwardable change that appends a letter. The key defaults to "k". */
   readonly startAppend: (letter: string, timeoutMs?: number, key?: string) => PendingChange;

@@ -89,7 +89,7 @@ describe("operations on a key whose promise another node holds", () => {
     expect(kinds).toEqual(["prepare", "prepare"]);
   });
 
-  it("run locally if they have no command", async () => {
+  it("run locally if they have no serializable command", async () => {
     node.replica.change("k", () => ({ kind: "keep", output: 1 }), node.clock.now() + 10_000).catch(() => undefined);
     const kinds = (await node.take("prepare", "forward")).map(({ request }) => request.body.kind);
     expect(kinds).toEqual(["prepare", "prepare"]);
@@ -103,7 +103,7 @@ describe("operations on a key whose promise another node holds", () => {
     expect(change.result()).toMatchObject({ output: "a" });
   });
 
-  it("run locally if the competing ballot is only a store's floor", async () => {
+  it("run locally if the competing ballot is only a store's promise floor for absent keys", async () => {
     const change = node.startAppend("a", 10_000, "new");
     for (const sent of await node.take("prepare"))
       node.respondTo(sent, { kind: "conflict", highest: node.ballotOfB(50) });

@@ -29,7 +29,7 @@ async function timeOut() {
   return { clock, receiveFrame, isUnresponsive: () => peers.isUnresponsive(store) };
 }
 
-describe("a coordinator whose request timed out before the failure timeout", () => {
+describe("a transaction coordinator that missed a request's short deadline", () => {
   it("is considered failed if it remains unresponsive", async () => {
     const { clock, isUnresponsive } = await timeOut();
     await clock.advance(1_000);

@@ -10,7 +10,7 @@ export interface PeerChannelSenderOptions extends Dependencies {
   readonly isContended: PeerChannel["isContended"];
 }
 
-/** A member that can serve requests, and the process that they address. */
+/** A member that can coordinate transactions, and its current process, to which requests are addressed. */
 interface Recipient {
   readonly member: Member;
   readonly process: ProposerId;
@@ -32,10 +32,10 @@ const silentMs = 100;
 /** The timeout for a coordinator that is alive. It matters only if a message was lost. */
 const responseMsMax = 2_000;
 
-/** A busy coordinator needs up to this many phases for a request. */
+/** A busy transaction coordinator needs up to this many Paxos phase latencies to serve a request. */
 const responsePhases = 40;
 
-/** A coordinator reports that a request has timed out within this many phases. */
+/** A transaction coordinator reports that a request has timed out within this many Paxos phase latencies. */
 const reportPhases = 4;
 
 /** How long a member that declined a request is not chosen as the coordinator. */
@@ -171,7 +171,7 @@ export class PeerChannelSender implements PeerChannel {
     const { peers, exchange, currentConfiguration, roundMs } = this.#options;
     const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
     const classifySilence = (store: StoreId, sinceMs: number): void => {
-      // A sample that spans a process pause can be arbitrarily long.
+      // Cap the round-trip time, because a sample that spans a process pause can be arbitrarily long.
       const distanceMs = Math.min(peers.distanceOf(store) ?? 0, roundMs);
       if (nowMs - sinceMs >= silentMs + 4 * Math.max(distanceMs, this.phaseMs)) silent.add(store);
       else if (nowMs - sinceMs >= checkMs) quiet.add(store);

@@ -4,11 +4,11 @@ import { isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./
 /** Round trips between three regions, in milliseconds. */
 const [ab, ac, bc] = [21.8, 169, 189.2];
 
-describe("the decision to forward", () => {
+describe("the decision to forward an operation to the node that holds the promise", () => {
   const shouldForward = (owner: number, others: readonly number[], own: number, forwarded?: number) =>
     isWorthForwarding({ owner, forwarded, own, others });
 
-  it("treats an owner on the local network as near", () => {
+  it("treats a node on the local network as near", () => {
     expect(isNear(1)).toBe(true);
     expect(isNear(9)).toBe(true);
     expect(isNear(ab)).toBe(false);
@@ -47,15 +47,15 @@ describe("quorumDistance", () => {
   });
 });
 
-describe("the forwarding timeout", () => {
-  it("is four times the recent latency, and from 30 to 80 ms for a nearby owner", () => {
+describe("the timeout of a forwarded operation", () => {
+  it("is four times the recent latency, and from 30 to 80 ms for a nearby node", () => {
     expect(forwardTimeoutsOf(undefined, 0).silentMs).toBe(30);
     expect(forwardTimeoutsOf(2, 1).silentMs).toBe(30);
     expect(forwardTimeoutsOf(12, 1).silentMs).toBe(48);
     expect(forwardTimeoutsOf(30, 1).silentMs).toBe(80);
   });
 
-  it("always exceeds the expected response time of a distant or slow owner", () => {
+  it("always exceeds the expected response time of a distant or slow node", () => {
     expect(forwardTimeoutsOf(undefined, 200).silentMs).toBeGreaterThanOrEqual(300);
     expect(forwardTimeoutsOf(210, 200).silentMs).toBeLessThan(500);
     expect(forwardTimeoutsOf(60, 1).silentMs).toBe(120);
@@ -66,7 +66,7 @@ describe("the forwarding timeout", () => {
     expect(timeouts).toEqual([30, 130, 230]);
   });
 
-  it("is longer for an owner that sends other messages", () => {
+  it("is longer for a node that is still sending other messages", () => {
     expect(forwardTimeoutsOf(2, 1).longestMs).toBe(120);
   });
 });

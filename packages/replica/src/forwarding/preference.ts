@@ -7,7 +7,7 @@ import type { Dependencies } from "../membership/dependencies.ts";
  * busy cluster would start to duel.
  */
 export interface Distances {
-  /** The round-trip time to the owner. */
+  /** The round-trip time to the key's owner, the node that holds the promise for its next round. */
   readonly owner: number;
   /** The latency from forwarding until the owner reports the operations as chosen. Undefined if it never has. */
   readonly forwarded: number | undefined;
@@ -30,7 +30,7 @@ const aliveFactor = 4;
 /** The assumed rate at which an owner receives, replicates and syncs a large batch: 10 MB/s. */
 const bytesPerMs = 10_000;
 
-/** The maximum time allowed for that transfer, which also delays the takeover from a dead owner. */
+/** The maximum extra time allowed for transferring large batches. It also delays the takeover from a failed node. */
 const transferMsMax = 200;
 
 /** Whether an owner is near enough that forwarding is always worthwhile. */

@@ -67,8 +67,8 @@ const randomSharedKey = (): string => `k${randomBelow(50)}`;
 const countEvents = (predicate: (event: TestNode["events"][number]) => boolean): number =>
   nodes.reduce((sum, { events }) => sum + events.filter(predicate).length, 0);
 
-describe("the preferred proposer of shared keys", { timeout: 60_000 }, () => {
-  it("does not delay a node that can reach it while it cannot reach a quorum", async () => {
+describe("the preferred proposer for keys that several nodes write", { timeout: 60_000 }, () => {
+  it("does not delay other nodes' writes if it is reachable but has no quorum", async () => {
     await start(5);
     await runLoad([1, 1, 1, 1, 1], 1_000, randomSharedKey, 4);
     oneWayMs = (from, to) => (Math.min(from, to) === 0 && Math.max(from, to) < 4 ? Number.POSITIVE_INFINITY : 0.25);

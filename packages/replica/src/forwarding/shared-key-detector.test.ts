@@ -73,7 +73,7 @@ describe("keys that several nodes write", () => {
     expect(preferredProposerOf(detectorAfter(300, 1, a), b)).toBeUndefined();
   });
 
-  it("are not offered for one second to a node that declined three times in a row", async () => {
+  it("are not forwarded for one second to a node that declined to take them over three times in a row", async () => {
     const sharing = detectorAfter(300, 2, c);
     const decline = (): void => sharing.recordTakeoverResponse(a.store, false);
     decline();
@@ -90,7 +90,7 @@ describe("keys that several nodes write", () => {
     expect(preferredProposerOf(sharing, b)).toBeUndefined();
   });
 
-  it("need a longer streak of local operations before they are taken from a nearby owner", () => {
+  it("need more consecutive uncontended operations before they are taken over from a nearby node", () => {
     expect(detectorAfter(300, 5).streakMax(c.store)).toBe(3);
     expect(detectorAfter(300, 1).streakMax(c.store)).toBe(12);
     distances.set(c.store, 8);

@@ -14,7 +14,10 @@ const sharedStreakMax = 12;
 
 /** Keys count as shared if more than this fraction of the local changes follow a change by another node. */
 const sharedFraction = 1 / 3;
-/** The weight of one sample in the moving average of that fraction, and the minimum number of samples. */
+/**
+ * The weight of one sample in the moving average of the contended fraction of changes, and the minimum number of
+ * samples.
+ */
 const weight = 1 / 256;
 const samplesMin = 16;
 /** A node that makes less than this fraction of an equal share of the writes leaves shared keys to other nodes. */

@@ -20,7 +20,7 @@ let node: CollectorFixture;
 afterEach(() => node.replica.close());
 
 describe("tombstone collection (R14)", () => {
-  it("has all members accept the tombstone at one ballot, and removes it after the settle time", async () => {
+  it("has all members accept the tombstone at one ballot, and removes it after settleMs", async () => {
     node = await startCollectorFixture();
     const key = node.keyOfRank(0);
     await node.storeRegister(key, tombstoneAt(9));
@@ -54,7 +54,7 @@ describe("tombstone collection (R14)", () => {
     expect(accept?.request.body).toMatchObject({ value: encodeEnvelope(tombstoneAt(20)) });
   });
 
-  it.each([1, 2])("waits longer if %d other members rank before it for the key", async (rank) => {
+  it.each([1, 2])("waits longer if %d other members precede this one in the key's collection order", async (rank) => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(rank), tombstoneAt(9));
     await node.clock.advance(settleMs * (rank + 0.9));

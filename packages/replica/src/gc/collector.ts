@@ -23,7 +23,7 @@ const removeAttemptsMax = 3;
 const probeMsMin = 250;
 const probeMsMax = 5_000;
 
-/** A tombstone that all members accepted, and that is waiting out the settle time. */
+/** A tombstone that all members accepted, and that is removed once `settleMs` has passed. */
 interface PendingRemoval extends AcceptedTombstone {
   readonly tombstone: Tombstone;
   readonly removeAtMs: number;
@@ -72,7 +72,7 @@ export class TombstoneCollector {
   onFrameFrom(store: StoreId): void {
     const blockage = this.#blockage;
     if (blockage?.by.has(store) !== true) return;
-    // Not immediately: a member may be up and still not answer collection requests.
+    // Keep a minimum delay, because a member may be up and still not answer collection requests.
     const soonMs = Math.max(probeMsMin, blockage.probeMs / 4);
     blockage.probeAtMs = Math.min(blockage.probeAtMs, this.#options.clock.now() + soonMs);
   }

@@ -18,7 +18,7 @@ export interface GarbageCollectorOptions
   readonly onFound: (key: string, register: Register) => void;
 }
 
-/** The number of round timeouts allowed for another member's attempt: one per phase. */
+/** The number of round timeouts allowed for another member to collect a tombstone first: one per Paxos phase. */
 const takeoverRounds = 2;
 
 /** The extra round timeouts for which a promise without a value is kept, because its round may just be slow. */

@@ -69,7 +69,7 @@ export class PromiseSweep {
 
   async #sweep(): Promise<void> {
     for (let findDue = this.#findDue(); findDue.size > 0 && !this.#stopped; findDue = this.#findDue()) {
-      // If the host stops meanwhile, it reports the reason itself.
+      // Errors are ignored, because an acceptor that stops reports the reason itself.
       await this.#options.drop(findDue).catch(() => this.stop());
       // Promises that changed meanwhile were tracked again with a later time, so they stay.
       for (const [key, promised] of findDue)

@@ -19,7 +19,9 @@ export type TombstoneOutcome =
   | { readonly kind: "contested" }
   /** These members did not respond, or rejected the request. */
   | { readonly kind: "blocked"; readonly by: readonly Member[] }
-  /** The current configuration is joint, has a suspended voter, or does not name this store as a voter. */
+  /**
+   * Collection is suspended: the configuration is joint, has a suspended voter, or does not name this store as a voter.
+   */
   | { readonly kind: "suspended" };
 
 /**

@@ -19,8 +19,8 @@ function trackKeys(tombstones: Tombstones, nowMs: number, ...keys: readonly stri
 
 const takeDueKey = (tombstones: Tombstones, nowMs: number) => tombstones.takeDue(nowMs)?.key;
 
-describe("tracked tombstones", () => {
-  it("become due even while other members keep collecting newer tombstones of the same rank", () => {
+describe("tombstones that await garbage collection", () => {
+  it("become due even while other members keep collecting newer tombstones", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "1/old");
     const taken: (string | undefined)[] = [];
@@ -32,14 +32,14 @@ describe("tracked tombstones", () => {
     expect(taken).toContain("1/old");
   });
 
-  it("wait one turn for each higher-ranked member, even if the settle time is shorter", () => {
+  it("wait turnMs for each member that precedes this one, even if settleMs is shorter", () => {
     const tombstones = new Tombstones({ max: 10, settleMs, turnMs: 7 * settleMs });
     tombstones.rank((key) => Number(key[0]), 0);
     trackKeys(tombstones, 0, "1/a", "0/a");
     expect([100, 799, 800].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual(["0/a", undefined, "1/a"]);
   });
 
-  it("become due after the settle time plus one turn per higher-ranked member", () => {
+  it("become due after settleMs plus turnMs for each member that precedes this one", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "2/a", "1/a", "0/a");
     expect([99, 100, 199, 200, 299, 300].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual([
@@ -52,14 +52,14 @@ describe("tracked tombstones", () => {
     ]);
   });
 
-  it("are taken in order of this node's rank, then oldest first", () => {
+  it("are taken first for the keys that this member should collect first, then oldest first", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "1/a", "0/a");
     trackKeys(tombstones, 5, "0/b", "1/b");
     expect([1, 2, 3, 4, 5].map(() => takeDueKey(tombstones, 1_000))).toEqual(["0/a", "0/b", "1/a", "1/b", undefined]);
   });
 
-  it("are left to higher-ranked members while those make progress", () => {
+  it("are left to the members that precede this one while those make progress", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "1/a", "1/b");
     tombstones.untrack("1/a", 190);
@@ -110,7 +110,7 @@ describe("tracked tombstones", () => {
     expect(trackKeys(tombstones, 20, "0/c")).toEqual([true]);
   });
 
-  it("use the new ranks after a membership change", () => {
+  it("use the new order of collecting members after a membership change", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "2/a");
     tombstones.rank(() => 0, 50);

@@ -8,7 +8,9 @@ export interface Tombstone {
   readonly sinceMs: number;
 }
 
-/** The waiting tombstones for which this node has the same rank, oldest first. */
+/**
+ * The waiting tombstones for which this node has the same position in the order of collecting members, oldest first.
+ */
 class RankQueue {
   /** When the oldest tombstone was last removed, or when all waits were restarted. */
   progressAtMs = 0;

@@ -19,18 +19,21 @@ export interface ListerOptions extends PageRequestOptions {
 }
 
 /**
- * The minimum number of registers that the first pass requests, since some may be tombstones. Each further pass
+ * The minimum number of registers that the first quorum scan requests, since some may be tombstones. Each further scan
  * requests twice as many.
  */
 const passEntriesMin = 100;
 
-/** The limit of that doubling, and the pass size when an entire range is needed. Stores apply their own limits too. */
+/**
+ * The maximum number of registers per quorum scan, also used when an entire range is needed. Stores apply their own
+ * limits too.
+ */
 const passEntriesMax = 1_000;
 
-/** The initial delay before a pass is retried because too many stores rejected it. It doubles with each retry. */
+/** The initial delay before a scan is retried because too many stores rejected it. It doubles with each retry. */
 const backoffMinMs = 10;
 
-/** The maximum number of concurrent individual reads in a pass. */
+/** The maximum number of concurrent single-key reads for the keys on which the scanned stores disagree. */
 const readsMax = 64;
 
 /** The limits of one page, and the callback for the keys that it covers. */
@@ -58,7 +61,10 @@ export class Lister {
     this.#options = options;
   }
 
-  /** See `Replica.list`. `onKey` is called for every key that the result covers, including deleted ones. */
+  /**
+   * Lists one page of a key range (see `Replica.list`). `onKey` is called for every key that the result covers,
+   * including deleted ones.
+   */
   async list(
     { entriesMax, bytesMax, keysOnly = false, reverse = false, ...range }: ListQuery,
     deadline: number,
@@ -141,7 +147,7 @@ export class Lister {
    */
   async #resolveKeys(found: readonly ScannedKey[], deadline: number): Promise<readonly ListedKey[]> {
     const { reader } = this.#options;
-    // Do this first because it may throw, which would leave a started read unhandled.
+    // Decode before starting any read, because decoding may throw and leave that read's promise unhandled.
     const states = found.map(({ key, value }) => value && this.#decodeUnlocked(key, value));
     const reads: Promise<void>[] = [];
     for (const [index, { key }] of found.entries()) {
@@ -191,13 +197,16 @@ export class Lister {
   }
 }
 
-/** A suspended voter receives no writes, so its store can supply neither values nor deletions (R21). */
+/**
+ * Returns the error for a listing on a suspended voter. Its store receives no writes, so it can supply neither values
+ * nor deletions (R21).
+ */
 function suspendedError(): OperationError {
   const detail = "this node was suspended while it listed the keys; retry on a voter";
   return notAppliedError("NOT_READY", detail, { role: "suspended" });
 }
 
-/** Computes the revision once, for all listings. */
+/** Returns a copy whose revision is already computed, so that later listings need not compute it again. */
 function withRevision({ payload, revision, version, tag }: Current): Current {
   return { payload, revision, version, tag };
 }

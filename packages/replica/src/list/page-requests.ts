@@ -6,7 +6,7 @@ import type { Exchange } from "../peers/exchange.ts";
 import type { QuorumContext } from "../peers/phase.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
-/** The range that a pass requests: a limited number of registers above `after` and below `end`. */
+/** The range of one quorum scan: a limited number of registers above `after` and below `end`. */
 export interface PassRequest {
   readonly after: string;
   readonly end?: string | undefined;

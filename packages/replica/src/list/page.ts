@@ -2,10 +2,10 @@ import type { Current } from "../api/change.ts";
 import type { ListedEntry } from "../api/listing.ts";
 import type { Content } from "../encoding/envelope.ts";
 
-/** The state of a key at some point during a pass. */
+/** The state of a key at some moment during a quorum scan. */
 export interface ListedKey {
   readonly key: string;
-  /** Undefined if it was absent. */
+  /** The key's content, or undefined if it was absent. */
   readonly current: Current | undefined;
   /** The tombstone of a deleted key, unless the key had to be read individually. */
   readonly tombstone: Content | undefined;

@@ -12,7 +12,7 @@ import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { findFirstIndex } from "../encoding/search.ts";
 
-/** The result of a listing pass for one key. */
+/** The result of a quorum scan for one key. */
 export interface ScannedKey {
   readonly key: string;
   /** The highest ballot at which any store accepted a value. */
@@ -27,7 +27,7 @@ export interface ScannedKey {
 export interface PassResult {
   /** The keys found, in order. */
   readonly found: readonly ScannedKey[];
-  /** The last key that the pass covers, or undefined if it covers the whole range. */
+  /** The last key that the scan covers, or undefined if it covers the whole range. */
   readonly upTo: string | undefined;
   /** The stores whose pages were merged. */
   readonly stores: readonly StoreId[];
@@ -44,7 +44,7 @@ interface Context {
   readonly quorum: Quorum;
 }
 
-/** A page, and the position reached in it. */
+/** One store's page, and the merge's position in it. */
 interface Cursor {
   readonly store: StoreId;
   readonly page: ScanPage;

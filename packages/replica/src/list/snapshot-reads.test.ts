@@ -170,7 +170,7 @@ describe("snapshot read of frequently written keys (R21)", () => {
   const a = { key: "a", revision: 100 };
   const m = { key: "m", revision: 7 };
 
-  it("reads given keys in a transaction, in the order requested", async () => {
+  it("reads an explicit list of keys in a transaction, and returns them in the requested order", async () => {
     const { snapshots, locks } = createFixture(
       statesWithBusyKey(() => []),
       [a, m],

@@ -39,7 +39,7 @@ interface Scan {
   readonly hashes: ReadonlyMap<string, number>;
 }
 
-/** The page size of the second pass, which does not keep values. */
+/** The page size of the second scan, which only validates the first and keeps no values. */
 const comparedMax = 1_000;
 
 /** The number of individual keys that are read concurrently. */
@@ -63,7 +63,7 @@ export class SnapshotReads {
     this.#options = options;
   }
 
-  /** See `Replica.snapshot`. */
+  /** Returns one part of an atomic snapshot of a key range. Implements `Replica.snapshot`. */
   async list({ before, ...query }: SnapshotQuery, deadline: number): Promise<SnapshotPart> {
     const { clock } = this.#options;
     const range = { from: query.from, end: query.end };
@@ -184,7 +184,7 @@ export class SnapshotReads {
     return { entries, next, sum };
   }
 
-  /** Runs the second pass, as far as time allows. */
+  /** Scans the range again to validate the entries already listed, as far as time allows. */
   async #runSecondPass(
     { from, end }: KeyRange,
     before: number,

@@ -9,7 +9,7 @@ export interface SnapshotToken {
   readonly deletions: number;
   /** The checksum of the keys and revisions returned so far. */
   readonly sent: number;
-  /** The checksum of the second pass so far, or undefined before it starts. */
+  /** The checksum of the second, validating scan so far, or undefined before that scan starts. */
   readonly seen: number | undefined;
 }
 

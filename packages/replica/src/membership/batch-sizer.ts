@@ -1,14 +1,17 @@
 import type { ScanPage } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 
-/** The bounds of a batch's size. The lower one keeps the copy from crawling on a slow disk or a busy node. */
+/**
+ * The size bounds of a batch of copied registers. The lower bound keeps the copy from becoming too slow on a slow disk
+ * or a busy node.
+ */
 const bytesMin = 64 * 1024;
 const bytesMax = 1024 * 1024;
 
 /** The size of the first page, which shows how large the values are. */
 const firstEntries = 4;
 
-/** The factors by which the size changes after a timely acknowledgement and after a late one. */
+/** The factors by which the batch size changes after a timely acknowledgement and after a late one. */
 const growth = 1.25;
 const shrinkage = 0.5;
 

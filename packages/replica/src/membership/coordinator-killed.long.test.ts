@@ -16,7 +16,7 @@ const writesAfter = 20;
  * cluster ends up stable two epochs later.
  */
 const undecided: readonly StepName[] = ["reconfig-probe", "reconfig-decide-joint"];
-/** Steps after the new set was decided. */
+/** The steps of a membership change after its new member set has been chosen. */
 const decided: readonly StepName[] = ["reconfig-install", "reconfig-adopt-stable", "reconfig-retire", "reconfig-done"];
 
 let cluster: VirtualCluster;

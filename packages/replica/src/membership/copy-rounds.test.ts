@@ -9,7 +9,7 @@ import { type ManualClock, createManualClock } from "../test-support/manual-cloc
 const newcomer = memberOf("n");
 const confirmTimeoutMs = 500;
 
-describe("identity round during catch-up", () => {
+describe("a Paxos round that rewrites a key to copy it to a new member", () => {
   let clock: ManualClock;
   let copied: string[];
   let rounds: number;
@@ -54,7 +54,7 @@ describe("identity round during catch-up", () => {
     return copied;
   }
 
-  it("completes once the new member has accepted the key in the joint epoch", async () => {
+  it("completes once the new member has accepted the key in the joint configuration", async () => {
     accepted = { ...ballotOf(5), epoch: 2 };
     expect(await copy()).toEqual(["k"]);
   });

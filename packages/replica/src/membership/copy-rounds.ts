@@ -5,7 +5,7 @@ import type { ResponseBody } from "../api/frame.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 import { type Requester, requestMembers } from "./requests.ts";
 
-/** The timeout of one identity round, after which the coordinator requests it again. */
+/** The timeout of one round that rewrites a key's value unchanged. After it, the coordinator requests the key again. */
 const roundMs = 5_000;
 
 /** Runs a round that reads a key's value from a quorum and writes it back. */

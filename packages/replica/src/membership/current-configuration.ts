@@ -73,7 +73,10 @@ export class CurrentConfiguration {
     return roleIn(this.#adopted.configuration, state.identity.store);
   }
 
-  /** The gate that delays data rounds, if the current configuration marks a backup snapshot (R25). */
+  /**
+   * The barrier that delays data rounds until all snapshotting stores have adopted this configuration. Undefined unless
+   * it marks a backup snapshot (R25).
+   */
   get gate(): SnapshotGate | undefined {
     return this.#gate;
   }
@@ -94,7 +97,10 @@ export class CurrentConfiguration {
     return this.#options.host.state.history.find(({ configuration }) => configuration.epoch === epoch);
   }
 
-  /** Called by the host when an adoption became durable. Rounds of older epochs end, also after a failover (W4). */
+  /**
+   * Called by the acceptor when it has durably adopted a configuration. Rounds of older epochs then end, also after a
+   * failover (W4).
+   */
   advance(entry: ConfigurationEntry): void {
     this.#adopted = entry;
     this.#role = this.#findRole();
@@ -114,7 +120,10 @@ export class CurrentConfiguration {
     else this.#gate?.recordAdoption(store);
   }
 
-  /** Replaces the gate: with a closed one if the configuration marks a backup snapshot, and otherwise with none. */
+  /**
+   * Installs a new, closed `SnapshotGate` if the configuration marks a backup snapshot, and otherwise removes the
+   * current one.
+   */
   #resetSnapshotGate(): void {
     this.#gate?.end();
     const { configuration } = this;
@@ -126,7 +135,7 @@ export class CurrentConfiguration {
     this.#ahead.clear();
   }
 
-  /** Registers a listener for adoptions. Returns a function that removes it. */
+  /** Registers a listener that is called when this node adopts a configuration. Returns a function that removes it. */
   onAdopted(listener: (entry: ConfigurationEntry) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -205,7 +214,7 @@ export class CurrentConfiguration {
     }
   }
 
-  /** Durably adopts chosen configurations. If the host stops meanwhile, it reports the reason itself. */
+  /** Durably adopts chosen configurations. An acceptor that stops meanwhile reports the reason itself. */
   async adopt(entries: readonly ConfigurationEntry[]): Promise<void> {
     const epoch = entries.at(-1)?.configuration.epoch ?? 0;
     // All rejections in one tick carry the same entries, so adopt them only once.

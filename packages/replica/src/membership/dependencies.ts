@@ -27,7 +27,7 @@ export interface Dependencies
   readonly delays?: Delays | undefined;
   /** Returns the typical latency of a Paxos phase. */
   readonly phaseMs: () => number;
-  /** Like `phaseMs`, but without the phases that timed out. */
+  /** Returns the typical latency of the Paxos phases that did not time out. */
   readonly latencyMs: () => number;
   /** Whether a store, which may be this one, has a full disk. With `sinceMs`, only a report since then counts. */
   readonly isFull: (store: StoreId, sinceMs?: number) => boolean;

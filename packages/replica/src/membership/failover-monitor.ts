@@ -73,7 +73,7 @@ export class FailoverMonitor {
     return this.#monitored && unreachableMembersOf(this.#state, this.#options.limits);
   }
 
-  /** Whether this node's frames ask the other voter to take over. */
+  /** Whether this node is shutting down, and asks the other voter in its frames to continue alone. */
   get isLeaving(): boolean {
     return this.#shutdown === "announced";
   }
@@ -133,7 +133,7 @@ export class FailoverMonitor {
     };
     const others = membersOf(configuration).filter(({ store }) => store !== self);
     this.#heartbeats = others.map((member) => exchange.open(member, currentConfiguration.context(), onResponse));
-    // The other listeners of this adoption run first.
+    // Defer, so that the other listeners for this configuration change run first.
     this.#cancelTick = clock.after(0, () => this.#tick(configuration));
   }
 
@@ -183,7 +183,7 @@ export class FailoverMonitor {
     const next = failOver(configuration, self, newId());
     const result = await register.decide(configuration.id, next);
     if (result.kind !== "chosen") return;
-    // Whichever successor was chosen, the next step starts from it. The heartbeats bring it to the other members.
+    // Adopt the chosen configuration, even if another node proposed it. The heartbeats bring it to the other members.
     await currentConfiguration.adopt([result.link]);
     if (result.link.configuration.id !== next.id) return;
     this.#logOnce(

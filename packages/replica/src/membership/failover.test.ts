@@ -23,7 +23,7 @@ function append(cluster: WitnessCluster, node: TestNode, key: string, suffix: st
   }));
 }
 
-describe("failover", () => {
+describe("failover in a cluster of two voters and a witness", () => {
   it("resumes writes shortly after the timeout, and applies a write in flight exactly once", async () => {
     const cluster = await startWitnessCluster(1);
     const { a, b, w } = cluster;
@@ -38,7 +38,7 @@ describe("failover", () => {
     expect(w.replica.status().unreachable).toEqual([b.replica.status().store]);
   });
 
-  it("completes the writes in flight on a voter that is suspended but still reaches the survivor", async () => {
+  it("completes the writes in flight on a suspended voter that can still reach the remaining voter", async () => {
     const cluster = await startWitnessCluster(2);
     const { a, b, w } = cluster;
     await append(cluster, a, "k", "1");
@@ -54,7 +54,7 @@ describe("failover", () => {
     expect([await cluster.get(a, "k"), await cluster.get(a, "new")]).toEqual(["12", "x"]);
   });
 
-  it("does not rewrite a key on its first read", async () => {
+  it("does not cause a key to be rewritten on its first read", async () => {
     const cluster = await startWitnessCluster(3);
     const { a, b } = cluster;
     await cluster.put(b, "k", "1");
@@ -119,7 +119,7 @@ describe("failover", () => {
     await cluster.untilLayout(healthy, cluster.a, cluster.b);
   });
 
-  it("hands over during a drain, without waiting for the timeout", async () => {
+  it("happens immediately, without the timeout, when a voter drains", async () => {
     const cluster = await startWitnessCluster(8);
     const { a, b } = cluster;
     const startedAtMs = cluster.now();
@@ -140,7 +140,7 @@ describe("failover", () => {
 });
 
 describe("return of a suspended voter", () => {
-  it("copies the writes and deletions that it missed, so that it can be the next survivor", async () => {
+  it("copies the writes and deletions that the voter missed, so that it can later serve alone", async () => {
     const cluster = await startWitnessCluster(10);
     const { a, b, w } = cluster;
     const roles: (Role | undefined)[] = [];
@@ -210,7 +210,7 @@ describe("return of a suspended voter", () => {
       cluster.network.heal();
       await cluster.pause(3.5 * failoverMs);
     }
-    // One failover, one return of two epochs, and a second failover.
+    // The epoch advances once for the failover, twice for restoring the voter, and once for the second failover.
     expect([epochOf(a) - epoch, layoutOf(a)]).toEqual([4, withoutB]);
     await cluster.untilLayout(healthy, a, b);
   });

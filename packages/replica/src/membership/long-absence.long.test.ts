@@ -109,8 +109,8 @@ describe("T3: a member that was down for many epochs", () => {
   });
 });
 
-describe("T5: the upgrade from level 3", () => {
-  it("is rejected while a member is down, then truncates a long history and rewrites no key", async () => {
+describe("T5: upgrading a cluster from format level 3", () => {
+  it("is rejected while a member is down, and later truncates a long configuration history without rewriting keys", async () => {
     const { n1, n2, n3 } = await start({ firstLevel: 3 });
     await cluster.put(n1, "key", "1");
     await cluster.pause(100);
@@ -142,7 +142,7 @@ describe("T5: the upgrade from level 3", () => {
   });
 });
 
-describe("the retainedLinks option (T4)", () => {
+describe("the retainedLinks option, which limits the configuration history (T4)", () => {
   it.each([0, 1.5, Number.NaN])("rejects the value %s", async (retainedLinks) => {
     cluster = await startVirtualCluster([], seed, { limits: { retainedLinks } });
     await expect(cluster.add("n1")).rejects.toThrow(`retainedLinks must be a positive integer, got ${retainedLinks}`);

@@ -90,7 +90,7 @@ export class MembershipMonitor {
 
   async #takeOverIfStalled(joint: ConfigurationEntry, rank: number): Promise<void> {
     const { reconfigurations, clock, watchMs, narrate } = this.#options;
-    // Stagger the timeouts by rank, so that usually only one member takes over.
+    // Stagger the timeouts by position in the member list, so that usually only one member takes over the change.
     const timeoutMs = watchMs * (takeoverPeriods + rank);
     if (clock.now() - this.#lastHeartbeat.atMs < timeoutMs) return;
     narrate(

@@ -62,7 +62,8 @@ export class Reconfigurations {
     const { adopted } = currentConfiguration;
     const { epoch } = current.configuration;
     const isSuperseded = adopted !== undefined && adopted.configuration.epoch > epoch;
-    // A voter that was suspended meanwhile must not coordinate: only the survivor decides when it returns (W9).
+    // A voter that was suspended meanwhile must not coordinate, because only the remaining voter decides when to
+    // restore it (W9).
     if (currentConfiguration.role !== "voter") return result;
     if (!isSuperseded || currentConfiguration.dataQuorumContext().since > epoch) return result;
     // If the caller expected the previous epoch, expect the new one instead. Any other expected epoch is still
@@ -71,7 +72,7 @@ export class Reconfigurations {
     return this.begin({ ...request, expectedEpoch }, adopted, cluster, onProgress);
   }
 
-  /** Takes over a joint phase (R9). */
+  /** Takes over a membership change that another coordinator left in its joint configuration (R9). */
   resume(joint: ConfigurationEntry, abort: boolean): Promise<ChangeResult> {
     return this.#run(resumeChange({ ...this.#changeOptions(), joint, abort }), () => {});
   }

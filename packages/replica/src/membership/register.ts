@@ -29,7 +29,7 @@ export class ConfigurationRegister {
     this.#options = options;
   }
 
-  /** Gets the value chosen at `epoch`, whatever it is, without changing it (R9). */
+  /** Runs a round that determines the configuration chosen in `epoch`, without proposing a new one (R9). */
   consult(epoch: number): Promise<RegisterResult> {
     return this.#enqueue(() => this.#runRound(epoch, (found) => found));
   }

@@ -121,7 +121,7 @@ describe("a member that has just restarted (R19)", () => {
     expect(await sendRead(last)).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("never votes if another member has seen more batches than its disk holds", async () => {
+  it("never votes if another member has seen more durable writes than its disk holds", async () => {
     const { durableSequence } = reopened.replica.status();
     const [toB] = await takeCheckRequests();
     reopened.respond(toB, observed, {

@@ -107,7 +107,7 @@ export class RestartCheck {
     this.#cancel = clock.after(retryIntervalMs, () => this.#pollMembers(configuration, context));
   }
 
-  /** Whether this store is a sole voter that a majority of the deciders has not answered yet. */
+  /** Whether this store is the only active voter, and a quorum of the configuration register has not responded yet. */
   #lacksConfigurationQuorum(configuration: Configuration): boolean {
     const { self } = this.#options;
     if (!hasWitness(configuration) || !isQuorum(dataQuorum(configuration), [self])) return false;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type BulkCopyFixture, pageOfKeys, startBulkCopy } from "./running-reconfiguration.test-support.ts";
 
-describe("identity rounds during catch-up", () => {
+describe("the Paxos rounds that copy keys to a new member", () => {
   it("start only while this node is in the joint epoch, because they need the joint quorum", async () => {
     const change = await startBulkCopy({ retryMs: 50 });
     change.listened("scan")[0]?.respond({ kind: "scanned", page: pageOfKeys(["k"], true) });
@@ -19,7 +19,7 @@ describe("identity rounds during catch-up", () => {
   });
 });
 
-describe("catch-up scans of a busy store", () => {
+describe("the scans that copy data from a busy store to a new member", () => {
   it("are delayed, use smaller pages, and bypass the store's cache", async () => {
     const change = await startBulkCopy({ retryMs: 50 });
     const pendingScan = () => change.listened("scan")[0];
@@ -41,7 +41,7 @@ describe("catch-up scans of a busy store", () => {
   });
 });
 
-describe("copy batches on a slow link", () => {
+describe("batches of registers copied to a new member over a slow link", () => {
   const fills = 4;
   let change: BulkCopyFixture;
 

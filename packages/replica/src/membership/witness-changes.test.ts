@@ -50,7 +50,7 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
       if (to === w.address && JSON.stringify(frame.messages).includes("secret/")) leaked.push(frame);
       return "deliver";
     });
-    // Only a and c have this key, and b will be the survivor.
+    // Only a and c have this key, and b will become the sole voter.
     cluster.network.cut(a.address, b.address);
     await cluster.put(a, "secret/first", "secret/first");
     cluster.network.heal();
@@ -202,7 +202,7 @@ describe("a node that was started as a witness", () => {
 });
 
 describe("a voter whose disk was rolled back", () => {
-  it("is detected by a restarted witness, and never becomes the survivor", async () => {
+  it("is detected by a restarted witness, and never becomes the sole voter", async () => {
     const cluster = await startWitnessCluster(10);
     const { a, b, w } = cluster;
     const backup = a.disk.clone();

@@ -1,7 +1,10 @@
 import { compareKeys } from "../encoding/keys.ts";
 import { findFirstIndex } from "../encoding/search.ts";
 
-/** Longer runs are split, so that an insertion moves at most this many keys. */
+/**
+ * The maximum length of one sorted run of keys. Longer runs are split, so that an insertion moves at most this many
+ * keys.
+ */
 const runMax = 512;
 
 /** A set of keys in the order of `compareKeys`, kept as a list of short sorted runs. */

@@ -36,7 +36,7 @@ class Shared extends Uint8Array<ArrayBuffer> {
   }
 }
 
-describe("a bounded change", () => {
+describe("a change with a value size limit", () => {
   it("writes a value within the size limit", () => {
     expect(resultOf(run(fresh, envelopeOfLength(2, 1), 5))).toMatchObject({ output: 4 });
   });

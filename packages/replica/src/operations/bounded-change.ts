@@ -4,8 +4,8 @@ import { type OperationError, notAppliedError } from "../api/error.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
 
 /**
- * The output of a bounded change. A failure is also an output, so that it takes effect only if the attempt that
- * produced it is chosen.
+ * The output of a change whose limits are enforced. A failure is also an output, so that it takes effect only if the
+ * attempt that produced it is chosen.
  */
 export type Bounded<Output> =
   | { readonly kind: "output"; readonly output: Output }
@@ -21,7 +21,7 @@ export interface Bounds {
   readonly payloadBytesMaxOf?: ((key: string) => number) | undefined;
   /** Whether a quorum has disk space for the write. */
   readonly hasSpace: () => boolean;
-  /** Whether all members can read a payload with a tag (R26). */
+  /** Whether all members can read a payload that has a metadata tag (R26). */
   readonly mayTag: () => boolean;
 }
 

@@ -65,7 +65,7 @@ async function start(tookMs: number): Promise<readonly [TestNode, TestNode]> {
   return [a, b];
 }
 
-it("an owner that is busy with its own changes does not starve a slow forwarded change", async () => {
+it("a proposer that is busy with its own changes does not starve a slow change forwarded to it", async () => {
   const [a, b] = await start(1);
   await b.replica.read("k", cluster.now() + 5_000);
   let isOver = false;

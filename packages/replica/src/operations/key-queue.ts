@@ -34,7 +34,7 @@ export interface Operation {
   settled: boolean;
 }
 
-/** The maximum number of timed-out forwards per key whose late replies are still accepted. */
+/** The maximum number of timed-out forwarded requests per key whose late replies are still accepted. */
 const openForwardsMax = 4;
 
 /** The operations of one key, in the order they will be applied. */
@@ -45,11 +45,17 @@ export interface KeyQueue {
   batches: ReceivedBatch[];
   /** Whether forwarded operations are outstanding. Newer operations must wait for them (R17). */
   isForwarding: boolean;
-  /** Whether the preferred proposer declined this key, so that the key stays with its current owner. */
+  /**
+   * Whether the preferred proposer declined to take over this key, so that it stays with the node that holds its
+   * promise.
+   */
   staysWithOwner: boolean;
-  /** Whether a pending change blocks the queue, so that forwarded batches are declined. */
+  /** Whether a change that is still computing its result blocks the queue, so that forwarded batches are declined. */
   isBlocked: boolean;
-  /** Whether a change has been pending before, which enables speculative execution of later ones. */
+  /**
+   * Whether a change of this key has computed its result asynchronously before, which enables speculative execution of
+   * later ones.
+   */
   isSlow: boolean;
   /** The competing ballot that preempted this node's last round. */
   competingBallot: Ballot | undefined;
@@ -109,7 +115,7 @@ export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {
   return doubt === undefined ? "not-applied" : "unknown";
 }
 
-/** Returns the error for an abandoned operation, with its outcome and the next step. */
+/** Returns the error for an abandoned operation. It states the outcome, and whether a retry is safe. */
 export function abandonedError(operation: Operation, why: string): OperationError {
   return outcomeOf(operation) === "unknown"
     ? new OperationError("OUTCOME_UNKNOWN", "unknown", `${why}; read the key to see whether it was applied`)
@@ -121,13 +127,13 @@ export function hasWork({ operations, batches }: KeyQueue): boolean {
   return operations.length > 0 || batches.length > 0;
 }
 
-/** Registers a forward whose replies are awaited. Beyond `openForwardsMax`, the oldest is dropped. */
+/** Registers a forwarded request whose replies are awaited. Beyond `openForwardsMax`, the oldest is dropped. */
 export function addOpenForward(queue: KeyQueue, forget: () => void): void {
   queue.openForwards.push(forget);
   if (queue.openForwards.length > openForwardsMax) queue.openForwards.shift()?.();
 }
 
-/** Stops listening for replies to all earlier forwards. */
+/** Stops listening for replies to all earlier forwarded requests. */
 export function closeOpenForwards(queue: KeyQueue): void {
   for (const forget of queue.openForwards) forget();
   queue.openForwards = [];
@@ -151,8 +157,8 @@ export function withdrawAll(queue: KeyQueue, operations: readonly Operation[]): 
 }
 
 /**
- * Moves operations in doubt to the front, ordered by number: no newer operation from this origin may run before them
- * (R17).
+ * Moves the operations that may already have been applied to the front, ordered by number, because no newer operation
+ * of this process may run before them (R17).
  */
 export function moveInDoubtToFront(queue: KeyQueue): void {
   const numbered = queue.operations.flatMap((operation) =>

@@ -118,7 +118,7 @@ describe("R17: a retry never applies an operation twice", () => {
     expect(again).toMatchObject({ changed: false, steps: [{ kind: "unknown" }] });
   });
 
-  it("applies the operation to a new register if the collection floor is below its lower-bound ballot", () => {
+  it("applies the operation to a new register if no garbage collection can have erased an earlier attempt", () => {
     const created = applyOperations([newAppend("new")], {
       envelope: undefined,
       floor: ballot(2),

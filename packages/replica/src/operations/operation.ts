@@ -44,7 +44,8 @@ export type WaitingTransactionStep<Output> = (
 ) => StepWrite<Output> | StepKeep<Output> | PendingTransactionStep;
 
 /**
- * The placeholder of a {@link WaitingTransactionStep}. Its wait is reported as a transaction's, not as machine code.
+ * Returned by a {@link WaitingTransactionStep} to delay its round. Slow-operation reports attribute the wait to a
+ * transaction, not to state machine code.
  */
 export class PendingTransactionStep extends PendingDecision {}
 
@@ -102,7 +103,7 @@ export interface OperationsResult {
   readonly changed: boolean;
   /** The result of each operation, in order, up to the first pending change. */
   readonly steps: readonly Step[];
-  /** The placeholder of the first pending change, if any. */
+  /** The placeholder of the first change that is still computing its result, if any. */
   readonly pending: PendingDecision | undefined;
   /** The highest operation number assigned. */
   readonly lastNumber: number;
@@ -150,7 +151,8 @@ export function applyOperations(operations: readonly QueuedOperation[], input: O
       // Record the number, or a delayed duplicate of the forwarded operation could still change the register.
       if (doubt?.wasForwarded === true) envelope = recordApplied(envelope, { origin, number: doubt.number, ballot });
       const answer = toApplied(envelope, decision.output);
-      // A no-op stays in doubt, because a later operation in this round may record a number that covers it.
+      // A no-op stays in doubt, because a later operation in this round may record a higher operation number, which
+      // would mark it as applied.
       return { kind: "answer", answer, doubt: doubt && withAttempt(doubt, ballot, answer) };
     }
     const number = doubt?.number ?? ++lastNumber;
@@ -201,8 +203,9 @@ function applyStepWrite(
 }
 
 /**
- * Returns the stamp for the write of the transaction that has locked a register (R32). Only assigned writes get one: a
- * coordinator assigns all of its writes or none, and only at a format level that supports stamps.
+ * Returns the marker that names the locking transaction as the register's last writer (R32). Only writes with a
+ * preassigned revision get one: a coordinator preassigns all revisions or none, and only at a format level that
+ * supports the marker.
  */
 function stampOf({ transactionState, ballot, index }: Envelope, write: Write | undefined): Pick<Envelope, "stamp"> {
   if (write?.assigned === undefined || transactionState?.lock === undefined) return {};

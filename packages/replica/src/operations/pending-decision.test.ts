@@ -42,7 +42,7 @@ function slowAppend(letter: string, tookMs = 20): Change<string> {
   };
 }
 
-describe("a change whose decision is pending", () => {
+describe("a change that computes its result asynchronously", () => {
   it("is applied in order once it is ready, and the changes behind it are called in advance", async () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");

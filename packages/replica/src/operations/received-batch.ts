@@ -24,7 +24,7 @@ export interface ReceivedBatch {
 }
 
 export interface BatchOperation {
-  /** The operation number that the origin assigned, or 0 for a read. */
+  /** The operation number that the forwarding process assigned, or 0 for a read. */
   readonly number: number;
   /** The change to apply, or undefined for a read. */
   readonly change: Change<Bounded<Uint8Array>> | undefined;
@@ -99,7 +99,9 @@ export function selectBatches(ballot: Ballot, batches: readonly ReceivedBatch[])
   return taken;
 }
 
-/** Whether only this origin changed the register in the last round that the register records. */
+/**
+ * Whether only the process that forwarded this batch changed the register in the last round that the register records.
+ */
 export function isSoleLastWriter({ origin }: Pick<ReceivedBatch, "origin">, found: Envelope | undefined): boolean {
   const entries = found?.entries ?? [];
   const newest = entries.reduce((highest, { ballot }) => maxBallot(highest, ballot), zeroBallot);
@@ -147,7 +149,7 @@ function applyReceivedBatch(
   before: Envelope,
   { ballot, index }: { readonly ballot: Ballot; readonly index: number },
 ): AppliedBatch | PendingBatchStep | undefined {
-  // The key is locked. Decline, so that the origin handles the transaction itself (R23).
+  // The key is locked. Decline the batch, so that its sender resolves the transaction itself (R23).
   if (before.transactionState?.lock !== undefined) return undefined;
   let envelope = before;
   let bytes = 0;
@@ -161,8 +163,8 @@ function applyReceivedBatch(
     if (decision !== undefined && decision.kind !== "keep") {
       envelope = applyWrite(envelope, decision.kind === "write" ? decision : undefined, ballot, index + position);
     }
-    // Decline, so that the origin evaluates this itself: space may be free by then, and older releases cannot decode
-    // these results.
+    // Decline the batch, so that its sender evaluates it itself: space may be free by then, and older releases cannot
+    // decode these results.
     if (decision?.output.kind === "no-space" || decision?.output.kind === "outdated") return undefined;
     const output =
       decision === undefined

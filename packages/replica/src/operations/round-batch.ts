@@ -60,7 +60,7 @@ function* changesOf(operations: ReceivedBatch["operations"]) {
   for (const { change } of operations) yield change;
 }
 
-/** Whether the first change is pending, so that the round would do nothing. */
+/** Whether the first change is still computing its result, so that the round would do nothing. */
 export function isBlocked({ own, batches, pending }: Batch): boolean {
   return pending !== undefined && own.steps.length === 0 && batches.length === 0;
 }

@@ -16,7 +16,7 @@ async function startCluster(settings: { readonly firstLevel?: number }) {
   return { cluster, n1, tag };
 }
 
-it("a watch event includes the payload's tag", async () => {
+it("a watch event includes the metadata tag stored with the value", async () => {
   const { cluster, n1, tag } = await startCluster({});
   await tag();
   const watch = n1.replica.watch({ from: "a", end: "b", keysOnly: false, after: undefined });
@@ -26,7 +26,7 @@ it("a watch event includes the payload's tag", async () => {
   expect(received?.find(({ kind }) => kind === "put")).toMatchObject({ current: { tag: "T" } });
 });
 
-it("R26: a tagged write is rejected at a format level that older releases must be able to read", async () => {
+it("R26: a write with a metadata tag is rejected at a format level that older releases must be able to read", async () => {
   const { tag } = await startCluster({ firstLevel: 1 });
   await expect(tag()).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
 });

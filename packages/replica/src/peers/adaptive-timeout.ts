@@ -45,7 +45,10 @@ export class AdaptiveTimeout {
     return this.#typicalMs;
   }
 
-  /** Like `typicalMs`, but only of the phases that reached a verdict, so that an outage does not look like a slow network. */
+  /**
+   * The average latency of the Paxos phases that did not time out, so that an outage is not mistaken for a slow
+   * network.
+   */
   get latencyMs(): number {
     return this.#latencyMs;
   }
@@ -61,7 +64,10 @@ export class AdaptiveTimeout {
     return Math.min(this.roundMs / rejectionShare, Math.max(shortest, aliveFactor * this.#typicalMs));
   }
 
-  /** Records a phase that reached a verdict. `rejectedAtMs` is the time of its first negative reply, if any. */
+  /**
+   * Records a Paxos phase that succeeded or failed before its timeout. `rejectedAtMs` is the time of its first negative
+   * reply, if any.
+   */
   recordVerdict(startedAtMs: number, rejectedAtMs: number | undefined, nowMs: number): void {
     // A pause of this process delays all running phases, and must not count once for each of them.
     if (startedAtMs >= this.#sampledAtMs && nowMs - startedAtMs <= this.timeoutMs) {

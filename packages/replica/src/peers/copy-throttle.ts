@@ -11,7 +11,7 @@ const entriesMax = 1_024;
 const promptMs = 10;
 const promptShare = 1 / 4;
 
-/** The factors by which the page size changes after a timely page and after a late one. */
+/** The factors by which the page size changes after a timely response and after a late one. */
 const growth = 1.25;
 const shrinkage = 0.5;
 
@@ -37,7 +37,7 @@ export class CopyThrottle {
     return Math.floor(this.#entries);
   }
 
-  /** The pause before the next page, which equals the delay of the last one. */
+  /** The pause before the next page is requested. It equals the time by which the last page was late. */
   get pauseMs(): number {
     return this.#pauseMs;
   }

@@ -210,7 +210,7 @@ describe("outgoing frames", () => {
     ]);
   });
 
-  it("deliver attempt results to their origins before the accepts are sent", async () => {
+  it("deliver the results of forwarded operations to their senders before the accepts are sent", async () => {
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     exchange.request(
       [b, c],
@@ -231,7 +231,7 @@ describe("outgoing frames", () => {
     expect(firstKinds()).toEqual(["attempted", "attempted", "accept", "accept"]);
   });
 
-  it("are delayed by at most one tick, even if attempt results are sent in every tick", async () => {
+  it("are delayed by at most one tick, even if results of forwarded operations are sent in every tick", async () => {
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     const message = { kind: "answer", attempt: 1, process: mine, body: attemptedReply(ballot) } as const;
     let turns = 0;
@@ -246,7 +246,7 @@ describe("outgoing frames", () => {
     expect(sent.findIndex(({ address }) => address === b.address)).toBe(1);
   });
 
-  it("reserve space in the header for the receiver's observed batch numbers", async () => {
+  it("reserve header space for the sequence numbers that the receiver has reported", async () => {
     const value = new Uint8Array(4700);
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     for (const key of ["1", "2"]) {

@@ -31,13 +31,13 @@ interface PendingRequest {
   readonly isOpen: boolean;
 }
 
-/** See {@link Exchange.open}. */
+/** A request that can be sent to one member repeatedly, until it is cancelled. See {@link Exchange.open}. */
 export interface OpenAttempt {
   readonly send: (body: FencedBody | ForwardBody | RelayBody) => void;
   readonly cancel: () => void;
 }
 
-/** The number of recent attempts whose send time is kept. */
+/** The number of recent requests whose send time is kept for measuring latency. */
 const timedMax = 1024;
 
 /** Bounds the map of connections by store. A cluster has far fewer stores. */
@@ -154,7 +154,7 @@ export class Exchange {
     };
   }
 
-  /** Sends a request to an address whose store id is unknown. Only probes and reservations may do this. */
+  /** Sends a request to an address whose store id is unknown. Only `probe` and `reserve` requests may do this. */
   requestAddress(address: string, body: ControlBody, onResponse: OnResponse): () => void {
     const { outbox, transport } = this.#options;
     const attempt = this.#register(anyCluster, [""], onResponse);

@@ -17,7 +17,7 @@ interface OpenFrame {
   reads: number;
 }
 
-/** A generous estimate of a header's size on the wire, in bytes, with its sightings. */
+/** A generous estimate of a frame header's encoded size in bytes, including its `seen` list. */
 const headerWeight = 1024;
 
 /**
@@ -38,7 +38,9 @@ const readKinds: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "confir
 export class Outbox {
   readonly #options: OutboxOptions;
   #open = new Map<PeerConnection, OpenFrame[]>();
-  /** The frames of `attempted` replies. */
+  /**
+   * The frames that report the tentative results of forwarded operations (`attempted` replies). They are sent first.
+   */
   #attempted = new Map<PeerConnection, OpenFrame[]>();
   /** The frames to send in the next tick, after this tick's `attempted` replies. */
   #delayed = new Map<PeerConnection, OpenFrame[]>();

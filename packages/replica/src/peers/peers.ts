@@ -29,7 +29,10 @@ interface Peer {
   process: ProposerId;
   protocol: number;
   lastFrameAtMs: number;
-  /** The last attempt before the peer was marked unresponsive. Only a response to a later attempt clears the mark. */
+  /**
+   * The id of the last request before the peer was marked unresponsive. Only a response to a later request clears the
+   * mark.
+   */
   unresponsiveSince: number | undefined;
   readonly distance: WindowedMinimum;
   readonly forwarded: WindowedMinimum;
@@ -101,7 +104,7 @@ export class Peers {
     return this.#full.has(store) && (this.#peers.get(store)?.lastFrameAtMs ?? sinceMs) >= sinceMs;
   }
 
-  /** Records that the store's latest frame responded to an attempt. */
+  /** Records that the store responded to the request with id `attempt`. */
   recordResponse(store: StoreId, attempt: number, sentAtMs: number | undefined): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;

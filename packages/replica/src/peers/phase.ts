@@ -8,7 +8,9 @@ import type { Clock } from "../api/ports.ts";
 /** Delays data rounds until every store in the epoch's backup snapshot has adopted the epoch (R25). */
 export interface Gate {
   readonly isOpen: boolean;
-  /** Resolves with whether the gate opened by `untilMs`. Resolves early if a later configuration supersedes it. */
+  /**
+   * Resolves with whether data rounds were allowed by `untilMs`. Resolves early if a later configuration is adopted.
+   */
   waitUntilOpen(untilMs: number): Promise<boolean>;
 }
 
@@ -19,14 +21,14 @@ export interface QuorumContext {
   readonly quorum: Quorum;
   /** The first epoch with these members. A value chosen since then counts as chosen in the current epoch (R8). */
   readonly since: number;
-  /** Absent if rounds may start immediately. */
+  /** Delays rounds while a backup snapshot is being taken. Absent if rounds may start immediately. */
   readonly gate?: Gate;
 }
 
-/** A verdict, or `late` if the phase timed out. */
+/** The result of a Paxos phase, or `late` if it timed out. */
 export type InTime<Verdict> = Exclude<Verdict, { readonly kind: "pending" }> | { readonly kind: "late" };
 
-/** The verdict of a prepare or accept phase that did not win. */
+/** The result of a prepare or accept phase that did not get a quorum of votes. */
 export type FailedVerdict = { readonly kind: "lost"; readonly highest: Ballot } | { readonly kind: "late" };
 
 /** Overrides of the defaults that client operations use. */
@@ -143,7 +145,7 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
     return true;
   }
 
-  /** Handles the timeout. */
+  /** Ends the phase because its timeout has expired. */
   timeOut(): void {
     this.tookMs = this.#clock.now() - this.#startedAtMs;
     if (this.#firstRejection?.verdict !== undefined)

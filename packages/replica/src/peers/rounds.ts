@@ -166,7 +166,10 @@ export class Rounds {
     });
   }
 
-  /** Starts a phase once the backup snapshot's gate is open, or times out if that takes too long (R25). */
+  /**
+   * Starts a phase once all stores in a backup snapshot have adopted its epoch, or times out if that takes too long
+   * (R25).
+   */
   async #runAfterGate<Verdict extends { readonly kind: string }>(
     gate: Gate,
     deadline: number,

@@ -15,7 +15,7 @@ export class SnapshotGate implements Gate {
   #isOpen = false;
   #isOver = false;
 
-  /** Creates a gate for a configuration that `self` has already adopted. */
+  /** Starts blocking rounds in a backup configuration that `self` has already adopted. */
   constructor(configuration: Configuration, self: StoreId, clock: Pick<Clock, "now" | "after">) {
     this.#configuration = configuration;
     this.#clock = clock;
@@ -33,7 +33,7 @@ export class SnapshotGate implements Gate {
     if (mayStartRounds(this.#configuration, this.#adopters)) this.open();
   }
 
-  /** Opens the gate because another node knows that all snapshotting stores have adopted the configuration. */
+  /** Unblocks rounds, because another node knows that all snapshotting stores have adopted the configuration. */
   open(): void {
     this.#isOpen = true;
     this.#wakeWaiters();

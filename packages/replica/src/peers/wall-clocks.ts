@@ -55,7 +55,7 @@ export class WallClocks {
   /** Records the time fields of a received frame, which may be absent. */
   recordFrame(store: StoreId, process: ProposerId, { wallMs, agreedMs }: TimeFields): void {
     if (this.#processes.get(store)?.id !== process) {
-      // The sender has no readings yet, so include the time in the response.
+      // The sender's process is new and knows no other clocks yet, so include the time in the next frame to it.
       this.#reportedAtMs.delete(store);
       this.#processes.set(store, { id: process, sinceMs: this.#clock.now() });
     }

@@ -7,7 +7,10 @@ export type RoundEnd = "chosen" | "conflict" | "refused";
 
 export type BackoffLimits = Pick<ReplicaLimits, "backoffMinMs" | "backoffMaxMs">;
 
-/** The maximum number of counters to skip: enough to overtake a busy competitor, and far below the limit of R20. */
+/**
+ * The maximum number of ballot counters to skip: enough to overtake a busy competing proposer, and far below the jump
+ * that is rejected as implausible (R20).
+ */
 const skipMax = 1024;
 
 /** Returns the number of ballot counters to skip after this many consecutive conflicts. */

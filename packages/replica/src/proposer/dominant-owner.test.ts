@@ -17,18 +17,18 @@ function ownerAfter(rounds: { a: number; b?: number; here?: number }, afterMs = 
   return owner.member;
 }
 
-describe("the dominant owner", () => {
+describe("the member to which a node forwards most of its writes (dominantOwner)", () => {
   it("is the member that ran most rounds", () => {
     expect(ownerAfter({ a: 80, b: 10, here: 10 })).toBe(a);
     expect(ownerAfter({ a: 10, b: 80 })).toBe(b);
   });
 
-  it("is absent if the rounds are spread over several members", () => {
+  it("is undefined if the rounds are spread over several members", () => {
     expect(ownerAfter({ a: 50, b: 50 })).toBeUndefined();
     expect(ownerAfter({ a: 50, here: 50 })).toBeUndefined();
   });
 
-  it("is absent under a light load, and after the load has ended", () => {
+  it("is undefined under a light load, and after the load has ended", () => {
     expect(ownerAfter({ a: 10 })).toBeUndefined();
     expect(ownerAfter({ a: 100 }, 1_000)).toBeUndefined();
   });

@@ -6,12 +6,12 @@ import type { Clock } from "../api/ports.ts";
 const windowMs = 250;
 
 /**
- * The minimum number of rounds per window that an owner must have run. A node with a lighter load keeps its clients,
- * because forwarding costs it little and hides a failure of the owner from them.
+ * The minimum number of rounds per window that a member must run for this node before clients are directed to it. Under
+ * a lighter load, forwarding costs little and hides that member's failure from the clients.
  */
 const roundsMin = 16;
 
-/** The share of all rounds that an owner must have run. */
+/** The fraction of this node's rounds that a member must run before clients are directed to it. */
 const shareMin = 2 / 3;
 
 /** Finds the member that applies most of this node's writes, so that clients can send their writes there directly. */
@@ -27,7 +27,7 @@ export class DominantOwner {
     this.#clock = clock;
   }
 
-  /** The member that dominated the previous window, if any. */
+  /** The member that applied most of this node's writes in the previous time window, if any. */
   get member(): Member | undefined {
     this.#advanceWindow();
     return this.#member;

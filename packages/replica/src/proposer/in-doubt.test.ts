@@ -22,7 +22,7 @@ beforeEach(async () => {
 });
 afterEach(() => node.replica.close());
 
-describe("R17: an operation in doubt", () => {
+describe("R17: an operation whose accept round failed, and which may have been applied", () => {
   /** Makes the round that carries "a" fail with conflicts, and resolves with the value it proposed. */
   async function loseRound(change: PendingAppend): Promise<Envelope> {
     await node.promise(promised());
@@ -55,7 +55,7 @@ describe("R17: an operation in doubt", () => {
     expect(change.result()).toMatchObject({ output: "xa", version: 2 });
   });
 
-  it("fails with an unknown outcome, without another accept, if its entry may have been evicted", async () => {
+  it("fails with an unknown outcome, without another accept, if its deduplication entry may have been evicted", async () => {
     const change = node.startAppend("a");
     await loseRound(change);
     const forgotten: Envelope = { ...rivalEnvelope("x", 60), forgotten: rivalBallot(55) };
@@ -88,7 +88,7 @@ describe("R17: an operation in doubt", () => {
     expect(await follower).toMatchObject({ output: "xaf" });
   });
 
-  it("has an unknown outcome if entries up to its own ballot may have been evicted", async () => {
+  it("has an unknown outcome if deduplication entries up to its own ballot may have been evicted", async () => {
     const change = node.startAppend("a");
     const attempt = await loseRound(change);
     await node.promise(promised({ ...rivalEnvelope("x", 60), forgotten: attempt.ballot }));

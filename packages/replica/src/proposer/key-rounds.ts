@@ -43,7 +43,7 @@ export interface KeyRoundsOptions extends Dependencies {
 interface RoundConstraints {
   /** The operations and batches that were queued before the prepare was sent. */
   readonly arrived: ReadonlySet<Operation | ReceivedBatch> | undefined;
-  /** The operations and batches to apply, if they are fixed already. */
+  /** The operations and forwarded batches to apply, if an earlier try has already selected them. */
   readonly fixed: { readonly operations: readonly Operation[]; readonly batches: readonly ReceivedBatch[] } | undefined;
 }
 
@@ -60,7 +60,10 @@ interface Proposed {
 /** The maximum number of operations in one round. The rest wait for the next. */
 const roundOperationsMax = 1024;
 
-/** How long forwarded batches may wait for a pending change. Their origins would time out soon after. */
+/**
+ * How long forwarded batches may wait for a change that is still computing its result. Their senders would time out
+ * soon after.
+ */
 const blockedMsMax = 30;
 
 const chosen: Promise<RoundEnd> = Promise.resolve("chosen");
@@ -130,8 +133,8 @@ export class KeyRounds {
     // If the register is absent, nothing is written and nothing is in doubt, the promises suffice: skip the accept
     // phase.
     if (base.envelope === undefined && !round.changed && !operations.some(hasUnknownOutcome)) {
-      // This holds only for operations that arrived before the prepare; the promises prove nothing about a later time
-      // (R16).
+      // Only operations that arrived before the prepare may skip the accept phase, because the promises prove nothing
+      // about a later time (R16).
       const precedesPrepare = (waiting: Operation | ReceivedBatch): boolean => arrived?.has(waiting) === true;
       const early = this.#planBatch(base, operations.filter(precedesPrepare), batches.filter(precedesPrepare));
       this.#declineAmbiguous(queue, early);
@@ -228,7 +231,7 @@ export class KeyRounds {
     return { ballot, envelope: value === undefined ? undefined : decodeEnvelope(value), floor };
   }
 
-  /** Runs the accept phase. Like `#continueRound`, it is not `async`. */
+  /** Runs the accept phase. It is not `async`, to avoid extra promises on the hot path. */
   #propose(queue: KeyQueue, quorumContext: QuorumContext, base: BaseState, round: Batch): Promise<RoundEnd> {
     const { ballots, rounds } = this.#options;
     const { ballot } = base;
@@ -240,7 +243,8 @@ export class KeyRounds {
       operation.doubt = step.doubt;
       operation.onProposed?.(step.answer.output);
     }
-    // Send the results before the accepts, so that after a crash no store knows more than the origin.
+    // Send the results of forwarded operations before the accepts, so that after a crash no store holds an attempt that
+    // their sender does not know of.
     this.#reportAttempt(ballot, round);
     const next = ballots.draw(quorumContext.context.epoch);
     const proposal = { ballot, value: encodeEnvelope(round.envelope), next };

@@ -15,11 +15,11 @@ export interface CachedPromise {
 const promiseBytes = 600;
 
 /**
- * One unsettled key is tracked per this many bytes of cache. On overflow the set is cleared, and no earlier promise is
- * recovered.
+ * For each this many bytes of cache, one key can be marked as having no recoverable promise. If more are marked, the
+ * marks are cleared, and no earlier promise is recovered.
  */
 const bytesPerUnsettled = 2048;
-/** The number of unsettled keys that even a small cache can track. */
+/** The minimum capacity of the set of keys whose promise cannot be recovered from the local store. */
 const unsettledMin = 8;
 const bytesPerUnsettledMin = 128;
 
@@ -124,7 +124,7 @@ export class PromiseCache {
     if (this.#unsettled.size <= this.#unsettledMax) return;
     this.#unsettled.clear();
     this.#forgottenCounter = this.#ballots.counter;
-    // This key stays unsettled: it may get ballots above that counter.
+    // Keep this key marked as unrecoverable, because it may get ballots above `#forgottenCounter`.
     this.#unsettled.set(key, awaited);
   }
 }

@@ -114,7 +114,7 @@ describe("PromiseCache.recover", () => {
     value: new Uint8Array([1]),
   });
 
-  it("recovers no earlier promise after the set of unsettled keys overflows, but does recover later ones", () => {
+  it("recovers only later promises after the set of unrecoverable keys overflows", () => {
     const ballots = { proposer: self, counter: 20 };
     // The cache can track one unsettled key.
     const promises = new PromiseCache(128, ballots);

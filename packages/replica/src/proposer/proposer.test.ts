@@ -39,7 +39,7 @@ describe("a proposer that competes with a busy one", () => {
   });
 });
 
-describe("piggybacked promises", () => {
+describe("a proposer that piggybacks its next prepare on an accept", () => {
   it("skips the prepare phase if a quorum promised the next ballot with the last accept", async () => {
     const first = await node.write("a");
     const change = node.startAppend("b");

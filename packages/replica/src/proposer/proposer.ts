@@ -88,7 +88,7 @@ export class Proposer {
     this.#rounds = new KeyRounds({ ...options, ...shared, dominantOwner: this.#dominantOwner });
   }
 
-  /** See `Replica.dominantOwner`. */
+  /** The member to which this node forwards most of its writes, if any. See `Replica.dominantOwner`. */
   get dominantOwner(): Member | undefined {
     return this.#dominantOwner.member;
   }
@@ -151,7 +151,9 @@ export class Proposer {
     return this.#submit("read", key, identityChange, { deadline, needsAllMembers });
   }
 
-  /** Like `identity`, for a client read, which may be forwarded to another node. */
+  /**
+   * Reads a key for a client with a round that leaves the value unchanged. The read may be forwarded to another node.
+   */
   read(key: string, deadline: number): Promise<Applied<Current | LockedBy | undefined>> {
     return this.#submit("read", key, identityChange, { deadline, codec: readCodec });
   }
@@ -286,7 +288,8 @@ export class Proposer {
       const isDone = plan !== undefined && (await this.#forward(queue, plan));
       if (isDone || !hasWork(queue) || this.#stopped) continue;
       if (plan?.owner.isNew === true && !queue.staysWithOwner) {
-        // The node that holds the promise may still apply them. A local round would only invalidate that promise.
+        // The preferred proposer did not apply the operations, but the node that holds the promise still may. A local
+        // round would only invalidate that promise.
         queue.staysWithOwner = true;
         continue;
       }
@@ -296,7 +299,7 @@ export class Proposer {
         queue.staysWithOwner = false;
         continue;
       }
-      // Forwarded batches are not retried here. Their origins determine the outcome.
+      // Forwarded batches are not retried here. Their senders determine the outcome.
       this.#settlement.decline(queue, () => true);
       queue.failures++;
       if (end === "conflict") {
@@ -394,7 +397,7 @@ export class Proposer {
   }
 }
 
-/** The identity change, used for reads. */
+/** A change that leaves the value unchanged, used for reads. */
 function identityChange(current: Current | undefined): { readonly kind: "keep"; readonly output: Current | undefined } {
   return { kind: "keep", output: current };
 }

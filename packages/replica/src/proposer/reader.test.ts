@@ -84,7 +84,7 @@ describe("R8: a quorum read without a write", () => {
   });
 });
 
-describe("R8: a read that falls back to an identity round", () => {
+describe("R8: a read that falls back to a full Paxos round", () => {
   it("runs the round for a value from an older epoch, which may have been copied but never chosen", async () => {
     const older = envelopeWith(7, ballotAt(20, 1));
     const result = read();
@@ -126,7 +126,7 @@ describe("R8: a read that falls back to an identity round", () => {
 });
 
 describe("the limit on pending operations", () => {
-  it("does not block the identity round of a read when changes have reached it", async () => {
+  it("does not block the fallback round of a read when changes have reached the limit", async () => {
     const waiting = Array.from({ length: 3 }, () =>
       node.replica.change("other", () => ({ kind: "keep", output: 1 }), 100).catch((error: unknown) => error),
     );

@@ -28,10 +28,13 @@ export interface ReaderOptions {
   readonly waitForUnlock: (key: string, lock: Lock, deadline: number) => Promise<void>;
 }
 
-/** How many times a timed-out quorum read is repeated before falling back to an identity round. */
+/** How many times a timed-out quorum read is repeated before falling back to a full Paxos round. */
 const quorumReadRetriesMax = 8;
 
-/** Serves linearizable reads, in one round trip if a quorum agrees and with an identity round otherwise (R8). */
+/**
+ * Serves linearizable reads, in one round trip if a quorum agrees, and otherwise with a full Paxos round that rewrites
+ * the value (R8).
+ */
 export class Reader {
   readonly #options: ReaderOptions;
   #pending = 0;
@@ -124,7 +127,7 @@ function currentOrLock(content: Content): Current | LockedBy | undefined {
   const lock = content.transactionState?.lock;
   if (lock !== undefined) return new LockedBy(lock);
   const current = currentOf(content);
-  // The acceptor or the proposer may still use the original bytes.
+  // Return a copy, because the acceptor or the proposer may still use the original bytes.
   return current && copyCurrent(current);
 }
 

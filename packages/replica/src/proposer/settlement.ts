@@ -63,7 +63,7 @@ export class Settlement {
     return released;
   }
 
-  /** Removes batches from a queue and notifies their origins, which then determine the outcome. */
+  /** Removes forwarded batches from a queue and notifies their senders, which then determine the outcome. */
   decline(queue: KeyQueue, isDeclined: (batch: ReceivedBatch) => boolean): void {
     for (const { reply } of this.release(queue, isDeclined)) reply({ kind: "declined" });
   }

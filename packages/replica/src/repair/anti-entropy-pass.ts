@@ -21,7 +21,8 @@ export function createBackgroundPass(stores: Iterable<StoreId>): AntiEntropyPass
 }
 
 /**
- * Creates an urgent pass. `wanted` maps each store to the last key to compare with it, or to undefined for all keys.
+ * Creates a fast pass for a store that may be missing data. `wanted` maps each store to the last key to compare with
+ * it, or to undefined for all keys.
  */
 export function createUrgentPass(wanted: ReadonlyMap<StoreId, string | undefined>): AntiEntropyPass {
   const ends = [...wanted.values()];

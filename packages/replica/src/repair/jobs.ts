@@ -14,7 +14,10 @@ export interface RepairJobsOptions extends Pick<Dependencies, "self" | "host" | 
 /** The maximum number of concurrent jobs. Comparison continues while values are transferred and synced. */
 const jobsMax = 4;
 
-/** The concurrency of a job's identity rounds, their timeout, and the attempts per key. */
+/**
+ * The concurrency, timeout and attempts per key of the Paxos rounds that rewrite values which could not be copied
+ * directly.
+ */
 const roundsMax = 16;
 const roundMs = 5_000;
 const attemptsMax = 3;

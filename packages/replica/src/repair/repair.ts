@@ -65,7 +65,7 @@ export class Repair {
   readonly #requesters = new Map<StoreId, ProposerId>();
   readonly #ranges = new Set<Promise<void>>();
   #urgent: AntiEntropyPass | undefined;
-  /** The background pass. An urgent pass suspends it. */
+  /** The slow, continuous comparison of all keys. It is suspended while a fast catch-up comparison runs. */
   #background: AntiEntropyPass | undefined;
   #isBehind: boolean;
   #comparedAtMs: number | undefined;
@@ -98,7 +98,7 @@ export class Repair {
     this.#scheduleStep(startDelayFactor * rate.hurryMs);
   }
 
-  /** The lag of this store. */
+  /** The replication lag of this store. */
   get standing(): ReplicationLag {
     const { clock } = this.#options;
     return {
@@ -160,7 +160,7 @@ export class Repair {
     if (role === "suspended") this.#isBehind = true;
     const isUnderWay = this.#isBehind || this.#urgent !== undefined || this.#urgentStores.size > 0;
     const haveMembersChanged = since > this.#adoptedEpoch;
-    // A failover keeps `since` (W5), but leaves no voter to compare with.
+    // A failover does not count as a change of members (W5), but leaves no other voter to compare with.
     const isFailedOver = configuration !== undefined && suspendedIn(configuration) !== undefined;
     this.#adoptedEpoch = epoch;
     if (haveMembersChanged || isUnderWay || isFailedOver) this.#restartComparison();
@@ -222,7 +222,7 @@ export class Repair {
     // A copy could expose a value to clients that is in none of the backup's store snapshots (R25).
     if (quorumContext.gate?.isOpen === false) return notReadyPollMs;
     if (this.#urgent === undefined) for (const store of this.#recheck) this.#urgentStores.set(store, undefined);
-    // An urgent pass is pointless while the disk is full, because nothing could be copied.
+    // A fast catch-up comparison is pointless while the disk is full, because nothing could be copied.
     const isUrgent = this.#urgent === undefined && this.#urgentStores.size > 0 && !host.isFull;
     if (isUrgent && !(await this.#startUrgentPass(quorumContext))) return notReadyPollMs;
     this.#background ??= createBackgroundPass(storesIn(this.#otherVoters(quorumContext)));
@@ -241,7 +241,7 @@ export class Repair {
     return pauseAfterRange(rate, { isUrgent: pass.isUrgent && isDone, isBehind: this.#isBehind, lateMs: busyMs });
   }
 
-  /** Starts an urgent pass, unless this store may not vote yet and so could not store any copies. */
+  /** Starts a fast catch-up comparison, unless this store may not vote yet and so could not store any copies. */
   async #startUrgentPass(quorumContext: QuorumContext): Promise<boolean> {
     const { host, self, failpoint } = this.#options;
     await failpoint(repairFailpoint);
@@ -342,8 +342,8 @@ export class Repair {
   }
 
   /**
-   * Repairs a member whose release has no anti-entropy, using identity rounds. The first responsive member that
-   * supports anti-entropy runs them.
+   * Repairs a member whose release has no anti-entropy, with Paxos rounds that rewrite the keys. The first responsive
+   * member that supports anti-entropy runs them.
    */
   #repairLegacyMember(quorumContext: QuorumContext, { store }: Member, keys: readonly string[] | undefined): void {
     if (keys === undefined) return;

@@ -15,7 +15,7 @@ export class BackupResolver {
   readonly #writes = new Map<string, Write | undefined>();
   #undecided = 0;
 
-  /** The number of transaction locks that were discarded because the primary key had no commit record for them. */
+  /** The number of transaction locks that were discarded because their transaction had not committed. */
   get undecided(): number {
     return this.#undecided;
   }

@@ -7,7 +7,7 @@ import { restoreCluster } from "./restore.ts";
 import { mergeStoreRegisters } from "./merge-stores.ts";
 import type { SurvivingStore } from "./survey.ts";
 
-it("splits large values into pages of bounded size when merging stores", async () => {
+it("merging stores splits large values across pages of bounded size", async () => {
   const disk = createMemoryDisk();
   const payload = new Uint8Array(200_000);
   let drawn = 0;

@@ -38,7 +38,8 @@ export interface MemberStore<Store extends SurvivingStore> {
   /** The member's entry in the configuration. */
   readonly member: Member;
   /**
-   * The number of batches that peers saw but the store lacks, because it is an old copy or its disk lost writes (R19).
+   * The number of durable write batches that peers saw but the store lacks, because it is an old copy or its disk lost
+   * writes (R19).
    */
   readonly lostBatches: number;
 }

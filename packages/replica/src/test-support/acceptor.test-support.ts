@@ -115,13 +115,13 @@ export interface TestHost {
   readonly self: Member;
   readonly events: ReplicaEvent[];
   readonly fatal: Error[];
-  /** The epochs of the adoptions that the host reported. */
+  /** The epochs of the configurations that the acceptor has adopted. */
   readonly adopted: number[];
   /** Sends a request in a configuration, and returns the array that will receive its response. */
   request(body: FencedBody | ControlBody, link?: ConfigurationEntry): ResponseBody[];
 }
 
-/** Starts a host on a newly formatted store that belongs to no cluster. */
+/** Starts an acceptor on a newly formatted store that belongs to no cluster. */
 async function startHost(limits: PageLimits): Promise<TestHost> {
   const clock = new ManualClock();
   const store = createControlledStore();
@@ -160,7 +160,7 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
   return { host, store, clock, self, events, fatal, adopted, request };
 }
 
-/** Starts a host whose store is the only member of a cluster. */
+/** Starts an acceptor whose store is the only member of a cluster. */
 export async function startMember(
   limits: PageLimits = { pageEntriesMax: 100, pageBytesMax: 1024 },
 ): Promise<TestHost & ReturnType<typeof growthHistory>> {

@@ -11,7 +11,7 @@ export type LedgerOutput =
   /** `tags` lists the tags that the deleted value contained. */
   | { readonly kind: "deleted"; readonly tags: readonly string[] };
 
-/** Returns the tags in a register. */
+/** Returns the unique strings (tags) that the test clients have appended to a register. */
 function tagsOf(current: Pick<Current, "payload"> | undefined): readonly string[] {
   return current === undefined ? [] : decodeText(current.payload).split(";").slice(0, -1);
 }
@@ -59,8 +59,8 @@ interface Entry {
 }
 
 /**
- * Records the responses that clients received, and finds contradictions. Every tag is unique, so a tag that appears
- * twice was applied twice.
+ * Records the responses that clients received, and finds contradictions. Each append adds a unique string (its tag), so
+ * a tag that appears twice was applied twice.
  */
 export class Ledger {
   readonly #tags = new Map<string, Entry>();

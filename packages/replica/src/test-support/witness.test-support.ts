@@ -16,7 +16,7 @@ export interface WitnessCluster extends VirtualCluster {
   readonly w: TestNode;
   /** Partitions a node from all others. */
   readonly isolate: (node: TestNode) => void;
-  /** Waits until each of `nodes` reports this layout. */
+  /** Waits until each of `nodes` reports these members and roles, such as "a b:suspended w:witness". */
   readonly untilLayout: (layout: string, ...nodes: readonly TestNode[]) => Promise<void>;
 }
 
@@ -41,7 +41,7 @@ export async function startWitnessCluster(
   };
 }
 
-/** Waits until each of `nodes` reports this layout. */
+/** Waits until each of `nodes` reports these members and roles, such as "a b:suspended w:witness". */
 export function untilLayout(cluster: VirtualCluster, layout: string, ...nodes: readonly TestNode[]): Promise<void> {
   return cluster.until(layout, () => nodes.every((node) => layoutOf(node) === layout));
 }

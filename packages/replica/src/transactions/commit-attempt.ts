@@ -22,7 +22,10 @@ export function inDoubtTimeoutMs({ latencyMs }: Pick<CommitAttemptOptions, "late
   return Math.max(inDoubtMsMin, inDoubtPhases * latencyMs());
 }
 
-/** How long a secondary lock waits for the prepare phase of the primary key. */
+/**
+ * How long a lock request for a secondary key waits for the prepare phase on the transaction's primary key, in Paxos
+ * phase latencies.
+ */
 const gatePhases = 4;
 const gateMsMin = 25;
 
@@ -61,8 +64,8 @@ export class CommitAttempt {
   }
 
   /**
-   * Requests the locks of the primary key and of `others` in one round trip, without waiting for other transactions.
-   * Resolves with whether the locks can be used.
+   * Requests the locks of the primary key and of `secondaryKeys` in one round trip, without waiting for other
+   * transactions. Resolves with whether the locks can be used.
    */
   async lockTogether(secondaryKeys: readonly string[], deadline: number): Promise<boolean> {
     const { clock, phaseMs } = this.#options;
@@ -168,7 +171,7 @@ export class CommitAttempt {
   async #waitForLock(key: string, deadline: number): Promise<LockResult> {
     const { turns } = this.#options;
     const isPrimary = key === this.#ownLock.primaryKey;
-    // The group has already waited for its turn on the primary key.
+    // Wait behind competing transactions. For the primary key, the caller has already done so.
     if (!isPrimary) await turns.wait(key, isPrimary, [], deadline);
     for (;;) {
       const result = await this.#requestLock(key, deadline);

@@ -11,13 +11,13 @@ export interface EvaluationOptions extends ResolutionBounds {
   readonly requeue: (transaction: PendingTransaction) => void;
 }
 
-/** What an evaluation needs to know about its group. */
+/** The state of a group commit that is needed to run its transactions. */
 export interface EvaluationInput {
   readonly transactions: readonly PendingTransaction[];
   readonly locked: ReadonlyMap<string, Locked>;
   /** An upper bound on the size of the locked keys in the commit record. */
   readonly keysBytes: number;
-  /** Whether a transaction may follow one that writes. */
+  /** Whether further transactions of the group commit may run after one that writes. */
   readonly isChaining: boolean;
   /** Whether transactions outside the group wait for its keys. */
   readonly isAwaited: () => boolean;
@@ -33,8 +33,8 @@ export interface EvaluationResult {
 }
 
 /**
- * How long a group evaluates transactions while others wait. It is well below the time after which a blocked operation
- * aborts the group.
+ * How long a group commit runs its transactions while others wait for its keys. It is well below the time after which a
+ * blocked operation aborts the group.
  */
 export const evaluationMs = 40;
 
@@ -87,7 +87,9 @@ export class Evaluation {
     this.#cancelTimer?.();
   }
 
-  /** Moves the transactions that prefer the latest values, and whose keys have changed since, to the end. */
+  /**
+   * Runs again, after all others, the transactions that set `prefersLatest` and whose keys a later transaction changed.
+   */
   async #rerunOutdated(): Promise<void> {
     for (const result of this.results.filter((each) => this.#isOutdated(each))) {
       const { transaction } = result;

@@ -49,7 +49,7 @@ const isRepair = ({ kind }: Message["body"]): boolean => kind === "compare" || k
 const neverResolve = (): Promise<never> => new Promise(() => {});
 const errorOf = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
 
-describe("a transaction group", () => {
+describe("a group commit of conflicting transactions", () => {
   it("commits conflicting transactions with one write, in arrival order", async () => {
     const { append, texts: readTexts, commits: commitCount } = await start();
     const outputs = await Promise.all([append("ab", "1"), append("bc", "2"), append("ac", "3")]);
@@ -163,7 +163,7 @@ describe("a transaction group", () => {
     ]);
   });
 
-  it("is delayed only once by a transform that never ends", async () => {
+  it("is delayed only once by a transaction function that never returns", async () => {
     const { cluster, append, transact, texts: readTexts } = await start();
     const startedAt = cluster.now();
     const [first, stuck, last] = [
@@ -354,7 +354,7 @@ describe("a transaction group", () => {
     expect(await readTexts("ab")).toEqual(["1", "w1"]);
   });
 
-  it("reports the wait for the primary key's prepare phase as a transaction step", async () => {
+  it("attributes the wait for the primary key's prepare phase to the transaction in slow-operation reports", async () => {
     const steps: SlowStep[] = [];
     const delays = { operationMs: 1, onOperation: () => {}, stepMs: 10, onStep: steps.push.bind(steps) };
     const { cluster, n3, append } = await start({ delays });

@@ -20,7 +20,7 @@ export interface GroupOptions extends CommitAttemptOptions, EvaluationOptions {
   readonly release: (keys: ReadonlySet<string>) => void;
 }
 
-/** The maximum number of transactions in a group. */
+/** The maximum number of transactions in one group commit. */
 export const groupSizeLimit = 256;
 
 /** A group admits no further keys once its keys take this much of a commit record. */
@@ -82,8 +82,8 @@ export class Group implements ReadableGroup {
   }
 
   /**
-   * Whether the callers of all its transactions forward contended transactions, which needs the same format level as
-   * chaining.
+   * Whether every transaction in the group can be forwarded to another node on contention. That also requires a format
+   * level whose commit records store revisions.
    */
   get isRouted(): boolean {
     return this.#isChaining && this.#transactions.every(({ shouldYield }) => shouldYield !== undefined);
@@ -125,14 +125,16 @@ export class Group implements ReadableGroup {
       await new Promise<void>((resolve) => clock.defer(resolve));
       this.#admitWaiting();
     }
-    // Transactions that arrive during the wait may bring a lower key, which needs its own turn.
+    // Transactions that arrive during the wait may add a lower key. It becomes the primary key, and must be waited for
+    // too.
     for (let awaited: string | undefined; awaited !== this.#primaryKey; this.#admitWaiting()) {
       awaited = this.#primaryKey;
       const turn = turns.wait(awaited, true, this.#keys, this.#deadline());
       if (turn === undefined) break;
       await turn;
     }
-    // Locks for transactions that have yielded would only obstruct the node that now runs them.
+    // Take no locks if all transactions have ended or were forwarded, since that would only obstruct the node that now
+    // runs them.
     if (this.#transactions.every((transaction) => transaction.isDone())) return async () => {};
     const aborts = Math.max(
       ...this.#transactions.map((each) => Math.max(each.aborts, lockTimeoutDoublings(each.keys))),
@@ -159,7 +161,7 @@ export class Group implements ReadableGroup {
       return abandon;
     }
     await this.#reachFailpoint("txn-decided");
-    // Without chaining, the stored revisions differ from those in the draft.
+    // If the commit record does not store revisions, the stored ones differ from those computed in memory.
     if (this.#isChaining) {
       this.committed = draft;
       this.#options.onCommitted(draft, attempt.locked.keys());
@@ -247,7 +249,7 @@ export class Group implements ReadableGroup {
       // A transaction that has timed out was reported as not applied, so evaluate the others again without its writes.
       const hasLostWriter = results.some(({ transaction, isWriting }) => isWriting && transaction.isDone());
       if (this.#transactions.length === 0 || hasLostWriter) continue;
-      // From here on a writer cannot be withdrawn.
+      // From here on, the writes of these transactions may be sent, so they can no longer be reported as not applied.
       for (const { transaction, isWriting } of results) {
         if (!transaction.isDone()) transaction.stage = isWriting ? "committing" : "locking";
       }
@@ -264,8 +266,9 @@ export class Group implements ReadableGroup {
         return false;
       const bytes = this.#bytesOf(transaction);
       if (bytes > 0 && this.#keysBytes + bytes > keysBytesMax) return false;
-      // Without chaining, few transactions get to run, so further keys would be locked needlessly. Also, a writer
-      // learns the revision of its lowest key in time only if that is the group's primary key.
+      // If the commit record does not store revisions, the group ends with its first writer, so further keys would be
+      // locked needlessly. Also, a writer learns the revision of its lowest key in time only if that is the group's
+      // primary key.
       if (!this.#isChaining && (bytes > 0 || transaction.keys[0] !== this.#primaryKey)) return false;
       this.#add(transaction);
       return true;

@@ -46,7 +46,7 @@ function joinTexts(contents: Contents): string {
   return [...contents.values()].map((current) => (current === undefined ? "-" : decodeText(current.payload))).join("");
 }
 
-describe("a read without locks", () => {
+describe("an atomic read of several keys without locks", () => {
   it("runs no transaction step, and tolerates one absent key", async () => {
     const { read } = await start();
     const steps = vi.spyOn(Proposer.prototype, "runStep");
@@ -61,7 +61,7 @@ describe("a read without locks", () => {
     expect(reads).not.toHaveBeenCalled();
   });
 
-  it("returns the result of a running group, with the stored revisions, without sending a message", async () => {
+  it("returns the result of a running group commit, with the stored revisions, without sending a message", async () => {
     const { n1, deadline, write, contentsOf } = await start();
     const reads = vi.spyOn(Reader.prototype, "read");
     const [, found] = await Promise.all([write("ab", "1"), contentsOf("ab")]);
@@ -86,7 +86,7 @@ describe("a read without locks", () => {
     expect(joinTexts((await reading)!)).toBe("12");
   });
 
-  it("reads the old values behind the locks of a slow group, without aborting it", async () => {
+  it("reads the old values of keys that a slow transaction has locked, without aborting it", async () => {
     const { n3, deadline, read } = await start();
     let runs = 0;
     const slowTransform = async (contents: Contents) => {
@@ -121,7 +121,7 @@ describe("a read without locks", () => {
 });
 
 describe("a read-only transaction with prefersLatest", () => {
-  it("sees the values of the last writer in its group", async () => {
+  it("sees the values of the last writer in the same group commit", async () => {
     const { n3, deadline, write } = await start();
     const reading = (prefersLatest: boolean) =>
       n3.replica.transact(

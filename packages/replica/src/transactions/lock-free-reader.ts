@@ -13,7 +13,7 @@ export interface KeyContent {
   readonly current: Current | undefined;
 }
 
-/** What a reader may learn from a running group of this node. */
+/** What a reader may learn from a group commit that is running on this node. */
 export interface ReadableGroup {
   /** Whether the group still admits transactions that bring new keys. */
   readonly isOpen: boolean;
@@ -49,7 +49,7 @@ export interface LockFreeReaderOptions {
 /** The number of times that keys are read again before they are considered too busy. */
 const rereadsMax = 3;
 
-/** A healthy group decides within this many phases. */
+/** A healthy group commit succeeds or fails within this many Paxos phase latencies. */
 const decisionPhases = 6;
 
 /** The maximum number of keys whose last revision is cached. */
@@ -65,7 +65,7 @@ export class LockFreeReader {
     this.#options = options;
   }
 
-  /** See `Replica.readWithoutLocks`. */
+  /** Reads several keys atomically without locking them. Implements `Replica.readWithoutLocks`. */
   async read(
     keys: readonly string[],
     deadline: number,
@@ -74,7 +74,8 @@ export class LockFreeReader {
     const groups = new Set(keys.flatMap((key) => this.#options.groupOf(key) ?? []));
     // A group's commit proves that it still held its locks, but only to a reader that arrived before it was sent.
     const provers = [...groups].filter((group) => !group.isCommitSent);
-    // A probable writer must not miss a group that it can join.
+    // Check `isWanted` before waiting, so that a caller that will probably write can still join the running group
+    // commits.
     const mayJoin = isWanted !== undefined && [...groups].every((group) => group.isOpen);
     if (mayJoin && !isWanted(await this.#estimate(keys))) return undefined;
     // The groups are about to overwrite the keys, so earlier values would be of little use.

@@ -18,7 +18,10 @@ export class LockGate {
   #pending: PendingTransactionStep | undefined;
   #wake: (() => void) | undefined;
 
-  /** A secondary lock blocks the other operations on its key while it waits, so the gate closes after `waitMs`. */
+  /**
+   * `waitMs` limits how long secondary lock requests wait for the primary lock's proposal, because they block other
+   * operations on their keys meanwhile.
+   */
   constructor(clock: Clock, waitMs: number) {
     this.#clock = clock;
     this.#waitMs = waitMs;
@@ -35,10 +38,13 @@ export class LockGate {
     this.#settle(result.kind === "held" ? "open" : "closed");
   };
 
-  /** Drops the requests for secondary locks, unless the gate is open already. */
+  /** Drops the requests for secondary locks, unless the primary lock has already been proposed. */
   readonly close = (): void => this.#settle("closed");
 
-  /** Delays the request for a secondary lock until the gate opens. Its output is undefined if it was dropped. */
+  /**
+   * Delays the request for a secondary lock until the primary lock has been proposed. Its output is undefined if it was
+   * dropped.
+   */
   guard(lock: TransactionStep<LockResult>): WaitingTransactionStep<LockResult | undefined> {
     return (envelope, position) => {
       if (this.#state === "pending") return (this.#pending ??= this.#wait());

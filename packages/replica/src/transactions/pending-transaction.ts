@@ -69,11 +69,11 @@ export class PendingTransaction {
   lockFailures = 0;
   /** How often another operation aborted its group. */
   aborts = 0;
-  /** The size of the largest group that it may join. */
+  /** The maximum size of a group commit that this transaction may join. */
   groupSizeMax: number = Number.POSITIVE_INFINITY;
   /** How long its transform may keep other transactions waiting, if it is known to be slow. */
   allowanceMs = 0;
-  /** A run that ended too late for its group. */
+  /** A run of the transform that finished too late for its group commit. It is reused if the input is unchanged. */
   lateRun: TransformRun | undefined;
   readonly #request: TransactionRequest;
   readonly #onDone: (transaction: PendingTransaction, stage: TransactionStage) => void;

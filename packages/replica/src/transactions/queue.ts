@@ -11,7 +11,7 @@ interface KeyWaiters<Transaction, Group> {
   group: Group | undefined;
 }
 
-/** The maximum number of waiting transactions that one call of `offerConflicting` examines. */
+/** The maximum number of waiting transactions that are examined at one time for admission to a group commit. */
 const candidatesMax = 512;
 
 /**
@@ -60,7 +60,7 @@ export class TransactionQueue<Transaction extends Waiter, Group> {
   }
 
   /**
-   * Offers a group the transactions that conflict with its `keys`, directly or through each other, in arrival order.
+   * Visits, in arrival order, the transactions that conflict with a group's `keys`, directly or through each other.
    * Each one for which `admit` returns true is assigned to the group.
    */
   offerConflicting(group: Group, keys: Iterable<string>, admit: (transaction: Transaction) => boolean): void {

@@ -9,7 +9,10 @@ export interface ResolutionBounds {
   readonly frameBytesMax: number;
 }
 
-/** The margin for the rest of a primary key's register, including a tag that a later change may store. */
+/**
+ * The space reserved for the other fields of a primary key's register, including a metadata tag that a later change may
+ * store.
+ */
 const envelopeBytes = 256 * 1024;
 
 /** The size of a key's framing, revision and version in a commit record. */
@@ -26,8 +29,8 @@ export function writesBytesMax({ bounds, frameBytesMax }: ResolutionBounds, keys
 }
 
 /**
- * Returns the resolution of a transaction whose keys are given in sorted order. Throws if it is invalid or exceeds a
- * limit. Each value has the same limit as in a change, and the commit record must fit into a frame.
+ * Validates and returns the writes and output of a transaction whose keys are given in sorted order. Throws if they are
+ * invalid or exceed a limit. Each value has the same limit as in a change, and the commit record must fit into a frame.
  */
 export function validateResolution<Output>(
   resolution: Resolution<Output>,

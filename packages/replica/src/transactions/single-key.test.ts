@@ -18,7 +18,7 @@ function delayedAppend(delay: () => Promise<void>): Transform<undefined> {
   };
 }
 
-describe("the cached decision of an asynchronous single-key transaction", () => {
+describe("the cached result of an asynchronous single-key transaction", () => {
   const seen: Current = { payload: encodeText("A"), revision: "1.5.p.0", version: 1, tag: "t" };
 
   async function precomputeChange(current: Current | undefined, transform = delayedAppend(() => Promise.resolve())) {

@@ -12,7 +12,7 @@ const writeTagged =
     output: keys.map((key) => contents.get(key)?.tag),
   });
 
-it("a tag is stored with its payload, visible on every node, and replaced by the next write", async () => {
+it("a metadata tag is stored with its payload, visible on every node, and replaced by the next write", async () => {
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1);
   onTestFinished(() => cluster.close());
   const [n1, n2, n3] = cluster.nodes as [TestNode, TestNode, TestNode];

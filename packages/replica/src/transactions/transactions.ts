@@ -91,7 +91,7 @@ export class Transactions {
     return this.#running.size + this.#blockedChanges;
   }
 
-  /** See `PeerChannel.isContended`. */
+  /** Whether this node has conflicted with another node on the key since `sinceMs`. See `PeerChannel.isContended`. */
   isContended(key: string, sinceMs: number): boolean {
     // A transaction that started here now would encounter this lock.
     if (this.#turns.blockerOf(key, true) !== undefined) this.#conflictAtMs.set(key, this.#options.clock.now());
@@ -204,11 +204,11 @@ export class Transactions {
     if (overload !== undefined) throw overload;
   }
 
-  /** Queues a new transaction, or one that its group did not commit. Either keeps its position in arrival order. */
+  /** Queues a new transaction, or one that its group did not commit, at its position in arrival order. */
   #enqueue(transaction: PendingTransaction): void {
     if (transaction.isDone()) return;
     if (this.#isStopped) return transaction.reject(stoppedError());
-    // Its group was aborted, so its outcome is no longer in doubt.
+    // The transaction's group was aborted, so its outcome is no longer in doubt.
     if (transaction.stage === "committing") transaction.stage = "queued";
     if (transaction.deadline <= this.#options.clock.now()) return transaction.reject(this.#timeoutError(transaction));
     transaction.stage = "queued";
@@ -236,7 +236,7 @@ export class Transactions {
     this.#running.delete(transaction);
     if (stage !== "queued") return;
     this.#queue.remove(transaction);
-    // It may have been the only transaction that blocked those behind it.
+    // The removed transaction may have been the only one that blocked those queued behind it.
     this.#startGroups(transaction.keys);
   };
 

@@ -35,7 +35,7 @@ async function start(runMs: number) {
   onTestFinished(() => cluster.close());
   const random = seededRandom(seed);
   const endMs = cluster.now() + runMs;
-  /** Repeats an operation until the end, and returns its latencies. */
+  /** Repeats an operation until the test run ends, and returns its latencies. */
   const repeat = async (operate: () => Promise<unknown>): Promise<number[]> => {
     const latencies: number[] = [];
     while (cluster.now() < endMs) {

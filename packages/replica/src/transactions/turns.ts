@@ -28,7 +28,10 @@ interface Contention {
   lastWantedAtMs: number;
 }
 
-/** A slot is the time in which a node takes a free lock and the others see that: a prepare, an accept and a margin. */
+/**
+ * The length of a time slot, in which a node takes a free lock and the others observe it: a prepare, an accept and a
+ * margin.
+ */
 const slotPhases = 3;
 
 /** A node requests a free lock without delay once this many transactions of other nodes have had their turn. */
@@ -124,7 +127,7 @@ export class Turns {
     }
   }
 
-  /** Returns how long to leave free keys to other nodes. */
+  /** Returns how long to wait before locking these free keys, so that other nodes can lock them first. */
   #delayMs(keys: Iterable<string>): number {
     if (this.#contended.size === 0) return 0;
     const nowMs = this.#options.clock.now();

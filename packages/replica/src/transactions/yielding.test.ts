@@ -3,7 +3,7 @@ import { createManualClock } from "../test-support/manual-clock.test-support.ts"
 import { noQuorum } from "./commit-attempt.ts";
 import { Transactions } from "./transactions.ts";
 
-describe("a transaction that yields to the coordinator", () => {
+describe("a local transaction that is withdrawn to be forwarded to the coordinator", () => {
   it("cancels its lock requests, and does not unlock keys that it never locked", async () => {
     const clock = createManualClock();
     const requested: string[] = [];

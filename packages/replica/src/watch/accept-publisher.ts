@@ -15,9 +15,9 @@ interface Subscriber {
   readonly renewedAtMs: number;
   /** The last ballot of each key written since the previous notification. */
   written: Map<string, Ballot>;
-  /** The last batch that a notification covered. */
+  /** The number of the last store write batch that a notification covered. */
   after: number;
-  /** Whether `written` overflowed. */
+  /** Whether more keys were written since the previous notification than `written` may hold. */
   hasOverflowed: boolean;
 }
 

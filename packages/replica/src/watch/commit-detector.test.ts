@@ -19,7 +19,7 @@ interface Stores {
    * The counter of the ballot that the local store has accepted. The next fields describe it and the result of reads.
    */
   readonly held: number;
-  /** The epoch of that ballot, 1 unless given. */
+  /** The epoch of the ballot that the local store has accepted. Default: 1. */
   readonly heldEpoch?: number;
   readonly readCounter: () => number;
   /** The transaction that has locked the key, until a read resolves the lock. */

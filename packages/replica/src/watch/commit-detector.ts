@@ -17,7 +17,7 @@ export interface CommitDetectorOptions {
   readonly ballots: Pick<Ballots, "observeBallot">;
   /** Resolves when a lock may have been released, and resolves its transaction if that takes too long (R23). */
   readonly waitForUnlock: (key: string, lock: Lock, deadline: number) => Promise<void>;
-  /** Always runs a round, after which no lower ballot can be chosen. */
+  /** Reads a key with a full Paxos round, after which no lower ballot can be chosen. */
   readonly proposer: { read(key: string, deadline: number): Promise<unknown> } & Pick<Proposer, "runStep">;
   readonly clock: Clock;
   /** Whether any watcher of the key has not seen this ballot yet. */
@@ -136,7 +136,7 @@ export class CommitDetector {
     await Promise.all(awaited);
   }
 
-  /** Drops all keys, once no watchers remain. */
+  /** Stops tracking all keys. Called when no watchers remain. */
   clear(): void {
     for (const { waiting } of this.#unresolved.values()) for (const { resolve } of waiting) resolve();
     this.#unresolved.clear();
@@ -181,7 +181,7 @@ export class CommitDetector {
     // Reports from before a membership change prove nothing about a quorum of the current members.
     if (unresolved.ballot.epoch < since || !isQuorum(quorum, unresolved.stores)) return;
     const held = host.cachedRegisterOf(key);
-    // The value may be about to arrive. Otherwise the key is read later.
+    // The local store may be about to accept the reported value. If it does not, the key is read later.
     if (held?.value === undefined || !sameBallot(held.accepted, unresolved.ballot)) return;
     const content = tryDecodeContent(held.value);
     if (!learn(key, { accepted: held.accepted, content }, position())) return;
@@ -283,7 +283,10 @@ export class CommitDetector {
     return verdict.kind === "absent" ? { accepted: zeroBallot, content: undefined } : undefined;
   }
 
-  /** Reads the key with a round on this node, because the result of a forwarded read has no transaction stamp. */
+  /**
+   * Reads the key with a Paxos round on this node, because a forwarded read does not report which transaction wrote the
+   * value.
+   */
   async #readInRound(key: string, deadline: number): Promise<Chosen> {
     const { proposer } = this.#options;
     const { output } = await proposer.runStep(key, (found) => ({ kind: "keep", output: found }), deadline);

@@ -32,7 +32,7 @@ describe("GapDetector", () => {
     expect(gaps.run).toBe(2);
   });
 
-  it("starts a new run if new batches arrive under an older subscription, whose range may be narrower", () => {
+  it("starts a new notification sequence if new batches arrive under an older subscription, whose range may be narrower", () => {
     const { gaps, take: receive } = createDetector();
     receive(5, 5, 3);
     receive(5, 6, 2);

@@ -57,7 +57,7 @@ export class GapDetector {
     return true;
   }
 
-  /** Starts a new run. Returns false if the current one has received nothing. */
+  /** Starts a new gap-free run of notifications. Returns false if the current run is empty. */
   restart(): boolean {
     if (this.#upTo === undefined) return false;
     this.#upTo = undefined;
@@ -87,7 +87,7 @@ export class GapDetector {
     return index < 0 ? undefined : this.#ahead.splice(index, 1)[0];
   }
 
-  /** Starts a new run after the last gap. */
+  /** Gives up on the missing notifications, and starts a new gap-free run after the last gap. */
   #skipGap(): void {
     const last = this.#ahead.reduce((a, b) => (a.upTo > b.upTo ? a : b));
     this.restart();

@@ -34,7 +34,7 @@ interface WatchedRange {
   cancelEnd: (() => void) | undefined;
 }
 
-/** How long a range is followed after its last watcher leaves, in case it reconnects. */
+/** How long a range stays subscribed after its last watcher leaves, in case the watcher reconnects. */
 const lingerMs = 30_000;
 
 /** The interval of unsolicited progress events. */
@@ -91,7 +91,7 @@ export class Learner {
     options.currentConfiguration.onAdopted(() => this.#onAdopted());
   }
 
-  /** See `Replica.watch`. */
+  /** Starts a watch on a key range. See `Replica.watch`. */
   watch({ from, end, keysOnly = false, after, filter }: WatchQuery): Watch {
     if (!from.isWellFormed() || end?.isWellFormed() === false) {
       throw notAppliedError("INVALID_ARGUMENT", "the bounds of a key range must be well-formed Unicode");

@@ -3,7 +3,7 @@ import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelo
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
 import { subscribeToLocalWrites } from "./local-write-subscription.ts";
 
-it("notifies a subscriber that a key's tag was removed, even if the removing transaction locked the key first", () => {
+it("a subscriber to local writes is notified that a key's metadata tag was removed, even by a transaction that locked the key first", () => {
   const ballot = ballotOf(5);
   const tags: (string | undefined)[] = [];
   const written = subscribeToLocalWrites(
@@ -17,7 +17,7 @@ it("notifies a subscriber that a key's tag was removed, even if the removing tra
   write({ tag: "pending work" });
   write({ transactionState: { lock: { transaction: "t", primaryKey: "a", attempt: 0 }, commitRecord: undefined } });
   write({});
-  // Later writes without a tag are of no interest.
+  // The subscriber is not notified of later writes without a metadata tag.
   write({});
   expect(tags).toEqual(["pending work", undefined]);
 });

@@ -25,7 +25,7 @@ export function subscribeToLocalWrites(
     if (!isSubscribed(key, register?.value)) return;
     const content = register?.value && tryDecodeContent(register.value);
     if (isLocked(content)) return;
-    // A key stays subscribed until the removal of its tag has been reported.
+    // A key stays subscribed until the removal of its metadata tag has been reported.
     if (content?.tag === undefined) tagged.delete(key);
     subscription.stored(key, content && currentOf(content), register?.accepted.proposer === process);
   };

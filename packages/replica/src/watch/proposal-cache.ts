@@ -3,12 +3,13 @@ import { copyOf } from "../encoding/slab.ts";
 import type { Revision } from "./view.ts";
 
 /**
- * A cache of the contents that transactions recently locked, as proposed to the local store. A proposal need not be
- * chosen, but the stamp of a chosen content proves that the revision it replaced was (R32).
+ * Caches the contents that transactions recently locked, as proposed to the local store. A proposal need not be chosen,
+ * but a chosen content records the revision that its transaction replaced, which proves that this revision was chosen
+ * (R32).
  */
 export class ProposalCache {
   readonly #bytesMax: number;
-  /** Two generations. The older one is dropped when the newer one has used half of the memory. */
+  /** The cache has two generations. The older one is dropped when the newer one has used half of the memory. */
   #newer = new Map<string, Content>();
   #older = new Map<string, Content>();
   #bytes = 0;

@@ -74,7 +74,7 @@ export class RangeLearner {
    * notifications.
    */
   #cover: ReadonlyMap<StoreId, number> | undefined;
-  /** The progress requests that wait for the next barrier. */
+  /** The progress requests that wait for the next barrier, the point at which all earlier writes have been learned. */
   #progressRequests: ProgressRequests = new Map();
   /** The progress requests whose barrier has ended, and that wait for the states staged up to that barrier. */
   #held: { readonly barrier: number; readonly progressRequests: ProgressRequests }[] = [];
@@ -115,7 +115,7 @@ export class RangeLearner {
     this.#wakeup.wake();
   }
 
-  /** See {@link Staging.learn}. */
+  /** Records the chosen value of a key. See {@link Staging.learn}. */
   learn(key: string, chosen: Chosen, requestedAt: number): boolean {
     const { last } = this.view;
     const isLearned = this.staging.learn(key, chosen, requestedAt);
@@ -162,7 +162,7 @@ export class RangeLearner {
     });
   }
 
-  /** Whether a watcher or a staged transaction needs a barrier. */
+  /** Whether a progress request or an unpublished transaction waits for the learner to catch up. */
   get #isAwaited(): boolean {
     return this.#progressRequests.size > 0 || !this.staging.isEmpty;
   }
@@ -189,7 +189,9 @@ export class RangeLearner {
     return this.#hasCoverAcknowledged(0);
   }
 
-  /** Whether all stores in the cover have acknowledged this subscription request, without gaps. */
+  /**
+   * Whether all stores that the last scan read have acknowledged this subscription request, without a notification gap.
+   */
   #hasCoverAcknowledged(number: number): boolean {
     if (this.#cover === undefined) return false;
     for (const [store, run] of this.#cover)
@@ -198,8 +200,8 @@ export class RangeLearner {
   }
 
   /**
-   * Waits until every store in the cover has acknowledged a new request, and has thus reported its earlier accepts. The
-   * cover intersects every quorum.
+   * Waits until every store that the last scan read has acknowledged a new request, and has thus reported its earlier
+   * accepts. These stores intersect every quorum.
    */
   async #waitForCoverAcknowledgement(): Promise<boolean> {
     const { streams } = this.#options;

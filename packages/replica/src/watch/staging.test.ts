@@ -45,7 +45,7 @@ function createStagedRange(payloadBytesMax = 1e6) {
   return { view, staging, proposals, learn, barrier: runBarrier, shown };
 }
 
-describe("staging of watch events (R32)", () => {
+describe("holding back watch events until their transaction is complete (R32)", () => {
   it("publishes a single-key write immediately, even while a transaction on other keys is staged", () => {
     const { learn, barrier: runBarrier, shown } = createStagedRange();
     learn("a", contentAt(2, "t", 1));
@@ -62,7 +62,7 @@ describe("staging of watch events (R32)", () => {
     expect(runBarrier(() => learn("b", contentAt(2, "t", 1)))).toBe("a2 b2 c1");
   });
 
-  it("publishes one more transaction at every barrier while transactions overlap", () => {
+  it("publishes one more transaction after every catch-up pass while transactions overlap", () => {
     const { learn, barrier: runBarrier } = createStagedRange();
     learn("a", contentAt(2, "t2", 1));
     for (let counter = 2; counter < 9; counter++) {
@@ -114,7 +114,7 @@ describe("staging of watch events (R32)", () => {
     expect(runBarrier()).toBe(shown);
   });
 
-  it("merges states and evicts payloads while no barrier ends", () => {
+  it("merges states and evicts payloads while no catch-up pass completes", () => {
     const { view, learn, barrier: runBarrier } = createStagedRange(1_000);
     const contents = Array.from({ length: 200 }, (_, index) => contentAt(index + 2, `t${index}`, index + 1));
     learn("b", contentAt(2, "t0", 1));

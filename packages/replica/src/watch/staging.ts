@@ -27,13 +27,16 @@ type State = Pick<KeyState, "accepted" | "content" | "isPresent" | "at" | "repea
 
 /** A state that is not published yet, with the step that led to it. */
 interface Staged extends State, StateTransition {
-  /** Whether the register may have been garbage-collected during the step, together with a stamp that was not learned. */
+  /**
+   * Whether the register may have been garbage-collected since the previous state, together with a transaction id that
+   * was not learned.
+   */
   readonly mayLackStamp: boolean;
 }
 
-/** The stamped tombstones of a key that were proposed to the local store, but not learned. */
+/** The tombstones that transactions wrote for a key, and that were proposed to the local store but not learned. */
 interface Deletion {
-  /** The revision of the first one. */
+  /** The revision of the first tombstone. */
   readonly first: Revision;
   /** The ballot and the position of the last proposal. */
   readonly ballot: Ballot;
@@ -76,8 +79,8 @@ export class Staging {
   }
 
   /**
-   * Records a content that the local store was asked to accept. Garbage collection removes a tombstone with its stamp,
-   * but only after every member has accepted it (R14).
+   * Records a content that the local store was asked to accept. Garbage collection removes a tombstone and the id of
+   * its transaction, but only after every member has accepted it (R14).
    */
   onProposed(key: string, ballot: Ballot, content: Content): void {
     if (content.payload !== undefined || content.stamp === undefined) return;
@@ -119,7 +122,10 @@ export class Staging {
     return true;
   }
 
-  /** Must be called before a barrier begins. Returns its number. */
+  /**
+   * Must be called before the learner starts to catch up with all earlier writes (a barrier). Returns the barrier's
+   * number.
+   */
   beginBarrier(): number {
     return ++this.#begun;
   }
@@ -158,7 +164,7 @@ export class Staging {
   }
 
   /**
-   * Returns whether a state may be later than a stamped tombstone that was not learned. Stops tracking tombstones that
+   * Returns whether a state may follow a transaction's tombstone that was not learned. Stops tracking tombstones that
    * the state supersedes.
    */
   #maySkipDeletion(key: string, { accepted, content }: Chosen, requestedAt: number): boolean {
@@ -199,7 +205,9 @@ export class Staging {
     this.#staged.set(key, states);
   }
 
-  /** Resolves the gaps in the states of a key, by following each stamp back to the state before it. */
+  /**
+   * Fills in the missed states of a key, by following each transaction's write back to the revision that it replaced.
+   */
   #fillGaps(key: string, states: Staged[]): Staged[] {
     if (!states.some(({ isGap }) => isGap)) return states;
     const publishedContent = this.#options.view.get(key)?.content ?? emptyEnvelope;

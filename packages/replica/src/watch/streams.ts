@@ -160,7 +160,8 @@ export class Streams {
     if (stream === undefined || body.kind !== "told") return;
     const { clock, onAcceptReported, onChange } = this.#options;
     stream.receivedAtMs = clock.now();
-    // Do this before recording the response, because callers waiting for it rely on all earlier notifications.
+    // Report the accepts before recording the response, because callers that wait for it rely on all earlier
+    // notifications.
     for (const [index, key] of body.keys.entries()) onAcceptReported(store, key, body.ballots[index] as Ballot);
     if (stream.gaps.receive(body, stream.receivedAtMs)) onChange();
   }

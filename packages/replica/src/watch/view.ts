@@ -24,7 +24,7 @@ export interface KeyState {
   at: number;
   /** The position of the last write that caused no event, because it repeated the content. */
   repeatedAt?: number;
-  /** The position of its last change that included a transaction's write, or 0. */
+  /** The position of the key's last change that included a transaction's write, or 0. */
   transactionAt: number;
   /** The most recent positions at which the key was alternately created and deleted. */
   presenceChanges: readonly number[];

@@ -37,13 +37,21 @@ export class Watcher implements Watch {
   #isReset: boolean;
   /** The last position at which the watcher had caught up with the view, which never has part of a transaction (R32). */
   #caughtUpAt = 0;
-  /** The client has no key that has been absent since this position. Unknown, and so 0, after a resumption. */
+  /**
+   * The client holds no key that has been absent since this position. It is 0 after a watch resumes, because the
+   * position is unknown.
+   */
   #prunedAt = 0;
-  /** Whether it has passed a transaction's write since it caught up. */
+  /** Whether the watcher has passed a transaction's write since it last caught up with the view. */
   #isPartial: boolean;
-  /** The last change while `#isPartial`. It is held back until it is known whether another one follows. */
+  /**
+   * The last change of a possibly incomplete transaction. It is held back until it is known whether another change
+   * follows.
+   */
   #withheld: Change | undefined;
-  /** Pending markers, delivered after all events that precede them. */
+  /**
+   * Whether a synced event is pending. Synced and progress events are delivered after all changes that precede them.
+   */
   #isSynced = false;
   #isProgress = false;
   /** Whether a progress marker is pending, and whether another was requested since. */
@@ -79,7 +87,7 @@ export class Watcher implements Watch {
   }
 
   progress(): void {
-    // A marker that is already pending may have been granted too early for this request.
+    // A progress event that is already pending may not cover the writes that precede this request.
     if (!this.#isProgressPending) this.#isProgress = false;
     if (this.#isProgressPending) this.#isProgressRequestedAgain = true;
     else this.#options.rangeLearner.requestProgress(this.#grantProgress, this.#isWatching);

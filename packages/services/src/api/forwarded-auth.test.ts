@@ -57,14 +57,14 @@ async function setUp(hasOtherCode = false) {
   return { clock, sender, other, send, ranThere: vi.spyOn(coordinator.replica(), "transact") };
 }
 
-it("does not forward a transaction of an unauthorized or unauthenticated caller", async () => {
+it("a transaction of an unauthorized or unauthenticated caller is not forwarded", async () => {
   const { sender, send, ranThere } = await setUp();
   await expect(send(sender, "eve", [put], "key")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
   await expect(send(sender, "nobody", [put], "key")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
   expect(ranThere).not.toHaveBeenCalled();
 });
 
-it("scopes the idempotency key of a forwarded write to its user", async () => {
+it("the idempotency key of a forwarded write is scoped to its user", async () => {
   const { sender, other, send } = await setUp();
   const versionOf = async (node: RequestContext, user: string) => (await send(node, user, [put], "key")).results[0];
   expect(await versionOf(sender, "ann")).toMatchObject({ version: 1 });
@@ -83,7 +83,7 @@ it("records the user in an alarm that a forwarded transition sets", async () => 
   ).toContain("id of bob");
 });
 
-it("runs a transition locally if the coordinator has a different version of the machine", async () => {
+it("a transition runs locally if the coordinator has a different version of the machine", async () => {
   const { sender, send, ranThere } = await setUp(true);
   expect(await send(sender, "bob", [put, start])).toMatchObject({ succeeded: true });
   expect(ranThere).not.toHaveBeenCalled();

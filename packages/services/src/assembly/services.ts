@@ -62,18 +62,18 @@ export interface ServicesOptions {
   /** The name of the node. */
   readonly name: string;
   readonly clock: Clock;
-  /** Tokens and peer keys are drawn from it, so it must be cryptographically secure in production. */
+  /** The source of tokens and peer keys, which must be cryptographically secure in production. */
   readonly random: Random;
   readonly log: Logger;
   /** The state machines that this node runs. Default: none. */
   readonly machines?: Machines;
   /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
-  /** Pass it if the machine runner reports to the same log. */
+  /** The log of failed transitions. Pass it if the machine runner reports to the same log. */
   readonly failureLog?: FailureLog;
   /** The failure domain of this node. */
   readonly zone?: string | undefined;
-  /** Connects to other nodes, to proxy calls while this node is not a voter. Without it, no node is reachable. */
+  /** Connects to other nodes, to proxy calls while this node is not a voter. If it is omitted, no node is reachable. */
   readonly connect?: Connect;
   /** An administrator's token, with which a standby registers for the first time while authentication is enabled. */
   readonly token?: string | undefined;
@@ -91,12 +91,12 @@ export interface ServicesOptions {
   readonly reconfigTimeoutMs?: number;
   /** The maximum size of a value. Default: 1 MiB. */
   readonly valueBytesMax?: number;
-  /** No further key gets a TTL while the countdowns of TTLs and leases use this much memory. Default: 1 GiB. */
+  /** No further key gets a TTL while the expiry timers of keys and leases use this much memory. Default: 1 GiB. */
   readonly ttlBytesMax?: number;
   /** The memory for large values in requests and in responses. Default: 64 MiB and 1,000 waiting requests each. */
   readonly budgets?: Readonly<Record<"arriving" | "answering", ConstructorParameters<typeof ByteBudget>[1]>>;
   readonly tracing?: Tracing | undefined;
-  /** Without it, requests to examine the host are rejected. */
+  /** Examines the host for `quorate doctor`. If it is omitted, such requests are rejected. */
   readonly host?: HostDiagnostics;
   /** Called after each health check with whether this node is a member and reaches a quorum. */
   readonly onHealth?: (isServing: boolean) => void;
@@ -330,7 +330,8 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
         try {
           for (const follower of [alarms, messages, effects]) follower.stored(key, current, isOwn);
         } catch (error) {
-          // Release 0.2.0 stored a restored tag without validating it. Throwing would stop every voter, at every start.
+          // Release 0.2.0 stored restored instance metadata without validating it. Throwing would stop every voter, at
+          // every start.
           log.error({ err: error, register: key }, "ignored the pending work of an instance with malformed metadata");
         }
       } else if (key.startsWith(failurePrefix)) failureIndex.stored(key, current);

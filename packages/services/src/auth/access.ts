@@ -10,7 +10,7 @@ import { UserIndex } from "./user-index.ts";
 
 /** If its copy of the users is older than this, a node reads them from a quorum before it allows anything. */
 const staleMs = 10_000;
-/** The longest that a diagnostic request waits for that read, so that it works during an outage. */
+/** The longest that a diagnostic request waits for a quorum read of the users, so that it works during an outage. */
 const localMsMax = 500;
 
 export interface AccessOptions {
@@ -147,7 +147,7 @@ export class Access {
     this.heardOf(current, startedAt, startedAtWall);
   }
 
-  /** Records the result of a quorum read that started at `startedAt`. */
+  /** Records the result of a quorum read of the users register that started at `startedAt`. */
   heardOf(
     current: Current | undefined,
     startedAt: number,

@@ -34,7 +34,7 @@ export class Audit {
     this.#log.info({ audit: "allowed", ...toLogFields(entry) }, "administrative operation allowed");
   }
 
-  /** Rate-limited, so that a flood of requests cannot flood the log. */
+  /** Logs a denied request. It is rate-limited, so that a flood of requests cannot flood the log. */
   refused(entry: AuditEntry, reason: string): void {
     if (this.#lines === 0) this.#clock.after(secondMs, () => this.#logSuppressedCount());
     if (this.#lines++ < linesMax) this.#log.warn({ audit: "refused", reason, ...toLogFields(entry) }, "request denied");

@@ -114,7 +114,10 @@ export function hashOf(token: string): string {
   return createHash("sha256").update(token).digest("base64url");
 }
 
-/** Accepts the Bearer scheme, and the Basic scheme for browsers and `curl -u NAME:TOKEN`. */
+/**
+ * Extracts the token from an `authorization` header. Accepts the Bearer scheme, and the Basic scheme for browsers and
+ * `curl -u NAME:TOKEN`.
+ */
 function parseAuthorizationHeader(authorization: string): string {
   const [, scheme = "", value = ""] = /^(\S+) +(\S+) *$/.exec(authorization) ?? [];
   if (scheme.toLowerCase() === "bearer") return value;

@@ -53,7 +53,7 @@ describe("users and roles at their size limit", () => {
   });
 });
 
-describe("permissions", () => {
+describe("a user's set of permissions", () => {
   it("merges duplicate and nested grants regardless of their order", () => {
     const given = ["b/1", "a*", "b", "a/1", "b/*", "c", "a", "c", "b/1/*", "a*"];
     const grants = given.map((on) => ({ right: "read", on: on.replace("*", ""), isPrefix: on.endsWith("*") }) as const);

@@ -3,7 +3,10 @@ import { type Grant, grantsAdministration } from "./rights.ts";
 // The stored form of users, roles and tokens. They share one register, so each change is one compare-and-set and each
 // read is a consistent snapshot. Pure.
 
-/** Clients can reach only `kv/`, `machine/` and `time/`. Nodes replicate and repair this register like any other. */
+/**
+ * The register of the users. It is outside the prefixes that clients can reach (`kv/`, `machine/` and `time/`), and is
+ * replicated and repaired like any other.
+ */
 export const accessRegister = "access/users";
 
 export interface Token {
@@ -35,7 +38,7 @@ export interface MemberToken {
 
 /** The secrets with which members authenticate their streams to each other. Written only from format level 4 on. */
 export interface PeerKeys {
-  /** Keys of another cluster, as after a restore, do not count. */
+  /** The cluster that created the keys. Keys of another cluster, as after a restore, are ignored. */
   readonly cluster: string;
   /** The key that members require; absent while authentication is disabled. */
   readonly current?: string;
@@ -43,7 +46,10 @@ export interface PeerKeys {
   readonly previous: readonly string[];
 }
 
-/** Uses arrays instead of objects keyed by name, because any name is allowed, including `__proto__`. */
+/**
+ * All users and roles. They are stored in arrays instead of objects keyed by name, because any name is allowed,
+ * including `__proto__`.
+ */
 export interface Users {
   readonly isEnabled: boolean;
   readonly users: readonly User[];

@@ -69,7 +69,7 @@ async function listSpans(
     const [first, last] = [spans[at], spans.at(-1)];
     if (first === undefined || last === undefined) return { entries, next: undefined };
     const range = reverse ? { from: last.on, end: endOf(first) } : { from: first.on, end: endOf(last) };
-    // One extra entry shows whether this is the last page.
+    // Read one extra entry, which shows whether this is the last page.
     const wanted = first.isPrefix ? limit + 1 - entries.length : 0;
     const readLimit = Math.max(readLimitMin, wanted, Math.min(spans.length - at, readLimitMax));
     const found = await list({ range, after: cursor?.slice(namespace.length) ?? "", limit: readLimit });

@@ -4,7 +4,10 @@ import { compareKeys, findFirstIndex } from "@quorate/replica";
 
 export const rightNames = ["read", "write", "execute", "admin"] as const;
 
-/** `admin` includes the other three. Granted on everything, it allows cluster administration. */
+/**
+ * A kind of permission. `admin` includes the other three. If it is granted on everything, it allows cluster
+ * administration.
+ */
 export type Right = (typeof rightNames)[number];
 
 /** One register or a prefix: `kv/config`, `machine/counter/`, or the empty prefix for everything. */
@@ -43,7 +46,7 @@ export type DenialReason = "UNAUTHENTICATED" | "PERMISSION_DENIED";
 export class Rights {
   readonly grants: readonly Grant[];
   readonly isAdministrator: boolean;
-  /** Sorted and non-overlapping, so that a check is a binary search. */
+  /** The keys and prefixes of each permission, sorted and non-overlapping, so that a check is a binary search. */
   readonly #spans: Readonly<Record<Right, readonly Span[]>>;
 
   constructor(grants: readonly Grant[]) {

@@ -31,7 +31,7 @@ const latest = new WeakMap<Clock, number>();
 
 function suppressSmallRegression(clock: Clock, now: number): number {
   const last = latest.get(clock) ?? now;
-  // A larger step means that a clock was set back, and is passed on.
+  // A larger backward step means that a clock was set back, and is not suppressed.
   const steady = last > now && last - now < regressionMsMax ? last : now;
   latest.set(clock, steady);
   return steady;

@@ -10,9 +10,15 @@ export const commandKind = {
   compareAndSet: 3,
   lock: 6,
   transition: 7,
-  /** The lock queue operations that release 0.2.0 would misread as kind 6. That release declines this kind. */
+  /**
+   * The lock queue operations that release 0.2.0 would misread as kind 6. That release returns this kind to the sender
+   * unapplied.
+   */
   lockQueue: 8,
-  /** A transition that yields to due alarms. Release 0.2.0 would not yield, and declines this kind. */
+  /**
+   * A transition that runs only after the due alarms of its instance. Release 0.2.0 would not wait for them, and
+   * returns this kind to the sender unapplied.
+   */
   transitionAfterAlarms: 9,
   /** A put or compare-and-set with a TTL. It is sent only from format level 4. */
   withTtl: 10,

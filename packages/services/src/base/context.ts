@@ -14,7 +14,7 @@ export type Logger = Readonly<Record<"debug" | "info" | "warn" | "error", LogMet
 export interface BaseContext {
   /** The name of this node. */
   readonly name: string;
-  /** Throws NOT_READY until the store is open. */
+  /** Returns the replica. Throws NOT_READY until the store is open. */
   readonly replica: () => Replica;
   readonly clock: Clock;
   readonly random: Random;

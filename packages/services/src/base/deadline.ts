@@ -6,7 +6,10 @@ import { ServiceError } from "./error.ts";
  * The time reserved for sending the response. An error from the node is more informative than the client's own timeout.
  */
 const responseMarginMs = 50;
-/** The replica responds by its deadline. If it is this much later, something is broken and the request fails anyway. */
+/**
+ * How long after its deadline a request fails without a result. The replica responds by the deadline, so a later
+ * response means that something is broken.
+ */
 export const graceMs = 1_000;
 /** On a slow network, resolving the outcome of a transaction that timed out takes up to this many phases more. */
 export const gracePhases = 12;

@@ -1,4 +1,7 @@
-/** This limit exceeds the nesting allowed in any state, and is far below the depth that would overflow the stack. */
+/**
+ * The maximum nesting depth. It exceeds the nesting allowed in any state, and is far below the depth that would
+ * overflow the stack.
+ */
 const depthMax = 250;
 
 /**

@@ -3,7 +3,7 @@ import { expect, it, vi } from "vitest";
 import { ManualClock } from "./manual-clock.test-support.ts";
 import { Scheduler, type SchedulerOptions } from "./scheduler.ts";
 
-it("runs each task once at its due time, after random rescheduling and cancellation", async () => {
+it("the scheduler runs each task once at its due time, after random rescheduling and cancellation", async () => {
   const [clock, random] = [new ManualClock(), streamOf(Number(process.env["SEED"] ?? 1))];
   const scheduler = new Scheduler(clock);
   const [expected, ran] = [new Map<string, number>(), [] as (readonly [string, number])[]];
@@ -23,7 +23,7 @@ it("runs each task once at its due time, after random rescheduling and cancellat
   expect([ran.length, scheduler.size]).toEqual([expected.size, 0]);
 });
 
-it("sets one timer for any number of waiting tasks", async () => {
+it("the scheduler sets one timer for any number of waiting tasks", async () => {
   const clock = new ManualClock();
   const after = vi.spyOn(clock, "after");
   const scheduler = new Scheduler(clock);
@@ -33,7 +33,7 @@ it("sets one timer for any number of waiting tasks", async () => {
   expect(after).toHaveBeenCalledTimes(1);
 });
 
-it("advances a bounded number of due tasks in one turn of the event loop", async () => {
+it("the scheduler processes a bounded number of due tasks in one turn of the event loop", async () => {
   const clock = new ManualClock();
   const perTimer: number[] = [];
   const withCounter = (task: () => void) => () => {
@@ -58,7 +58,7 @@ it("advances a bounded number of due tasks in one turn of the event loop", async
 it.each([
   { state: "is not a member", rank: undefined, callsMax: 11 },
   { state: "has no quorum", rank: 0, callsMax: 51 * 128 },
-])("does not poll a backlog while the node $state", async ({ rank, callsMax }) => {
+])("the scheduler does not busy-poll overdue tasks while the node $state", async ({ rank, callsMax }) => {
   const clock = new ManualClock();
   const scheduler = new Scheduler(clock);
   const rankOf = vi.fn<SchedulerOptions["rankOf"]>(() => rank);

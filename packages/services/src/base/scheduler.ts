@@ -11,7 +11,7 @@ export interface SchedulerOptions {
   readonly concurrency?: number;
 }
 
-/** A member also waits for this multiple of the observed lag before it takes over. */
+/** Before it takes over a task, a member also waits for this multiple of the other members' observed lateness. */
 const lagFactor = 3;
 /** The weight of a new lag sample that is lower than the current estimate. */
 const lagWeight = 0.05;
@@ -34,7 +34,10 @@ const defaultConcurrency = 128;
 
 /** Due times are rounded up to this interval, so that their rounds share network frames and disk syncs. */
 const tickMs = 200;
-/** A punctual task uses the first of these intervals that is at most `latenessMax` of its delay. Each divides the previous. */
+/**
+ * A task from `setPunctual` is rounded to the first of these intervals that is at most `latenessMax` of its delay. Each
+ * interval divides the previous one.
+ */
 const punctualTicksMs = [tickMs, 40, 8];
 const latenessMax = 0.005;
 
@@ -48,7 +51,7 @@ interface ScheduledTask extends HeapItem {
   readonly dueMs: number;
   /** This node's rank when the task became due; undefined before that, and once this node runs the task. */
   rank: number | undefined;
-  /** Undefined while the task runs. */
+  /** The queue that holds the task; undefined while the task runs. */
   queue: Queue | undefined;
 }
 

@@ -78,7 +78,7 @@ describe("a member with a full disk", () => {
 
   it("leaves a cluster of five voters healthy and able to tolerate one more failure", async () => {
     const cluster = await setUp(["n1", "n2", "n3", "n4", "n5"]);
-    // Without autopilot's probes, only the ordinary traffic reports the disk.
+    // Without autopilot's probes, only ordinary peer traffic reports that the disk is full.
     await cluster.node("n1").autopilot.configure({ kind: "disable" }, Infinity);
     await cluster.sleep(2_000);
     for (const [room, tolerated] of [

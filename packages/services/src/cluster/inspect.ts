@@ -39,7 +39,8 @@ function redactFor(caller: Caller, register: StoredRegister): StoredRegister {
   if (caller.rights?.isAdministrator === true) return register;
   const { hold: lock, note: commitRecord, tag, ...others } = register;
   const mayRead = (other: string): boolean => caller.rights?.allows("read", other) === true;
-  // A machine's tag holds its alarms, and a key's own TTL lease cannot be revoked.
+  // The metadata tag of an instance holds its alarms rather than a lease id, and the lease that implements a key's own
+  // TTL cannot be revoked.
   const isTagVisible = register.key.startsWith(machinePrefix) || tag?.startsWith("~") === true;
   return {
     ...others,

@@ -85,7 +85,7 @@ describe("building a reconfiguration request", () => {
     );
   });
 
-  it("skips validation during a joint configuration, so that the replica reports the running change", () => {
+  it("skips validation during a joint configuration, so that the replica reports the change in progress", () => {
     const joint = enterJoint(stableConfigurationOf(["n1", "n2"], 5), [memberNamed("n1")], "c2" as Configuration["id"]);
     expect(() =>
       buildReconfigureRequest({ kind: "add", name: "n1", peerUrl: "http://x:1" }, plain, membershipOf(joint)),

@@ -41,7 +41,7 @@ export interface ChangeOptions {
 
 const nameBytesMax = 64;
 const membersMax = 64;
-// Each attempt uses this node's configuration, which a rejection brings up to date.
+// The maximum number of attempts. Each uses this node's configuration, which a rejected attempt brings up to date.
 const attemptsMax = 5;
 
 /** Changes the membership. Resolves with the stable configuration that results. */

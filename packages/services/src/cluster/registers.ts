@@ -26,7 +26,7 @@ export interface RegisterInfo {
   /** Null if no value was accepted. */
   readonly accepted: string | null;
   readonly bytes: number;
-  /** Null unless it has a value. */
+  /** The revision of the value; null if the register has no value. */
   readonly revision: string | null;
   readonly version: number | null;
   /** The garbage collection state of a tombstone; null for other registers. */

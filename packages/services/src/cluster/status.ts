@@ -73,7 +73,10 @@ export interface ReplicationLagInfo {
   readonly state: "whole" | "catching up" | "unheard";
   /** The number of registers that the member is known to lack. */
   readonly missing: number;
-  /** Milliseconds since it was last compared with a majority; null if it has not been since it started. */
+  /**
+   * Milliseconds since the member's store was last compared with a majority; null if that has not happened since it
+   * started.
+   */
   readonly comparedMs: number | null;
 }
 

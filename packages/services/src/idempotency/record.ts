@@ -98,7 +98,7 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
     const taken = contents.get(shared);
     const first = decodeRecord(taken);
     if (taken === undefined || own === undefined || !isRecord(first)) {
-      // A record that replaces the marker must itself indicate that per-user records may exist.
+      // A record that replaces the key collision marker must itself indicate that per-user records may exist.
       return new Map([[shared, encodeContent(first === undefined ? record : { ...record, successor: marker })]]);
     }
     const writes = new Map([[own, encodeContent(record)]]);

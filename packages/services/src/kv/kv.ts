@@ -10,7 +10,7 @@ import { keyBytesMax, type BaseContext } from "../base/context.ts";
 /** The dependencies of reads and writes of keys. */
 export interface KvContext extends BaseContext {
   readonly valueBytesMax: number;
-  /** No further key gets a TTL while the countdowns of TTLs and leases use this much memory. */
+  /** No further key gets a TTL while the expiry timers of keys and leases use this much memory. */
   readonly ttlBytesMax: number;
   /** Bounds the memory of large values between their read and the response. */
   readonly answering: ByteBudget;
@@ -52,7 +52,10 @@ export async function readRegister(node: KvContext, register: string, deadline: 
   }
 }
 
-/** Writes a key unconditionally. `ttlMs` must have been validated, and the format level must allow a TTL tag. */
+/**
+ * Writes a key unconditionally. `ttlMs` must have been validated, and the format level must allow a TTL in the
+ * register's metadata tag.
+ */
 export async function putKey(
   node: KvContext,
   key: string,
@@ -91,7 +94,7 @@ export async function putKeyIf(
   throw conditionFailedError(describeKey(key), { refusal }, applied.output.current);
 }
 
-/** The condition of a delete: a revision, a general condition, or none. */
+/** The condition of a delete: an expected revision, an arbitrary {@link Condition}, or none. */
 export type DeleteCondition = string | Condition | undefined;
 
 /** Deletes a key if the condition holds. Resolves with 1 if the key existed. */

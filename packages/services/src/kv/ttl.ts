@@ -4,16 +4,17 @@ import { commandKind, encodeCommand } from "../base/commands.ts";
 // How a key's TTL is stored in its own register (R24). Pure.
 
 /**
- * No lease id contains a colon. Clients of release 0.2.0 recognize a key with a TTL by the leading tilde of its tag.
+ * The prefix of a metadata tag that holds a TTL. No lease id contains a colon, and clients of release 0.2.0 recognize a
+ * key with a TTL by the leading tilde.
  */
 const tagPrefix = "~ttl:";
 
-/** The tag of a register that is deleted this long after the write, unless it is written again. */
+/** Returns the metadata tag of a register that is deleted this long after the write, unless it is written again. */
 export function ttlTag(ttlMs: number): string {
   return `${tagPrefix}${ttlMs}`;
 }
 
-/** The TTL in a tag; undefined for any other tag, such as a lease id. */
+/** Parses the TTL in a register's metadata tag; undefined for any other tag, such as a lease id. */
 export function parseTtlTag(tag: string | undefined): number | undefined {
   return tag?.startsWith(tagPrefix) === true ? Number(tag.slice(tagPrefix.length)) : undefined;
 }

@@ -8,7 +8,10 @@ export interface ObservedRenewal {
   readonly atMs: number;
 }
 
-/** Keeps the ages across restarts. Nothing needs to be synced: a lost line only makes a lease live longer. */
+/**
+ * Persists the time since each lease's last renewal across restarts. Nothing needs to be synced: a lost line only makes
+ * a lease live longer.
+ */
 export interface AgeLog {
   readonly append: (lines: Iterable<string>) => Promise<void>;
   /** Replaces the whole log atomically. */
@@ -18,7 +21,7 @@ export interface AgeLog {
 /** An entry with only the register cancels the earlier ones. */
 type Entry = readonly [register: string, renewal: string, atMs: number, ttlMs: number] | readonly [register: string];
 
-/** A restart loses at most this much of a lease's age. */
+/** The interval between saves. A restart loses at most this much of a lease's elapsed TTL. */
 const saveMs = 500;
 /** Lines are serialized one at a time, so this bounds how long the event loop is blocked. */
 const entriesPerLine = 500;
@@ -53,7 +56,7 @@ export class LeaseAges {
     return this.#seen.size;
   }
 
-  /** An estimate of the memory that the countdowns use. */
+  /** An estimate of the memory that the expiry timers use. */
   get bytes(): number {
     return this.#bytes;
   }

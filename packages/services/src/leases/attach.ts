@@ -26,7 +26,9 @@ export interface LeaseTarget {
   readonly ttlMs?: number;
 }
 
-/** How the expiry of a key is stored: the tag of its register, and the lease to write with it, if there is one. */
+/**
+ * How the expiry of a key is stored: the metadata tag of its register, and the lease to write with it, if there is one.
+ */
 export interface StoredExpiry {
   readonly tag: string;
   readonly lease?: LeaseTarget;
@@ -41,8 +43,8 @@ export function resolveExpiry(node: LeaseContext, key: string, expiry: Expiry): 
 }
 
 /**
- * The validated TTL, if it can be stored in the key's tag. Undefined if the key needs a lease. Throws OVERLOADED if the
- * node has no memory for another countdown.
+ * The validated TTL, if it can be stored in the key's metadata tag. Undefined if the key needs a lease. Throws
+ * OVERLOADED if the node has no memory for another expiry timer.
  */
 export function ttlForTag(node: LeaseContext, key: string, expiry: Expiry): number | undefined {
   if ("lease" in expiry) return undefined;
@@ -53,7 +55,10 @@ export function ttlForTag(node: LeaseContext, key: string, expiry: Expiry): numb
   return isTagged ? expiry.ttlMs : undefined;
 }
 
-/** Validates the expiry of a key, and returns its lease. A TTL needs one only if the format level does not support TTL tags. */
+/**
+ * Validates the expiry of a key, and returns its lease. A TTL needs a lease only if the format level cannot store it in
+ * the key's metadata.
+ */
 export function leaseFor(key: string, expiry: Expiry): LeaseTarget {
   if ("lease" in expiry) {
     registerOfLease(expiry.lease);

@@ -43,7 +43,7 @@ export interface QueueEntry {
   /** The fencing token, which is higher than that of every earlier entry. */
   readonly fence: number;
   readonly value: string;
-  /** See {@link Lease.grant}. */
+  /** Identifies the grant of the lease with which the entry was created. See {@link Lease.grant}. */
   readonly grant?: string | undefined;
   /**
    * The requests that have claimed this entry and not withdrawn, oldest first. A request that succeeds never withdraws.
@@ -52,13 +52,19 @@ export interface QueueEntry {
   readonly requests?: readonly string[] | undefined;
 }
 
-/** A free lock is deleted once the token floor has reached its last fencing token (R24). */
+/**
+ * The stored form of a lock. A free lock is deleted once the cluster-wide lower bound for new fencing tokens has
+ * reached its last token (R24).
+ */
 export interface Lock {
   /** The last fencing token issued. */
   readonly fence: number;
   /** The wait queue in arrival order, except for the entries in `pages`. The first entry holds the lock. */
   readonly places: readonly QueueEntry[];
-  /** Set while a new lock has not read the token floor yet. The random id distinguishes it from earlier locks of its name. */
+  /**
+   * Set while a new lock has not yet read the lower bound for its fencing tokens. The random id distinguishes it from
+   * earlier locks of its name.
+   */
   readonly creation?: string | undefined;
   /** The parts of a long queue that are stored in registers of their own. Format level 4. */
   readonly pages?: readonly PageIndex[] | undefined;

@@ -27,7 +27,7 @@ async function start(options: Parameters<typeof startRoutedCluster>[0] = {}) {
   };
 }
 
-describe("at the memory limit for TTLs and leases", () => {
+describe("a node at its memory limit for TTLs and leases", () => {
   it.each(["locally", "on the coordinator"])("rejects a new idempotency key %s, but accepts a retry", async (where) => {
     const { nodes, write, read, fill } = await start();
     const [, node] = nodes;

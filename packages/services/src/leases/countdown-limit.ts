@@ -1,7 +1,7 @@
 import { ServiceError } from "../base/error.ts";
 import type { LeaseContext } from "./permissions.ts";
 
-// Every member keeps a countdown in memory for each key with a TTL, lease and idempotency record (R24).
+// Every member keeps an expiry timer in memory for each key with a TTL, lease and idempotency record (R24).
 
 type Counting = Pick<LeaseContext, "name" | "leaseExpiry" | "ttlBytesMax">;
 

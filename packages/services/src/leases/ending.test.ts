@@ -55,7 +55,7 @@ describe("a lease at its size limits (R24)", () => {
     { how: "revoked", level: 5, limit: mebibyte, keys: 1_000, keyBytes: 1_024, valueBytes: 8 },
     { how: "left to expire", level: 4, limit: 64 * 1024, keys: 600, keyBytes: 32, valueBytes: 1_024 },
   ])(
-    "deletes $keys keys of $keyBytes bytes in one transaction when it is $how at level $level",
+    "deletes $keys keys of $keyBytes bytes in one transaction when it is $how at format level $level",
     async ({ how, level, limit, ...shape }) => {
       const options = { level, optionsOf: () => ({ valueBytesMax: limit }) };
       const { cluster, node, hasKeys, isLocked } = await start(shape, options);
@@ -69,7 +69,7 @@ describe("a lease at its size limits (R24)", () => {
     },
   );
 
-  it("at level 4, rejects keys beyond the value limit until deleted keys can be pruned", async () => {
+  it("rejects keys beyond the value limit at format level 4, until deleted keys can be pruned", async () => {
     const options = { level: 4, optionsOf: () => ({ valueBytesMax: 4_096 }) };
     const { node, put } = await start({ keys: 3, keyBytes: 1_024, valueBytes: 4_096 }, options);
     const fourth = "3/".padEnd(1_024, "k");

@@ -66,7 +66,7 @@ export async function endLeaseIf(
   }
 }
 
-/** The size of the values up to which the next transaction deletes all remaining keys. */
+/** Returns the total value size up to which the next transaction deletes all remaining keys of the lease. */
 function stepBytesMax(node: LeaseContext, { isEnding }: Lease): number {
   if (isEnding === true) return partBytesMax;
   // An older member ignores the `isEnding` flag, and may renew a lease that has already lost keys.

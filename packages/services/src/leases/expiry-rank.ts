@@ -7,7 +7,10 @@ import type { LeaseContext } from "./permissions.ts";
 /** Keys are ranked by shard, because {@link rankOf} is too slow for 100,000 keys that expire together. */
 const shards = 256;
 
-/** Returns this node's rank for the expiry of a register. A lease keeps the rank that release 0.2.0 gives it. */
+/**
+ * Returns a function that gives this node's position in the order in which voters try to expire a register. The order
+ * for a lease is the same as in release 0.2.0.
+ */
 export function createExpiryRanker(node: LeaseContext): (register: string) => number | undefined {
   const ranks = new Map<number, number | undefined>();
   let rankedIn: Configuration | undefined;

@@ -46,7 +46,7 @@ it("R24: a lease expires only after this node has observed the same revision for
   expect(leaseExpiry.leases).toBe(0);
 });
 
-it("the second-ranked member expires a lease only if the first has not done so in time", async () => {
+it("the second member in the takeover order expires a lease only if the first has not done so in time", async () => {
   const { clock, leaseExpiry, ended } = setUp(1);
   leaseExpiry.stored(register, storedLease("r1"));
   await clock.advance(3_300);
@@ -112,7 +112,7 @@ it("lease expiry waits while this node is not a member, and retries after a fail
   expect(ended).toHaveLength(length);
 });
 
-it("expires a backlog of leases with at most 128 deletions in flight", async () => {
+it("a backlog of leases expires with at most 128 deletions in flight", async () => {
   const clock = new ManualClock();
   const leaseExpiry = new LeaseExpiry(clock);
   let [running, maxConcurrent, all] = [0, 0, 0];

@@ -38,7 +38,7 @@ export class LeaseExpiry {
     return this.ages.size;
   }
 
-  /** Whether the register is counting down, so that its next write must be passed to {@link stored}. */
+  /** Whether the register has an expiry timer, so that its next write must be passed to {@link stored}. */
   tracks(register: string): boolean {
     return this.ages.get(register) !== undefined;
   }
@@ -46,7 +46,8 @@ export class LeaseExpiry {
   /** Starts deleting expired leases and keys. */
   begin({ rankOf, end }: LeaseExpiryOptions): void {
     this.#tasks.begin({ rankOf, act: (register) => this.#end(register, end) });
-    // The ages of the previous run apply immediately, because the scan of a large store takes minutes to reach them all.
+    // The elapsed TTLs that the previous process saved apply immediately, because the scan of a large store takes
+    // minutes to reach all leases.
     for (const [register, seen] of this.ages.entries()) this.#schedule(register, seen);
   }
 

@@ -120,7 +120,7 @@ async function runWorker(scenario: Scenario, name: string): Promise<void> {
   }
 }
 
-describe("R24: locks under node crashes, pauses, clock drift and paused holders", () => {
+describe("R24: a lock under node crashes, pauses, clock drift and paused holders", () => {
   let lost = 0;
 
   it.each(seeds)("has one holder at a time and increasing fencing tokens (seed %i)", async (seed) => {

@@ -12,7 +12,10 @@ import type { LeaseExpiry } from "./expiry.ts";
 /** The dependencies of leases. */
 export interface LeaseContext extends KvContext, AuthContext {
   readonly leaseExpiry: LeaseExpiry;
-  /** Yields the locks of a lease within a span. It is injected because locks are built on leases. */
+  /**
+   * Yields the locks of a lease whose names are within a key or prefix. It is injected because locks are built on
+   * leases.
+   */
   readonly listLocks: (
     node: LeaseContext,
     id: string,

@@ -27,7 +27,7 @@ export interface ExpiringPut {
 
 interface PendingPut extends Omit<ExpiringPut, "expiry"> {
   readonly register: string;
-  /** Each put keeps its own principal, because puts of different users are batched together. */
+  /** The request context of this put. Each put keeps its own, because puts of different users are batched together. */
   readonly context: LeaseContext;
   readonly deadline: number;
   readonly resolve: (written: WriteResult) => void;

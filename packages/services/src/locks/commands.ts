@@ -12,11 +12,12 @@ export function lockCommand(step: LockStep, pages?: Pages): Command<LockStepResu
   return { encode, decode: decodeJson };
 }
 
-/** Executes the lock steps that other nodes forward. */
+/** Executes the lock queue operations that other nodes forward. */
 export const lockCommands: CommandHandlers = {
   [commandKind.lock]: (content) => {
     const step = decodeJson<LockStep>(content);
-    // Release 0.2.0 also sends `join`, which ignores the token floor. It applies a declined step itself.
+    // Release 0.2.0 also forwards `join`, which ignores the lower bound for fencing tokens. If this node refuses an
+    // operation, the sender applies it itself.
     return step[0] === "leave" || step[0] === "end" ? withEncodedOutput(lockChange(step)) : undefined;
   },
   [commandKind.lockQueue]: (content) => {

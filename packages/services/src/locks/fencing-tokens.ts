@@ -10,18 +10,24 @@ import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "../
 // an earlier restore, because a cluster does not issue a million tokens a second. If the clock is behind the stored
 // tokens, a fixed gap is added to them instead.
 
-/** The register of the token floor. */
+/** The register of the token floor: the bound above which every new lock issues its fencing tokens. */
 const register = `${timePrefix}fence`;
 
-/** More tokens than one lock issues in months at 1,000 per second, yet the clock catches up with it within hours. */
+/**
+ * The gap added to fencing tokens in a restore. One lock needs months to issue this many at 1,000 per second, yet the
+ * clock in microseconds catches up within hours.
+ */
 const gap = 1e10;
 
-/** A linearizable read of the token floor. It is 0 until a lock is deleted or the cluster is restored. */
+/**
+ * A linearizable read of the lower bound for the fencing tokens of new locks. It is 0 until a lock is deleted or the
+ * cluster is restored.
+ */
 export async function readTokenFloor(replica: Replica, deadline: number): Promise<number> {
   return decodeTokenFloor(await replica.read(register, deadline));
 }
 
-/** Raises the token floor to at least `fence`, and resolves with the floor. */
+/** Raises the lower bound for the fencing tokens of new locks to at least `fence`, and resolves with the new bound. */
 export async function raiseTokenFloor(replica: Replica, fence: number, deadline: number): Promise<number> {
   const raise: Change<number> = (current) => {
     const least = decodeTokenFloor(current);
@@ -47,7 +53,10 @@ export class RestoredFences {
     return this.#isClockBehind;
   }
 
-  /** Holders and waiters keep their position while their leases are renewed, and get new tokens. */
+  /**
+   * Returns a backup entry as it is restored. Lock holders and waiters keep their position while their leases are
+   * renewed, and get new fencing tokens.
+   */
   restoreRegister(kept: BackupEntry): BackupEntry {
     if (kept.key === register) {
       const least = this.#tokenAbove(decodeTokenFloor(kept));

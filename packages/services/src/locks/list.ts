@@ -6,7 +6,7 @@ import { type Lease, belongsToGrant, lockPrefix, parseLock } from "../leases/con
 import type { LeaseContext } from "../leases/permissions.ts";
 import { readFullQueue } from "./lock-pages.ts";
 
-/** Yields the names of the locks within a span that the lease holds or waits for. */
+/** Yields the names of the locks within a key or prefix that the lease holds or waits for. */
 export async function* listLocksOfLease(
   node: LeaseContext,
   id: string,

@@ -51,7 +51,7 @@ describe("R24: locks under node crashes, pauses and partitions", () => {
     expect(served).toEqual([...joined.values()].toSorted((a, b) => a - b));
   });
 
-  it.each(seeds)("tokens increase while locks are deleted and created again (seed %i)", async (seed) => {
+  it.each(seeds)("fencing tokens increase while locks are deleted and created again (seed %i)", async (seed) => {
     const fences = new Map(["a", "b", "c"].map((name) => [name, [] as number[]]));
     const violation = await runWithFaults(seed, {}, async (environment) => {
       const { sleep, stream, isCalm, requestAnyNode } = environment;

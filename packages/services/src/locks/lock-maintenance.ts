@@ -17,7 +17,10 @@ import { needsPaging, shiftTokens, splitIntoPages } from "./queue-pages.ts";
  */
 const idleMs = 5_000;
 
-/** No client waits for these tasks. An early takeover from a busy member would only compete with it for the register. */
+/**
+ * How long a member waits before it takes over a task. No client waits for these tasks, and an early takeover from a
+ * busy member would only compete with it for the register.
+ */
 const takeoverMs = 5_000;
 
 /**
@@ -48,7 +51,7 @@ export class LockMaintenance {
   #deferred: Set<string> | undefined = new Set();
   #node: LeaseContext | undefined;
   #cancelLevelCheck: (() => void) | undefined;
-  /** A token floor that is known to be committed. */
+  /** A lower bound for the fencing tokens of new locks that is known to be committed. */
   #floor = 0;
 
   /** `hasLease` tells whether the local store has a lease. */
@@ -112,7 +115,10 @@ export class LockMaintenance {
     }
   }
 
-  /** At the limit, an unused lock stays in the store until it is written again or the scan after a restart finds it. */
+  /**
+   * Schedules the deletion of an unused lock or page. At the task limit, it stays in the store until it is written
+   * again or the scan after a restart finds it.
+   */
   #scheduleUnused(register: string): void {
     this.#cancel(register);
     if (this.size < this.#tasksMax) this.#schedule(register, idleMs);
@@ -192,7 +198,8 @@ export async function deletePageIfUnreferenced(node: LeaseContext, id: string): 
   if (page === undefined) return true;
   let lock = await readLock(node, page.lock);
   if ((lock.generation ?? 0) === page.generation) {
-    // The node that wrote the page may be only slow. Ending the generation stops it from adding the page later.
+    // The node that wrote the page may be only slow. Advancing the lock's generation stops it from adding the page
+    // later.
     await applyLockStep(node, page.lock, ["store", page.generation, {}]);
     lock = await readLock(node, page.lock);
   }

@@ -12,7 +12,7 @@ export const pagePrefix: string = `${timePrefix}lock-page/`;
 export interface Page {
   /** The register of the lock. */
   readonly lock: string;
-  /** See {@link Lock.generation}. */
+  /** The lock's generation for which the page was written. See {@link Lock.generation}. */
   readonly generation: number;
   /** The fencing tokens are relative to that of the first entry. */
   readonly places: readonly QueueEntry[];

@@ -163,7 +163,7 @@ describe("a lock with a long wait queue", () => {
     await maintain(() => expect(keys("time/lock")).toEqual([]));
   });
 
-  it("keeps its order in a restored cluster, with higher tokens", async () => {
+  it("keeps its order in a restored cluster, with higher fencing tokens", async () => {
     const { replica, fill, page, lock, join } = await setUp();
     await fill(130);
     await page();
@@ -257,7 +257,7 @@ describe("waiting for a lock", () => {
 });
 
 describe("R24: a free lock", () => {
-  it("is deleted, and its tokens keep increasing", async () => {
+  it("is deleted, and its fencing tokens keep increasing", async () => {
     const { join, release, keys, maintain } = await setUp();
     for (const fence of [1, 2]) {
       expect(await join("")).toEqual({ fence, ahead: 0 });
@@ -275,7 +275,7 @@ describe("R24: a free lock", () => {
     await join("fast");
     await release("fast");
     await maintain(() => expect(keys(lockPrefix)).toEqual([]));
-    // A third request has created the lock again, and has not read the floor yet.
+    // A third request has created the lock again, and has not yet read the lower bound for fencing tokens.
     await replica.write(register, encodeContent({ fence: 0, places: [], creation: "later" }));
     second.resume();
     expect(await slow).toEqual({ fence: 2, ahead: 0 });
@@ -314,7 +314,7 @@ describe("R24: a free lock", () => {
     expect(await join("")).toEqual({ fence: 701, ahead: 0 });
   });
 
-  it("is not created by a step that release 0.2.0 forwards", () => {
+  it("is not created by a lock operation that a release 0.2.0 node forwards", () => {
     expect(lockCommands[6]?.(Buffer.from(JSON.stringify(["join", "a", "", "", 0])))).toBeUndefined();
   });
 });

@@ -16,7 +16,7 @@ import { type EnterRequest, type LockStep, type LockStepResult, type QueuePositi
  */
 const batchMax = 64;
 
-/** Applies a step to a lock, and reads the pages that the step needs. */
+/** Applies a queue operation to a lock, and reads the queue pages that the operation needs. */
 export async function applyLockStep(node: LeaseContext, register: string, step: LockStep): Promise<LockStepResult> {
   const [replica, deadline] = [node.replica(), requestDeadline(node)];
   for (let pages: Pages | undefined; ; ) {

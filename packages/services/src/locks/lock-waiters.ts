@@ -106,7 +106,7 @@ class AwaitedLock {
   readonly #waiters = new Set<Waiter>();
   /** The holder's fencing token in the last write of the local store, which may be ahead of the reads. */
   #stored: number | undefined;
-  /** The delay before a read is repeated because it did not show that write. */
+  /** The delay before a read is repeated because it did not show the local store's last write. */
   #retryMs = 0;
   #cancelRetry: () => void = () => {};
   #reads = 0;

@@ -106,7 +106,7 @@ export async function acquireOrLeave(
     let position = await joinQueue(node, claim, false);
     const isQueued = position.ahead > 0 && waitMs > 0;
     const isGone = (): boolean => isClosed() || (isQueued && ended.aborted);
-    // The first pass does not wait: the lease may be about to expire.
+    // The first iteration does not wait for the lock, because the lease may be about to expire.
     for (let renewAt = clock.now(); ; renewAt = clock.now() + claim.granted.ttlMs / 3) {
       const wait = { fence: position.fence, until: Math.min(until, renewAt), signal: ended };
       if (position.ahead > 0) position = await awaitTurn(node, claim, wait);
@@ -166,7 +166,7 @@ async function recordLockPermission(node: LockContext, id: string, name: string)
 async function joinQueue(node: LockContext, claim: Claim, keepsPlace: boolean): Promise<QueuePosition> {
   const { register, lease, by, value, request } = claim;
   const { grant, strict } = claim.granted;
-  // The rest of the register's capacity is reserved for the page index and for claims on existing entries.
+  // The remaining 5% of the register is reserved for the page index and for claims on existing entries.
   const bytesMax = Math.floor(0.95 * registerBytesMax(node));
   const entry = { lease, by, value, request, grant, strict, keepsPlace, bytesMax };
   let position = await enterQueue(node, register, entry);

@@ -89,7 +89,7 @@ export function shiftTokens(places: readonly QueueEntry[], amount: number): read
 export function withPagesStored(lock: Lock, generation: number, written: Pages): Lock {
   if (generation !== (lock.generation ?? 0) || lock.places.length === 0) return lock;
   const waiters = new Map(lock.places.slice(1).map((entry) => [entry.fence, entry]));
-  // The claims are the only part of an entry that changes.
+  // The list of requests that claim an entry is the only part of it that changes.
   const isCurrent = ({ fence, requests }: QueueEntry): boolean =>
     waiters.has(fence) && waiters.get(fence)?.requests?.join() === requests?.join();
   const valid = Object.entries(written).filter(([, places]) => places.every(isCurrent));

@@ -23,12 +23,12 @@ const requestsMax = 16;
 /** The identity of a holder or waiter. */
 export type Party = Pick<QueueEntry, "lease" | "by">;
 
-/** A request to append an entry to the queue, or to claim the one that the party already has. */
+/** A request to append an entry to the queue, or to claim the one that the caller already has. */
 export interface EnterRequest extends Party, Pick<Lease, "grant" | "strict"> {
   readonly value: string;
   /** The {@link Lock.creation} id to use if the lock does not exist. It must differ for every step. */
   readonly creation: string;
-  /** The token floor, as read after the lock with this {@link Lock.creation} id was created. */
+  /** The lower bound for fencing tokens, as read after the lock with this {@link Lock.creation} id was created. */
   readonly floor?: { readonly creation: string; readonly least: number } | undefined;
   /** The size limit of the queue. Any number of its pages must fit back into the register. */
   readonly bytesMax: number;
@@ -63,7 +63,10 @@ export interface LockStepResult {
   readonly standing: QueuePosition | undefined;
   /** Whether the step found the entry that it refers to. */
   readonly hadPlace: boolean;
-  /** The entry was not added: repeat the step with the token floor for this {@link Lock.creation} id. */
+  /**
+   * Set if the entry was not added. Read the lower bound for fencing tokens, and repeat the operation with it and this
+   * {@link Lock.creation} id.
+   */
   readonly needsFloor?: string;
   /** Nothing was changed: repeat the step with the content of these pages. */
   readonly needsPages?: readonly string[];
@@ -107,8 +110,8 @@ export function lockChange(step: LockStep, pages: Pages = {}): Change<LockStepRe
 }
 
 /**
- * Creates a lock without issuing a token (R24). A lock of this name may have been deleted at any time before this step,
- * and only a token floor that is read afterwards is certain to cover its tokens.
+ * Creates a lock without issuing a fencing token (R24). A lock of this name may have been deleted at any earlier time,
+ * so only a lower bound for tokens that is read afterwards is certain to cover the tokens it issued.
  */
 function createLock({ creation }: EnterRequest): Decision<LockStepResult> {
   const payload = encodeLock({ fence: 0, places: [], creation });
@@ -130,7 +133,7 @@ function applyStep(lock: Lock, step: Exclude<LockStep, readonly ["reclaim", numb
       return applyWithdrawal(lock, step[1]);
     case "leave": {
       const [, lease, by, fence] = step;
-      // With a token, a late repetition cannot release a later acquisition.
+      // If a release names its fencing token, a delayed duplicate cannot release a later acquisition.
       return removeEntries(
         lock,
         (place) => belongsToParty(place, { lease, by }) && (fence === undefined || fence === place.fence),

@@ -4,7 +4,7 @@ import { HotRegisters } from "./contention.ts";
 const calm = { isContended: () => false };
 
 describe("a forwarded transaction on shared registers", () => {
-  it("keeps a hot register hot, and does not make its other registers hot", () => {
+  it("keeps a contended register marked as contended, and does not mark its other registers", () => {
     const hot = new HotRegisters();
     hot.renew(["busy", "quiet"], { isContended: (register) => register === "busy" }, 0);
     for (let index = 0; index < 100; index++) hot.renew(["busy", `other ${index}`], calm, 500);
@@ -14,7 +14,7 @@ describe("a forwarded transaction on shared registers", () => {
     expect(hot.hasAny(["busy"], calm, 2_000)).toBe(false);
   });
 
-  it("makes a register hot if it is repeatedly used together with a hot one", () => {
+  it("marks a register as contended if it is repeatedly used together with a contended one", () => {
     const hot = new HotRegisters();
     for (const nowMs of [0, 10])
       hot.renew(["busy", "partner"], { isContended: (register) => register === "busy" }, nowMs);

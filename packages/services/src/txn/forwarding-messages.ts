@@ -46,7 +46,7 @@ export const forwardingStatus = {
   doneShared: 2,
   /** The sender must run this transaction itself. */
   declined: 3,
-  /** The sender must also choose another coordinator. */
+  /** The sender must run this transaction itself, and choose another coordinator for later ones. */
   unavailable: 4,
   /** A result follows, and no other node is busy, so forwarding gains nothing. */
   doneAlone: 5,

@@ -29,7 +29,7 @@ describe("transaction forwarding", () => {
     expect(suspendedMs()).toBe(0);
   });
 
-  it("is suspended for longer after each slow window, up to 30 s, until a window is fast", () => {
+  it("is suspended for longer after each slow measurement window, up to 30 s, until a window is fast", () => {
     const { relay, suspendedMs } = setUp();
     const measureSuspension = (tookMs: number): number => {
       relay(500 / tookMs, tookMs);
@@ -38,7 +38,7 @@ describe("transaction forwarding", () => {
     expect([50, 50, 50, 50, 50, 5, 50].map(measureSuspension)).toEqual([2_000, 4_000, 8_000, 16_000, 30_000, 0, 2_000]);
   });
 
-  it("is suspended if it is slow in bursts that are shorter than a window", () => {
+  it("is suspended if it is slow in bursts that are shorter than a measurement window", () => {
     const { relay, idle, suspendedMs } = setUp();
     relay(5, 50);
     idle(60_000);

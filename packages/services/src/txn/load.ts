@@ -8,12 +8,15 @@ const windowMs = 1_000;
 /** How long a node runs its transactions locally after forwarding brought no benefit. */
 const pauseMs = 2_000;
 
-/** The node pauses after this many consecutive responses that show no other busy node. Others may start a little later. */
+/**
+ * The node stops forwarding for a while after this many consecutive responses that show no other busy node. Others may
+ * start a little later.
+ */
 const aloneMax = 32;
 
 /**
- * How long the coordinator remembers a busy node. It exceeds the pause, so that nodes that pause alternately still
- * detect each other.
+ * How long the coordinator remembers a busy node. It exceeds `pauseMs`, so that nodes that alternately stop forwarding
+ * still detect each other.
  */
 const rememberMs = 1.5 * pauseMs;
 

@@ -42,7 +42,10 @@ const retryIdBytesMax = 64;
 
 /** A fully validated transaction. */
 export interface Plan {
-  /** See `Replica.transact`. */
+  /**
+   * Whether to withdraw the transaction after a conflict with another node, so that it can be forwarded. See
+   * `Replica.transact`.
+   */
   readonly shouldYield?: () => boolean;
   /** The original request, if the plan corresponds to it exactly. Only then can another node run it. */
   readonly txn?: Txn<TxnStep>;

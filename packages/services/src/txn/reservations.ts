@@ -32,7 +32,7 @@ const waitPhases = 25;
  */
 const forwardingPhases = 2;
 
-/** Further retries run without a reservation. */
+/** The maximum number of reservations. Further retries run without one. */
 const reservationsMax = 4_096;
 
 /**
@@ -44,7 +44,7 @@ const reservationsMax = 4_096;
 export class Reservations {
   readonly #clock: Clock;
   readonly #byId = new Map<string, Reservation>();
-  /** In ascending order of `beganAtMs`. */
+  /** The reservations of each register, in ascending order of `beganAtMs`. */
   readonly #byRegister = new Map<string, Reservation[]>();
 
   constructor(clock: Clock) {

@@ -63,16 +63,16 @@ const transactionPhases = 8;
  * runs it itself.
  */
 export class Router {
-  /** Used while this node is the coordinator. */
+  /** Which nodes have recently used each register. Used while this node is the coordinator. */
   readonly users: RegisterUsers = new RegisterUsers();
-  /** Used while this node is the coordinator. */
+  /** Which nodes are running many transactions. Used while this node is the coordinator. */
   readonly busyNodes: BusyNodes = new BusyNodes();
   readonly latency: ForwardingLatency = new ForwardingLatency();
   /** The number of transactions whose result came from a coordinator. */
   forwarded = 0;
   readonly #hot = new HotRegisters();
   readonly #load = new OwnLoad();
-  /** One per coordinator, so that coordinators do not compete for a session. */
+  /** The open sessions, one per coordinator, so that coordinators do not compete for a session register. */
   readonly #sessions = new Map<StoreId, OpenSession>();
 
   /**

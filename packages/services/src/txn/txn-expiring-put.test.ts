@@ -39,7 +39,7 @@ describe("a put with an expiry in a transaction", () => {
     expect(await run({ then: [put("c1")], else: steps })).toMatchObject({ succeeded: true });
   });
 
-  it("is part of the request that an idempotency key identifies", async () => {
+  it("counts its expiry as part of the request that an idempotency key identifies", async () => {
     const document = { compare: [{ key: "d", absent: true }], then: [put("d", { ttlMs: 600_000 })] };
     const first = await run(document, "once");
     expect(first).toMatchObject({ succeeded: true, results: [{ kind: "put", created: true }] });

@@ -27,11 +27,11 @@ export type TxnOutcome = TxnResult | DeferredError;
 
 /** Stores the result of a transaction atomically with its writes, and replays a result that is already stored. */
 export interface Recorder {
-  /** The registers that `around` reads and writes. */
+  /** The registers that the recorder's `around` method reads and writes. */
   readonly registers: readonly string[];
   /** Lets the coordinator rebuild the recorder of an idempotency key. */
   readonly record?: RecordName;
-  /** Whether `around` neither stores nor replays the result of a transaction that writes nothing. */
+  /** If set, the result of a transaction that writes nothing is neither stored nor replayed. */
   readonly recordsOnlyWrites?: boolean;
   readonly around: (transform: Transform<TxnOutcome>) => Transform<TxnOutcome>;
 }
@@ -44,7 +44,10 @@ export async function transact(node: TxnContext, txn: Txn<TxnStep>, deadline: nu
   return await runPlan(node, await planTransaction(node, txn, deadline), undefined, deadline);
 }
 
-/** Runs a validated transaction, through a recorder if there is one. The router may send it to the coordinator. */
+/**
+ * Runs a validated transaction, storing its result through `recorder` if one is given. The transaction may be forwarded
+ * to the node that coordinates its keys.
+ */
 export async function runPlan(
   node: TxnContext,
   plan: Plan,
@@ -58,7 +61,7 @@ export async function runPlan(
   // the locks of other nodes, because it would otherwise bypass their reservations.
   const takesLocks = mayWrite && (recorder !== undefined || registers.length > 1);
   const isPlain = mayWrite && !takesLocks && !node.router.meetsLocks(node, registers);
-  // A group evaluates its transactions one by one, so the code of a machine would delay unrelated transactions.
+  // Group commit evaluates transactions one by one, so state machine code would delay unrelated transactions.
   const gainsFromGroup = takesLocks && txn !== undefined && ![...txn.success, ...txn.failure].some(namesMachine);
   let coordinator =
     txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, gainsFromGroup, deadline);
@@ -72,7 +75,7 @@ export async function runPlan(
   if (txn === undefined || operationsOf(plan).some(({ lease }) => lease !== undefined))
     return await runOnThisNode(plan);
   if (coordinator === undefined) {
-    // Nodes that kept competing for the keys would preempt each other's ballots.
+    // Yield to the coordinator on contention, because nodes that compete for the keys preempt each other's ballots.
     const shouldYield = () => (coordinator = node.router.coordinatorIfContended(node, registers)) !== undefined;
     try {
       return await runOnThisNode({ ...plan, shouldYield });
@@ -86,7 +89,9 @@ export async function runPlan(
   return result ?? (await runOnThisNode(plan));
 }
 
-/** Runs a validated transaction on this node, after the older retries that it would invalidate. */
+/**
+ * Runs a validated transaction on this node. It first waits for older retried transactions that it would invalidate.
+ */
 export async function runLocally(
   node: TxnContext,
   plan: Plan,
@@ -95,14 +100,14 @@ export async function runLocally(
 ): Promise<TxnResult> {
   const isReading = isReadOnly(plan, recorder);
   const attempt = (dueBy: DueBy) => runAttempt(node, plan, isReading, deadline, dueBy, recorder);
-  // A transaction that may write, and its preview, see every instance after its due alarms (R24).
+  // Fire due alarms first, so that a transaction that may write, or its preview, sees their effects (R24).
   const start = () => (mayChangeAny(plan) ? runAfterDueAlarms(node, deadline, attempt) : attempt(() => undefined));
   const retry = plan.txn?.retry;
   if (retry === undefined && node.reservations.size === 0) return unwrapResult(await start());
   const compared = plan.compare.map(({ register }) => register);
   const changed = isReading ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
   const footprint = { compared, written: changed.map(({ register }) => register) };
-  // A request that cannot write keeps no reservation, so that read permission is not enough to delay writers.
+  // A read-only request never reserves keys for its retry, so that read permission is not enough to delay writers.
   const hasConflicted = (outcome: TxnOutcome) =>
     changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
   return unwrapResult(await node.reservations.run(footprint, retry, deadline, start, hasConflicted, phaseMsOf(node)));
@@ -125,7 +130,7 @@ function namesMachine(step: TxnStep | undefined): step is Extract<TxnStep, { rea
   return step !== undefined && "machine" in step;
 }
 
-/** The machines whose code a transaction runs. */
+/** Returns the fingerprints of the state machines whose code a transaction runs. */
 function machineFingerprintsOf(
   { machines }: TxnContext,
   { success, failure }: Txn<TxnStep>,
@@ -230,7 +235,7 @@ async function evaluatePlan(plan: Plan, contents: Contents, dueBy: DueBy): Promi
   return { writes, tags, output: { kind: "txn", succeeded, results }, prefersLatest: !succeeded };
 }
 
-/** An earlier write as later operations see it. It has no revision until the transaction commits. */
+/** Returns an uncommitted write as later operations of the same transaction see it, without a revision. */
 function pendingWrite(
   before: Current | undefined,
   payload: Uint8Array | undefined,

@@ -38,7 +38,10 @@ class AuthorizedWatch implements Subscription {
    */
   #suffix = "";
   #after: string;
-  /** The last readable change of an incomplete group. If no other follows, it must be sent without `more`. */
+  /**
+   * The last readable change of a partly received atomic group. If no other follows, it is sent without the `more`
+   * flag.
+   */
   #withheld: Change | undefined;
   #wantsProgress = false;
   #isClosed = false;
@@ -60,12 +63,12 @@ class AuthorizedWatch implements Subscription {
     const { access } = this.#node;
     while (!this.#isClosed) {
       await access.refreshIfStale();
-      // Nothing would close a watch that starts after close().
+      // A watch that started after close() would never be closed.
       if (this.#isClosed) break;
       this.#authorize();
       const inner = this.#inner ?? this.#begin();
       const events = await inner.next();
-      // The user index may have become stale during the wait.
+      // The cached users and permissions may have become stale while waiting for events.
       await access.refreshIfStale();
       // The events were selected under permissions that have since changed.
       if (inner !== this.#inner) continue;
@@ -140,7 +143,10 @@ class AuthorizedWatch implements Subscription {
     return machine === undefined ? keyPermission("read", name) : machinePermission("read", machine, name);
   }
 
-  /** Drops the changes that the caller may not read, and ends each group at its last readable change (R32). */
+  /**
+   * Drops the changes that the caller may not read, and ends each atomic group of changes at its last readable one
+   * (R32).
+   */
   #filterReadable(events: readonly WatchNotification[]): readonly WatchNotification[] {
     const readable: WatchNotification[] = [];
     for (const event of events) {

@@ -3,7 +3,7 @@ import { withCaller } from "../auth/context.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { startAuthorizedWatch } from "./authorized-watch.ts";
 
-it("does not start a watch that was closed while the node was refreshing its user index", async () => {
+it("a watch that is closed while the node refreshes its cached permissions never starts", async () => {
   const node = memoryNode(new MemoryReplica());
   const refresh = Promise.withResolvers<void>();
   vi.spyOn(node.access, "isOff", "get").mockReturnValueOnce(false);

@@ -26,7 +26,7 @@ export interface ProxiedWatchContext {
 export class ProxiedWatch implements Subscription {
   readonly #node: ProxiedWatchContext;
   readonly #request: WatchRequest;
-  /** The proxy pauses the voter's stream while a few batches are unread. */
+  /** The unread batches of events. The voter's stream is paused while several are queued. */
   readonly #batches: { readonly events: readonly WatchNotification[]; readonly onRead: () => void }[] = [];
   readonly #ended = new AbortController();
   #send: ((message: Message) => void) | undefined;

@@ -31,7 +31,10 @@ export interface WatchRequest {
   readonly after: string;
 }
 
-/** A watch event. `name` is the key or the instance id. See `WatchEvent` of the replica for `more`. */
+/**
+ * A watch event. `name` is the key or the instance id. `more` means that further events of the same atomic group
+ * follow.
+ */
 export type WatchNotification =
   | {
       readonly kind: "put";
@@ -46,7 +49,7 @@ export type WatchNotification =
   | { readonly kind: "delete"; readonly name: string; readonly position: string; readonly more?: true }
   | { readonly kind: "reset" | "synced" | "progress"; readonly position: string };
 
-/** An open watch, as every interface uses it (R22). */
+/** An open watch, independent of the API that serves it (R22). */
 export interface Subscription {
   /**
    * Resolves with at least one event, in order, or with undefined once closed. Rejects if this node cannot continue.

@@ -44,7 +44,7 @@ export class Watchers {
     return leave;
   }
 
-  /** Must be called with the result of every health check. */
+  /** Records whether the latest health check reached a quorum, and ends all streams after `lostMs` without one. */
   reach(isReached: boolean, now: number): void {
     this.#lostAt = isReached ? undefined : (this.#lostAt ?? now);
     const isLost = this.#lostAt !== undefined && now - this.#lostAt >= lostMs;
@@ -71,7 +71,7 @@ export class Watchers {
     this.#watches--;
   }
 
-  /** Gracefully ends all streams for a shutdown, including those that join later. */
+  /** Gracefully ends all streams for a shutdown, including those that are registered later. */
   drain(): void {
     this.#isDraining = true;
     this.restart();

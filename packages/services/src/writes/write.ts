@@ -14,7 +14,7 @@ import { type ExecutionResult, type Execution, execute } from "../actors/instanc
 import { type TxnResult, transact } from "../txn/txn.ts";
 import type { TxnContext } from "../txn/plan.ts";
 
-// The entry point of each write. It takes any combination of options and picks the cheapest way to apply them.
+// The entry points of all writes. Each accepts any combination of options and picks the cheapest way to apply them.
 
 export type { WriteOptions };
 
@@ -99,7 +99,7 @@ export function runTxn(
     : transactOnce(node, idempotencyKey, txn, deadline);
 }
 
-/** A plain revision can be forwarded to another node; a precondition cannot. */
+/** Prefers a plain revision as the condition, because it can be forwarded to another node and a precondition cannot. */
 function toDeleteCondition({ condition }: WriteOptions): string | Precondition | undefined {
   return condition !== undefined && "revision" in condition ? condition.revision : toPrecondition(condition);
 }

@@ -5,7 +5,7 @@ import type { Emit, System } from "./system.ts";
 interface Sent {
   readonly client: number;
   readonly ballot: number;
-  /** Undefined for a prepare. */
+  /** The proposed value of an accept request; undefined for a prepare request. */
   readonly value: string | undefined;
 }
 
@@ -166,7 +166,7 @@ function withRequest<Slot>(
 
 function highestOfMajorities(promises: readonly EnginePromise[], acceptors: number): readonly string[] {
   const needed = Math.floor(acceptors / 2) + 1;
-  // In ballot order, each promise from position `needed` onward is the highest of some majority.
+  // Sorted by ballot, each promise from position `needed` onward has the highest ballot in at least one majority.
   return promises
     .toSorted((a, b) => a.ballot - b.ballot)
     .slice(needed - 1)

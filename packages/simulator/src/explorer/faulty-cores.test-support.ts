@@ -4,7 +4,7 @@ import { type Core, shippedCore } from "./model/core.ts";
 import { dataKey } from "./model/request.ts";
 import { type Store, pageOf, passesFence, stepFenced } from "./model/store.ts";
 
-// Each of these cores omits one safety rule. Exploring it must find a violation.
+// Each of these protocol implementations omits one safety rule, so model checking must find a violation.
 
 /** Without R1: a ballot of the data register does not carry its epoch. */
 export const flatBallots: Core = {
@@ -66,7 +66,7 @@ export const copiesPastPromises: Core = {
 /** Without R14(a): a majority's acceptance of the tombstone is enough. */
 export const collectsByMajority: Core = { ...shippedCore, collectQuorum: (stores) => ({ groups: [stores] }) };
 
-/** Without R17's record of garbage collection: a re-created register has no trace of the key's earlier operations. */
+/** Violates R17: a key that is re-created after garbage collection keeps no record of its earlier operations. */
 export const forgetsCollected: Core = {
   ...shippedCore,
   applyChain: (operations, input) => {

@@ -5,11 +5,11 @@ import type { Emit, System } from "./system.ts";
 /** The values of some keys. Values only grow, so each also serves as its own revision. */
 type KeyValues = Readonly<Record<string, string>>;
 
-/** A read without locks, on the node that coordinates the scope's first group. */
+/** A lock-free read on the node that coordinates the first group commit in the model. */
 interface Reader {
-  /** Whether it arrived before the group's commit was sent. */
+  /** Whether the read arrived before the group's commit request was sent. */
   readonly isEarly: boolean;
-  /** Every state that its keys have had since it arrived. */
+  /** Every state that the keys being read have had since the read arrived. */
   readonly states: readonly string[];
   /** The previous result, or the cached revisions. */
   readonly before: KeyValues;

@@ -30,14 +30,14 @@ interface Report {
   readonly version: number;
 }
 
-/** The coordinator of a group. It may stop at any step, which is the same as being slow forever. */
+/** The coordinator of a group commit. It may stop at any step, which is equivalent to being arbitrarily slow. */
 interface Coordinator {
   readonly name: string;
   /** The keys whose lock requests are in flight. They may take effect at any time, even after the group has ended. */
   readonly asked: string;
   readonly locked: Readonly<Record<string, Locked>>;
   readonly step: "home" | "others" | "decide" | "finish" | "abort" | "over";
-  /** The transactions that it is committing, and their results. */
+  /** The transactions that the coordinator is committing, one letter each, and their results. */
   readonly members: string;
   readonly reports: readonly Report[];
   readonly updates: readonly SecondaryUpdate[];
@@ -47,7 +47,7 @@ interface Coordinator {
 export interface GroupState {
   readonly registers: Readonly<Record<string, Register>>;
   readonly coordinators: readonly Coordinator[];
-  /** A blocked operation that has read a group's outcome and is about to unlock a key. */
+  /** An operation that was blocked by a lock, has read the group commit's outcome and is about to release that lock. */
   readonly settler: (SecondaryUpdate & { readonly group: string }) | undefined;
   /** The outcome that was reported for each transaction and plain write, by its letter. */
   readonly told: Readonly<Record<string, "applied" | "not-applied">>;
@@ -134,7 +134,7 @@ class GroupTransitions {
       lockStep({ transaction: group.name, primaryKey, attempt: 0 }, key === primaryKey),
     );
     const isLocked = output.kind === "held";
-    // The group waits for its primary key.
+    // The group commit cannot proceed until its primary key is locked.
     if (key === primaryKey && !isLocked) return;
     const isInTime = group.step === "home" || group.step === "others";
     const locked = isLocked && isInTime ? { ...group.locked, [key]: output } : group.locked;
@@ -234,7 +234,7 @@ class GroupTransitions {
     }
   }
 
-  /** Runs one production step in a round of its own. */
+  /** Applies a production transaction step to a register, in a separate Paxos round. */
   #applyStep<Output>(key: string, transactionStep: TransactionStep<Output>) {
     const before = this.#registerAt(key);
     const rounds = before.rounds + 1;
@@ -257,7 +257,7 @@ class GroupTransitions {
     return this.#state.registers[key] as Register;
   }
 
-  /** Records an outcome for these letters. A caller receives only its first outcome. */
+  /** Records an outcome for the transactions named by `letters`. A caller receives only its first outcome. */
   #withOutcomes(letters: readonly string[], outcome: "applied" | "not-applied"): GroupState["told"] {
     return { ...Object.fromEntries(letters.map((letter) => [letter, outcome])), ...this.#state.told };
   }

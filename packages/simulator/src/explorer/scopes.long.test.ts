@@ -24,24 +24,28 @@ function scopeNamed(start: string): Scope {
   return found;
 }
 
-describe("register protocol scopes", () => {
+describe("model checking of the register protocol", () => {
   it.each(scopes.map(({ name }) => name))("%s: has no violation in its first 4,000 states", slow, (name) => {
     const found = explore(scopeNamed(name).system(shippedCore), { statesMax: 4_000, depthMax });
     expect(found.violation).toBeUndefined();
     expect(found.ended === "fixpoint" || found.states >= 4_000).toBe(true);
   });
 
-  it("have unique names", () => {
+  it("every scope has a unique name", () => {
     expect(new Set(scopes.map(({ name }) => name)).size).toBe(scopes.length);
   });
 
-  it.each(["S2 two rounds", "S4 abandoned", "W delete"])("%s reaches its fixpoint", slow, (name) => {
-    const scope = scopeNamed(name);
-    expect(explore(scope.system(shippedCore), { ...scope, depthMax }).ended).toBe("fixpoint");
-  });
+  it.each(["S2 two rounds", "S4 abandoned", "W delete"])(
+    "visits every reachable state of the scope %s",
+    slow,
+    (name) => {
+      const scope = scopeNamed(name);
+      expect(explore(scope.system(shippedCore), { ...scope, depthMax }).ended).toBe("fixpoint");
+    },
+  );
 });
 
-describe("register protocol scopes with a witness", () => {
+describe("model checking of the register protocol with a witness", () => {
   /** Without W7: the catch-up acknowledges copies without storing them. */
   const dropsCopies: Core = {
     ...shippedCore,
@@ -62,7 +66,7 @@ describe("register protocol scopes with a witness", () => {
   );
 });
 
-describe("counterexample found when a safety rule is removed", () => {
+describe("model checking with one safety rule removed", () => {
   const cases: readonly (readonly [file: string, what: string, core: Core, scope: string])[] = [
     ["C1", "R1: ballots do not carry their epoch", flatBallots, "S3 copies, after c alone"],
     ["C2", "R5: a listing does not fence", unfencedListing, "S3 copies"],
@@ -74,7 +78,7 @@ describe("counterexample found when a safety rule is removed", () => {
     ["majority", "R14(a): a majority collects", collectsByMajority, "S6 two creations"],
   ];
 
-  it.each(cases)("%s, %s", slow, async (file, what, core, name) => {
+  it.each(cases)("finds counterexample %s (%s)", slow, async (file, what, core, name) => {
     const scope = scopeNamed(name);
     const { violation, states } = explore(scope.system(core), { ...scope, depthMax });
     if (violation === undefined) throw new Error(`${name}: nothing found in ${states} states`);

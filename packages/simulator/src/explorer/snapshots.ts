@@ -31,7 +31,7 @@ interface Store extends StoreData {
  */
 export interface SnapshotModelState {
   readonly stores: readonly Store[];
-  /** For each epoch, whether its round on x writes x. Undefined if the epoch has had no round. */
+  /** For each epoch, whether the Paxos round on key x writes a value. Undefined if the epoch has had no round. */
   readonly rounds: readonly (boolean | undefined)[];
   /** The stores that ever accepted the round of x in each epoch, and those that accepted y. */
   readonly acceptedX: readonly (readonly number[])[];

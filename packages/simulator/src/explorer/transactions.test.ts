@@ -6,13 +6,13 @@ import { type TransactionModelState, transactionSystem } from "./transactions.ts
 const bounds = { statesMax: 100_000, depthMax: 1_000 };
 
 describe("transaction model (R23)", () => {
-  it.each(transactionScopes)("$name: has no violation in its first 4,000 states", (scope) => {
+  it.each(transactionScopes)("finds no violation in the first 4,000 states of the scope $name", (scope) => {
     const found = explore(transactionSystem(scope), { ...bounds, statesMax: 4_000 });
     expect(found.violation).toBeUndefined();
     expect(found.states).toBeGreaterThanOrEqual(4_000);
   });
 
-  it("reaches a fixpoint without a violation for two transactions of two keys each", () => {
+  it("visits every state of two transactions with two keys each, and finds no violation", () => {
     const system = transactionSystem({ transactions: { "1": "ab", "2": "bc" }, writes: [["b", "w"]] });
     expect(explore(system, bounds)).toMatchObject({ ended: "fixpoint", violation: undefined });
   });

@@ -13,7 +13,7 @@ import { committedUpdateOf } from "../watching/snapshot-check.ts";
 
 /** An ideal linearizable register (R1 to R17). The model explores only how transactions combine registers. */
 interface Register {
-  /** One letter for each operation that changed it. */
+  /** The register's value: one letter for each operation that changed it. */
   readonly text: string;
   readonly marks: TransactionState | undefined;
 }
@@ -22,7 +22,10 @@ interface Register {
 interface Sent {
   readonly kind: "hold" | "decide" | "finish" | "drop";
   readonly key: string;
-  /** Whether a lookup has preempted this lock request. A retry may still apply it, but the coordinator then aborts. */
+  /**
+   * Whether a lookup of the transaction's outcome has preempted this lock request. A retry may still apply it, but the
+   * coordinator then aborts.
+   */
   readonly isPreempted?: true;
 }
 
@@ -30,7 +33,7 @@ interface Sent {
 interface Coordinator {
   readonly name: string;
   readonly isAlive: boolean;
-  /** The values it read from the keys it locked. */
+  /** The values that the transaction read from the keys it locked. */
   readonly seen: Readonly<Record<string, string>>;
   readonly sent: readonly Sent[];
   readonly told: "applied" | "not-applied" | undefined;

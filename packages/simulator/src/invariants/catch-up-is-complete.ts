@@ -5,8 +5,9 @@ import type { Invariant } from "./invariant.ts";
 import { survivorOf, voterStores } from "./layout.ts";
 
 /**
- * R5, R6, R9, W7: once a majority of a stable configuration's voters has adopted it, a majority holds, for every key, at
- * least the highest chosen ballot or a floor that covers it. Keys that were collected meanwhile (R14) are exempt.
+ * R5, R6, R9, W7: once a majority of a stable configuration's voters has adopted it, a majority stores, for every key,
+ * at least the highest chosen ballot or a promise floor that covers it. Keys that were garbage-collected meanwhile
+ * (R14) are exempt.
  */
 export function catchUpIsComplete(): Invariant {
   const checked = new Set<number>();
@@ -21,7 +22,8 @@ export function catchUpIsComplete(): Invariant {
       const adopted = members.filter((id) => hasReachedEpoch(observer, id, configuration.epoch));
       if (!isQuorum(quorum, adopted)) return undefined;
       checked.add(configuration.epoch);
-      // A voter that adopts this epoch after it was suspended lacks the survivor's writes.
+      // A voter that adopts this epoch after it was suspended lacks the writes that the remaining voter has accepted
+      // since.
       const later = [...observer.links.values()].filter((link) => link.configuration.epoch > configuration.epoch);
       if (later.some((link) => survivorOf(link.configuration) !== undefined)) return undefined;
       for (const [key, ballot] of observer.chosen) {

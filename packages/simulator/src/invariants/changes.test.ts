@@ -156,7 +156,7 @@ describe("invariant: responses belong to the adopted epoch", () => {
     expect(harness.problems).toEqual(["a responded observed for epoch 1, but its adopted epoch is 2"]);
   });
 
-  it("reports a page of an epoch that the store has not adopted", () => {
+  it("reports a listing response for an epoch that the store has not adopted", () => {
     const harness = new InvariantHarness(responsesMatchAdoptedEpoch());
     harness.adopt("a", [first]);
     harness.send("a", { answer: page }, { epoch: 2 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { InvariantHarness, ballot, historyTo, register } from "./invariant-harness.test-support.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 
-describe("ClusterObserver: a write near the adoption of a joint configuration", () => {
+describe("ClusterObserver: a value stored while its store adopts a joint configuration", () => {
   const chain = historyTo("a", "b", "c");
   const stable = chain[2].configuration;
   if (stable.kind !== "stable") throw new Error("the chain must end with a stable configuration");
@@ -35,7 +35,7 @@ describe("ClusterObserver: a write near the adoption of a joint configuration", 
     expect(harness.observer.possiblyChosen("k")).toBeUndefined();
   });
 
-  it("counts as a copy, not a vote, if it comes after the adoption", () => {
+  it("counts as a catch-up copy, not a vote, if it is stored after the adoption", () => {
     const harness = harnessWithThreeMembers();
     harness.write("a", write);
     harness.write("b", {}, [joint]);

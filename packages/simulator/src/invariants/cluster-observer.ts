@@ -83,7 +83,10 @@ export class ClusterObserver {
   readonly #collected = new Map<string, Ballot>();
   /** The stores that accepted each ballot, by key. */
   readonly #accepted = new Map<string, Acceptances>();
-  /** Writes that shared a batch with the adoption of a joint configuration, by key: each is a vote or a copy. */
+  /**
+   * Writes that shared a batch with the adoption of a joint configuration, by key. Each may be a Paxos vote or a
+   * catch-up copy.
+   */
   readonly #ambiguous = new Map<string, { readonly ballot: Ballot; readonly store: StoreId }[]>();
   /** Target sets, as node names, for which a change may commit with a lagging new member (R31). */
   readonly #degradable = new Set<string>();
@@ -140,7 +143,7 @@ export class ClusterObserver {
     return this.#degradable.has(keyOfNodeNames(target));
   }
 
-  /** Records the requests in a frame, so that responses can be matched to them. */
+  /** Records the requests in a sent frame, so that responses can be matched to them. */
   asked({ from, messages }: Frame): void {
     for (const message of messages) {
       if (message.kind !== "question") continue;
@@ -150,12 +153,12 @@ export class ClusterObserver {
     }
   }
 
-  /** Returns the request that a response belongs to. */
+  /** Returns the request that `process` sent with this attempt number, to match a response to it. */
   questionOf(process: string, attempt: number): RequestBody | undefined {
     return this.#requests.get(process)?.[attempt];
   }
 
-  /** Records that a store accepted a ballot, which is chosen once a quorum has. */
+  /** Records that a store accepted a ballot of a key. The ballot is chosen once a quorum has accepted it. */
   accepted(key: string, ballot: Ballot, store: StoreId): void {
     if (!this.links.has(ballot.epoch)) return;
     const stores = this.#storesThatAccepted(key, ballot);
@@ -167,8 +170,9 @@ export class ClusterObserver {
   }
 
   /**
-   * The highest ballot of a key that is chosen if every ambiguous write was a vote. A batch does not show whether a
-   * write preceded the adoption in it. The store's reply does, but a local learner sees the vote before that is sent.
+   * Returns the highest ballot of a key that may have been chosen. A write in the same batch as a configuration
+   * adoption counts as a vote, because the batch does not show which came first. The store's reply does, but a local
+   * learner sees the vote before the reply is sent.
    */
   possiblyChosen(key: string): Ballot | undefined {
     let highest = this.chosen.get(key);
@@ -193,7 +197,7 @@ export class ClusterObserver {
     return collected !== undefined && compareBallots(ballot, collected) <= 0;
   }
 
-  /** Whether a store holds at least this ballot of a key, or a floor that covers it. */
+  /** Whether a store has accepted at least this ballot of a key, or has a promise floor that covers it. */
   holds({ image, floor }: StoreView, key: string, ballot: Ballot): boolean {
     const accepted = image.registers.get(key)?.accepted ?? zeroBallot;
     return compareBallots(accepted, ballot) >= 0 || compareBallots(floor, ballot) >= 0;

@@ -4,8 +4,9 @@ import type { Invariant } from "./invariant.ts";
 import { survivorOf, voterStores } from "./layout.ts";
 
 /**
- * R14, W6: a register is removed only if it is a tombstone that every voter holds at that ballot, or has replaced with a
- * floor or a later value. It is never removed in a joint configuration, or while a voter is suspended.
+ * R14, W6: a register is garbage-collected only if it is a tombstone that every voter stores at that ballot, or has
+ * replaced with a promise floor or a later value. It is never removed in a joint configuration, or while a voter is
+ * suspended.
  */
 export function onlyReplicatedTombstonesAreCollected(): Invariant {
   return {

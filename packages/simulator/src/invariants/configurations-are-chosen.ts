@@ -49,7 +49,8 @@ function findAdoptionProblem(
   const deciding = storesIn(before.kind === "stable" ? before.members : before.old);
   if (!isQuorum(expectedRegisterQuorum(before), deciding.filter(hasAccepted))) return "which is not chosen yet";
   if (configuration.kind === "joint") return undefined;
-  // If it was chosen again at a higher ballot, stores that already adopted it need not install it.
+  // If the configuration was chosen again at a higher ballot, stores that have already adopted it need not accept it
+  // again.
   const hasAcceptedOrAdopted = (id: StoreId) => hasAccepted(id) || hasReachedEpoch(observer, id, configuration.epoch);
   const members = storesIn(configuration.members);
   return isQuorum(quorumOf(members), members.filter(hasAcceptedOrAdopted))

@@ -70,8 +70,8 @@ describe("invariant: one configuration per epoch", () => {
   });
 });
 
-describe("invariant: promises and floors never decrease", () => {
-  it("allows increasing ballots, and the removal of a register that the floor covers", () => {
+describe("invariant: promises and promise floors never decrease", () => {
+  it("allows increasing ballots, and the removal of a register whose promise the store's promise floor covers", () => {
     const harness = new InvariantHarness(promisesNeverDecrease());
     harness.write("a", { k: register(ballot(1, 1)) });
     harness.write("a", { k: register(ballot(1, 3), ballot(1, 2), "v") });
@@ -293,7 +293,7 @@ describe("invariant: revisions increase", () => {
 });
 
 describe("invariant: ballot counters and listings are valid", () => {
-  it("reports an implausibly large ballot counter, and a reserved key in a page", () => {
+  it("reports an implausibly large ballot counter, and a reserved key in a listing", () => {
     const harness = new InvariantHarness(framesAreValid());
     harness.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(1, 2 ** 50) } });
     harness.send("a", { answer: { kind: "page", page: { keys: ["k", "\u0000configuration"], last: true, total: 2 } } });

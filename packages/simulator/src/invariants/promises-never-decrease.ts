@@ -18,7 +18,7 @@ export function promisesNeverDecrease(): Invariant {
           return `the promise of ${key} on ${store.node} fell from ${formatBallot(promised)} to ${formatBallot(now)}`;
         }
         const accepted = previous?.accepted ?? zeroBallot;
-        // The floor replaces a collected value, even if a promise followed in the same batch.
+        // The promise floor stands in for a garbage-collected value, even if a new promise followed in the same batch.
         if (current !== undefined && compareBallots(maxBallot(current.accepted, store.floor), accepted) < 0) {
           return `the accepted ballot of ${key} on ${store.node} fell below ${formatBallot(accepted)}`;
         }

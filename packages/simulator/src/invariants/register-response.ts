@@ -1,6 +1,9 @@
 import type { ResponseBody, Message, PeerResponse } from "@quorate/replica";
 
-/** Responses that reveal no register state. New kinds are subject to the rules unless listed here. */
+/**
+ * The response kinds that reveal no register state, and are therefore exempt from the membership and epoch checks. New
+ * kinds are checked unless listed here.
+ */
 const exemptKinds: ReadonlySet<Message["body"]["kind"]> = new Set<ResponseBody["kind"]>([
   "installed",
   "announced",

@@ -11,9 +11,15 @@ import { isRegisterResponse } from "./register-response.ts";
 export function responsesMatchAdoptedEpoch(): Invariant {
   /** Requests that reached a store in a later epoch, by sender, attempt and store. */
   const late = new Set<string>();
-  /** Frames that arrived before the adoption, and the receiving store. Their requests may be answered after it. */
+  /**
+   * Frames that arrived before their store adopted a later epoch, with that store. Their requests may still be answered
+   * after the adoption.
+   */
   const inTime = new WeakMap<Frame, StoreId>();
-  /** Heartbeats that arrived in time. They repeat one attempt, so a response may belong to any of its requests. */
+  /**
+   * Heartbeats that arrived before their store adopted a later epoch. They reuse one attempt number, so a response may
+   * belong to any of them.
+   */
   const heartbeats = new Set<string>();
   return {
     name: "answers belong to the adopted epoch",

@@ -55,7 +55,7 @@ describe("invariant: a witness stores no user data", () => {
 });
 
 describe("invariant: roles change only by a failover or a voter's return", () => {
-  it("allows a failover, and reports a switch to the suspended voter", () => {
+  it("allows a failover, and reports a direct change that makes the suspended voter the sole voter", () => {
     const harness = harnessWithWitness(rolesChangeLegally());
     harness.adopt("a", [failover]);
     expect(harness.problems).toEqual([]);
@@ -67,7 +67,7 @@ describe("invariant: roles change only by a failover or a voter's return", () =>
   });
 });
 
-describe("invariant: a voter proposes only itself as the survivor of a failover", () => {
+describe("invariant: a failover is proposed only by the voter that remains", () => {
   it.each([
     [["a", "w"], []],
     [["b", "a"], ["b proposed the failover of epoch 4, which keeps a"]],

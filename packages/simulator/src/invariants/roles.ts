@@ -76,7 +76,7 @@ export function rolesChangeLegally(): Invariant {
   };
 }
 
-/** W8: a failover is first proposed by the voter that it keeps. */
+/** W8: a failover is first proposed by the voter that remains active after it. */
 export function survivorProposesFailover(): Invariant {
   return {
     name: "a voter proposes only itself as the survivor",
@@ -142,7 +142,7 @@ function isMisdirected(body: RequestBody, { role }: Member): boolean {
 }
 
 function isAboutData(body: RequestBody): boolean {
-  // Autopilot sends its surveys, which start with this byte, to all members.
+  // Autopilot sends its status queries, whose payload starts with this byte, to all members.
   if (body.kind === "relay" && body.request[0] === 0x80) return false;
   return "key" in body ? body.key !== configurationKey : bulkKinds.has(body.kind);
 }

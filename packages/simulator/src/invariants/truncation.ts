@@ -3,7 +3,10 @@ import { textOf } from "../text.ts";
 import { type StoreView, type ClusterObserver, includesStore } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** T1, T5: `since` and `joined` of every adopted configuration match the complete history. */
+/**
+ * T1, T5: in every adopted configuration, the epoch of the last membership change (`since`) and the epoch in which each
+ * member joined (`joined`) match the complete history.
+ */
 export function lineageMatchesHistory(): Invariant {
   return {
     name: "since and joined agree with the complete history",

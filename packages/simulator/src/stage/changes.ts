@@ -13,7 +13,7 @@ export interface ChangeView {
   readonly detail: string;
 }
 
-/** Requests and tracks the membership changes of a stage. */
+/** Requests and tracks the membership changes of an interactive simulation. */
 export class MembershipChanges {
   readonly #options: ActorOptions;
   readonly #changes: ChangeView[] = [];

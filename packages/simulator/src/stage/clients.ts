@@ -25,7 +25,7 @@ export interface OperationView {
 /** The client timeout. An operation that times out may still be applied (R16). */
 const timeoutMs = 5_000;
 
-/** The clients of a stage. Records their history and checks linearizability after each operation. */
+/** The clients of an interactive simulation. Records their history and checks linearizability after each operation. */
 export class Clients {
   readonly #options: ActorOptions;
   readonly #operations: OperationView[] = [];

@@ -1,4 +1,4 @@
-/** The initial settings of a stage. Plain data, so it can be encoded in a URL. */
+/** The initial settings of an interactive simulation (`Stage`). Plain data, so it can be encoded in a URL. */
 export interface StageOptions {
   readonly seed: number;
   /** The number of initial members, from 1 to 7. */
@@ -14,10 +14,10 @@ export interface StageOptions {
 /** `flow` delivers frames automatically when they are due. `held` delivers a frame only on a `deliver` command. */
 export type NetworkMode = "flow" | "held";
 
-/** The client operations that a stage supports. */
+/** The client operations that an interactive simulation supports. */
 export type StageOperation = "put" | "get" | "increment" | "delete";
 
-/** A user action on a stage: a client request, a fault, a network action or a membership change. */
+/** A user action in an interactive simulation: a client request, a fault, a network action or a membership change. */
 export type Command =
   | {
       readonly kind: "operate";
@@ -62,14 +62,14 @@ export interface PlacedCommand {
   readonly command: Command;
 }
 
-/** The options and commands that fully determine a stage's behavior. */
+/** The options and commands that fully determine an interactive simulation. */
 export interface Run {
   readonly options: StageOptions;
   /** The commands, in strictly increasing order of `at`. */
   readonly commands: readonly PlacedCommand[];
 }
 
-/** The size limits of a stage. */
+/** The size limits of an interactive simulation. */
 export const stageLimits = {
   members: 7,
   /** The total number of nodes, including retired ones. */

@@ -11,7 +11,7 @@ import {
 
 const five = ["n1", "n2", "n3", "n4", "n5"];
 
-describe("membership changes on a Stage", () => {
+describe("membership changes in the interactive simulator", () => {
   it("grows from three to five nodes through a joint configuration and copies the keys, with frames delivered one at a time", async () => {
     const playback = await openPlayback({ mode: "held" });
     await applyCommand(playback, put("n1", "colour", "blue"));

@@ -44,7 +44,7 @@ interface Entry {
   cancel: (() => void) | undefined;
 }
 
-/** The network of a stage: frames in flight, partitions and the delivery mode. */
+/** The network of an interactive simulation: frames in flight, partitions and the delivery mode. */
 export class StageNetwork {
   readonly #time: VirtualTime;
   readonly #step: () => number;

@@ -27,7 +27,7 @@ async function playMixedRun(): Promise<Playback> {
   return playback;
 }
 
-describe("Playback", () => {
+describe("Playback of a recorded simulation", () => {
   it("reproduces the same view and history after the run is serialized to JSON", async () => {
     const first = await playMixedRun();
     const second = await Playback.open(readRun(jsonRoundTrip(first.run)), first.at);
@@ -107,7 +107,7 @@ describe("Playback", () => {
     expect(playback.view).toEqual(end);
   });
 
-  it("saves no branch for a command that has no later commands after it", async () => {
+  it("saves no branch when a command is issued after the run's last command", async () => {
     const playback = await openPlayback();
     await applyAndWaitForIdle(playback, put("n1", "colour", "blue"));
     await applyAndWaitForIdle(playback, put("n1", "colour", "red"));

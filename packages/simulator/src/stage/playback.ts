@@ -67,7 +67,7 @@ export class Playback {
     return this.#run;
   }
 
-  /** The state of the stage at the cursor. */
+  /** The state of the simulation at the cursor. */
   get view(): StageView {
     return this.#view;
   }
@@ -163,10 +163,13 @@ export class Playback {
     else this.#view = known;
   }
 
-  /** Moves the stage to `step`. A running stage cannot be copied, so an earlier step is replayed from the start. */
+  /**
+   * Moves the simulation to `step`. A running simulation cannot be copied, so an earlier step is replayed from the
+   * start.
+   */
   async #moveStageTo(step: number): Promise<void> {
     if (step < this.#stage.step) {
-      // Caches the chronicle so that later events stay available.
+      // Reading the event history caches it, so that later events stay available after the replay.
       void this.chronicle;
       this.#stage = await Stage.open(this.#run.options);
     }

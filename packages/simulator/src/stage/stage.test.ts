@@ -9,7 +9,7 @@ import {
   put,
 } from "./stage.test-support.ts";
 
-describe("Stage", () => {
+describe("Stage (interactive cluster simulation)", () => {
   it("starts idle, with every node a member of one stable configuration", async () => {
     for (const birth of ["form", "form-with"] as const) {
       const { view } = await openPlayback({ nodes: 5, birth });
@@ -47,7 +47,7 @@ describe("Stage", () => {
     expect(view.violation).toBeUndefined();
   });
 
-  it("in held mode, keeps each frame in flight until it is delivered, and shows its messages", async () => {
+  it("keeps each frame in flight and shows its messages until a command delivers it, if delivery is manual", async () => {
     const playback = await openPlayback({ mode: "held" });
     await applyCommand(playback, put("n1", "colour", "blue"));
     await playback.advance({ kind: "consequences" });
@@ -158,7 +158,7 @@ describe("Stage", () => {
     expect(playback.view.operations[0]).toMatchObject({ state: "applied", answer: "blue" });
   });
 
-  it("delivers held frames after switching to flow mode, except those that a new partition blocks", async () => {
+  it("delivers pending frames after switching from manual to automatic delivery, except those that a new partition blocks", async () => {
     const playback = await openPlayback({ mode: "held" });
     await applyCommand(playback, put("n1", "colour", "blue"));
     await playback.advance({ kind: "consequences" });

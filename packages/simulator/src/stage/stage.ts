@@ -34,7 +34,7 @@ export interface Chronicle {
 
 /** The number of recent events in a view. */
 const feedMax = 40;
-/** Trace event kinds that views and chronicles omit, because frame paths show them. */
+/** Trace event kinds that views and the event history omit, because each frame's `FramePath` already shows them. */
 const hiddenEventKinds = new Set(["send", "arrive"]);
 
 /**
@@ -243,7 +243,7 @@ export class Stage {
     }
   }
 
-  /** Returns the message views of a frame. Cached, because every chronicle needs them again. */
+  /** Returns the message views of a frame. They are cached, because every call of `chronicle()` needs them again. */
   #messagesOf(frame: Frame): readonly MessageView[] {
     return getOrInsert(this.#messages, frame, () => frame.messages.map((each) => messageView(each, this.#viewContext)));
   }
@@ -255,7 +255,7 @@ export class Stage {
     return reports.reduce<Progress | undefined>((a, b) => (a === undefined || b.epoch > a.epoch ? b : a), undefined);
   }
 
-  /** Adds the events of the last step to the chronicle. */
+  /** Appends the trace events of the last step to the event history. */
   #collectTraceEvents(): void {
     this.#flights.dropFramesToCrashed();
     for (const { atMs, kind, where, detail } of this.#run.trace.events.splice(0)) {
@@ -274,13 +274,13 @@ const stagePlanOverrides = {
   roundMs: 400,
   watchMs: 2_000,
   settleMs: 1_000,
-  // Effectively never, so that a lagging member stays visibly stale until the key is accessed.
+  // Effectively disables anti-entropy, so that a lagging member stays visibly stale until the key is accessed.
   repairMs: 1e9,
   retainedLinks: 256,
   pageEntries: 4,
   cachedRegisters: 1000,
   cachedPromises: 1000,
-  // One round per key is more instructive than a page of copies.
+  // Catch up with one Paxos round per key, which is more instructive to watch than copying pages of keys.
   catchUp: "identity",
 } as const;
 

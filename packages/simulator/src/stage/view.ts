@@ -88,7 +88,7 @@ export interface FeedEntry extends Omit<TraceEvent, "data"> {
   readonly step: number;
 }
 
-/** The complete state of a stage for display. Plain data. */
+/** The complete state of an interactive simulation for display. Plain data. */
 export interface StageView {
   /** The number of steps so far, counting both events and commands. */
   readonly step: number;

@@ -10,7 +10,9 @@ export type Frontier = ReadonlyMap<string, string>;
 export class Frontiers {
   readonly #known = new Map<string, Frontier>();
 
-  /** Records a revision and the frontier at which its operation began. */
+  /**
+   * Records a written revision, and the newest revision of each key that any client had observed when the write began.
+   */
   recordWrite(key: string, revision: string, frontier: Frontier): void {
     this.#known.set(`${revision} of ${key}`, frontier);
   }

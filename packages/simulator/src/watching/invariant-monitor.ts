@@ -17,7 +17,7 @@ export interface Violation {
   readonly atMs: number;
 }
 
-/** Observes every event of a run: checks the invariants, counts faults and records situations. */
+/** Observes every event of a run: checks the invariants, counts faults and records coverage points. */
 export class InvariantMonitor {
   readonly witness: ClusterObserver = new ClusterObserver();
   readonly faults: Map<string, number> = new Map();
@@ -37,7 +37,7 @@ export class InvariantMonitor {
     return this.#violation;
   }
 
-  /** The situations that were reached. */
+  /** The coverage points that were reached. */
   get situations(): ReadonlySet<Situation> {
     return this.#coverage.reached;
   }

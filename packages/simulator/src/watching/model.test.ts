@@ -29,7 +29,7 @@ const compareAndSet = (expected: string | undefined, tag: string): Input => ({
   tag,
 });
 
-describe("keyModel", () => {
+describe("linearizability model of one key", () => {
   it("accepts a sequential history of reads, creates, appends, compare-and-sets, writes and deletes", () => {
     const history = [
       appliedOperation(read, undefined),
@@ -87,7 +87,7 @@ describe("keyModel", () => {
     ).toBe("violation");
   });
 
-  it("decides a history with 30 unknown appends", () => {
+  it("reaches a verdict on a history with 30 appends whose outcome is unknown", () => {
     const tags = Array.from({ length: 30 }, (_, index) => `t${index}`);
     const unknown = tags.map((tag) => unknownOperation(append(tag)));
     const content = tags

@@ -1,11 +1,11 @@
 import type { Model, Operation } from "@quorate/linearizability";
 
-/** An operation on a key. Tags are unique, so equal contents come from the same write. */
+/** An operation on a key. Each `tag` is a unique string to write, so equal contents come from the same write. */
 export type Input =
   | { readonly kind: "read" }
   | { readonly kind: "write"; readonly tag: string }
   | { readonly kind: "append"; readonly tag: string }
-  /** Writes exactly this value. Unlike a tag, a value may be written more than once. */
+  /** Writes exactly this value. Unlike the unique `tag` of other writes, it may be written more than once. */
   | { readonly kind: "put"; readonly value: string }
   | { readonly kind: "compare-and-set"; readonly expected: string | undefined; readonly tag: string }
   | { readonly kind: "create"; readonly tag: string }

@@ -119,7 +119,7 @@ describe("simulated disk", () => {
     await expect(store.write(batchOf("k"))).rejects.toThrow("input/output error");
   });
 
-  it("with writeDeath, kills the process before the write resolves", async () => {
+  it("kills the process before the write resolves if a crash during writes is injected", async () => {
     const { store, seen, pass: advanceTime } = openDisk({ writeDeath: 1 });
     let isAnswered = false;
     store.write(batchOf("k")).then(

@@ -79,7 +79,7 @@ export class Disk {
     this.badKeys.clear();
   }
 
-  /** Makes the oldest pending write durable. */
+  /** Syncs the oldest pending write or erasure, which makes it durable. */
   settle(): number {
     const first = this.pending.shift();
     if (first === "erase") this.wipe();

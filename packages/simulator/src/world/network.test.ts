@@ -51,7 +51,7 @@ function openNetwork(faults: Partial<Faults> = {}, delayMs: number = 1) {
 const many = Array.from({ length: 40 }, (_, index) => index);
 
 describe("simulated network", () => {
-  it("delivers frames in order, and sends a reply to the sending process instead of its successor", async () => {
+  it("delivers frames in order, and routes a reply to the sending process even if another has taken its address", async () => {
     const { join, pass } = openNetwork({}, 20);
     const [a, b] = [join("a"), join("b")];
     for (const number of many) a.transport.connect("b").send(frameOf(number));
@@ -80,7 +80,7 @@ describe("simulated network", () => {
     expect(reordered?.toSorted((x, y) => x - y)).toEqual(many);
   });
 
-  it("delivers late duplicates to the process that then has the address, and holds some until deliverKept", async () => {
+  it("delivers late duplicates to the address's current process, and holds some until they are released explicitly", async () => {
     const { join, pass, network } = openNetwork({ late: 1, loss: 1 });
     const [a, b] = [join("a"), join("b")];
     for (const number of many) a.transport.connect("b").send(frameOf(number));
@@ -136,7 +136,7 @@ describe("simulated network", () => {
     expect(b.received).toEqual([1]);
   });
 
-  it("delivers a broadcast to only half of the peers under the thrifty fault", async () => {
+  it("delivers a broadcast to only half of the peers if a partial broadcast is injected", async () => {
     const { join, pass } = openNetwork({ thrifty: 1 });
     const peers = ["a", "b", "c", "d", "e"].map((name) => join(name));
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name);

@@ -139,7 +139,7 @@ export class Network {
     return () => void this.#isolated.delete(addresses);
   }
 
-  /** Removes all partitions and added delays, but ends no isolation. */
+  /** Removes all link partitions and added delays. Addresses cut off by `isolate` stay cut off. */
   heal(): void {
     this.#cuts.clear();
     this.#slow.clear();

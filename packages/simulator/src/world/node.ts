@@ -21,11 +21,11 @@ export class SimNode {
   /** The number of processes started on this node. */
   starts = 0;
   owner: Owner;
-  /** Whether its process behaves like release 0.1.0. */
+  /** Whether the node's process behaves like release 0.1.0. */
   isEarlier = false;
-  /** Whether its supervisor must not restart it. */
+  /** Whether the simulated supervisor must not restart this node. */
   staysDown = false;
-  /** Set while its process is serving. */
+  /** The node's replica, while its process is serving. */
   replica: Replica | undefined;
   /** The rejection callbacks of pending calls to this process. */
   readonly callers: Set<(error: ProcessDied) => void> = new Set();
@@ -42,7 +42,7 @@ export class SimNode {
     return this.replica !== undefined && this.owner.alive;
   }
 
-  /** Whether its process considers itself a voter. A deposed voter does until it learns of the failover. */
+  /** Whether the node's process considers itself a voter. A suspended voter does so until it learns of the failover. */
   get isVoter(): boolean {
     const status = this.replica?.status();
     return status?.stage.kind === "member" && status.role === "voter";

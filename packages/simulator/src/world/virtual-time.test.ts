@@ -83,7 +83,7 @@ describe("VirtualTime", () => {
     expect(seen).toEqual(["a", "b", "c"]);
   });
 
-  it("run resolves with false if no event remains, or none is due before the limit", async () => {
+  it("run() resolves with false if no event remains, or none is due before the time limit", async () => {
     const time = new VirtualTime();
     time.after(10, () => {});
     expect(await time.run(() => false, 5)).toBe(false);
@@ -92,7 +92,7 @@ describe("VirtualTime", () => {
     expect(await time.run(() => false, 50)).toBe(false);
   });
 
-  it("next runs one event at a time in the same order as run, and nextAtMs reports the next due time", async () => {
+  it("next() runs one event at a time in the same order as run(), and nextAtMs reports the next due time", async () => {
     const scheduleEvents = (time: VirtualTime, seen: string[]) => {
       const [one, other] = [new Owner("n1"), new Owner("n2")];
       const record = (name: string) => () => void seen.push(`${name}@${time.nowMs}`);
@@ -130,7 +130,7 @@ describe("VirtualTime", () => {
     expect(due).toEqual([3, 3, 3, 3, 3, 20, undefined]);
   });
 
-  it("next skips events of dead and paused processes, and does not run events due after the limit", async () => {
+  it("next() skips events of dead and paused processes, and does not run events due after the time limit", async () => {
     const time = new VirtualTime();
     const [dead, paused] = [new Owner("n1"), new Owner("n2")];
     const seen: string[] = [];
@@ -149,7 +149,7 @@ describe("VirtualTime", () => {
     expect(time.nowMs).toBe(3);
   });
 
-  it("next resolves with true after skipping only a dead process's events, and with false if nothing was due", async () => {
+  it("next() resolves with true after skipping only a dead process's events, and with false if nothing was due", async () => {
     const time = new VirtualTime();
     const dead = new Owner("n1");
     time.after(5, () => undefined, dead);

@@ -20,7 +20,7 @@ export class Owner {
 
 interface Task {
   readonly owner: Owner | undefined;
-  /** Undefined once it is cancelled. */
+  /** The timer's callback; undefined once the timer is cancelled. */
   task: (() => void) | undefined;
 }
 
@@ -203,7 +203,7 @@ export class VirtualTime {
       await this.#settle(this.#readActivityCount);
       waiting = later;
       if (!isOver()) continue;
-      // The next run resumes with these tasks.
+      // The next call of `run` resumes with these tasks.
       this.#deferred.unshift(...waiting);
       return;
     }

@@ -78,7 +78,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     await waitUntil(() => freeSpace() === "ample" && reported.at(-1) === "ample");
   });
 
-  it("keeps its ballast file larger than its data as batches are written", async () => {
+  it("keeps its space reservation file larger than its data as batches are written", async () => {
     const path = join(await mountSmallDisk(32), "store");
     const store = createTestStore(path);
     onTestFinished(() => store.close());
@@ -117,9 +117,9 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     expect(await second.open()).toMatchObject({ sequence: 21, registers: 0 });
   });
 
-  // Every promise for a key writes its value again.
+  // Each Paxos promise for a key rewrites the key's value.
   it.each([0, 3])(
-    "can delete all keys on a full disk, with %i promises written for each key first",
+    "can delete all keys on a full disk after %i Paxos promises were written for each key",
     async (promises) => {
       const directory = await mountSmallDisk(32);
       const path = join(directory, "store");
@@ -140,7 +140,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
         const promised = batchOf([[key, registerAt(index + 1, 200_000)]], keys.length - index);
         for (const batch of [...Array(promises).fill(promised), batchOf([[key, undefined]], keys.length - index - 1)]) {
           await store.write(batch);
-          // If the state were "none", the member would reject the next batch.
+          // If `room()` returned "none", the member would reject the next batch.
           expect(store.room?.(), key).not.toBe("none");
         }
       }
@@ -148,7 +148,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     },
   );
 
-  it("keeps its ballast file while a compaction temporarily uses the free space", async () => {
+  it("keeps its space reservation file while a compaction temporarily uses the free space", async () => {
     const directory = await mountSmallDisk(32);
     const reserve = new DiskReserve(directory);
     reserve.growBallast();
@@ -162,7 +162,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     }
   });
 
-  it("recreates its ballast file as soon as some space is freed", async () => {
+  it("recreates its space reservation file as soon as some space is freed", async () => {
     const directory = await mountSmallDisk(64);
     const path = join(directory, "store");
     const store = createTestStore(path);
@@ -171,12 +171,12 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     writeFileSync(join(directory, "some"), Buffer.alloc(2 * mebibyte, 1));
     fillDisk(directory, "others");
     await waitUntil(() => ballastBytes(path) === 0);
-    // Enough for LevelDB and for some of the ballast, too little for both.
+    // Free enough space for either LevelDB or part of the ballast file, but not for both.
     await rm(join(directory, "some"));
     await waitUntil(() => ballastBytes(path) > 0);
   });
 
-  it("serves reads if another program consumes the released ballast, and resumes writes once space is freed", async () => {
+  it("serves reads if another program consumes the released reserve space, and resumes writes once space is freed", async () => {
     const directory = await mountSmallDisk(32);
     const path = join(directory, "store");
     const store = createTestStore(path);

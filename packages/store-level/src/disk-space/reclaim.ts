@@ -73,7 +73,7 @@ export class SpaceReclaimer {
   async deleteObsoleteTables(database: Database & Partial<Compactable>, path: string): Promise<void> {
     if (this.#isRunning) return;
     const hasLeftovers = (await countTables(path)) > tablesInUse(database);
-    // The tables of a running compaction are deleted or live by the next check.
+    // Extra tables may belong to a running compaction, so act only if they are still there at the next check.
     const isPersistent = hasLeftovers && this.#hasLeftovers;
     this.#hasLeftovers = hasLeftovers && !isPersistent;
     if (isPersistent) await database.compactRange?.(aboveAllKeys, aboveAllKeys);

@@ -45,7 +45,7 @@ const stableMsMax = 3_000;
 /** The time within which another program that is waiting for space would consume the released ballast. */
 const contentionWindowMs = 200;
 
-/** With this multiple of LevelDB's working space free, the ballast has time to grow. */
+/** If this multiple of LevelDB's working space is free, the ballast file has time to grow before the disk fills. */
 const safeWorkSpaceFactor = 8;
 
 /** The polling interval while waiting for disk space. */
@@ -84,7 +84,7 @@ export class DiskReserve {
   #ballastBytes: number;
   #storeBytes = 0;
   #freeBytes = 0;
-  /** When free space last decreased and, in the next field, since when it has been exhausted. */
+  /** When free space last decreased. */
   #fellAtMs: number = Number.NEGATIVE_INFINITY;
   #exhaustedSinceMs: number = Number.NEGATIVE_INFINITY;
   #measuredAtMs = 0;
@@ -118,7 +118,10 @@ export class DiskReserve {
     return this.#isWriteBlocked ? "none" : this.#spaceState;
   }
 
-  /** Whether a batch may be tried after space ran out, because no other program consumed the released ballast. */
+  /**
+   * Whether a write may be attempted after space ran out, because no other program consumed the space that deleting the
+   * ballast file freed.
+   */
   get isReady(): boolean {
     if (this.#isExhausted) return false;
     return (

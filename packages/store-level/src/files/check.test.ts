@@ -66,7 +66,8 @@ describe("LevelDB log verification on open", () => {
     const lastSequence = Buffer.of(4, 100);
     await writeFile(manifest, writeLog([...readLogFile(name, await readFile(manifest)).records, lastSequence]).bytes);
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the file is truncated");
-    // LevelDB also counts the operations of failed batches. Only a marker that covers all missing operations suffices.
+    // LevelDB also counts the operations of failed batches, so the failed-batch marker file must cover all missing
+    // operations.
     writeFailedBatchMarker(directory, 100 - (1 + 2 * batches) - 1);
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the file is truncated");
     writeFailedBatchMarker(directory, 100 - (1 + 2 * batches));

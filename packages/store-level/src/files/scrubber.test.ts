@@ -26,7 +26,7 @@ async function flipBit(file: string): Promise<void> {
   await writeFile(file, bytes);
 }
 
-describe("Scrubber", () => {
+describe("background table verification (Scrubber)", () => {
   it("detects corruption in a table that no client reads", async () => {
     const { directory, tables } = await createStoreWithTables();
     const scrubber = new Scrubber(directory, tables);
@@ -38,7 +38,7 @@ describe("Scrubber", () => {
     await expect(checkAllTables()).rejects.toMatchObject({ name: "FileDamage", file: tables[1] });
   });
 
-  it("ignores errors in a table until it has passed once, because LevelDB may still be writing it", async () => {
+  it("ignores errors in a table that has never passed a check, because LevelDB may still be writing it", async () => {
     const { directory, tables } = await createStoreWithTables();
     const original = await readFile(join(directory, tables[1]));
     await writeFile(join(directory, tables[1]), original.subarray(0, 1000));

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { checkTableInSteps } from "./table.ts";
 import { tableFilePattern } from "./names.ts";
 
-/** The interval between tables. A large store is scrubbed at about a gigabyte per hour. */
+/** The interval between two table checks. A large store is verified at about a gigabyte per hour. */
 const everyMs = 60_000;
 
 /**

@@ -18,7 +18,7 @@ export const kinds = {
 /** The number of recent batches whose sequence numbers are kept, to detect a dropped batch on open (R19). */
 export const ringSize = 64;
 
-/** The length of a store's binding id, which ties its records to it. */
+/** The length of the random id that is mixed into a store's checksums to tie its records to it. */
 export const bindingBytes = 16;
 
 const version = 1;
@@ -56,7 +56,7 @@ export interface FormatRecord {
 /** The LevelDB key of the format record. */
 export const formatKey: Buffer = Buffer.of(kinds.format);
 
-/** The LevelDB key of the ring record of a sequence number. */
+/** Returns the LevelDB key of the ring buffer slot that records the batch with this sequence number. */
 export function ringKey(sequence: number): Buffer {
   return Buffer.of(kinds.ring, sequence % ringSize);
 }

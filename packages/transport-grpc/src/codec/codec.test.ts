@@ -79,7 +79,7 @@ describe("peer frame codec", () => {
     }
   });
 
-  it("preserves attempt numbers, processes and ballots of messages that cannot share a run", () => {
+  it("preserves attempt numbers, processes and ballots of messages that cannot be encoded as one batch", () => {
     const response = (attempt: number, process: string): Message => {
       return {
         kind: "answer",
@@ -115,7 +115,7 @@ describe("peer frame codec", () => {
     const frame = frameWith(sampleMessages);
     const received = wire.requestDeserialize(encodeFrame(frame));
     const kinds = sampleMessages.map(({ body }) => body.kind);
-    // The samples contain consecutive reads and responses, and each such run is encoded as one message.
+    // The samples contain consecutive reads and responses, and each such sequence is encoded as one protobuf message.
     const runs = new Set(["read", "observed", "confirmed"]);
     const sent = kinds.filter((kind, index) => !runs.has(kind) || kinds[index - 1] !== kind);
     expect(received.messages.map(({ body }) => body)).toEqual(sent);
@@ -252,7 +252,7 @@ describe("decoding a malformed frame", () => {
     expect(() => decodeFrame(bytes)).toThrow(message);
   });
 
-  it("accepts the same test frames once their fault is removed", () => {
+  it("accepts the malformed test frames once their defects are corrected", () => {
     expect(decodeFrame(frameBytesWith({ install: link })).messages).toHaveLength(1);
     expect(decodeFrame(frameBytesWith({ observed: { ...observed, values: [Buffer.of(1)] } })).messages).toHaveLength(1);
   });

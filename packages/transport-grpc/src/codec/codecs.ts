@@ -11,8 +11,8 @@ type Body = Message["body"];
 type Codecs = typeof roundCodecs & typeof forwardingCodecs & typeof replicationCodecs & typeof relayCodecs;
 
 /**
- * The kinds that are encoded directly into the frame. Runs are encoded in run-codec.ts, and the infrequent kinds by the
- * schema-driven codec of @quorate/protos.
+ * The codecs that write directly into the frame. Sequences of similar messages are encoded in run-codec.ts, and the
+ * infrequent kinds by the schema-driven codec of @quorate/protos.
  */
 const codecs: Codecs = { ...roundCodecs, ...forwardingCodecs, ...replicationCodecs, ...relayCodecs };
 

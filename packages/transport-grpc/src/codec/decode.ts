@@ -71,8 +71,9 @@ function readSeenBatch(reader: WireReader): { readonly position: number; readonl
 }
 
 /**
- * Reads a message or a run. The process table must precede it, as `encodeFrame` guarantees. For a request from a later
- * version, the attempt is added to `unread`; a response from a later version is ignored.
+ * Reads one message, or a sequence of similar messages that was encoded as one. The process table must precede it, as
+ * `encodeFrame` guarantees. For a request from a later version, the attempt is added to `unread`; a response from a
+ * later version is ignored.
  */
 function readMessages(reader: WireReader, processes: Processes, messages: Message[], unread: number[]): void {
   let [attempt, position] = [0, 0];
@@ -86,7 +87,7 @@ function readMessages(reader: WireReader, processes: Processes, messages: Messag
       bodies = readBodies(field, reader, processes);
       isKnown = bodies !== undefined;
     }
-    // One run can expand to thousands of messages.
+    // Reject a second body before decoding it, because each can expand to thousands of messages.
     else throw new DecodeError("a peer message has two bodies");
   }
   reader.leave(outer);

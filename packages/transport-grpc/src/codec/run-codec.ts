@@ -30,7 +30,10 @@ export const messagesMax: number = 64 * 1024;
 /** The estimated encoded size of a row, excluding its key and value. */
 const rowBytes = 16;
 
-/** The kinds that extend a run regardless of their content. */
+/**
+ * The message kinds that can be encoded together with the preceding message of the same kind, regardless of their
+ * bodies.
+ */
 const alwaysMergeable: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "observed", "confirmed"]);
 
 /** Whether a body is encoded as a run, even if it is alone. */

@@ -3,8 +3,8 @@ import type { Frame } from "@quorate/replica";
 import { encodeFrame } from "./encode.ts";
 
 /**
- * Encodes a frame, splitting it in order to fit the size limit. A message that is too large by itself or cannot be
- * encoded is dropped and reported.
+ * Encodes a frame, splitting it into several that fit the size limit and keep the order of its messages. A message that
+ * is too large by itself or cannot be encoded is dropped and reported.
  */
 export function encodeWithinLimit(frame: Frame, bytesMax: number, onLost: (reason: string) => void): readonly Buffer[] {
   const bytes = tryEncode(frame, onLost);

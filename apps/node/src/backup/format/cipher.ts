@@ -6,7 +6,7 @@ import { BackupError, corruptBackupError } from "./backup-error.ts";
 const keyBytes = 32;
 const tagBytes = 16;
 const saltBytes = 16;
-/** Each derivation takes 64 MiB and about 100 ms. */
+/** The scrypt cost parameters. Each key derivation takes 64 MiB and about 100 ms. */
 const cost = { N: 2 ** 16, r: 8, p: 1 };
 /** The most memory that a file's scrypt parameters may require. */
 const memoryMax = 512 * 1024 * 1024;

@@ -78,7 +78,7 @@ describe("backup file format", () => {
     expect(file.includes("n1")).toBe(secret === undefined);
   });
 
-  it("round-trips entries that consist mostly of tags, such as instances with many alarms", async () => {
+  it("round-trips entries that consist mostly of metadata, such as state machine instances with many alarms", async () => {
     const tag = "t".repeat(64 * 1024);
     const many = Array.from({ length: 1_100 }, (_, n): Entry => {
       return { key: `machine/bell/${n}`, payload: Buffer.from("{}"), version: 1, tag };

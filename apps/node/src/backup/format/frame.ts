@@ -16,7 +16,7 @@ export const frameKinds = {
 
 const headerBytes = 5;
 const checksumBytes = 4;
-/** Well above the largest block: a value is at most 2 MiB. */
+/** The maximum size of a frame body. It is well above the largest block, because a value is at most 2 MiB. */
 const bodyBytesMax = 32 * 1024 * 1024;
 const lineBytesMax = 64;
 

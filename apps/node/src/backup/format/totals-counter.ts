@@ -1,7 +1,7 @@
 import type { GroupTotals, BackupTotals } from "./metadata.ts";
 import type { Entry } from "./block.ts";
 
-/** The number of groups that are reported; the rest are summed. */
+/** The number of groups that are reported by name; smaller groups are summed. */
 const groupsMax = 20;
 /** The number of groups that are kept while counting. Entries are sorted, so a dropped group never reappears. */
 const keptMax = 10 * groupsMax;

@@ -8,7 +8,7 @@ import { BackupCipher } from "./cipher.ts";
 import { TotalsCounter } from "./totals-counter.ts";
 
 const compress = promisify(zstdCompress);
-/** The fastest level; with small values, higher levels gain little. */
+/** The fastest compression level; with small values, higher levels gain little. */
 const fastCompression = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 
 /** The destination of a backup's bytes. */

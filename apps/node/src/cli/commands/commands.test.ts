@@ -20,7 +20,7 @@ const MEMBERS = {
 
 const laggingMember = (storeId: string, missing: number) => ({ name: "n1", storeId, state: "catching up", missing });
 
-describe("get", () => {
+describe("quorate get", () => {
   it("prints the key, then the value's raw bytes", async () => {
     const { code, bytes, stderr, closed } = await runCli(["get", "k"], { answers: { get: VALUE } });
     expect([code, stderr, closed]).toEqual([0, "", 1]);
@@ -49,14 +49,14 @@ describe("get", () => {
   });
 });
 
-describe("put, del and cas", () => {
+describe("quorate put, del and cas", () => {
   it("put prints OK and the revision on one line", async () => {
     const { code, stdout, calls } = await runCli(["put", "k", "v"], { answers: { put: WRITTEN } });
     expect([code, stdout]).toEqual([0, "OK 7.b.0\n"]);
     expect(calls).toEqual([{ method: "put", args: ["k", new TextEncoder().encode("v")] }]);
   });
 
-  it("put reads the value - from standard input byte for byte", async () => {
+  it("put reads its value from standard input, byte for byte, if the argument is -", async () => {
     const stdin = [new Uint8Array([0xff, 0x00]), new Uint8Array([0x0a])];
     const { calls } = await runCli(["put", "k", "-"], { stdin, answers: { put: WRITTEN } });
     expect(Buffer.from(calls[0]?.args[1] as Uint8Array)).toEqual(Buffer.from([0xff, 0x00, 0x0a]));
@@ -110,7 +110,7 @@ describe("put, del and cas", () => {
   });
 });
 
-describe("execute", () => {
+describe("quorate execute", () => {
   it("prints the output as JSON", async () => {
     const answers = { execute: { output: { launched: true }, revision: "r", version: 2 } };
     const { code, stdout, calls } = await runCli(["execute", "icbm", "l1", "sign", '{"general":"Lee"}'], { answers });
@@ -135,7 +135,7 @@ describe("execute", () => {
   });
 });
 
-describe("state", () => {
+describe("quorate state", () => {
   const state = { state: { launched: true }, revision: "r", version: 2 };
 
   it("prints the state as JSON, and adds its revision and version with -w json", async () => {

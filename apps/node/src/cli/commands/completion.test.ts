@@ -14,7 +14,7 @@ function bashCompletions(...words: readonly string[]): readonly string[] {
   return output.trim().split("\n");
 }
 
-describe("completion", () => {
+describe("quorate completion", () => {
   it("prints a script for bash, zsh and fish, and lists the supported shells for any other", async () => {
     for (const shell of ["bash", "zsh", "fish"] as const) {
       const { code, stdout } = await runCli(["completion", shell]);

@@ -38,7 +38,7 @@ const answers: CliRunOptions["answers"] = {
   health: "serving",
 };
 
-describe("doctor", () => {
+describe("quorate doctor", () => {
   it("exits with 0 and prints a line per check if no action is required", async () => {
     const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers });
     expect(code).toBe(0);
@@ -78,7 +78,7 @@ it("doctor reports PERMISSION_DENIED as a command error instead of a finding", a
   expect([stdout, stderr]).toEqual(["", expect.stringContaining("PERMISSION_DENIED")]);
 });
 
-describe("doctor before the first start", () => {
+describe("quorate doctor before a node's first start", () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-doctor-"));
   const taken = createServer();
   afterAll(() => {

@@ -108,7 +108,10 @@ function statusCommand(shell: Shell): Command {
   });
 }
 
-/** A store level above the cluster's means that `quorate upgrade` was interrupted and must be run again. */
+/**
+ * Formats a node's format level. A store level above the cluster's means that `quorate upgrade` was interrupted and
+ * must be run again.
+ */
 function formatLevel({ level, storeLevel }: NodeStatus): string {
   // The node has no cluster yet, or runs release 0.1.0.
   if (level === 0) return "-";

@@ -36,7 +36,7 @@ function inspect(endpoint: string, _what: unknown, { withValue }: { withValue: b
   };
 }
 
-describe("explain", () => {
+describe("quorate explain", () => {
   it("queries every member in the configuration and reports those that do not respond", async () => {
     const { code, stdout, calls } = await runCli([...argv, "k"], { answers: { inspect } });
     expect(code).toBe(0);

@@ -121,7 +121,10 @@ interface Tally {
   fatal?: Error;
 }
 
-/** Each group is handled in order, so that retried messages keep their order. */
+/**
+ * Retries or discards the failures. Each instance's failures are handled sequentially, so that retried messages keep
+ * their order.
+ */
 async function resolveFailures(
   { client }: Session,
   action: Action,

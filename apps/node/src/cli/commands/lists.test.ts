@@ -121,7 +121,7 @@ describe("del --prefix", () => {
   });
 });
 
-describe("state without an id", () => {
+describe("quorate state without an instance ID", () => {
   const states = [
     { id: "a", state: { count: 1 }, ...register },
     { id: "b", state: [2], ...register },

@@ -10,7 +10,7 @@ function createFakeLock(isLost = false) {
   return lock;
 }
 
-describe("lock", () => {
+describe("quorate lock", () => {
   it("runs a command with the fencing token and exits with the command's exit code", async () => {
     const lock = createFakeLock();
     const words = ["lock", "job", "--ttl", "3s", "--", "report", "--fast"];
@@ -76,7 +76,7 @@ describe("lock", () => {
   });
 });
 
-describe("lease", () => {
+describe("quorate lease", () => {
   const leases = {
     grant: async (ttlMs: number) => ({ id: "abc", ttlMs }),
     keepAlive: async () => 30_000,

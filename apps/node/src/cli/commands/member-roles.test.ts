@@ -54,7 +54,7 @@ describe("member list", () => {
     expect(stdout).toBe("s1, member, http://s1:1, s-s1, 4, voter, -\n");
   });
 
-  it("marks an unreachable or full member, in JSON without changing its status", async () => {
+  it("marks a member that is unreachable or has a full disk, without changing its status field in JSON", async () => {
     const answers = { members: { ...degraded, unreachable: ["s-n2"], diskFull: ["s-w1"] }, health: "serving" };
     const { stdout, stderr } = await runCli(["member", "list"], { answers });
     expect(stdout).toContain("\nn2, unreachable, http://n2:1, s-n2, 4, suspended, b\n");

@@ -40,8 +40,8 @@ const other: TxnResponse = {
 /** Splits standard input into two chunks, in the middle of a line. */
 const splitIntoChunks = (text: string): Buffer[] => [Buffer.from(text.slice(0, 7)), Buffer.from(text.slice(7))];
 
-describe("txn", () => {
-  it("prompts for each part and prints the results in etcdctl's format", async () => {
+describe("quorate txn", () => {
+  it("prompts for the comparisons and both branches, and prints the results in etcdctl's format", async () => {
     const { code, stdout, stderr, calls } = await runCli(["txn"], {
       stdin: splitIntoChunks(`${lines}\nnot for the transaction\n`),
       answers: { txn: done },

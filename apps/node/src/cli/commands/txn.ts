@@ -12,7 +12,7 @@ import type { Shell, Sink } from "../shell.ts";
 import { type Part, TxnTextParser } from "../txn-text.ts";
 import { type Session, WRITE, runWithClient, defineCommand, failUsage } from "../command.ts";
 
-/** Larger than any valid transaction, even if every byte is escaped. */
+/** The maximum input size. It exceeds any valid transaction, even if every byte is escaped. */
 const bytesMax = 16 * 1024 ** 2;
 
 const jsonAdvice = 'use the form {"compare":[{"key":"a","absent":true}],"then":[{"put":{"key":"a","value":"1"}}]}';
@@ -63,7 +63,7 @@ export function txnCommand(shell: Shell): Command {
     });
 }
 
-/** Prompts for the three parts, and stops reading after the last. */
+/** Prompts for the comparisons, the success operations and the failure operations, and then stops reading. */
 async function promptForTxn(shell: Shell): Promise<ParsedTxn> {
   const text = new TxnTextParser();
   let promptedPart: Part | undefined;

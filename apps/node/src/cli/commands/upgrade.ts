@@ -22,7 +22,7 @@ export function upgradeCommand(shell: Shell): Command {
   });
 }
 
-/** The ADOPTING phase occurs only if this call raised the level. */
+/** Describes the result. The ADOPTING phase is reported only if this call raised the cluster's format level. */
 function describeResult({ level }: Progress, phases: ReadonlySet<string>): string {
   return phases.has("ADOPTING")
     ? `the cluster now uses format level ${level}`

@@ -8,7 +8,7 @@ const answers = {
   watch: [put, { type: "synced" }, { ...put, key: "a/2", value: Buffer.from([0xff]) }, { type: "delete", key: "a/1" }],
 };
 
-describe("watch", () => {
+describe("quorate watch", () => {
   it("prints the event type, key and value in etcdctl's format", async () => {
     const { bytes, calls } = await runCli(["watch", "--prefix", "a/"], { answers });
     expect(bytes).toEqual(
@@ -62,7 +62,7 @@ describe("watch", () => {
       [variables("PUT", "a/2", "\ufffd", "r1"), "\ufffd"],
       [variables("DELETE", "a/1", "", ""), ""],
     ]);
-    // The command may be quorate itself.
+    // The watch command may run quorate itself, which must not report these variables as misspelled.
     expect(findMisspelledVariable(variables("PUT", "a/1", "one", "r1"))).toBeUndefined();
     const failed = await runCli(["watch", "a", "--", "false"], { answers, ends: () => "exited with code 1" });
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/false exited with code 1.*a\/1/) });

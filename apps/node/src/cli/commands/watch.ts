@@ -16,7 +16,10 @@ type AnyEvent = KeyEvent | StateEvent<unknown>;
 /** An event that is printed, or that triggers the command. */
 type Change = Exclude<AnyEvent, { readonly type: "synced" }>;
 
-/** Longer values are left out of the environment, whose size is limited. So are values with a NUL character. */
+/**
+ * The longest value that is passed in an environment variable, because the environment's size is limited. Values with a
+ * NUL character are also omitted.
+ */
 const variableLengthMax = 100_000;
 
 /** `quorate watch KEY|--prefix P [-- COMMAND]`: prints the current values, then every change until interrupted. */

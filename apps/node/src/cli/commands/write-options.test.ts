@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { testNodes } from "../../embedded/cluster.test-support.ts";
 import { type CliRunResult, runCli } from "../fake-cluster.test-support.ts";
 
-it("combines conditions, expiry and idempotency keys in put, cas, del and txn", async () => {
+it("the put, cas, del and txn commands combine preconditions, expiry and idempotency keys", async () => {
   const { url } = await testNodes().start("n1");
   const client = connect({ endpoints: [url] });
   onTestFinished(() => client.close());

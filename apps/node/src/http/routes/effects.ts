@@ -27,7 +27,7 @@ function tolerateUnstorableOutput<Content>(body: Body<Content>): Body<Content> {
     } catch (error) {
       const fields = tryOrUndefined((): unknown => JSON.parse(Buffer.from(bytes).toString()));
       if (typeof fields !== "object" || fields === null || !("output" in fields)) throw error;
-      // An error in another field is thrown again.
+      // If the error was in a field other than `output`, the second parse throws it again.
       const output = effectOperations.unstorableOutput(error as Error);
       return body.read(Buffer.from(JSON.stringify({ ...fields, output })));
     }
@@ -35,7 +35,7 @@ function tolerateUnstorableOutput<Content>(body: Body<Content>): Body<Content> {
   return { ...body, read };
 }
 
-/** The routes for workers. */
+/** The routes for effect workers. */
 export const effectRoutes: readonly Route[] = [
   route({
     id: "pollEffects",

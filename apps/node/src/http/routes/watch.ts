@@ -19,7 +19,7 @@ import { type Route, route } from "../route.ts";
 
 /** An idle stream sends a comment at this interval. */
 const heartbeatMs = 3_000;
-/** The response starts after this time at the latest. An earlier error gets its own HTTP status. */
+/** The longest wait for the first event before the response starts. An error before then gets its own HTTP status. */
 const firstEventMs = 500;
 /** Tells a browser how soon to reconnect after the stream ends. */
 const retryHint = "retry: 500\n\n";

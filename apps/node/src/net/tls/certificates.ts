@@ -127,7 +127,7 @@ export class Certificates {
           minVersion,
           // Session resumption would accept a certificate that has expired since.
           secureOptions: constants.SSL_OP_NO_TICKET,
-          // Without a configured CA, trust none, not even the system's.
+          // If no CA is configured, trust no CA at all, not even the system's default CAs.
           ca: authorities?.text ?? [],
           allowPartialTrustChain: authorities !== undefined,
           ...(ownKeyPairs === undefined ? {} : { cert: ownKeyPairs.chain, key: ownKeyPairs.key }),
@@ -150,7 +150,10 @@ export class Certificates {
     return auto ? this.#selfSigned : undefined;
   }
 
-  /** The flag that supplied a file, for use in messages. Peer and client settings can inherit each other's files. */
+  /**
+   * The name of the flag that supplied a file, for error messages. Peer and client settings can inherit each other's
+   * files.
+   */
   #flagOf(file: keyof typeof fileFlags, side: TlsRoleSettings): string {
     return `${this.settings.clients[file] === side[file] ? "--" : "--peer-"}${fileFlags[file]}`;
   }

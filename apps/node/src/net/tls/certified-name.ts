@@ -4,7 +4,7 @@ interface Certificate {
   readonly subject?: { readonly CN?: string | string[] };
 }
 
-/** Cached per connection, because parsing a certificate takes longer than most calls. */
+/** Common names are cached per connection, because parsing a certificate takes longer than most RPCs. */
 const names = new WeakMap<object, string | undefined>();
 
 /** The common name of a connection's verified certificate. */

@@ -57,7 +57,8 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
     ...first.server,
     handshakeTimeout: handshakeMs,
     requestCert: requestsPeerCertificates || first.authorities !== undefined,
-    // OpenSSL rejects callers without a certificate. Other rejections happen below, or earlier in Node.js.
+    // OpenSSL rejects callers that present no certificate. Invalid certificates are rejected by Node.js or by this
+    // module.
     rejectUnauthorized: requiresCertificate && (requestsPeerCertificates || !takesPeers),
     SNICallback: (name, callback) => callback(null, name === peerServerName ? peers : undefined),
     ALPNCallback(this: TLSSocket, { protocols: offered }) {

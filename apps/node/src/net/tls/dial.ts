@@ -11,7 +11,7 @@ export function encryptWith(certificates: Certificates): Encrypt {
     secure({ host, port, socket, serverName: peerServerName }, certificates.now.peers.credentials).ready;
 }
 
-/** Like {@link encryptWith}, for a client in the node's own process. */
+/** The TLS settings and token of a client that runs in the node's own process and connects as a peer. */
 export function encryptionOf(certificates: Certificates, { access }: Pick<RequestContext, "access">): Encryption {
   return {
     ...proxyEncryption(certificates),
@@ -22,7 +22,10 @@ export function encryptionOf(certificates: Certificates, { access }: Pick<Reques
   };
 }
 
-/** Like {@link encryptionOf}, but without a token: the proxy sets the credentials of each call. */
+/**
+ * The TLS settings of the proxy, which connects as a peer. They have no token, because the proxy sets the credentials
+ * of each call.
+ */
 export function proxyEncryption(certificates: Certificates): Encryption {
   return {
     token: undefined,

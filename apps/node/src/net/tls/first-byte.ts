@@ -50,7 +50,10 @@ export function acceptPlaintextOnly(log: Logger, onPlaintext: (socket: Socket) =
   return (socket) => dispatchByFirstByte(socket, log, { secure, plain: onPlaintext });
 }
 
-/** Sends an HTTP 400 that explains the mismatch, and closes the connection. Most clients show part of it. */
+/**
+ * Sends an HTTP 400 that explains the protocol mismatch, and closes the connection. Most clients display part of the
+ * response.
+ */
 export function rejectWithHttp400(
   socket: Socket,
   body: string = "this port speaks TLS: write https:// instead of http://\n",

@@ -1,12 +1,12 @@
 import type { SecureContextOptions } from "node:tls";
 import type { Credentials, Pem } from "@quorate/client/tls";
 
-/** The TLS configuration for one kind of caller. */
+/** The TLS configuration for either clients or peers. */
 export interface Identity {
   readonly credentials: Credentials;
   /** The CAs that verify the callers' certificates; undefined if they are not verified. */
   readonly authorities: Pem | undefined;
-  /** The same configuration, as options for a server. */
+  /** The certificate, key and CAs as options for a TLS server. */
   readonly server: SecureContextOptions;
 }
 

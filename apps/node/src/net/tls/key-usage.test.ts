@@ -33,7 +33,7 @@ it.each([
   [both, both, []],
   [[], [], []],
 ] as const)(
-  "the startup check and doctor report missing key usages for a node certificate with %j from a CA with %j",
+  "the startup check and `quorate doctor` report missing key usages for a node certificate with %j from a CA with %j",
   async (usages, ofCa, causes) => {
     const { issue } = testPki();
     const root = await issue("root", { subject: "CN=root", isCa: true });

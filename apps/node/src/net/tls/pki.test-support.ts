@@ -26,15 +26,15 @@ export interface TestCertificate {
 export interface CertificateRequest {
   /** A distinguished name such as `CN=n1`; may be empty. */
   readonly subject: string;
-  /** Self-signed if absent. */
+  /** The signing CA. If it is absent, the certificate is self-signed. */
   readonly issuer?: TestCertificate;
   readonly isCa?: boolean;
   /** Extended key usages; a leaf has serverAuth and clientAuth by default. */
   readonly usages?: readonly ("serverAuth" | "clientAuth")[];
-  /** Appended to the certificate file. */
+  /** The CA certificates to append to the certificate file. */
   readonly chain?: readonly TestCertificate[];
   readonly lifetimeMs?: number;
-  /** Uses an RSA key of this size. Such a certificate needs an issuer. */
+  /** The size of the RSA key to generate. A certificate with an RSA key needs an issuer. */
   readonly rsaBits?: number;
 }
 

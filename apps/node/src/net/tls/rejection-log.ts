@@ -3,7 +3,7 @@ import type { Logger } from "../../base/log.ts";
 
 /** The minimum interval between identical log lines. */
 const repeatIntervalMs = 60_000;
-/** The most host and cause pairs that are remembered. */
+/** The maximum number of (host, cause) pairs that are tracked. */
 const entriesMax = 1_000;
 
 /** Logs rejected connections, at most once a minute for each host and cause. */

@@ -8,7 +8,7 @@ import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
 const retryMaxMs = 2_000;
 
-/** Reasons that no retry can fix. */
+/** The error reasons that a retry cannot fix. */
 const permanentReasons: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUSTER_ID_MISMATCH", "NOT_GRPC"]);
 
 /**

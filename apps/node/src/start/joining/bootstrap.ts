@@ -16,7 +16,7 @@ import { type BootstrapMode, requireBootstrapMode } from "../settings/bootstrap-
 import { UsageError } from "../settings/sources.ts";
 import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
-/** How often a node that waits to become a member checks its own stage. */
+/** How often a node checks whether it has become a member. */
 const stagePollMs = 50;
 /** How often a waiting node checks whether other nodes list its name with a different store. */
 const membershipPollMs = 1_000;
@@ -94,7 +94,10 @@ async function waitUntilMember({ replica, signal, log, options }: Bootstrap): Pr
   }
 }
 
-/** Carries out the bootstrap mode. Resolves when only waiting remains. */
+/**
+ * Forms or joins a cluster, as the bootstrap mode specifies. Resolves when the node only has to wait for its
+ * membership.
+ */
 async function runBootstrapMode(bootstrap: Bootstrap): Promise<void> {
   const { replica, options } = bootstrap;
   const { bootstrapMode } = options;

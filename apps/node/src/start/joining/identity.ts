@@ -15,7 +15,7 @@ export interface NodeIdentity {
 /** This node's status in a member list. */
 export type ListingStatus =
   | { readonly kind: "unknown" }
-  /** The list contains this store; the node only has to wait for the configuration. */
+  /** The member list contains this node's store, so the node only has to wait for the configuration. */
   | { readonly kind: "listed" }
   /** The list has this name with another store: the data directory was wiped, or two nodes share a name. */
   | { readonly kind: "other-store"; readonly member: MemberReceived };

@@ -29,7 +29,7 @@ async function probeReachability(
   try {
     await peer.members();
   } catch (error) {
-    // An error with a reason came from the node: it is running, but has not joined a cluster yet.
+    // An error with a reason code came from the node itself, so the node is running but has not joined a cluster yet.
     if (error instanceof PeerRequestError && (error.reason === undefined || error.reason === "NOT_GRPC")) {
       return [{ node, reason: error.message }];
     }

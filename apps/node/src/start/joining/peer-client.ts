@@ -18,7 +18,7 @@ const requestTimeoutMs = 2_000;
 
 /** A failed request to another node during startup. */
 export class PeerRequestError extends Error {
-  /** The stable reason; undefined when the node was not reached. */
+  /** The error's reason code; undefined if the node was not reached. */
   readonly reason: string | undefined;
 
   constructor(reason: string | undefined, message: string, options?: ErrorOptions) {
@@ -39,9 +39,9 @@ type UnaryCallback<Response> = (error: ServiceError | null, response?: Response)
 
 /** A client of another node's membership service, used during startup. */
 export interface PeerClient {
-  /** Returns that node's member list. Rejects with {@link PeerRequestError}. */
+  /** Returns the remote node's member list. Rejects with {@link PeerRequestError}. */
   members(): Promise<MemberListResponseReceived>;
-  /** Returns that node's identity. Rejects with {@link PeerRequestError}. */
+  /** Returns the remote node's identity. Rejects with {@link PeerRequestError}. */
   identify(): Promise<{
     readonly storeId: string;
     readonly member: string;

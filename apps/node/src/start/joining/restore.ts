@@ -20,7 +20,7 @@ import { StartRefusal } from "../../base/start-refusal.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { initialAddress } from "./address.ts";
 
-/** Reached after all registers are written and before the new configuration is. */
+/** The failpoint after all registers are written and before the new configuration is written. */
 export const restoreFailpoint = "restore-filled";
 
 const progressIntervalMs = 2_000;

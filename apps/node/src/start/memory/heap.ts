@@ -5,12 +5,14 @@ import { memoryBytes } from "../../base/memory-limit.ts";
 import { replaceProcess } from "./replace-process.ts";
 
 const mebibyte = 1024 * 1024;
-/** Below this, memory outside the heap takes a larger share. */
+/** With less total memory than this, memory outside the heap takes a larger share. */
 const smallMebibytes = 1024;
 /** With at least this much memory, the heap may grow to `oldMebibytesMin` between full collections. */
 const mediumMebibytes = 2048;
 const oldMebibytesMin = 128;
-/** Above this, V8's default limit for the old generation leaves enough memory outside the heap. */
+/**
+ * With more total memory than this, V8's default limit for the old generation leaves enough memory outside the heap.
+ */
 const largeMebibytes = 4096;
 
 /**
@@ -28,8 +30,8 @@ export async function sizeHeap(): Promise<void> {
 }
 
 /**
- * Sets whether V8 grows the young generation with its survivors. Code loaded at startup survives and would grow the
- * heap by 30 MB, which V8 does not release on an idle node.
+ * Sets whether V8 grows the young generation when objects survive a collection. Code loaded at startup survives and
+ * would grow the heap by 30 MB, which V8 does not release on an idle node.
  */
 export function setYoungGenerationGrowth(grows: boolean): void {
   setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);

@@ -27,7 +27,7 @@ it("unreferenced large buffers are collected before they accumulate", { timeout:
   expect(Number(stdout)).toBeLessThan(24 * mebibyte);
 });
 
-it("new buffers trigger one minor collection, and those that survive it trigger no more", () => {
+it("newly allocated buffers trigger one minor garbage collection, and surviving buffers trigger no further one", () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const collect = vi.fn<(options: object) => void>();

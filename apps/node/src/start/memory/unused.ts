@@ -43,7 +43,7 @@ export function startYoungBufferCollection(
     baseline = Math.min(baseline, now);
     if (now - baseline <= youngBytesMax) return;
     collect({ type: "minor" });
-    // Buffers are released in the background, so the next check lowers this to the amount that survived.
+    // Buffers are released in the background, so the next poll lowers the baseline to the amount that survived.
     baseline = now;
   };
   setInterval(poll, youngPollMs).unref();

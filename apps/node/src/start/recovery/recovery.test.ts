@@ -96,7 +96,7 @@ describe("a damaged store", () => {
     expect(await resumeRecovery(directory)).toBeUndefined();
   });
 
-  it("that was itself a replacement is recorded with both store IDs that the cluster may have", async () => {
+  it("is recorded with both the original and the new store ID if it was itself a replacement", async () => {
     const directory = await createMemberDirectory();
     await recordDamage(directory, "bits flipped");
     await resumeRecovery(directory);

@@ -6,7 +6,7 @@ import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
 import { type Damage, type Membership, damageFile, memberFile, removedFile, standbyFile } from "../metadata-files.ts";
 import { tryOrUndefined } from "../../base/try.ts";
 
-/** The most damaged stores that are kept. The limit stops a failing disk from filling up with replacements. */
+/** The maximum number of damaged stores that are kept, so that a failing disk does not fill up with them. */
 const keptMax = 3;
 
 /** Whether an error means that the store has permanently lost or altered a promise or an accepted value (R19, R29). */
@@ -76,7 +76,8 @@ export async function resumeRecovery(directory: string): Promise<Damage | undefi
 export async function recordSuccessor(directory: string, store: string): Promise<void> {
   const damage = await damageFile.read(directory);
   if (damage === undefined || damage.successor === store) return;
-  // An earlier successor never became a member: only an aborted change gives the node another store (R12).
+  // An earlier replacement store never became a member: only an aborted membership change gives the node another store
+  // (R12).
   await damageFile.write(directory, { ...damage, successor: store });
 }
 

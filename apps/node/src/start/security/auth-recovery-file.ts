@@ -9,7 +9,7 @@ import type { UsersChange } from "@quorate/services/internal";
 
 /** The file holds one JSON line per change. */
 const fileName = "quorate-users.json";
-/** Older requests are ignored, because applying a forgotten one would surprise the operator. */
+/** Queued changes older than this are ignored, because applying a forgotten one would surprise the operator. */
 const validMs = 24 * 60 * 60_000;
 
 interface QueuedChange {

@@ -28,8 +28,8 @@ export async function saveMemberToken(directory: string, { pass }: Pick<Services
 }
 
 /**
- * Registers a voter's token once authentication is enabled, and again whenever it is missing. A proxying node registers
- * its token in the standby directory instead, so it only saves it here.
+ * Registers a voter's token once authentication is enabled, and again whenever it is missing. A node that proxies
+ * requests registers its token in the cluster's list of standbys instead, so this only saves that token to disk.
  */
 export function registerMemberToken(node: Services, directory: string): void {
   const { access, role, clock, requestTimeoutMs, leaseExpiry, log } = node;

@@ -80,7 +80,7 @@ it("PeerAuthenticator requires a key only once a quorum has confirmed it", () =>
   expect([accepts(), accepts("a")]).toEqual([false, true]);
 });
 
-it("a joining node adopts an offered peer key only for that cluster, and a member adopts none", () => {
+it("a joining node adopts a received peer key only for the sender's cluster, and an existing member adopts none", () => {
   const { status, authenticator, accepts, offer: offerKeys } = createAuthenticator("blank", undefined);
   offerKeys("a", "ours");
   expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);

@@ -16,7 +16,7 @@ import { type PeerKeyFile, peerKeyFileName } from "./peer-key-file.ts";
 export interface PeerAuthenticatorOptions {
   readonly access: Access;
   readonly file: Pick<PeerKeyFile, "read" | "save">;
-  /** Undefined until the store is open. */
+  /** Returns the replica's status; undefined until the store is open. */
   readonly status: () => Pick<ReplicaStatus, "cluster" | "stage" | "configuration" | "role"> | undefined;
   /** Whether the node is a standby, whose blank store belongs to no cluster. */
   readonly isStandby?: () => boolean;

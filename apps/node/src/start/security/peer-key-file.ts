@@ -37,7 +37,7 @@ export class PeerKeyFile {
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === "ENOENT" || code === "ENOTDIR") return undefined;
-      // The message of a SyntaxError quotes the file.
+      // The message of a SyntaxError quotes the file, which would leak the keys into the log.
       const why = error instanceof SyntaxError ? "invalid JSON" : message;
       this.#log.warn(
         `cannot read ${this.#path} (${why}); peers are not authenticated until this node reaches a quorum`,

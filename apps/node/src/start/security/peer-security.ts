@@ -48,10 +48,13 @@ export class PeerSecurity {
     });
   }
 
-  /** Call this when the store is attached, and whenever it adopts a configuration. */
+  /**
+   * Reauthenticates the peer streams and creates the peer key if needed. Call it when the store is attached, and
+   * whenever it adopts a configuration.
+   */
   refresh(): void {
     this.#options.reauthenticate();
-    // The replica reports an adoption before its status shows the new level.
+    // The replica reports a new configuration before its status shows the new format level.
     queueMicrotask(() => {
       const warning = this.#node.access.peerWarning();
       if (warning !== undefined && !this.#hasWarned) this.#node.log.warn(`${warning.found}: ${warning.todo}`);

@@ -43,7 +43,7 @@ describe("bootstrap flags", () => {
   });
 });
 
-describe("the advertised address", () => {
+describe("a node's advertised address", () => {
   const cluster = "n1=http://a:1,n2=http://b:2";
   const listen = "http://127.0.0.1:4270";
 
@@ -51,7 +51,7 @@ describe("the advertised address", () => {
     [{ form: true }, listen],
     [{ "initial-cluster": cluster }, "http://b:2"],
     [{ form: true, "advertise-url": "http://c:3" }, "http://c:3"],
-  ])("of a new node with the flags %o is %s", (flags, address) => {
+  ])("is derived from the flags %o as %s if the node is not a member yet", (flags, address) => {
     expect(initialAddress(read({ name: "n2", ...flags }))).toBe(address);
   });
 

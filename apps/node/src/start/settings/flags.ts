@@ -89,12 +89,12 @@ function toFlags(help: Readonly<Record<string, string>>): readonly Flag[] {
   });
 }
 
-/** `--data-dir` is `QUORATE_DATA_DIR` in the environment. */
+/** The environment variable for a flag: `data-dir` becomes `QUORATE_DATA_DIR`. */
 export function environmentName(flag: string): string {
   return `QUORATE_${flag.toUpperCase().replaceAll("-", "_")}`;
 }
 
-/** `data-dir` is `dataDir` as a property. */
+/** The property name for a flag: `data-dir` becomes `dataDir`. */
 export function camelCase(flag: string): string {
   return flag.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }

@@ -24,30 +24,30 @@ import { type BootstrapMode, type StartRole, bootstrapModeOf } from "./bootstrap
 /** The validated options of a node. */
 export interface StartOptions {
   readonly name: NodeId;
-  /** An absolute path. */
+  /** The absolute path of the data directory. */
   readonly dataDirectory: string;
   readonly listen: NodeUrl;
   /** Undefined if there is no HTTP listener, which only an embedded node can choose. */
   readonly listenHttp: NodeUrl | undefined;
-  /** As given with --advertise-url. */
+  /** The value of --advertise-url, if it was given. */
   readonly advertiseUrl: string | undefined;
   /** Authenticates the join request if the cluster has authentication enabled. */
   readonly token?: string | undefined;
   readonly bootstrapMode: BootstrapMode;
-  /** As given with --role. A standby may since have been promoted. */
+  /** The value of --role. A node that started as a standby may since have been promoted. */
   readonly role?: StartRole | undefined;
   readonly zone?: string | undefined;
-  /** Whether a stop signal means that the node will not return. */
+  /** Whether the node leaves the cluster permanently on a stop signal. */
   readonly leavesOnStop?: boolean | undefined;
   /** Whether this standby must not become a member. */
   readonly neverPromote?: boolean | undefined;
   /** The backup to restore into a newly formed cluster. */
   readonly restore: BackupFiles | undefined;
-  /** Absolute paths. */
+  /** The absolute paths of the state machine source files. */
   readonly machineFiles: readonly string[];
   readonly requestTimeoutMs: number;
   readonly reconfigTimeoutMs: number;
-  /** Undefined selects the round timeout (W8). */
+  /** The timeout for failing over an unresponsive voter. Defaults to the round timeout (W8). */
   readonly failoverTimeoutMs?: number | undefined;
   readonly valueBytesMax: number;
   /** Whether the node listens on a non-loopback address without TLS. */

@@ -7,7 +7,7 @@ import type { Host } from "../host.ts";
 import { standbyFile } from "../metadata-files.ts";
 
 /**
- * How long the embedding program's pending calls, and then the update of the standby directory, may delay a standby's
+ * How long the embedding program's pending calls, and then unregistering from the cluster, may delay a standby's
  * shutdown.
  */
 const withdrawMs = 1_000;
@@ -66,7 +66,7 @@ async function unregisterStandby(
   { relay, health, watchers, clock }: Services,
   { grpc, host }: DepartureContext,
 ): Promise<void> {
-  // Voters reject the calls of a standby that is not listed, so its clients must move first.
+  // Voters reject calls proxied by an unregistered standby, so its clients must switch to other nodes first.
   health.stop();
   await withTimeout(clock, withdrawMs, Promise.resolve(host.begun));
   grpc.drain();

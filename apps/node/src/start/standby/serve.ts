@@ -10,10 +10,10 @@ import { saveMemberToken } from "../security/member-token.ts";
 
 /** How often a standby checks its own state. */
 const pollMs = 50;
-/** A name that stays taken for this long belongs to a standby that is running. */
+/** If the standby's name remains in use for this long, it belongs to another running standby. */
 const takenMsMax = 30_000;
 
-/** Reasons that no retry can fix. */
+/** The error reasons that a retry cannot fix. */
 const permanentReasons: ReadonlySet<string> = new Set([
   "INVALID_ARGUMENT",
   "CLUSTER_ID_MISMATCH",
@@ -68,7 +68,7 @@ export async function serveAsStandby(node: StandbyNode, contacts: Contacts, onRe
       await replica.reformat();
       log.warn({ storeId: replica.status().store }, `the promotion of ${name} was aborted; it remains a standby`);
     }
-    // A full disk must not stop a node that stores nothing. The next round tries again.
+    // A full disk must not stop a standby, which stores no data. The next iteration retries the write.
     await saveRegistration().catch((error: unknown) =>
       log.debug({ err: error }, "failed to write quorate-standby.json"),
     );

@@ -44,7 +44,7 @@ describe("witness lesson", () => {
     expect(viewAfter(3).operations.at(-1)?.state).toBe("applied");
   });
 
-  it("fails a read through the deposed voter, which still has the old value", () => {
+  it("fails a read through the suspended voter, which still has the old value", () => {
     expect(valuesAfter(4)).toEqual(["pear", "apple", undefined]);
     expect(viewAfter(4).operations.at(-1)).toMatchObject({ node: "n2", state: "not-applied" });
   });

@@ -5,7 +5,7 @@ import type { TraceRecord } from "./read.ts";
 /** A frame of a trace: the events where it was sent and where it arrived. */
 export interface Transmission {
   readonly sent: number;
-  /** Undefined if it never arrived. */
+  /** The index of the arrival event; undefined if the frame never arrived. */
   readonly arrived: number | undefined;
   /** Whether this is a duplicate delivery. */
   readonly isCopy: boolean;
@@ -13,7 +13,7 @@ export interface Transmission {
 
 /** Restricts the displayed events by node, key or kind. */
 export interface Filter {
-  /** Empty for all. */
+  /** The node whose events are shown; empty for all nodes. */
   readonly node: string;
   readonly key: string;
   readonly kinds: readonly KindGroup[];
@@ -144,7 +144,7 @@ export interface TraceRegister {
 export interface TraceNode {
   readonly name: string;
   readonly isUp: boolean;
-  /** The epoch it adopted last; 0 before the first. */
+  /** The latest configuration epoch that the node adopted; 0 if there is none. */
   readonly epoch: number;
   readonly registers: readonly TraceRegister[];
 }

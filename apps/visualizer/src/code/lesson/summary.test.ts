@@ -9,6 +9,6 @@ it.each([
   ["report to Lee", "report to Lee"],
   [{ launched: false }, "{ launched: false }"],
   [[], "[]"],
-])("summarizes %j as %s", (value, summary) => {
+])("summaryOf formats the value %j as %s", (value, summary) => {
   expect(summaryOf(value)).toBe(summary);
 });

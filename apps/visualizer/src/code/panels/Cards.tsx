@@ -49,10 +49,10 @@ function Card({ page, index }: { readonly page: Page; readonly index: number }):
   );
 }
 
-/** The commands that act on one general. Each has the same name as its label. */
+/** The commands that act on one client process (general). Each has the same name as its label. */
 type GeneralCommand = keyof DisabledReasons | "stepOver" | "toNextMessage" | "finishCall" | "crash" | "restart";
 
-/** A general's buttons, the most used first. */
+/** The buttons of one client process, the most used first. */
 function CardButtons({ page, index }: { readonly page: Page; readonly index: number }): JSX.Element {
   const { commands, player } = page;
   const general = page.session.world.value.generals[index];

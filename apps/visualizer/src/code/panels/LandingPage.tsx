@@ -24,7 +24,7 @@ export function LandingPage(): JSX.Element {
 const generals = [22, 78];
 const disks = [10, 50, 90];
 
-/** Two generals, three disks and the links between them. */
+/** Draws two proposers, three disks and the links between them. */
 function LandingDrawing(): JSX.Element {
   return (
     <svg viewBox="0 0 220 100" class="opening-drawing" aria-hidden="true">

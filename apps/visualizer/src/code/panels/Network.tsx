@@ -136,7 +136,7 @@ function Row({ page, message, position, drag, onDown }: RowProps): JSX.Element {
   );
 }
 
-/** The general that determines a message's colour: the owner of its ballot, or the requester. */
+/** The client process that determines a message's colour: the owner of its ballot, or the requester. */
 export function ownerOfMessage(message: Message, world: World, owners: readonly number[]): number | undefined {
   const ballot = message.kind === "request" ? message.ballot : undefined;
   const owner = ballot === undefined ? undefined : ballotOwner(ballot, owners);

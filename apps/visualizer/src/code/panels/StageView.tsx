@@ -27,7 +27,7 @@ const ringGaps = [22, 25.5, 29];
 const setGaps = [33, 38];
 
 /**
- * Draws generals on the left, acceptors on the right, in-flight messages, and rings around the acceptors that agree.
+ * Draws proposers on the left, acceptors on the right, in-flight messages, and rings around the acceptors that agree.
  */
 export function StageView({ page }: { readonly page: Page }): JSX.Element {
   const { session } = page;

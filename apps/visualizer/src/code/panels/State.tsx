@@ -198,7 +198,7 @@ export function Proposers({ page }: { readonly page: Page }): JSX.Element {
   );
 }
 
-/** All variables of the selected general's calls. */
+/** Shows the variables in every stack frame of the selected client. */
 export function Watch({ page }: { readonly page: Page }): JSX.Element {
   const { world, before, compiled, selected } = page.session;
   const general = world.value.generals[selected.value];

@@ -132,7 +132,7 @@ function handleEdit(page: Page, which: keyof BothTexts, text: string): void {
   compileTimer = setTimeout(() => session.applyDrafts(), compileDebounceMs);
 }
 
-/** The scenario settings: source, generals and acceptors. */
+/** The scenario settings: the source and the numbers of clients and acceptors. */
 export function Setup({ page }: { readonly page: Page }): JSX.Element {
   const { session } = page;
   const { scenario } = session.run.value;

@@ -158,7 +158,7 @@ function RandomRunControls({ page }: { readonly page: Page }): JSX.Element {
   );
 }
 
-/** The phone toolbar: controls for the selected general and the timeline. */
+/** The phone toolbar: controls for the selected client and the timeline. */
 export function PhoneBar({ page }: { readonly page: Page }): JSX.Element {
   const { session, commands } = page;
   const { generals } = session.world.value;

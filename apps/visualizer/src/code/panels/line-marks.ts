@@ -63,7 +63,7 @@ function decorationsOf({ doc }: EditorState, marks: LineMarks): DecorationSet {
   return builder.finish();
 }
 
-/** A line has only one colour, and the selected general takes precedence. */
+/** A line has only one colour, and the selected client takes precedence. */
 function displayedPoint({ stands }: LineMarks, line: number): ExecutionPoint | undefined {
   const here = stands.filter((point) => point.line === line);
   return here.find(({ isSelected }) => isSelected) ?? here[0];
@@ -101,7 +101,7 @@ function createBadge(text: string, name: string): HTMLElement {
   return element;
 }
 
-/** Highlights each general's current line in its colour, and shows its letter in a separate gutter. */
+/** Highlights each client's current line in its colour, and shows its initial in a separate gutter. */
 export const lineMarks: Extension = [
   marksField,
   gutter({

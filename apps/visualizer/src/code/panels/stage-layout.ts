@@ -15,7 +15,7 @@ export interface Layout {
 }
 
 /**
- * Positions generals on the left and acceptors on a shallow arc on the right. `hasRings` reserves space for the
+ * Positions proposers on the left and acceptors on a shallow arc on the right. `hasRings` reserves space for the
  * outlines of member sets and their labels.
  */
 export function layoutProcesses(generals: number, acceptors: number, hasRings = false): Layout {
@@ -46,7 +46,9 @@ export interface PlacedMessage {
   readonly half: number;
 }
 
-/** The preferred positions of messages, as fractions of the path from the general. Messages shift to avoid overlaps. */
+/**
+ * The preferred positions of messages, as fractions of the path from the proposer. Messages shift to avoid overlaps.
+ */
 const requestFraction = 0.42;
 const responseFraction = 0.7;
 const fractions: readonly number[] = Array.from({ length: 29 }, (_, index) => 0.14 + 0.025 * index);
@@ -105,7 +107,7 @@ export function abbreviationOf(message: Message): string {
   return `${phase} ${isRejection(message) ? labels.no : labels.ok}`.trim();
 }
 
-/** The acceptors that have agreed to a general's current or most recent request. */
+/** The acceptors that have agreed to a proposer's current or most recent request. */
 export interface Agreement {
   readonly general: number;
   readonly handler: string;
@@ -113,7 +115,9 @@ export interface Agreement {
   readonly isQuorum: boolean;
 }
 
-/** Computes which acceptors agree with each general. `recent` holds the preceding events, newest first. */
+/**
+ * Computes which acceptors have agreed to each proposer's request. `recent` holds the preceding events, newest first.
+ */
 export function agreementsOf(world: World, recent: Iterable<readonly WorldEvent[]>): readonly Agreement[] {
   const found = new Map<number, Agreement | undefined>();
   for (const [general, { pendingRequest, phase }] of world.generals.entries()) {
@@ -134,7 +138,7 @@ export function agreementsOf(world: World, recent: Iterable<readonly WorldEvent[
   return [...found.values()].filter((each) => each !== undefined && each.names.length > 0) as readonly Agreement[];
 }
 
-/** The member sets in a general's engine: normally one, two during a change, none if the engine has no membership. */
+/** The member sets in a proposer's memory: normally one, two during a change, none if the engine has no membership. */
 export function memberSets(memory: Value): readonly (readonly string[])[] {
   const sets = fieldsOf(fieldsOf(memory)["members"])["sets"];
   return Array.isArray(sets) && sets.every((set) => Array.isArray(set)) ? (sets as readonly (readonly string[])[]) : [];

@@ -70,7 +70,7 @@ export interface NamedCell extends Cell {
   readonly name: string;
 }
 
-/** The in-memory state of a general's proposer. */
+/** The in-memory state of one proposer. */
 export interface ProposerView {
   readonly name: string;
   readonly proposer: number;
@@ -102,14 +102,14 @@ function namedCells(
   }));
 }
 
-/** One call of a general's program, with its variables. */
+/** One stack frame of a client program, with its variables. */
 export interface FrameRows {
   readonly functionName: string;
   readonly position: { readonly source: string; readonly line: number };
   readonly variables: readonly NamedCell[];
 }
 
-/** The call stack of a general, innermost call first, with the changes of the last step marked. */
+/** The call stack of a client program, innermost call first, with the changes of the last step marked. */
 export function watchFrames(
   compiled: CompiledScenario,
   general: General,
@@ -125,12 +125,12 @@ export function watchFrames(
   });
 }
 
-/** The initial that identifies a general on the page. */
+/** The initial letter that identifies a client on the page. */
 export function letterOf(name: string): string {
   return name.slice(0, 1).toUpperCase();
 }
 
-/** The marks of one source text: each general's position and the lines that an acceptor ran last. */
+/** The line highlights of one source text: each client's position and the lines that an acceptor ran last. */
 export function lineMarksOf(
   compiled: CompiledScenario,
   world: World,

@@ -135,7 +135,10 @@ function resolveNative(builder: Builder, node: Of<"MemberExpression">): number |
   return index ?? 0;
 }
 
-/** Compiles arguments onto the stack, as a list if any is spread, and returns the call shape. */
+/**
+ * Compiles arguments onto the stack, as a list if any is spread. Returns the operand that encodes their count and
+ * `awaited`.
+ */
 function compileArguments(builder: Builder, args: Of<"CallExpression">["arguments"], awaited: boolean): number {
   const { expression } = builder.unit.compilers;
   if (!args.some((arg) => arg.type === "SpreadElement")) {

@@ -59,7 +59,7 @@ function collectTopLevelNames(unit: Unit, source: string, tree: SyntaxTree): voi
   }
 }
 
-/** Like `compileTop`, but reports source that is too large or too deeply nested as a compile error. */
+/** Like `compileTopLevel`, but reports source that is too large or too deeply nested as a compile error. */
 function tryCompileTop(unit: Unit, source: string, tree: SyntaxTree): number {
   try {
     return compileTop(unit, source, tree);

@@ -7,7 +7,7 @@ export type { SyntaxTree };
 /** A node of the syntax tree, of JavaScript or of TypeScript. */
 export type Node = AnyNode;
 
-/** The nodes of these types. */
+/** The syntax tree nodes whose `type` is one of `Type`. */
 export type Of<Type extends Node["type"]> = Extract<Node, { type: Type }>;
 
 const TypeScript = Parser.extend(tsPlugin());

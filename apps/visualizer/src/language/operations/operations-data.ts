@@ -53,7 +53,7 @@ function copyFields(machine: Machine, source: Fields, target: { [name: string]: 
   charge(machine, count);
 }
 
-/** Stack and variables. */
+/** The instructions that operate on the stack and on variables. */
 export const variableOperations = {
   literal: (m, index) => push(m, literal(m, index)),
   pop: (m) => pop(m),
@@ -65,7 +65,7 @@ export const variableOperations = {
   },
   /** Puts a copy of the topmost value below the `count` topmost ones. */
   tuck: (m, count) => m.thread.stack.splice(-count, 0, top(m)),
-  /** Moves the value below `above` others to the top. */
+  /** Moves the value that lies `above` positions below the top of the stack to the top. */
   lift: (m, above) => {
     const [value] = m.thread.stack.splice(-1 - above, 1);
     push(m, value);
@@ -111,7 +111,7 @@ export const variableOperations = {
   },
 } satisfies Record<string, Operation>;
 
-/** Objects, arrays and destructuring. */
+/** The instructions for objects, arrays and destructuring. */
 export const dataOperations = {
   object: (m) => {
     m.thread.allocated += 1;

@@ -71,7 +71,7 @@ function callMethod(m: Machine, name: string, shape: number, count: number, extr
   }
 }
 
-/** Calls, returns and function values. */
+/** The instructions for calls, returns and function values. */
 export const callOperations = {
   callTop: (m, code, shape) => callUserFunction(m, { code, scope: null }, shape, argumentCount(m, shape), 0),
   call: (m, _, shape) => {
@@ -129,7 +129,7 @@ export const callOperations = {
   },
 } satisfies Record<string, Operation>;
 
-/** Statement boundaries, jumps and loops. */
+/** The instructions for statement boundaries, jumps and loops. */
 export const flowOperations = {
   statement: (m) => {
     if (m.trace !== undefined) traceLine(m);

@@ -9,9 +9,9 @@ export type Choice =
       readonly acceptor: number;
       /** A request equivalent to the one delivered. */
       readonly message: Message;
-      /** The general that is waiting for the response, or -1. */
+      /** The index of the client that is waiting for the response, or -1. */
       readonly general: number;
-      /** Whether the response reaches the general immediately. Otherwise it is lost. */
+      /** Whether the response reaches the client immediately. Otherwise it is lost. */
       readonly isAnswered: boolean;
       /** Whether a copy of the request stays in flight. */
       readonly isCopied: boolean;

@@ -25,7 +25,7 @@ export interface GeneralState {
   readonly phase: General["phase"];
   readonly runs: number;
   readonly giveUps: number;
-  /** Whether its counter exceeds the search bound. */
+  /** Whether the proposer's ballot counter exceeds the search bound. */
   readonly isPruned: boolean;
 }
 
@@ -34,13 +34,13 @@ export type OperationEvent =
   | { readonly kind: "called"; readonly operation: Operation }
   | { readonly kind: "returned"; readonly result: Value };
 
-/** An atomic step of a general, which lasts until it waits, ends, fails or is about to call its next operation. */
+/** An atomic step of a client, which lasts until it waits, ends, fails or is about to call its next operation. */
 export interface Move {
   /** The id of this move, counted from 0. */
   readonly number: number;
-  /** The id of the general's resulting state. */
+  /** The id of the client's resulting state. */
   readonly to: number;
-  /** Whether responses to its earlier requests are now obsolete. */
+  /** Whether responses to the client's earlier requests are now obsolete. */
   readonly isDecided: boolean;
   /** The ids of the requests that the move sends. */
   readonly sent: readonly number[];
@@ -51,7 +51,7 @@ export interface Move {
 /** More consecutive statements than this are treated as an infinite loop. */
 export const statementsMax = 5_000;
 
-/** Interns the general states of a search. Each transition is simulated once and memoized. */
+/** Interns the client states of a search. Each transition is simulated once and memoized. */
 export class Generals {
   readonly #compiled: CompiledScenario;
   readonly #requests: Requests;
@@ -71,12 +71,12 @@ export class Generals {
     return this.#states.at(number);
   }
 
-  /** The id of a general's initial state. */
+  /** The id of a client's initial state. */
   initialState(index: number): number {
     return this.#intern(index, initialWorld(this.#compiled), { runs: 0, giveUps: 0 });
   }
 
-  /** A general's move on receiving an acceptor's response. Responses are identified by number. */
+  /** The atomic step that a client takes on receiving an acceptor's response. Responses are identified by number. */
   moveOnResponse(number: number, { acceptor, message: request }: Request, response: number, body: Value): Move {
     return this.#moveOnResponse.get(number, response * 8 + acceptor, () => {
       const { index, world } = this.at(number);
@@ -97,7 +97,7 @@ export class Generals {
     });
   }
 
-  /** A general's move when it starts, calls its next operation or times out. */
+  /** The atomic step that a client takes when it starts, calls its next operation or times out. */
   moveOnAction(number: number, kind: "start" | "call" | "give-up"): Move {
     return this.#memoize(`${kind} ${number}`, () => {
       const { index: general, world, runs, giveUps } = this.at(number);
@@ -108,7 +108,7 @@ export class Generals {
     });
   }
 
-  /** Restarts a general's process with a fresh proposer id. It may then run its program once more. */
+  /** Restarts a client process with a fresh proposer id. It may then run its program once more. */
   moveOnRestart(number: number, proposer: number): Move {
     return this.#memoize(`restart ${number} ${proposer}`, () => {
       const { index: general, world, runs } = this.at(number);
@@ -171,7 +171,7 @@ function counterOf(memory: Value): number {
   return typeof counter === "number" ? counter : 0;
 }
 
-/** A sequence of actions of one general, and their effects. */
+/** A sequence of actions of one client, and their effects. */
 class LocalRun {
   readonly #compiled: CompiledScenario;
   readonly #index: number;

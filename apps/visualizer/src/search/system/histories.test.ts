@@ -8,7 +8,7 @@ import { Histories } from "./histories.ts";
 const compiled = compilePreset("launch");
 const names = ["Lee", "Ross"];
 
-/** Returns the id of the history in which these generals, in turn, call an operation or receive its result. */
+/** Returns the id of the history in which these clients, in turn, call an operation or receive its result. */
 function historyIdOf(
   histories: Histories,
   events: readonly (readonly [general: number, told?: Value, message?: string])[],

@@ -33,7 +33,7 @@ export class Histories {
     return this.#intern({ operations: [], events: 0 });
   }
 
-  /** The id of the history after a general's move. */
+  /** Returns the id of the history extended by the calls and returns of one atomic client step. */
   after(history: number, general: number, move: Move): number {
     if (move.events.length === 0) return history;
     return this.#after.get(history, move.number, () => {
@@ -74,14 +74,14 @@ function keyOfHistory(operations: readonly Operation[]): string {
   return operations
     .map((operation, index) => {
       const { general, key, action, actionValue, message, called, returned, result } = operation;
-      // A count per general suffices, because its operations are sequential. An "unknown" result does not count as a
+      // A count per client suffices, because its operations are sequential. An "unknown" result does not count as a
       // return.
       const before: number[] = [];
       for (const other of operations) {
         if (other.returned === undefined || other.returned > called || other.result === "unknown") continue;
         before[other.general] = (before[other.general] ?? 0) + 1;
       }
-      // A general's next result belongs to its last operation, so the key must identify that operation too.
+      // A client's next result belongs to its last operation, so the key must identify that operation too.
       const place = operations.slice(0, index).filter((other) => other.general === general).length;
       const resultKey = returned === undefined || result === "unknown" ? "" : valueKey(result);
       return `${general} ${place} ${key} ${action} ${graphKey(actionValue)} ${valueKey(message)} ${resultKey} ${before.join()}`;

@@ -4,7 +4,7 @@ import { InternTable } from "./intern.ts";
 
 /** An in-flight request, reduced to the fields that affect its behaviour. */
 export interface Request {
-  /** The general that is still waiting for the response, or -1. */
+  /** The index of the client that is still waiting for the response, or -1. */
   readonly general: number;
   readonly acceptor: number;
   /** A representative message. */
@@ -21,7 +21,7 @@ export class Requests {
     return this.#interned.at(number);
   }
 
-  /** The id of a request that a general sent to an acceptor. */
+  /** The id of a request that a client sent to an acceptor. */
   intern(message: Message, general: number, acceptor: number): number {
     const { handler, body } = message;
     const key = `${handler} ${acceptor} ${valueKey(body)}`;

@@ -8,7 +8,7 @@ import { Histories } from "./histories.ts";
 import { Requests } from "./requests.ts";
 
 /**
- * A search state: the ids of the general states, acceptor states and history, the used fault budgets, and then the
+ * A search state: the ids of the client states, acceptor states and history, the used fault budgets, and then the
  * sorted in-flight requests.
  */
 export type SearchState = readonly number[];
@@ -16,7 +16,7 @@ export type SearchState = readonly number[];
 /** The prefixes of the reasons that end a search early. */
 export const reasons = { violation: "violation: ", failure: "failure: " } as const;
 
-/** Marks a state in which no acceptor is in a sequence of silent steps. */
+/** Marks a state in which no acceptor is in a sequence of steps that deliver no response. */
 const none = -1;
 
 /**
@@ -98,7 +98,7 @@ export class SearchSystem implements System<SearchState> {
     return this.#historyIndex + 4;
   }
 
-  /** Whether any general can still receive a result. Only a new result can violate linearizability. */
+  /** Whether any client can still receive a result. Only a new result can violate linearizability. */
   #canStillReturnResult(state: SearchState): boolean {
     if ((state[this.#historyIndex + 1] as number) < this.#options.restarts) return true;
     for (let general = 0; general < this.#counts.generals; general++) {
@@ -112,7 +112,10 @@ export class SearchSystem implements System<SearchState> {
     return () => String(this.#choices.push(choice) - 1);
   }
 
-  /** Whether an acceptor may take a step, which requires that no other acceptor is in a chain of silent steps. */
+  /**
+   * Whether an acceptor may take a step, which requires that no other acceptor is in a sequence of steps that deliver
+   * no response.
+   */
   #mayAcceptorStep(state: SearchState, acceptor: number): boolean {
     const chain = state[this.#chain];
     return chain === none || chain === acceptor;
@@ -176,7 +179,7 @@ export class SearchSystem implements System<SearchState> {
   }
 
   #emitMove(state: SearchState, general: number, move: Move, choice: Choice, emit: Emit<SearchState>): void {
-    // A general's result counts even if the general does not continue.
+    // A client's result is checked even if the client's next state is pruned.
     if (this.#generals.at(move.to).isPruned && !move.events.some(({ kind }) => kind === "returned")) {
       this.prunedCount++;
       return;
@@ -191,7 +194,7 @@ export class SearchSystem implements System<SearchState> {
     emit(next, this.#label(choice), move.failure && reasons.failure + move.failure);
   }
 
-  /** Marks a general's earlier requests as late, so that their responses are ignored. */
+  /** Marks a client's earlier requests as late, so that their responses are ignored. */
   #markRequestsLate(state: number[], general: number): void {
     for (let index = this.#counts.pending; index < state.length; index++) {
       const request = this.#requests.at(state[index] as number);

@@ -13,7 +13,7 @@ const tombstone = (deletedAt: number, accepted: number, promised: number): Regis
   value: encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(deletedAt) }),
 });
 
-describe("Deletions", () => {
+describe("the log of recently deleted keys", () => {
   it("counts each deletion once, however often its tombstone is promised or accepted again", () => {
     const deletions = new Deletions();
     const countsAsDeletion = (register: Register | undefined): boolean => {

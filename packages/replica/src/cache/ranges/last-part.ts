@@ -7,8 +7,8 @@ import { isInRange, textBefore } from "../../encoding/ranges.ts";
 const pageEntries = 1_000;
 
 /**
- * Returns the key at which a store's last registers in a range start, or the start of the range if it has too few. This
- * is only a hint, because other stores may have more or fewer.
+ * Returns the key at which the last `entriesMax` registers of a range start, or the start of the range if it has fewer.
+ * This is only a hint, because other stores may hold different keys.
  */
 export async function startOfLastKeys(
   store: AcceptorStore,

@@ -180,7 +180,7 @@ export class RangeCache {
     const before = entries[at]?.[0] === key ? entries[at] : undefined;
     if (before !== undefined) this.#bytes -= bytesOf(before);
     if (register?.value === undefined) {
-      // Bare promises and collected registers are not cached.
+      // Registers that hold only a promise, or were garbage-collected, are not cached.
       if (before === undefined) return;
       entries.splice(at, 1);
       hashes.splice(at, 1);

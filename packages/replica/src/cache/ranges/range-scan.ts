@@ -9,7 +9,7 @@ import type { CachedPage, RangeQuery, RangeCache } from "./range-cache.ts";
 
 type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
 
-/** The sources of a store's registers. */
+/** The store and the range cache from which a scan reads, and its page limits. */
 export interface StoreRanges {
   readonly store: Pick<AcceptorStore, "list">;
   readonly ranges: RangeCache;
@@ -33,7 +33,7 @@ export async function scanRange(
   const part =
     known === undefined
       ? { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax), bytesMax: pageBytesMax }
-      : // The requester's page was full, and the same registers may be slightly larger here.
+      : // Allow a larger page, because the requester's page was full and the same registers may be slightly larger here.
         { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax) + sparesMax, bytesMax: 2 * pageBytesMax };
   const { entries, sum, upTo } = await readRangePage(part, context);
   const rest = { end: upTo, total: total(), sum };

@@ -34,7 +34,7 @@ function setUp({ rank = 0, behindMs = 0 } = {}) {
   return { clock, alarms, fired, state };
 }
 
-it("fires the alarms of an instance in order, each when it is due", async () => {
+it("the alarm scheduler fires the alarms of an instance in order, each when it is due", async () => {
   const { clock, alarms, fired } = setUp();
   alarms.stored("machine/m/a", withAlarms({ late: 9_000, soon: 1_000 }), true);
   alarms.stored("machine/m/b", withAlarms({ taken: 2_000 }), true);
@@ -49,7 +49,7 @@ it("fires the alarms of an instance in order, each when it is due", async () => 
   expect(fired.map(([, name]) => name)).toEqual(["soon", "late"]);
 });
 
-it("R24: fires alarms by the cluster time, not by the local clock", async () => {
+it("R24: alarms fire by the cluster time, not by the local clock", async () => {
   const { clock, alarms, fired, state } = setUp({ behindMs: 600_000 });
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
   await clock.advance(500_000);
@@ -61,7 +61,7 @@ it("R24: fires alarms by the cluster time, not by the local clock", async () => 
   expect(fired).toEqual([["machine/m/a", "two"]]);
 });
 
-it("fires an alarm after a takeover delay if another member last wrote the instance", async () => {
+it("an alarm fires after a takeover delay if another member last wrote the instance", async () => {
   const { clock, alarms, fired } = setUp();
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), false);
   await clock.advance(1_300);
@@ -70,7 +70,7 @@ it("fires an alarm after a takeover delay if another member last wrote the insta
   expect(fired).toEqual([["machine/m/a", "one"]]);
 });
 
-it("fires alarms that are overdue at startup in order of due time, and retries a failed one", async () => {
+it("alarms that are overdue at startup fire in order of due time, and a failed one is retried", async () => {
   const { clock, alarms, fired, state } = setUp({ behindMs: -100_000 });
   state.failures = 1;
   for (const ms of [5_000, 1_000, 9_000, 3_000]) {
@@ -82,7 +82,7 @@ it("fires alarms that are overdue at startup in order of due time, and retries a
   expect(fired.map(([register]) => register.slice(10))).toEqual(["3000", "5000", "9000", "1000"]);
 });
 
-it("takes over another member's alarm promptly after a long period of failed firings", async () => {
+it("a member takes over another member's alarm promptly after a long period of failed firings", async () => {
   const { clock, alarms, fired, state } = setUp();
   state.failures = Number.POSITIVE_INFINITY;
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
@@ -98,7 +98,7 @@ it("takes over another member's alarm promptly after a long period of failed fir
   ]);
 });
 
-it("retries an alarm after the requested delay, unless a new alarm has replaced it", async () => {
+it("an alarm is retried after the requested delay, unless a new alarm has replaced it", async () => {
   const { clock, alarms, fired, state } = setUp();
   state.againMs = 10_000;
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
@@ -111,7 +111,7 @@ it("retries an alarm after the requested delay, unless a new alarm has replaced 
   expect(fired.at(-1)).toEqual(["machine/m/a", "two"]);
 });
 
-it("fires an alarm on time after the wall clock jumps forward", async () => {
+it("an alarm fires on time after the wall clock jumps forward", async () => {
   const { clock, alarms, fired, state } = setUp();
   alarms.stored("machine/m/a", withAlarms({ one: 600_000 }), true);
   await clock.advance(10_000);
@@ -123,7 +123,7 @@ it("fires an alarm on time after the wall clock jumps forward", async () => {
   alarms.stop();
 });
 
-it("does not fire an instance's next alarm until the previous firing has finished", async () => {
+it("an instance's next alarm does not fire until the previous firing has finished", async () => {
   const clock = new ManualClock();
   const alarms = new AlarmScheduler(clock);
   const fired: (readonly [name: string, atMs: number])[] = [];
@@ -146,7 +146,7 @@ it("does not fire an instance's next alarm until the previous firing has finishe
   alarms.stop();
 });
 
-it("does not lengthen the takeover delay because of repeated retries of a stuck alarm", async () => {
+it("repeated retries of a stuck alarm do not lengthen the takeover delay", async () => {
   const { clock, alarms, fired, state } = setUp();
   state.againMs = 10_000;
   alarms.stored("machine/m/a", withAlarms({ stuck: 1_000 }), false);
@@ -159,7 +159,7 @@ it("does not lengthen the takeover delay because of repeated retries of a stuck 
   alarms.stop();
 });
 
-it("fires an alarm on time while other alarms keep being set in the past", async () => {
+it("an alarm fires on time while other alarms keep being set in the past", async () => {
   const { clock, alarms, fired } = setUp();
   await clock.advance(20_000);
   alarms.stored("machine/m/a", withAlarms({ one: 21_000 }), true);
@@ -171,7 +171,7 @@ it("fires an alarm on time while other alarms keep being set in the past", async
   alarms.stop();
 });
 
-it("fires an alarm that was set while the clocks were wrong promptly after they are corrected", async () => {
+it("an alarm that was set while the clocks were wrong fires promptly after they are corrected", async () => {
   const { clock, alarms, fired, state } = setUp({ behindMs: 600_000 });
   alarms.stored("machine/m/a", withAlarms({ one: 5_000 }), true);
   await clock.advance(4_000);

@@ -77,7 +77,7 @@ export class AlarmScheduler {
       },
       act: async (register) => {
         const alarm = this.#next.get(register);
-        // The firing that is in progress also handles alarms that become due meanwhile.
+        // If the instance is already firing alarms, that call also handles those that become due meanwhile.
         if (alarm === undefined || this.#firing.has(register)) return;
         const now = time();
         // The timer was set from an earlier estimate of the cluster time.

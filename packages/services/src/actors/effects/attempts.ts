@@ -37,8 +37,8 @@ export function isSuspect({ attempt, attempts, error }: PendingEffect): boolean 
 }
 
 /**
- * The suffix of a suspect effect's claim. It lets any node see from a poll whether the worker is running such an
- * effect.
+ * The suffix of the claim of an effect that may be crashing its workers. It lets any node see from a poll whether the
+ * worker is running such an effect.
  */
 export const suspectSuffix = "s";
 

@@ -45,13 +45,13 @@ interface Summary extends Pick<PendingEffect, "id" | "type" | "attempt" | "at" |
 
 interface Entry {
   readonly effects: readonly Summary[];
-  /** Each offer with the effect that it was made for. */
+  /** The instance's entries in the ready queues, each with the effect that it stands for. */
   readonly offers: readonly (Offer & { readonly head: Summary })[];
 }
 
 /**
- * The node that wrote an instance last offers its effects immediately, and the others after a random delay in this
- * range. Nodes therefore rarely compete for a register, and work through a backlog in different orders.
+ * The node that last wrote an instance makes its effects claimable immediately, and the others after a random delay in
+ * this range. Nodes therefore rarely compete for a register, and work through a backlog in different orders.
  */
 const yieldMsMin = 30;
 const yieldMsMax = 300;
@@ -176,8 +176,8 @@ export class EffectIndex {
   }
 
   /**
-   * Computes the offers of an instance. An offer keeps its queue position until its effect is claimed. The instance's
-   * next effect then queues behind all others.
+   * Computes an instance's entries in the ready queues. An entry keeps its position until its effect is claimed. The
+   * instance's next effect then queues behind all others.
    */
   #computeOffers(register: string, effects: readonly Summary[], isOwn: boolean, old: Entry["offers"]): Entry["offers"] {
     const { clock, random } = this.#options;
@@ -234,12 +234,15 @@ export class EffectIndex {
       }
     }
     const waiting = this.#nextUnclaimedOffers();
-    // The next round repeats an announcement that failed.
+    // A failed announcement is repeated on a later tick.
     if (waiting.length > 0) await this.#tasks?.announce(waiting).catch(() => {});
     this.#scheduleTick();
   }
 
-  /** Returns the next offers that have been ready for at least one tick. Successive calls rotate through the index. */
+  /**
+   * Returns the next ready-queue entries that have been unclaimed for at least one tick. Successive calls rotate
+   * through the index.
+   */
   #nextUnclaimedOffers(): Offer[] {
     const readyBy = this.#options.clock.now() - tickMs;
     const waiting: Offer[] = [];

@@ -65,7 +65,10 @@ export function workerPermission(machine: string): RequiredPermission {
   return { kind: "some", right: "write", within: instancePrefix(machine) };
 }
 
-/** Waits until it has claimed effects, a claim of the worker has ended, or the time is up. */
+/**
+ * Long-polls for a worker. Resolves when effects have been claimed, a claim of the worker has ended, or the wait times
+ * out.
+ */
 export async function poll(node: EffectContext, request: Poll): Promise<PollResult> {
   const { lease, signal } = request;
   let wake = (): void => {};
@@ -107,7 +110,10 @@ function workerVersionOf({ machines }: EffectContext, { machine, version }: Poll
   return version ?? machines.get(machine)?.version ?? 1;
 }
 
-/** The order starts at a random type, so that a poll for a single effect does not always prefer the first. */
+/**
+ * Returns the ready queues for a poll. The order starts at a random effect type, so that a poll for a single effect
+ * does not always prefer the first.
+ */
 function queuesForPoll(node: EffectContext, request: Poll, areSuspect: boolean): readonly ReadyQueue[] {
   const { machine, types, limit } = request;
   if (limit === 0) return [];
@@ -134,7 +140,7 @@ async function waitForOffers(
   await woken;
   cancelTimer();
   for (const queue of queues) queue.waiters.delete(wake);
-  // Deferred until this poll has taken its share, so that the next poll gets the rest.
+  // Wake the next poll only after this one has taken its effects, so that the next one gets those that remain.
   clock.defer(() => {
     for (const queue of queues) ready.dispatch(queue);
   });

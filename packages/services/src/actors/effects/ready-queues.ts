@@ -43,24 +43,33 @@ export interface ReadyQueue extends WorkerScope {
 
 /** A queue that no poll has used for this long is dropped. It exceeds the longest poll. */
 const unusedMs = 60_000;
-/** Each type has two queues, one of them for suspect effects. */
+/**
+ * The maximum number of polled effect types. Each has two queues, one of them for effects that may be crashing their
+ * workers.
+ */
 const typesMax = 50_000;
-/** A taken offer becomes available again after this long, unless the claim has replaced it by then. */
+/**
+ * An entry that a poll has taken becomes available again after this long, unless the poll has claimed its effect by
+ * then.
+ */
 const takenMs = 1_000;
 
-/** Suspect effects have their own topic, so that they do not block the others while a worker may not take them. */
+/**
+ * Returns the queue key for a machine and effect type. Effects that may be crashing their workers have their own, so
+ * that they do not block the others while a worker may not take them.
+ */
 export function topicOf(machine: string, type: string, isSuspect: boolean): string {
   return (isSuspect ? "suspect " : "") + instancePrefix(machine) + type;
 }
 
 /**
- * Matches offers with polls. Each worker scope has its own queue, so a worker never scans the effects that it may
- * not run. Adding, removing and taking an offer take logarithmic time.
+ * Matches claimable effects with polls. Workers with the same permissions and machine version share a queue, so a
+ * worker never scans effects that it may not run. Adding, removing and taking an entry take logarithmic time.
  */
 export class ReadyQueues {
   readonly #clock: Clock;
   readonly #offers = new MultiMap<string, Offer>();
-  /** By topic, then by the version of the workers and the instances that they may write. */
+  /** The queues by topic, then by the workers' machine version and the instances that they may write. */
   readonly #queues = new Map<string, Map<string, ReadyQueue>>();
   #queueCount = 0;
   #sweptAtMs = 0;

@@ -97,7 +97,8 @@ function withVersion(node: EffectContext, register: string, effect: PendingEffec
 export async function expireAttempts(node: EffectContext, register: string): Promise<number | undefined> {
   const deadline = requestDeadline(node);
   const effects = await readEffects(node, register, deadline);
-  // Each failure is a transaction on the instance, so concurrent ones would only compete.
+  // Process the effects one at a time: each failure is a transaction on the instance, so concurrent ones would
+  // conflict.
   for (const effect of effects) if (effect.claim === undefined) await failIfRolledBack(node, register, effect);
   const running = effects.filter(({ claim }) => claim !== undefined);
   const delays: number[] = [];
@@ -165,7 +166,7 @@ async function endAttempt(
   const { code, message } = error;
   const isExpiry = code === timeoutCode || code === lostCode;
   if (!isPermanent && effect.attempt < effect.attempts) {
-    // The lease of a lost worker has already delayed the retry.
+    // If the worker was lost, waiting for its lease to expire has already delayed the retry.
     const at = clusterTime(node) + (code === lostCode ? 0 : retryDelayMs(effect, node.random.uint32() / 2 ** 32));
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
       effects.filter(isCurrent).map((each) => withRetryScheduled(each, message, at));

@@ -3,7 +3,7 @@ import { type PendingEffect, parseTag, writeWithTag } from "../transitions/tag.t
 import { describeExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
 
-// Linearizable access to the effects of an instance. Each result also corrects the index.
+// Linearizable access to the effects of an instance. Each result also updates this node's index of pending effects.
 
 /** Reads the pending effects of an instance. */
 export async function readEffects(

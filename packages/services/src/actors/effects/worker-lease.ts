@@ -14,7 +14,10 @@ export interface WorkerLease {
 /** A lease is renewed once this fraction of its TTL has passed, so that a busy worker does not write it in every poll. */
 const renewFraction = 1 / 10;
 
-/** The key includes the user, so that a worker cannot renew or release the claims of another user's worker. */
+/**
+ * Returns the key of a worker's lease. It includes the user, so that a worker cannot renew or release the claims of
+ * another user's worker.
+ */
 export function workerKey({ caller }: EffectContext, machine: string, worker: string): string {
   const name = JSON.stringify([caller.actor, machine, worker]);
   return createHash("sha256").update(name).digest("base64url").slice(0, 14);

@@ -19,7 +19,7 @@ it("R35: a failed alarm is applied exactly once when all nodes retry it concurre
   await cluster.stop("n1");
   await cluster.start("n1");
   await waitForFailureCount(ids.length);
-  // The count must also be rebuilt from the store.
+  // The failure count must also be rebuilt from the store after a restart.
   await cluster.stop("n2");
   await cluster.start("n2");
   await waitForFailureCount(ids.length);

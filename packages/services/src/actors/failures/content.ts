@@ -3,14 +3,16 @@ import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/t
 
 // The stored form of a failure. Pure.
 
-/** An alarm, message or effect as it was in the tag of its instance. */
+/** An alarm, message or effect as it was stored in the metadata of its instance. */
 export type FailedWork =
   | { readonly kind: "alarm"; readonly alarm: NamedAlarm }
   | { readonly kind: "message"; readonly message: PendingMessage }
   | {
       readonly kind: "effect";
       readonly effect: PendingEffect;
-      /** Set if the effect has run and the transition for its result failed. A retry then repeats only that. */
+      /**
+       * Set if the effect has run and the transition for its result failed. A retry then repeats only that transition.
+       */
       readonly result?: PendingMessage | undefined;
     };
 

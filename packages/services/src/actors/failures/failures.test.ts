@@ -128,7 +128,7 @@ describe("R35: a failed alarm", () => {
     expect(await retry(await firstId())).toBe(true);
   });
 
-  it("is dropped below format level 4, which older nodes could not store", async () => {
+  it("is dropped below format level 4, because older nodes cannot store failure records", async () => {
     const { replica, failAlarm, pending, list } = setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await failAlarm();

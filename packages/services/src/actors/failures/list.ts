@@ -16,7 +16,7 @@ import {
   parseFailureRegister,
 } from "./failure-id.ts";
 
-/** A smaller read would cost the same, and a filter may skip most entries. */
+/** The minimum number of entries per read. A smaller read would cost the same, and a filter may skip most entries. */
 const readEntriesMin = 100;
 
 /** Selects a page of failures. An empty string, or a limit of 0, means that the field is not set. */

@@ -132,7 +132,10 @@ function reportFailure({ workCounters, failureLog }: MachineContext, failureId: 
   );
 }
 
-/** A failure that replaces an earlier one in its slot keeps the id, so that an operator can act on a recurring one. */
+/**
+ * A failure that replaces an earlier one in the same register keeps the id, so that an operator can act on a recurring
+ * one.
+ */
 function mergeWithEarlier(earlier: Current | undefined, failure: StoredFailure): StoredFailure {
   if (earlier === undefined) return failure;
   const before = decodeFailure(earlier.payload);
@@ -147,7 +150,10 @@ function removalOf(work: FailedWork): Removal {
   return effectRemoval(id, (each) => each.attempt === attempt && each.at === at);
 }
 
-/** Alarms with the same name share a slot, so that a recurring alarm cannot fill the disk. */
+/**
+ * Returns the suffix of the register name for a failed alarm. Alarms with the same name share it, so that a recurring
+ * alarm cannot fill the disk.
+ */
 function alarmSlot({ failureIndex }: MachineContext, register: string, name: string): string {
   const slot = createHash("sha256").update(JSON.stringify(name)).digest("hex").slice(0, 12);
   const isKnown = failureIndex.has(failureRegister(register, "alarm", slot));
@@ -155,8 +161,8 @@ function alarmSlot({ failureIndex }: MachineContext, register: string, name: str
 }
 
 /**
- * Returns a unique slot. It starts with the version of the instance, so that failures are listed in the order they
- * occurred.
+ * Returns a unique suffix for a failure's register name. It starts with the version of the instance, so that failures
+ * are listed in the order they occurred.
  */
 function orderedSlot(node: MachineContext, instance: Current | undefined, index: number): string {
   return (

@@ -46,7 +46,8 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
   const { register, instance, machine, nonce } = requireFailureId(failureId);
   const work = decodeMatchingFailure(await readRegister(node, register, deadline), nonce)?.work;
   if (work === undefined) return false;
-  // Delivery checks this too, but the caller would then see a new failure instead of an error.
+  // Delivery also checks the permission on the receiver, but the caller would then see a new failure instead of an
+  // error.
   if (work.kind === "message") {
     requirePermission(node, "retry of a message", machinePermission("execute", work.message.machine, work.message.id));
   }
@@ -130,7 +131,9 @@ function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
   return { ...tag, effects: [...(tag.effects ?? []), { ...effect, ...origin(effect), at, attempt: 0 }] };
 }
 
-/** The failure in a register, unless it is a later one that reuses the slot. */
+/**
+ * Decodes the failure in a register. Returns undefined if the register now holds a later failure with another nonce.
+ */
 function decodeMatchingFailure(current: Current | undefined, nonce: string): StoredFailure | undefined {
   const failure = current && decodeFailure(current.payload);
   return failure?.nonce === nonce ? failure : undefined;

@@ -2,7 +2,8 @@ import { invalidArgument } from "../../base/error.ts";
 import { keyBytesMax } from "../../base/context.ts";
 import { type Tag, isObject } from "../transitions/tag.ts";
 
-// Validates a tag that a client supplies. Readers of a stored tag check only its top-level structure. Pure.
+// Validates the instance metadata (tag) of a backup entry that a client supplies. Readers of stored metadata check only
+// its top-level structure. Pure.
 
 type Check = readonly [expected: string, holds: (value: unknown) => boolean];
 type Shape = Readonly<Record<string, Check>>;

@@ -57,7 +57,7 @@ describe("restoring one instance", () => {
     await expect(putState(node, request, farDeadline())).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
   });
 
-  it("rejects a malformed tag with a message that names the invalid field", async () => {
+  it("rejects malformed metadata with a message that names the invalid field", async () => {
     const { restore, saved } = await setUpBackup();
     const [message, effect] = [saved.outbox![0], saved.effects![0]];
     for (const [tag, text] of [

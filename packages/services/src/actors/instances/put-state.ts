@@ -62,8 +62,8 @@ function conditionError(mustBeAbsent: boolean, revision: string | undefined): Se
 }
 
 /**
- * Returns the tag to restore. The caller must choose whether to restore pending work, because the cluster may have
- * finished that work since the backup.
+ * Returns the instance metadata to restore. The caller must choose whether to restore pending work, because the cluster
+ * may have finished that work since the backup.
  */
 function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
   if (choice !== "" && choice !== "restore" && choice !== "discard") {

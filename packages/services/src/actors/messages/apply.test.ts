@@ -37,11 +37,11 @@ async function deliver(outbox: readonly PendingMessage[], prepared: readonly str
   return { state: writes.get(receiver)?.toString(), left: left.map(({ key }) => key) };
 }
 
-it("R33: removes a message from its sender in the transaction that applies it", async () => {
+it("R33: delivery removes a message from its sender in the transaction that applies it", async () => {
   expect(await deliver([messageOf("a")], ["a"])).toEqual({ state: "a", left: [] });
 });
 
-it("R33: keeps a message of another sender that has the same key, as after restoring one backup entry twice", async () => {
+it("R33: delivery keeps another sender's message with the same key, as after restoring one backup entry twice", async () => {
   const outbox = [messageOf("a")];
   const stored: Current = { payload: Buffer.from("0"), revision: "r", version: 1, tag: encodeTag({ outbox }) };
   const changes = new Map<string, Change<TransitionResult>>([
@@ -58,7 +58,7 @@ it("R33: keeps a message of another sender that has the same key, as after resto
   expect([output.outboxes.get(sender), output.outboxes.get("machine/m/copy")]).toEqual([[], outbox]);
 });
 
-it("R33: stops at a rejected message, which another node could still apply", async () => {
+it("R33: delivery stops at a rejected message, which another node could still apply", async () => {
   const keys = ["a", "no", "b"];
   expect(
     await deliver(
@@ -68,11 +68,11 @@ it("R33: stops at a rejected message, which another node could still apply", asy
   ).toEqual({ state: "a", left: ["no", "b"] });
 });
 
-it("R33: applies only the prepared messages that are still in the outbox, in its order", async () => {
+it("R33: delivery applies only the validated messages that are still in the outbox, in outbox order", async () => {
   expect(await deliver([messageOf("b"), messageOf("c")], ["c", "a", "b"])).toEqual({ state: "bc", left: [] });
 });
 
-it("R33: does not let a message overtake one that was not prepared", async () => {
+it("R33: a message does not overtake an earlier one that was not validated for this delivery", async () => {
   const outbox = ["a", "b", "c"].map((key) => messageOf(key));
   expect(await deliver(outbox, ["a", "c"])).toEqual({ state: "a", left: ["b", "c"] });
 });
@@ -81,7 +81,7 @@ it("R33: a message is not blocked by earlier messages to other receivers", async
   expect(await deliver([messageOf("a", { id: "x" }), messageOf("b")], ["b"])).toEqual({ state: "b", left: ["a"] });
 });
 
-it("drops the retried result of an effect whose instance was deleted", async () => {
+it("delivery drops the retried result of an effect whose instance was deleted", async () => {
   const result = messageOf("a", { effect: { name: "mail", id: "e1" } });
   expect(await deliver([result], ["a"])).toEqual({ state: undefined, left: [] });
 });

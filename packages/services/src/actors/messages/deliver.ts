@@ -17,7 +17,7 @@ import { type Route, type Routes, nextDeliveryOf, receiverOf } from "./routes.ts
 const validationMs = 50;
 const evaluationMs = 30;
 
-/** How the delivery of a route ended. Messages may have been applied in every case. */
+/** How the delivery from one sender to one receiver ended. Some messages may have been applied in every case. */
 export type Outcome =
   /** No obstacle remains. */
   | { readonly kind: "done"; readonly hasProgressed: boolean; readonly isOverfilled?: boolean }
@@ -30,7 +30,7 @@ export type Outcome =
 
 export interface DeliveryHooks {
   readonly routes: Routes;
-  /** Called exactly once for each route. */
+  /** Reports the outcome of a route (a sender and receiver pair). Called exactly once for each route. */
   readonly settle: (route: Route, outcome: Outcome) => void;
 }
 
@@ -40,8 +40,8 @@ interface Prepared extends Delivery {
 }
 
 /**
- * Delivers the next messages of some routes in one transaction (R33). A route that needs more time continues separately,
- * so that it delays only the routes to the same receiver.
+ * Delivers the next messages of several routes (sender and receiver pairs) in one transaction (R33). A route that needs
+ * more time continues separately, so that it delays only the routes to the same receiver.
  */
 export class BatchDelivery {
   readonly #node: MachineContext;
@@ -96,7 +96,10 @@ export class BatchDelivery {
     return outboxes;
   }
 
-  /** Checks the permissions and inputs of a route's messages. Resolves with undefined if it has settled the route. */
+  /**
+   * Checks the permissions and inputs of a route's messages. Resolves with undefined if it has already reported the
+   * route's outcome.
+   */
   async #prepare(route: Route, outbox: Promise<readonly PendingMessage[]> | undefined): Promise<Prepared | undefined> {
     // Another member has made progress, or the messages are gone.
     if (!route.isOwn || route.stage === "gone") return this.#settle([route], { kind: "done", hasProgressed: false });
@@ -275,7 +278,9 @@ export class BatchDelivery {
     });
   }
 
-  /** Moves messages from the outbox to the failures (R35), after which the later messages of the route are next. */
+  /**
+   * Moves messages from the outbox to failure records (R35), which unblocks the later messages to the same receiver.
+   */
   async #recordFailures(route: Route, failures: readonly (readonly [PendingMessage, FailureCause])[]): Promise<void> {
     const node = this.#node;
     const outcome = await recordFailedMessages(node, route.sender, failures, requestDeadline(node)).then(

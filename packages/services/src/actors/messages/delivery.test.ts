@@ -112,7 +112,7 @@ describe("R33: a message", () => {
   });
 });
 
-it("R33: a sender that keeps sending stays unlocked between batches for as long as the last batch took", async () => {
+it("R33: a sender that keeps sending stays unlocked between deliveries for as long as the last delivery took", async () => {
   const machines = sandboxedActor((id) => (id === "s" ? undefined : actors.cluster.sleep(20)));
   const actors: ActorCluster = await ActorCluster.start(["a"], () => ({ machines }));
   const replica = actors.cluster.node("a").replica();

@@ -13,7 +13,7 @@ import { Inquiries, serveInquiry } from "./inquiry.ts";
 import { type Batch, ReadyQueue } from "./ready-queue.ts";
 import { type Route, Routes } from "./routes.ts";
 
-/** No further batch starts while this many routes are in the transactions of batches. */
+/** No further batch starts while this many routes (sender and receiver pairs) are in running transactions. */
 const committingMax = 256;
 /** The limits on the number and size of all routes in delivery, including those that wait for a slow receiver. */
 const activeMax = 2_048;
@@ -62,7 +62,9 @@ export class MessageDispatcher {
   });
   readonly #handovers = new Handovers(this.#routes);
   readonly #inquiries = new Inquiries();
-  /** The routes in delivery, by receiver. The messages that a receiver sends meanwhile inherit the flow. */
+  /**
+   * The routes in delivery, by receiver. The messages that a receiver sends meanwhile join the same fair-queuing group.
+   */
   readonly #receiving = new Map<string, Route>();
   #node: MachineContext | undefined;
   #isVoter = (): boolean => false;
@@ -87,10 +89,11 @@ export class MessageDispatcher {
         const ownRank = rank();
         if (ownRank === undefined) return undefined;
         if (this.#routes.findByName(name)?.isOwn === true) return 0;
-        // The coordinator is first, because it also delivers for contended registers.
+        // The transaction coordinator ranks first, because it also delivers the messages of contended registers.
         return node.replica().relay?.coordinator() === undefined ? 1 : ownRank + 2;
       },
-      // The task is not awaited, because an inquiry is slow while a voter is down and must not occupy the scheduler.
+      // The task is not awaited: querying the other voters is slow while one is down, and must not occupy the
+      // scheduler.
       act: async (name) => void this.#onRouteDue(node, this.#routes.findByName(name)),
     });
     this.#scheduleDispatch();

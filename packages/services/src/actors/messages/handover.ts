@@ -22,8 +22,8 @@ const samplesMax = 16;
 const registersMax = 1_024;
 
 /**
- * Hands the routes of a contended register over to the coordinator of contended transactions (R23), which can deliver
- * them in batches. This affects only timing: any node may deliver any message at any time.
+ * Hands the message deliveries of a contended register over to the coordinator of contended transactions (R23), which
+ * can batch them. This affects only timing: any node may deliver any message at any time.
  */
 export class Handovers {
   /** The registers for which this node has requested a handover. */

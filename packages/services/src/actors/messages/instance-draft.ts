@@ -8,8 +8,8 @@ const overfillFactor = 2;
 const noState = new Uint8Array();
 
 /**
- * An instance during a delivery transaction. Its outbox is kept apart from the tag that transitions see, so that a batch
- * of messages encodes the outbox once. This class therefore enforces the limits of the outbox. Pure.
+ * An instance during a delivery transaction. Its outbox is kept apart from the metadata that transitions see, so that a
+ * batch of messages encodes the outbox once. This class therefore enforces the limits of the outbox. Pure.
  */
 export class InstanceDraft {
   /** The register without its outbox. */

@@ -5,7 +5,7 @@ import { ActorCluster, type Script, sandboxedActor } from "./cluster.test-suppor
 const names = ["a", "b", "c"] as const;
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
-/** Runs a script while delivery is suspended, so that outboxes stay full. */
+/** Runs `prepare` while message delivery is suspended, so that outboxes stay full. */
 async function withoutDelivery(actors: ActorCluster, prepare: () => Promise<unknown>): Promise<void> {
   actors.cluster.node("a").messages.stop();
   await prepare();

@@ -4,7 +4,7 @@ import { Route } from "./routes.ts";
 
 const limits = { bytesMax: 1_000, sizeOf: () => 0 };
 
-it("R33: routes that waited for a busy register are still dispatched if the first of them is removed", () => {
+it("R33: deliveries that waited for a busy register are still dispatched if the first of them is removed", () => {
   const queue = new ReadyQueue();
   const [first, second, third] = ["s1", "s2", "s3"].map((sender) => new Route(sender, "r")) as [Route, Route, Route];
   queue.add(first);

@@ -1,7 +1,7 @@
 import { MultiMap } from "@quorate/primitives";
 import type { Route } from "./routes.ts";
 
-// Forms the batches of routes that are delivered in one transaction each. Pure.
+// Groups routes (sender and receiver pairs) into batches that are delivered in one transaction each. Pure.
 
 /** The maximum number of routes in a batch, and the number of messages after which it takes no further route. */
 const routesMax = 64;
@@ -30,13 +30,14 @@ export interface BatchLimits {
 }
 
 /**
- * The routes that this node is about to deliver. Flows take turns, so the backlog of a message loop does not delay other
- * messages. While a batch uses a register, the other routes of that register accumulate for the next batch.
+ * The routes that this node is about to deliver. Fair-queuing groups (flows) take turns, so the backlog of a message
+ * loop does not delay other messages. While a batch uses a register, the other routes of that register accumulate for
+ * the next batch.
  */
 export class ReadyQueue {
   /** The routes that may start a batch, by flow. */
   readonly #turns = new MultiMap<number, Route>();
-  /** The flows that have such routes. The first one is next. */
+  /** The fair-queuing groups that have a route which may start a batch, in round-robin order. */
   readonly #flows = new Set<number>();
   readonly #from = new MultiMap<string, Route>();
   readonly #to = new MultiMap<string, Route>();
@@ -52,7 +53,7 @@ export class ReadyQueue {
 
   remove(route: Route): void {
     this.#drop(route);
-    // Other routes that waited for its registers may have been queued behind it.
+    // Other routes that waited for the removed route's registers may have been queued behind it.
     this.#resume(route.sender);
     this.#resume(route.receiver);
   }

@@ -16,11 +16,11 @@ function routesAfter(meanwhile?: readonly PendingMessage[]): number {
   return [...routes.all].length;
 }
 
-it("removes a route whose messages were all delivered", () => {
+it("the route table removes a sender and receiver pair whose messages were all delivered", () => {
   expect(routesAfter()).toBe(0);
   expect(routesAfter(outbox("a"))).toBe(0);
 });
 
-it("R33: keeps a route that the store reported with a newer message before the delivery returned", () => {
+it("R33: the route table keeps a pair for which the store reported a newer message before the delivery returned", () => {
   expect(routesAfter(outbox("b"))).toBe(1);
 });

@@ -40,7 +40,10 @@ export class Route {
   takeovers = 0;
   /** Whether this node is about to take the route over, unless another one is delivering it. */
   isInquiring = false;
-  /** Routes that originate from the same request share a flow, and flows take turns. */
+  /**
+   * The fair-queuing group of the route. Routes that originate from the same request share a group, and groups take
+   * turns.
+   */
   flow = 0;
   /** The key of the first message, and when this node first saw that message at the head of the route. */
   head = "";
@@ -48,14 +51,14 @@ export class Route {
   count = 0;
   /** The messages of the next delivery; undefined if they must be read first. */
   messages: readonly PendingMessage[] | undefined;
-  /** The size of those messages, and of the sender's register. */
+  /** The size of the next delivery's messages, and of the sender's register. */
   bytes = 0;
   senderBytes = 0;
   /** The number of consecutive deliveries that made no progress. */
   attempts = 0;
   /** How often a batch passed the route over because its other register was in use. */
   skips = 0;
-  /** Set after a batch was too large for one transaction. */
+  /** Whether the route must be delivered alone, because its batch was too large for one transaction. */
   isAlone = false;
   /** Whether the last delivery found the receiver full, or its code missing. */
   isWaitingForReceiver = false;

@@ -11,7 +11,7 @@ import {
 
 // Removes an alarm, message or effect from its instance, in the same write as its consequence. Pure.
 
-/** Returns a tag without one item of work; undefined if the item is no longer pending. */
+/** Returns an instance's metadata without one alarm, message or effect; undefined if that item is no longer pending. */
 export type Removal = (tag: Tag) => Tag | undefined;
 
 /** The output of a change whose work was no longer pending. */

@@ -10,7 +10,7 @@ export interface AlarmDue {
   readonly alarm: NamedAlarm;
 }
 
-/** The alarms in a tag, earliest first. */
+/** The alarms in an instance's metadata, earliest first. */
 export function alarmsInOrder(tag: string | undefined): readonly NamedAlarm[] {
   return Object.entries(parseAlarms(tag))
     .map(([name, alarm]) => ({ name, ...alarm }))

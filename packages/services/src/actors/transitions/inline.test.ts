@@ -34,7 +34,7 @@ it("returns a rejection instead of throwing if the migrate function throws", asy
   });
 });
 
-it("rejects a transition that exceeds the limit on the number or size of alarms", () => {
+it("an in-process transition is rejected if it exceeds the limit on the number or size of alarms", () => {
   const setting = defineMachine({
     name: "alarms",
     initial: 0,

@@ -15,7 +15,7 @@ export interface InternalCall {
   readonly machine: string;
   readonly id: string;
   readonly transition: string;
-  /** JSON. */
+  /** The input as JSON. */
   readonly input?: string | undefined;
   /** The id of the user with whose permissions the transition runs (R27). */
   readonly by?: string | undefined;
@@ -109,7 +109,7 @@ export function describeVersionMismatch(
 
 /** How much longer work that became due at `at` waits for a node with newer code, before it becomes a failure. */
 export function remainingRolloutMs(node: MachineContext, at: number): number {
-  // Below the format level of failures, the work would be dropped.
+  // If the format level does not support failure records, the work would be dropped.
   if (!supportsPendingWork(node)) return rolloutMsMax;
   return node.isSoleCode === true ? 0 : at + rolloutMsMax - clusterTime(node);
 }

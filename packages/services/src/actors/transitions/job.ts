@@ -46,7 +46,7 @@ export type Done =
   | { readonly kind: "checked"; readonly results: readonly Checked[] }
   | { readonly kind: "ran"; readonly results: readonly TransitionRun[] };
 
-/** 0 stands for the common case of an input that is valid and unchanged. */
+/** The result of validating an input. 0 stands for the common case of an input that is valid and unchanged. */
 export type Checked = CheckedText | 0;
 
 /** The result of validating an input, with the input as JSON. */
@@ -57,7 +57,7 @@ export type CheckedText =
 /** A step that only migrates the state to the current machine version. */
 export const migration: Step = [""];
 
-/** JSON has no undefined, so a missing input is omitted or null. */
+/** Builds a transition call for a runner. JSON has no undefined, so a missing input is omitted or null. */
 export function stepOf(transition: string, input: string | undefined, moment?: Moment, by?: string): Step {
   if (moment?.effect !== undefined)
     return [transition, input ?? null, moment.now, moment.seed, by ?? null, moment.effect];

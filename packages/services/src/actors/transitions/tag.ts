@@ -65,18 +65,24 @@ export interface PendingEffect extends StartedEffect, Origin {
 /** The call of an effect's `onDone` or `onError` transition. */
 export interface StoredResult {
   readonly transition: string;
-  /** JSON. */
+  /** The input as JSON. */
   readonly input?: string | undefined;
 }
 
 const emptyTag: Tag = {};
 const none: Readonly<Record<string, PendingAlarm>> = {};
 
-/** One write passes the same tag to several readers, and a delivery alternates between two instances. */
+/**
+ * Caches the most recently parsed metadata. One write passes the same text to several readers, and a delivery
+ * alternates between two instances.
+ */
 const recent: { readonly text: string; readonly tag: Tag }[] = [];
 const recentMax = 4;
 
-/** Parses a tag. The result is shared between callers and must not be mutated. Throws if the text is not JSON. */
+/**
+ * Parses the metadata of an instance. The result is shared between callers and must not be mutated. Throws if the text
+ * is not JSON.
+ */
 export function parseTag(text: string | undefined): Tag {
   if (text === undefined) return emptyTag;
   for (const entry of recent) if (entry.text === text) return entry.tag;
@@ -112,7 +118,7 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Encodes a tag without its empty fields; undefined if nothing remains. */
+/** Encodes the metadata of an instance without its empty fields; undefined if nothing remains. */
 export function encodeTag({ version = 1, alarms = none, outbox = [], effects = [] }: Tag): string | undefined {
   const text = JSON.stringify({
     version: version === 1 ? undefined : version,
@@ -145,7 +151,10 @@ export type InstanceWrite =
   | { readonly kind: "write"; readonly payload: Uint8Array; readonly tag: string | undefined }
   | { readonly kind: "delete"; readonly payload?: undefined; readonly tag?: undefined };
 
-/** Replaces the tag and keeps the state. Deletes a stateless register whose outbox is now empty. */
+/**
+ * Replaces the metadata of an instance and keeps its state. Deletes the register of a deleted instance once its outbox
+ * is empty.
+ */
 export function writeWithTag(current: Pick<Current, "payload">, tag: Tag): InstanceWrite {
   return isStateless(current) ? deletionWrite(tag) : { kind: "write", payload: current.payload, tag: encodeTag(tag) };
 }
@@ -166,7 +175,7 @@ export function parseMachineVersion(tag: string | undefined): number {
   return parseTag(tag).version ?? 1;
 }
 
-/** The tag with all of its alarms, messages and effects attributed to this user. */
+/** Returns the metadata with all of its alarms, messages and effects attributed to this user. */
 export function attributeToUser({ alarms = none, outbox = [], effects = [], ...others }: Tag, by: string): Tag {
   return {
     ...others,

@@ -3,7 +3,10 @@ import { type Tag, encodeTag } from "./tag.ts";
 // The limits of the alarms, messages and effects of one instance. Pure.
 
 const alarmsMax = 100;
-/** The alarms are sent in every message that carries the state, and must fit in the same frame. */
+/**
+ * The maximum total length of an instance's alarms. They are sent in every peer message that carries the state, and
+ * must fit in the same frame.
+ */
 const alarmCharactersMax = 64 * 1024;
 /** The maximum number of undelivered messages of an instance. */
 export const messagesMax = 1_000;
@@ -58,7 +61,7 @@ export function describeExcess(payload: Uint8Array | undefined, tag: Tag, bytesM
   return describeWorkExcess(tag, bytesMax) ?? describeSizeExcess(instanceBytes(payload, encodeTag(tag)), bytesMax);
 }
 
-/** Whether the tag holds a message or an effect. */
+/** Whether the instance's metadata holds a message or an effect. */
 export function hasWork({ outbox = [], effects = [] }: Tag): boolean {
   return outbox.length > 0 || effects.length > 0;
 }

@@ -33,7 +33,7 @@ interface MemberList extends Readonly<Record<"members" | "joining" | "standbys",
 }
 
 export const listMembers: Operation<unknown, MemberList> = {
-  // Every client uses it to discover the other nodes.
+  // Any user may list the members, because every client discovers the other nodes that way.
   permission: () => anyUser,
   isLocal: () => true,
   async run(context) {
@@ -124,7 +124,7 @@ function membershipOperation<Request extends { readonly options: ChangeOptionsRe
       let last: Progress | undefined;
       const onProgress = (progress: Progress): void => {
         last = progress;
-        // DONE is sent below, exactly once and last.
+        // The DONE phase is not sent here, but once the change has finished, so that it arrives exactly once and last.
         if (progress.phase !== "DONE" && stream.unsent < unsentMax) stream.write(toWireProgress(progress));
       };
       const deadline = deadlineOf(context.clock, changeMsMax, stream.timeoutMs);

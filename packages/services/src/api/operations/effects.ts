@@ -129,7 +129,7 @@ function parsePollRequest(context: RequestContext, request: PollRequest, { deadl
   const ttlMs = request.ttlMs || ttlMsDefault;
   checkTtl(ttlMs);
   const now = context.clock.now();
-  // The lease is renewed only when the poll returns, so the wait must stay well below the TTL.
+  // The worker's lease is renewed only when the poll returns, so the wait must stay well below its TTL.
   const leaseWaitMs = name !== "" && running.length > 0 ? ttlMs / 5 : waitMsMax;
   const waitMs = Math.min(request.waitMs, waitMsMax, leaseWaitMs, 0.9 * (deadline - now));
   return {

@@ -56,7 +56,7 @@ export const acquireWithKeepAlive: Operation<
     try {
       return { fence: await acquireOrLeave(context, { name, lease, by: "", value }, waitMs, connection), lease };
     } catch (error) {
-      // If this fails, the lease expires.
+      // If the revocation fails, the lease expires after its TTL.
       if (given === undefined) await revokeLease(context, lease, requestDeadline(context)).catch(() => undefined);
       throw error;
     }

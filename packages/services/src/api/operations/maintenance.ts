@@ -63,7 +63,8 @@ export const Maintenance: Service<"Maintenance"> = {
   },
   Backup: backup,
   PutState: {
-    // This needs the admin right, because it bypasses the transitions and can set alarms that run them.
+    // Restoring a state needs the admin permission, because it bypasses the transitions and can set alarms that run
+    // them.
     permission: ({ machine, id }) => machinePermission("admin", machine, id),
     run: (context, request, { deadline }) => putState(context, request, deadline),
   },

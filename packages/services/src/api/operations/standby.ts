@@ -49,7 +49,8 @@ export const Standby: Service<"Standby"> = {
       const hash = hashOf(token);
       const isRegistered = (): boolean => directory.storeOfToken(hash) === storeId;
       if (readUsers && role.relays) throw new ServiceError("NOT_READY", `${context.name} is not a voter`);
-      // The caller may have registered, or been invited, through another voter a moment ago.
+      // The caller may have registered through another voter a moment ago, or been allowed to return as a standby
+      // there.
       const isCurrent = isRegistered() || (role.isServing && (await directory.refresh().then(yes, no)));
       const readStartedAt = clock.now();
       const users = readUsers ? await context.replica().read(accessRegister, deadline) : undefined;

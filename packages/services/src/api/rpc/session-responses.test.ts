@@ -34,7 +34,7 @@ function collectOwnerHints(address: string | undefined, results: readonly Sessio
   return messages.map((message) => readResponses(message).ownerUrl);
 }
 
-it("a session includes the owner hint only in messages with a successful write", () => {
+it("a session names the preferred node for writes only in messages with a successful write", () => {
   expect(collectOwnerHints("http://n2", [put, denied, put])).toEqual(["http://n2", undefined, "http://n2"]);
   expect(collectOwnerHints(undefined, [put])).toEqual([undefined]);
 });

@@ -28,7 +28,10 @@ export class SessionResponses {
   readonly #onSent: () => void;
   readonly #writer = new WireWriter();
   #unread = 0;
-  /** Whether the current message contains a successful write of a key. Only such a message carries the owner hint. */
+  /**
+   * Whether the current message contains a successful write of a key. Only such a message tells the client which node
+   * to prefer for writes.
+   */
   #hasWrite = false;
   #isScheduled = false;
   #isEnded = false;

@@ -42,7 +42,7 @@ export class WatchStream {
   #batch: WatchTold[] = [];
   #batchBytes = 0;
   #unreadBytes = 0;
-  /** Called when the client has read enough for the watches to continue. */
+  /** Callbacks that resume the paused watches once the client has read enough. */
   readonly #blocked: (() => void)[] = [];
   #isScheduled = false;
   #isInputEnded = false;

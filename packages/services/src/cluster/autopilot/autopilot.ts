@@ -50,7 +50,9 @@ export interface AutopilotContext extends BaseContext {
   readonly directory: Pick<Directory, "refresh" | "standbys" | "zoneOf" | "invite">;
 }
 
-/** The interval between surveys while a member waits to leave, and between its checks. */
+/**
+ * The interval between health probes of the cluster while a member waits to leave, and between that member's checks.
+ */
 const leavingMs = 100;
 /** A leaving voter gives up after this long without a usable standby. */
 const giveUpMs = 10_000;
@@ -58,8 +60,9 @@ const giveUpMs = 10_000;
 const raceReasons: ReadonlySet<string> = new Set(["EPOCH_MISMATCH", "RECONFIG_IN_PROGRESS", "NOT_READY", "DRAINING"]);
 
 /**
- * Runs autopilot on one node: surveys the cluster, decides, and starts the decided change. Every voter does so, and one
- * wins the compare-and-set that records the attempt. While autopilot is off, there is no timer and no I/O.
+ * Runs autopilot on one node: probes the cluster's health, decides on a membership change, and starts it. Every voter
+ * does so, and one wins the compare-and-set that records the attempt. While autopilot is off, there is no timer and no
+ * I/O.
  */
 export class Autopilot {
   readonly #node: AutopilotContext;
@@ -71,9 +74,9 @@ export class Autopilot {
   #loggedReason: string | undefined;
   #state: AutopilotState | undefined;
   #observations: readonly Observation[] = [];
-  /** The end of the latest survey. Observations from earlier ones are not evidence. */
+  /** When the latest round of health probes ended. Observations from earlier rounds are ignored. */
   #surveyedAtMs = Number.NaN;
-  /** The stores whose disks were full in the latest survey. */
+  /** The stores whose disks were full in the latest round of health probes. */
   #full: readonly StoreId[] = [];
   #rejectedAtMs = new Map<StoreId, number>();
   /** When this process first saw each attempt with its current outcome. The register holds far fewer than the limit. */
@@ -189,7 +192,7 @@ export class Autopilot {
       if (this.#leaving) this.#leaving.giveUpAtMs = 0;
       return this.#reset();
     }
-    // Sampled after the read, so it is at least as recent as the state.
+    // The configuration is taken after the read, so that it is at least as recent as the autopilot state.
     const { configuration = known } = replica().status();
     const current = reconcileState(before, configuration, (attempt) => this.#ageOf(attempt));
     const unmarked = clearLeavingOfRestarted(current, { observations: this.#latestObservations() });

@@ -15,7 +15,10 @@ import { decodeJson } from "../../base/commands.ts";
 // The stored form of autopilot, and its changes. Settings and attempts share one register, so that a voter starts a
 // change only under the settings that it decided with, and only one voter does. Pure.
 
-/** Clients can reach only `kv/`, `machine/` and `time/`. The register exists only while autopilot is on. */
+/**
+ * The register of the autopilot state, which exists only while autopilot is on. It is outside the prefixes that clients
+ * can reach (`kv/`, `machine/` and `time/`).
+ */
 export const autopilotRegister = "autopilot/state";
 
 /** The maximum number of stored attempts. Older ones are dropped. */
@@ -25,7 +28,7 @@ export interface StoredAttempt extends AutopilotAttempt {
   readonly id: string;
   /** The name of the voter that started the change. */
   readonly coordinator: string;
-  /** A Unix time, for display only. */
+  /** When the attempt started, as Unix time in milliseconds. For display only. */
   readonly startedMs: number;
   readonly error?: string | undefined;
 }
@@ -37,7 +40,7 @@ export interface AutopilotState {
   readonly leaving: readonly StoreId[];
   /** The process that added each entry of `leaving`. Release 0.3.0 neither sets nor reads it. */
   readonly leavingProcesses?: Readonly<Record<StoreId, string>> | undefined;
-  /** Oldest first. */
+  /** The recent attempts to change the membership, oldest first. */
   readonly attempts: readonly StoredAttempt[];
 }
 

@@ -94,7 +94,7 @@ async function probeAll(node: BaseContext, { timeoutMs, targets }: SurveyRequest
       if (store === self) return true;
       const response = await replica.probe?.(address, deadline);
       if (response?.store === store && response.isFull) full.push(store);
-      // Only a blank store can be promoted (G4).
+      // Only a node whose store is empty can be promoted (G4).
       return response?.store === store && (!isStandby || response.stage === "blank");
     }),
   );

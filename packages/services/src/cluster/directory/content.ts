@@ -4,14 +4,17 @@ import { ServiceError } from "../../base/error.ts";
 // The stored form of the directory, and its changes (G1). All entries share one register, so each change is one
 // compare-and-set, and concurrent registrations cannot take the same name. Pure.
 
-/** Clients can reach only `kv/`, `machine/` and `time/`. */
+/**
+ * The register of the node directory. It is outside the prefixes that clients can reach (`kv/`, `machine/` and
+ * `time/`).
+ */
 export const directoryRegister = "directory/nodes";
 
 /** The maximum number of standbys. */
 export const standbysMax = 128;
-/** The maximum number of absent nodes. Beyond it, the oldest is forgotten. */
+/** The maximum number of entries for stopped standbys and replaced voters. Beyond it, the oldest is dropped. */
 export const absentMax = 128;
-/** How long an absent node may return with its own token. */
+/** How long a stopped standby or replaced voter may register again with its own token. */
 export const absentMsMax: number = 30 * 24 * 60 * 60 * 1000;
 /** How long the replacement of a member may take to start after the member was invited to return. */
 const invitationMs = 60_000;
@@ -133,7 +136,8 @@ export function withRegistration(
       ...(isNeeded ? [{ ...node, kind: "member", machines: undefined, neverPromote: undefined } as const] : []),
     ];
   }
-  // A member that has not learned of its removal would otherwise regain its rights, and overwrite its invitation (G8).
+  // A member that has not learned of its removal would otherwise regain its rights, and overwrite the entry that lets
+  // it return as a standby (G8).
   if (isMember) throw new ServiceError("STORE_MISMATCH", `store ${node.store} of ${node.name} is no longer a member`);
   const collides = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
   const member = conflictingMembers(node, configuration).find(({ store }) => responded.get(store) !== false);

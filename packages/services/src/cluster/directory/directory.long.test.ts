@@ -22,7 +22,7 @@ describe("directory entries", () => {
   const register = (entries: Entries, entry: ReturnType<typeof node>, isAlive = true): Entries =>
     withRegistration(entries, entry, configuration, () => isAlive);
 
-  it("are limited in number, for both standbys and absent nodes", () => {
+  it("are limited in number, for both running standbys and stopped nodes", () => {
     let entries: Entries = [];
     for (const nowMs of [1, 2]) {
       for (let index = 0; index < standbysMax; index++) entries = register(entries, node(`s${nowMs}-${index}`));
@@ -48,7 +48,7 @@ describe("directory entries", () => {
   });
 });
 
-describe("the directory", () => {
+describe("the directory of standbys", () => {
   const expiryMs = (2 * missedSweepsMax + 3) * sweepMs;
 
   it("lists 20 standbys that start concurrently, with no epoch change and no writes for heartbeats", async () => {

@@ -9,7 +9,7 @@ it.each([
   ["ahead", fortyDaysMs],
   ["behind", -fortyDaysMs],
 ])(
-  "keeps the invitation of a replaced voter while one clock is %s, until a majority of the clocks pass its expiry",
+  "a replaced voter may return as a standby while one clock is %s, until a majority of the clocks pass the time limit",
   async (_, errorMs) => {
     const cluster = await VirtualCluster.of(["n1", "n2", "n3", "old"]);
     const { directory, replica } = cluster.node("n1");

@@ -68,7 +68,7 @@ it("if two standbys claim the same name and URL, the one that responds at that U
   expect(listedStores(cluster)).toEqual([store]);
 });
 
-it("rejects a copy of a running standby, and accepts it once the original has stopped", async () => {
+it("the directory rejects a copy of a running standby, and accepts it once the original has stopped", async () => {
   const cluster = await VirtualCluster.of(["n1"]);
   const { directory } = cluster.node("n1");
   const store = await register(cluster, "s", "s");
@@ -83,7 +83,7 @@ it("rejects a copy of a running standby, and accepts it once the original has st
   expect(directory.standbys()).toMatchObject([{ name: "s", url: "copy" }]);
 });
 
-it("lets a standby change its advertised URL while it still responds at the old one", async () => {
+it("a standby can change its advertised URL while it still responds at the old one", async () => {
   const cluster = await VirtualCluster.of(["n1"]);
   const { directory, replica } = cluster.node("n1");
   const store = await register(cluster, "s", "s");
@@ -93,24 +93,27 @@ it("lets a standby change its advertised URL while it still responds at the old 
   expect(directory.standbys()).toMatchObject([{ url: "alias" }]);
 });
 
-it.each(["a graceful stop", "a crash"])("accepts the tokens of standbys that swap their URLs after %s", async (end) => {
-  const testbed = await StandbyCluster.of(["a"]);
-  await testbed.enableAuthentication("a");
-  const send = (name: string, host: string, token?: string, stopping = false) => {
-    const node = { name, peerUrl: `http://${host}:1`, storeId: name };
-    return testbed.call("a", services.Standby.Register, { node, token: name.repeat(16), stopping }, token);
-  };
-  await send("s", "x", testbed.token);
-  await send("t", "y", testbed.token);
-  if (end === "a crash") await testbed.cluster.sleep(3 * sweepMs);
-  else await Promise.all([send("s", "x", undefined, true), send("t", "y", undefined, true)]);
-  await send("s", "y");
-  expect(testbed.listedStandbys("a")).toEqual(["s"]);
-  await send("t", "x");
-  expect(
-    testbed
-      .node("a")
-      .directory.standbys()
-      .map(({ url }) => url),
-  ).toEqual(["http://y:1", "http://x:1"]);
-});
+it.each(["a graceful stop", "a crash"])(
+  "the tokens of standbys that swap their URLs are accepted after %s",
+  async (end) => {
+    const testbed = await StandbyCluster.of(["a"]);
+    await testbed.enableAuthentication("a");
+    const send = (name: string, host: string, token?: string, stopping = false) => {
+      const node = { name, peerUrl: `http://${host}:1`, storeId: name };
+      return testbed.call("a", services.Standby.Register, { node, token: name.repeat(16), stopping }, token);
+    };
+    await send("s", "x", testbed.token);
+    await send("t", "y", testbed.token);
+    if (end === "a crash") await testbed.cluster.sleep(3 * sweepMs);
+    else await Promise.all([send("s", "x", undefined, true), send("t", "y", undefined, true)]);
+    await send("s", "y");
+    expect(testbed.listedStandbys("a")).toEqual(["s"]);
+    await send("t", "x");
+    expect(
+      testbed
+        .node("a")
+        .directory.standbys()
+        .map(({ url }) => url),
+    ).toEqual(["http://y:1", "http://x:1"]);
+  },
+);

@@ -9,7 +9,10 @@ import type { Metadata } from "./port.ts";
 /** The metadata key of the client's credentials. */
 export const proxiedForKey = "quorate-relayed-for";
 
-/** No valid header is longer. Metadata that exceeds the limit of HTTP/2 would close the connection that all clients share. */
+/**
+ * The maximum length of a proxied authorization header. No valid header is longer, and metadata beyond the HTTP/2 limit
+ * would close the connection that all clients share.
+ */
 const authorizationLengthMax = 4_096;
 
 /** A client's credentials as the proxying node received them. */
@@ -74,7 +77,7 @@ function parse(metadata: string): Presented {
     const isValid = Array.isArray(unlessUser) && typeof isNode === "boolean";
     if (isValid && texts.every((text) => typeof text === "string")) return presented;
   } catch {
-    // The error is thrown below.
+    // Malformed metadata is reported below as INVALID_ARGUMENT.
   }
   throw invalidArgument(
     proxiedForKey,

@@ -49,10 +49,10 @@ export class Registration {
   readonly #node: RegistrationContext;
   readonly #voters: Voters;
   #standby: StandbyOptions | undefined;
-  /** Whether an attempt, or the pause after it, is in progress. */
+  /** Whether an attempt to register, or the delay after it, is in progress. */
   #isBusy = false;
   #cancelPause: (() => void) | undefined;
-  /** Whether another attempt must follow. */
+  /** Whether another attempt to register must follow. */
   #isDue = false;
   readonly #cancels = new Set<() => void>();
   /** The number of consecutive attempts that failed. */

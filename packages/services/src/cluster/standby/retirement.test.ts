@@ -36,7 +36,7 @@ it.each<[string, boolean, Record<string, ClusterView>]>([
   expect(mayErase("a", removal, reports)).toBe(expected);
 });
 
-it("only an invited member may return as a standby with its own token after its removal", async () => {
+it("a removed member may return as a standby with its own token only if the cluster has invited it back", async () => {
   const testbed = await StandbyCluster.of(["a", "b", "c"]);
   const { directory, replica } = testbed.node("a");
   const invited = viewOf("", replica().status().configuration!).members.at(1);
@@ -69,7 +69,8 @@ it("a promoted standby that knows of a removal only from a heartbeat does not co
   const before = viewOf(cluster, configuration!);
   const promoted = { ...memberNamed("s", "s"), address: "s", store: standby.replica().status().store };
   const after = { ...before, epoch: before.epoch + 2, members: [promoted] };
-  // As from a heartbeat, which can arrive before the standby's store adopts the configuration.
+  // The standby learns the view as it would from a heartbeat, which can arrive before its store adopts the
+  // configuration.
   standby.role.learn(after);
   const retirement = await queryRetirement(testbed.node("c").relay.registration, { store, token: undefined }, after);
   expect(retirement.mayErase).toBe(false);

@@ -37,12 +37,12 @@ interface Pending {
  */
 export class ProxySession {
   readonly callee: Callee;
-  /** Whether it accepts further operations. */
+  /** Whether the session accepts further operations. */
   isOpen = true;
   readonly #call: ClientCall;
   readonly #writer = new WireWriter();
   readonly #pending = new Map<number, Pending>();
-  /** Resolves when the connection can take more; undefined while it can. */
+  /** Resolves when the congested connection can accept more data; undefined while it is not congested. */
   #congestion: PromiseWithResolvers<void> | undefined;
   #nextId = 1;
   #cancelIdleTimer: () => void = () => {};
@@ -58,7 +58,10 @@ export class ProxySession {
     this.#endWhenIdle(this.#nextId);
   }
 
-  /** Rejects with a ServiceError, whose outcome is `not-applied` only if that is certain (R16). */
+  /**
+   * Sends an operation to the voter. Rejects with a ServiceError, whose outcome is `not-applied` only if that is
+   * certain (R16).
+   */
   operate(operation: SessionOperation, deadline: number, trace: Metadata | undefined): Promise<SessionAnswer> {
     const { clock, name } = this.callee;
     const timeoutMs = Math.floor(deadline - clock.now());

@@ -26,7 +26,7 @@ export interface UnaryCall<Response> {
 export interface Callee {
   readonly clock: Clock;
   readonly connection: NodeConnection;
-  /** Its name or URL, for error messages. */
+  /** The node's name or URL, for error messages. */
   readonly name: string;
 }
 

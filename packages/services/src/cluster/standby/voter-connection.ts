@@ -7,9 +7,9 @@ import { type Callee, callUnary, connectWithin } from "./unary.ts";
 
 /** The interval between two heartbeats to one voter. */
 const heartbeatMs = 1_000;
-/** The interval while the voter does not serve. */
+/** The heartbeat interval while the voter is not serving. */
 const retryMs = 250;
-/** New calls avoid a voter whose heartbeat takes longer. */
+/** New calls avoid a voter whose heartbeat response takes longer than this. */
 const slowMs = 500;
 
 /** What a voter connection needs from its owner. */
@@ -44,7 +44,7 @@ export class VoterConnection {
     void this.#runHeartbeat();
   }
 
-  /** Undefined unless the connection can carry a call. */
+  /** The target for calls to this voter; undefined while the connection cannot carry a call. */
   get callee(): Callee | undefined {
     const connection = this.#connection;
     if (this.#isClosed || !this.#isVerified || connection?.isOpen !== true) return undefined;

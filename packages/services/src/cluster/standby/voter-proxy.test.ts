@@ -114,7 +114,7 @@ describe("a call proxied by a standby", () => {
       const testbed = await StandbyCluster.of(["a"]);
       testbed.hasCertificates = hasCertificates;
       await testbed.startStandby("s", "a");
-      // The standby has not learned of it yet.
+      // The standby does not know yet that authentication is enabled.
       const guest = await testbed.enableAuthentication("a");
       await expect(testbed.call("s", KV.Put, put)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
       await expect(testbed.call("s", KV.Put, put, guest)).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });

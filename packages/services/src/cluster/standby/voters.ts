@@ -45,9 +45,12 @@ export class Voters {
   onUnregistered: () => void = () => {};
   readonly #node: ProxyContext;
   readonly #owner: ConnectionOwner;
-  /** By store and URL. */
+  /** The connections to the voters, by store and URL. */
   readonly #connections = new Map<string, VoterConnection>();
-  /** Calls stay with one voter while it serves, which keeps its promises and list snapshots usable. */
+  /**
+   * The voter that receives calls. It stays the same while it serves, which keeps its Paxos promises and list snapshots
+   * usable.
+   */
   #current: VoterConnection | undefined;
   readonly #waiters = new Set<() => void>();
   #users: Current | undefined;

@@ -25,7 +25,9 @@ interface Observable extends Pick<View, "highest"> {
   readonly storeStates: readonly StoreState[];
 }
 
-/** The requesting side of a model. Interns agents and requests, and memoizes each agent's steps. */
+/**
+ * Interns the agents (the processes that send requests) of a model and their requests, and memoizes each agent's steps.
+ */
 export class AgentMoves {
   readonly #core: Core;
   readonly #stores: readonly StoreId[];

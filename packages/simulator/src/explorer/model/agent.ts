@@ -46,7 +46,10 @@ export function remainingCounters(counters: Counters, last: LastCounter, epoch: 
   return (counters[epoch] ?? []).filter((counter) => last.epoch !== epoch || counter > last.counter);
 }
 
-/** Whether an agent has counters in the current epoch of `history` or later. If not, it need not adopt that epoch. */
+/**
+ * Whether an agent has ballot counters for the current epoch of `history` or a later one. If not, it need not adopt
+ * that epoch.
+ */
 export function hasCountersFrom(counters: Counters, history: ConfigurationHistory): boolean {
   return Object.keys(counters).some((epoch) => Number(epoch) >= currentConfiguration(history).epoch);
 }

@@ -95,7 +95,7 @@ function quorumResponseSteps(agent: Collector, view: View): readonly AgentStep<C
     if (found === undefined || !isTombstone(found)) return [];
     const value = encodeEnvelope(decodeEnvelope(found));
     const body = { kind: "accept", key: dataKey, ballot, value, next: undefined } as const;
-    // This is an identity round on the tombstone, so it applies no operation.
+    // This round rewrites the tombstone unchanged, so it applies no operation.
     const round = { ground, stale: false, applied: [], deletes: true };
     const requestId = view.internRequest(plan.name, history, body, { round });
     const after: Collector = { ...agent, phase: { kind: "accepting", ballot, requestId } };

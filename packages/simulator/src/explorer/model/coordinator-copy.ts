@@ -46,7 +46,10 @@ function directCopySteps(agent: Coordinator, view: View): readonly AgentStep<Coo
   });
 }
 
-/** Starts an identity round, which is the reference path and the fallback for a rejected copy. */
+/**
+ * Starts a Paxos round that rewrites the current value. This is the reference catch-up method, and the fallback for a
+ * rejected copy.
+ */
 function startRoundSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { plan, copy: round } = agent;
   const configuration = currentConfiguration(agent.history);

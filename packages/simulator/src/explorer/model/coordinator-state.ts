@@ -28,9 +28,9 @@ export interface CoordinatorPlan {
   readonly name: string;
   /** The new members, one letter each. Undefined for a coordinator that only takes over a joint phase. */
   readonly target: string | undefined;
-  /** The voter to which it fails over, instead of running a membership change. */
+  /** If set, the coordinator runs a failover to this voter instead of a membership change. */
   readonly survivor?: string;
-  /** The epoch from which it starts, once a store has adopted it. Without it, a change starts in the initial state. */
+  /** The coordinator starts once a store has adopted this epoch. By default, it starts in the initial state. */
   readonly startEpoch?: number;
   /** The quorum that chooses, installs and first adopts its stable configurations, one letter each. Default: any. */
   readonly deciders?: string;
@@ -48,9 +48,9 @@ export interface CoordinatorPlan {
    * stores never process them, except that they may adopt later.
    */
   readonly atOnce: "nothing" | "all but adoption" | "everything";
-  /** How many times its process may crash and later take over the joint phase. */
+  /** How many times the coordinator may crash and later resume the joint phase. */
   readonly crashes: number;
-  /** Whether it may abort while it works, and may take over in order to abort. */
+  /** Whether the coordinator may abort its own change, or take over another change in order to abort it. */
   readonly aborts: boolean;
 }
 
@@ -66,7 +66,7 @@ export interface Coordinator extends AgentState {
   readonly kind: "coordinator";
   readonly plan: CoordinatorPlan;
   readonly incarnation: number;
-  /** Undefined if it is not running a change. */
+  /** The state of the membership change in progress, if any. */
   readonly change: ChangeState | undefined;
   readonly isDone: boolean;
   /** The coordinator's pending effect on the configuration register. */

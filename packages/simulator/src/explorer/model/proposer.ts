@@ -32,7 +32,7 @@ export interface ProposerPlan {
   readonly name: string;
   readonly counters: Counters;
   readonly operations: readonly OperationPlan[];
-  /** Whether its accepts may carry the ballot of the next round. */
+  /** Whether the proposer's accept requests may piggyback the prepare for its next round. */
   readonly piggybacks: boolean;
   /** Whether a minimal quorum processes each prepare in the step that sends it. */
   readonly preparesAtOnce: boolean;

@@ -31,7 +31,7 @@ export interface RegisterModel extends InitialCluster {
   readonly dead: readonly StoreId[];
   /** Whether a sync is a separate step, before which a store may crash. */
   readonly crashes: boolean;
-  /** Whether stores garbage-collect promise-only records into the floor. */
+  /** Whether stores remove records that hold only a promise, and raise their promise floor to cover them. */
   readonly sweeps: boolean;
   /** Identifies goal states. One must be reachable from every state. */
   readonly isGoal?: (chosen: Chosen) => boolean;

@@ -81,7 +81,7 @@ export function crash(state: StoreState): StoreState {
   return state.memory === state.durable ? state : { ...state, memory: state.durable, held: [] };
 }
 
-/** Folds a promise-only record into the floor. */
+/** Removes a record that holds only a promise, and raises the store's promise floor to cover it. */
 export function sweep(state: StoreState): StoreState {
   const memory = dropPromiseOf(state.memory);
   return memory === state.memory ? state : { ...state, memory, durable: memory };

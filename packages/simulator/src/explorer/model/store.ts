@@ -47,7 +47,7 @@ export function createStore({ store }: Member, history: ConfigurationHistory, da
   return { ...applyBatch(batch, { ...blank, state }), data };
 }
 
-/** Runs a request through the production epoch fence, acceptor and configuration adoption. */
+/** Runs a request through the production code for the epoch check, the acceptor and configuration adoption. */
 export function stepStore(store: Store, request: ModelRequest): StoreStep {
   return passesFence(store, request) ? stepFenced(store, request) : { store, answer: undefined };
 }
@@ -63,7 +63,7 @@ export function passesFence({ state }: Store, { configuration, body }: ModelRequ
   return rejection === undefined;
 }
 
-/** Processes a request that has passed the epoch fence. */
+/** Processes a request that has passed the epoch check. */
 export function stepFenced(
   store: Store,
   { configuration, body }: Pick<ModelRequest, "configuration" | "body">,
@@ -98,7 +98,10 @@ export function pageOf({ data }: Store): ModelResponse {
   return { kind: "page", page: { keys, last: true, total: keys.length }, record: data };
 }
 
-/** Folds a promise-only record into the floor (R14). Returns the same store if there is none. */
+/**
+ * Removes a record that holds only a promise, and raises the promise floor (R14). Returns the same store if there is no
+ * such record.
+ */
 export function dropPromiseOf(store: Store): Store {
   const step = dropPromise({ register: store.data, floor: store.state.floor });
   return step.removed ? { ...store, data: step.register, state: { ...store.state, floor: step.floor } } : store;

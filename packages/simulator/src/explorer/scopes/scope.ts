@@ -23,7 +23,10 @@ export interface NamedScope {
 
 /** A configuration of the protocol that is small enough to model-check. */
 export interface Scope extends NamedScope {
-  /** How a full run is expected to end. For `fixpoint`, reaching the state limit first is a failure. */
+  /**
+   * How a full run is expected to end. With `fixpoint`, it must visit every reachable state before it reaches the state
+   * limit.
+   */
   readonly ends: "fixpoint" | "bound";
   readonly system: (core: Core) => System<RegisterState>;
 }

@@ -106,7 +106,7 @@ export function putCommand(shell: Shell): Command {
         return client.compareAndSet(key, expected, value, ...options);
       };
       const { revision, version } = await put();
-      // The tag of a key is its TTL or lease. The backup does not record how much of a TTL was left.
+      // A key with a metadata tag had a TTL or a lease. The backup does not record how much of a TTL was left.
       if (flags.machine === undefined && tag !== undefined && ttl === undefined) {
         shell.stderr.write(
           `warning: ${key} had a TTL or lease in the backup, but the restored key does not expire; ` +

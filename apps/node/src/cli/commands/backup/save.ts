@@ -19,7 +19,7 @@ import { writeBackupSummary, type BackupSummary } from "./summary.ts";
 /** The timeout covers only the start of the backup, because its duration depends on the amount of data. */
 const SAVE: CommandKind = { effect: "read", timeoutMs: 60_000 };
 
-/** Lets the client report its own, more specific error first. */
+/** Added to the timeout, so that the client can report its own, more specific error first. */
 const graceMs = 100;
 
 /** `quorate backup save FILE [--since FILE]`. */

@@ -18,7 +18,7 @@ interface ExportFlags {
   readonly overwrite?: true;
 }
 
-/** The timeout applies to each page, and is long enough to ride out a node failure. */
+/** The timeout applies to each page, and is long enough to outlast a node failure. */
 const EXPORT: CommandKind = { effect: "read", timeoutMs: 30_000 };
 
 /** Lines are written in batches of about this length. */
@@ -50,7 +50,7 @@ export function exportCommand(shell: Shell): Command {
     .action(async (file: string, flags: ExportFlags) => {
       checkPrefix(command, shell, flags.prefix);
       await runWithClient(command, shell, EXPORT, `prefix "${flags.prefix ?? ""}"`, async (session) => {
-        // `consul kv export` takes a prefix as its argument.
+        // Detect a prefix passed as the file name, because `consul kv export` takes a prefix as its argument.
         if (file.endsWith("/")) {
           const next = `to export the keys with that prefix, pass --prefix ${JSON.stringify(file)}`;
           throw new InvalidInput(`the export destination must be a file name, got ${JSON.stringify(file)}`, next);
@@ -98,7 +98,7 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
       shell.exitCode = ExitCode.error;
       return undefined;
     }
-    // This line tells an import why its input is incomplete.
+    // Append a failure marker, so that an import can report why its input is incomplete.
     const { incompleteField } = await import("./formats.ts");
     if (output === "-" && shell.stdout.isTTY !== true) shell.stdout.write(`${withheld}{"${incompleteField}":true}\n`);
     throw isQuorateError(error) && error.reason === "UNIMPLEMENTED" && flags.ttl ? ttlUnsupportedError() : error;

@@ -81,7 +81,7 @@ function detectFormat({ container, position }: JsonRecord, fields: Fields): Form
   if (container === "kvs" || isEtcdResponse(fields) || "mod_revision" in fields) return "etcd";
   if ("flags" in fields) return "consul";
   if (container === "top") return "jsonl";
-  // A guess could store base64 as text, or decode text that happens to be valid base64.
+  // Do not guess the format: that could store base64 as text, or decode text that happens to be valid base64.
   const next = "pass --format consul if the values are base64, or --format jsonl if they are text";
   throw new BadRecord(position, 'cannot detect the format of an array whose entries have no "flags"', next);
 }

@@ -43,7 +43,7 @@ class Importer {
     skippedLeased: 0,
     outsidePrefix: 0,
   };
-  /** Writes that were sent and may or may not have been applied. */
+  /** The number of writes that were sent and may or may not have been applied. */
   #uncertain = 0;
   /**
    * Unchanged keys that have a TTL only in the cluster or only in the input, grouped by whether the existing key will

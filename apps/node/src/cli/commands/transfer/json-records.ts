@@ -33,7 +33,7 @@ export interface JsonRecord {
   readonly position: Position;
 }
 
-/** Input that cannot be imported, with its position and the next step. */
+/** Input that cannot be imported, with its position and advice for the user. */
 export class BadRecord extends Error {
   override readonly name = "BadRecord";
   readonly position: Position;

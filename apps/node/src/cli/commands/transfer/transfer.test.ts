@@ -118,7 +118,7 @@ describe("quorate export", () => {
 
 describe("quorate import", () => {
   it.each(["", "\n", "\ufeff\r\n"])(
-    "rejects piped input that has only %j, as a failed export leaves it",
+    "rejects piped input that contains only %j, which is what a failed export leaves",
     async (input) => {
       const { code, stderr } = await run(["import", "-"], input);
       expect([code, stderr]).toEqual([3, expect.stringMatching(/standard input is empty.*--format jsonl/s)]);
@@ -168,7 +168,7 @@ describe("quorate import", () => {
     expect(await importJson(input)).toMatchObject({ written: 0, unchanged: 3 });
   });
 
-  it("warns of identical keys that expire although the input has no TTL, or the reverse", async () => {
+  it("warns if a key already has the same value, but has a TTL only in the cluster or only in the input", async () => {
     await client.put("a", "1");
     await client.put("a/expiring", "1", { ttlMs: hour });
     await client.put("b/expiring", "1", { ttlMs: hour });

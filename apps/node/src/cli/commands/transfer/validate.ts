@@ -65,12 +65,13 @@ export async function validateInput(
     onProgress(stats.count);
   }
   const { count, largest, expiring, commonPrefix = "" } = stats;
-  // An older node rejects a conditional write with a TTL, and must do so before any key is written.
+  // An older node rejects a conditional write with a TTL. Probe for that now, before any key is written.
   if (expiring !== undefined && flags.ifExists !== "overwrite")
     await probeWrite(client, expiring.key, "", expiring.ttlMs);
   const limit = largest && (await findExceededLimit(client, largest));
   valueBytesMax = limit ?? valueBytesMax;
-  // Sorted keys are distinct. With a lower limit, reading them again also finds the first value that exceeds it.
+  // Strictly sorted keys need no duplicate check. If the node has a lower value size limit, the check still runs,
+  // because rereading the input finds the first value that exceeds it.
   if (!stats.isSorted || limit !== undefined) await checkDistinctKeys(writes, count);
   const warnings = [
     count === 0 && `${input.name} has no keys to import${flags.prefix ? ` with prefix ${quoteKey(flags.prefix)}` : ""}`,
@@ -107,10 +108,10 @@ function permissionDeniedError(right: string, { key, position }: Write, hint: st
   return new RejectedRecord("PERMISSION_DENIED", position, `no ${right} permission on key ${quoteKey(key)}`, next);
 }
 
-/** Facts about the writes that take constant memory to collect. */
+/** Statistics about the writes of an import, collected in constant memory. */
 class WriteStats {
   count = 0;
-  /** Whether the keys ascend strictly in byte order, as all three sources print them. */
+  /** Whether the keys ascend strictly in byte order, as quorate, etcdctl and Consul export them. */
   isSorted = true;
   commonPrefix: string | undefined;
   largest: Write | undefined;
