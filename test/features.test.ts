@@ -56,7 +56,7 @@ async function cli(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-async function http(
+async function callRest(
   method: string,
   path: string,
   body?: string,
@@ -153,7 +153,7 @@ async function createUserToken(user: string, role?: string): Promise<string | un
 }
 
 async function forwardedTransactions(name: string): Promise<number> {
-  const [, metrics] = await http("GET", "/metrics", undefined, name);
+  const [, metrics] = await callRest("GET", "/metrics", undefined, name);
   return Number(/^quorate_transactions_forwarded_total (\d+)$/m.exec(metrics)?.[1] ?? 0);
 }
 
@@ -196,10 +196,10 @@ it("contended writes are forwarded to one node under the caller's identity, with
 });
 
 it("a node serves REST, metrics and the visualizer", async () => {
-  expect((await http("PUT", "/v1/kv/rest", "hello"))[0]).toBe(201);
-  expect(await http("GET", "/v1/kv/rest")).toEqual([200, "hello"]);
-  expect(await http("GET", "/metrics")).toEqual([200, expect.stringContaining("quorate_cluster_members 3")]);
-  expect(await http("GET", "/ui/")).toEqual([200, expect.stringContaining("<script")]);
+  expect((await callRest("PUT", "/v1/kv/rest", "hello"))[0]).toBe(201);
+  expect(await callRest("GET", "/v1/kv/rest")).toEqual([200, "hello"]);
+  expect(await callRest("GET", "/metrics")).toEqual([200, expect.stringContaining("quorate_cluster_members 3")]);
+  expect(await callRest("GET", "/ui/")).toEqual([200, expect.stringContaining("<script")]);
 });
 
 it("the CLI and its diagnostics work against the cluster", async () => {

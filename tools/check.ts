@@ -13,7 +13,7 @@ import { root } from "./workspace.ts";
 process.chdir(root);
 const minutes = (count: number): { readonly deadlineMs: number } => ({ deadlineMs: count * 60_000 });
 const binPath = (name: string): string => join(root, "node_modules/.bin", name);
-const scriptCheck = (name: string) => (): Promise<RunResult> =>
+const createScriptCheck = (name: string) => (): Promise<RunResult> =>
   run(process.execPath, [join(root, "tools", name)], minutes(8));
 
 const checks: Readonly<Record<string, () => Promise<RunResult>>> = {
@@ -21,9 +21,9 @@ const checks: Readonly<Record<string, () => Promise<RunResult>>> = {
   lint: () => run(binPath("oxlint"), [], minutes(3)),
   format: () => run(binPath("biome"), ["format", "--max-diagnostics=200", "."], minutes(3)),
   unused: () => run(binPath("knip"), ["--no-config-hints"], minutes(3)),
-  tidy: scriptCheck("checks/tidy.ts"),
-  generated: scriptCheck("checks/generated.ts"),
-  packages: scriptCheck("checks/packages.ts"),
+  tidy: createScriptCheck("checks/tidy.ts"),
+  generated: createScriptCheck("checks/generated.ts"),
+  packages: createScriptCheck("checks/packages.ts"),
 };
 
 const longChecks = new Set(["unused", "generated", "packages"]);

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { UsageError } from "./arguments.ts";
 import { readArguments } from "./explore/arguments.ts";
-import { isCutShort, problemOf, runs, formatVerdict } from "./explore/runs.ts";
+import { isCutShort, describeFailure, runs, formatVerdict } from "./explore/runs.ts";
 import { run } from "./run.ts";
 import { root } from "./workspace.ts";
 
@@ -44,17 +44,21 @@ describe("the arguments of npm run explore", () => {
 
 describe("a model-checking run", () => {
   const [s1] = runs.filter(({ name }) => name === "S1");
-  const ended = (how: "fixpoint" | "states" | "violation") =>
+  const explorationEndingIn = (how: "fixpoint" | "states" | "violation") =>
     ({ states: 9, transitions: 9, depth: 9, ended: how, violation: undefined }) as const;
 
   it("fails if it finds a violation, misses a known bug or does not exhaust the state space", () => {
     if (s1 === undefined) throw new Error("there is no S1");
-    expect(problemOf(s1, ended("fixpoint"), s1.statesMax)).toBeUndefined();
-    expect(problemOf(s1, ended("states"), s1.statesMax)).toMatch(/no fixpoint within [\d,]+ states/);
-    expect(problemOf(s1, ended("states"), s1.statesMax - 1)).toBeUndefined();
-    expect(problemOf({ ...s1, ends: "bound" }, ended("states"), s1.statesMax)).toBeUndefined();
-    expect(problemOf(s1, ended("violation"), 1)).toBe("an invariant is violated");
-    expect(problemOf({ ...s1, isWrong: true }, ended("fixpoint"), 1)).toBe("the known bug was not found");
+    expect(describeFailure(s1, explorationEndingIn("fixpoint"), s1.statesMax)).toBeUndefined();
+    expect(describeFailure(s1, explorationEndingIn("states"), s1.statesMax)).toMatch(
+      /no fixpoint within [\d,]+ states/,
+    );
+    expect(describeFailure(s1, explorationEndingIn("states"), s1.statesMax - 1)).toBeUndefined();
+    expect(describeFailure({ ...s1, ends: "bound" }, explorationEndingIn("states"), s1.statesMax)).toBeUndefined();
+    expect(describeFailure(s1, explorationEndingIn("violation"), 1)).toBe("an invariant is violated");
+    expect(describeFailure({ ...s1, isWrong: true }, explorationEndingIn("fixpoint"), 1)).toBe(
+      "the known bug was not found",
+    );
   });
 });
 
@@ -81,8 +85,8 @@ describe("the summary of model-checking runs", () => {
   it("counts a run as cut short only if --states is below the scope's own limit", () => {
     const exploration = { states: 9, transitions: 9, depth: 9, ended: "states", violation: undefined } as const;
     expect(isCutShort(wrong, exploration, wrong.statesMax - 1)).toBe(true);
-    expect(problemOf(wrong, exploration, wrong.statesMax - 1)).toBeUndefined();
-    expect(problemOf(wrong, exploration, wrong.statesMax)).toBe("the known bug was not found");
+    expect(describeFailure(wrong, exploration, wrong.statesMax - 1)).toBeUndefined();
+    expect(describeFailure(wrong, exploration, wrong.statesMax)).toBe("the known bug was not found");
     expect(isCutShort(wrong, exploration, wrong.statesMax)).toBe(false);
     expect(isCutShort(wrong, { ...exploration, ended: "fixpoint" }, 1)).toBe(false);
   });

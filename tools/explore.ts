@@ -7,7 +7,7 @@ import {
   type ExploreRun,
   tableHeader,
   isCutShort,
-  problemOf,
+  describeFailure,
   formatRow,
   runs,
   formatCounterexample,
@@ -42,7 +42,7 @@ async function exploreAll(chosen: readonly ExploreRun[], jobs: number, bound: nu
     console.log(formatRow(run, report, statesMax));
     if (report.exploration.violation !== undefined) console.log(formatCounterexample(run, report.exploration));
     states += report.exploration.states;
-    const problem = problemOf(run, report.exploration, statesMax);
+    const problem = describeFailure(run, report.exploration, statesMax);
     if (problem === undefined) good.push([run, isCutShort(run, report.exploration, statesMax)]);
     else problems.push(`${run.name}: ${problem}`);
   });

@@ -66,7 +66,7 @@ export function run(command: string, args: readonly string[], options: RunOption
 }
 
 /** Runs a short command and returns its stdout. Throws if it fails. */
-export async function outputOf(command: string, args: readonly string[]): Promise<string> {
+export async function captureOutput(command: string, args: readonly string[]): Promise<string> {
   const { code, stdout, output } = await run(command, args, { deadlineMs: 120_000 });
   if (code !== 0) throw new Error(`${command} ${args.join(" ")} exited with ${code}:\n${output}`);
   return stdout;

@@ -7,8 +7,15 @@ import { FileError, UsageError } from "./arguments.ts";
 import { run } from "./run.ts";
 import { readArguments } from "./simulate/arguments.ts";
 import { writeTrace } from "./simulate/one.ts";
-import { conclusionOf, endingText, findingText, sortedFindings, formatReport } from "./simulate/report.ts";
-import { countRemaining, loadProgress, noProgress, saveProgress, slicesOf, withRange } from "./simulate/state.ts";
+import { determineExit, formatStopReason, formatViolation, sortedFindings, formatReport } from "./simulate/report.ts";
+import {
+  countRemaining,
+  loadProgress,
+  noProgress,
+  saveProgress,
+  remainingSlices,
+  addCompletedRange,
+} from "./simulate/state.ts";
 import { root } from "./workspace.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-simulate-"));
@@ -58,33 +65,33 @@ describe("the saved progress of a simulation", () => {
       [40, 50],
       [20, 30],
     ] as const)
-      progress = withRange(progress, range, one);
+      progress = addCompletedRange(progress, range, one);
     expect(progress.done).toEqual([
       [10, 30],
       [40, 50],
     ]);
     expect(progress.summary.seeds).toBe(3);
-    expect([...slicesOf([5, 60], progress.done, 8)]).toEqual([
+    expect([...remainingSlices([5, 60], progress.done, 8)]).toEqual([
       [5, 10],
       [30, 38],
       [38, 40],
       [50, 58],
       [58, 60],
     ]);
-    expect([...slicesOf([10, 25], progress.done, 8)]).toEqual([]);
+    expect([...remainingSlices([10, 25], progress.done, 8)]).toEqual([]);
     expect(countRemaining([5, 60], progress.done)).toBe(25);
   });
 
   it("slices the full range of seeds lazily", () => {
     const all = [0, Number.MAX_SAFE_INTEGER] as const;
-    expect(slicesOf(all, [[0, 50]], 25).next().value).toEqual([50, 75]);
+    expect(remainingSlices(all, [[0, 50]], 25).next().value).toEqual([50, 75]);
     expect(countRemaining(all, [[0, 50]])).toBe(Number.MAX_SAFE_INTEGER - 50);
   });
 
   it("round-trips through a file", () => {
     const file = join(folder, "progress.json");
     expect(loadProgress(file)).toEqual(noProgress);
-    const progress = withRange(noProgress, [1, 9], { ...one, findings: [finding], faults: { loss: 3 } });
+    const progress = addCompletedRange(noProgress, [1, 9], { ...one, findings: [finding], faults: { loss: 3 } });
     saveProgress(file, progress);
     expect(loadProgress(file)).toEqual(progress);
   });
@@ -125,15 +132,15 @@ describe("the exit code of a multi-seed run", () => {
   const all: Summary = { ...emptySummary, seeds: 5_000, situations };
 
   it("is 1 if 5,000 seeds never reached a coverage goal, which the output names", () => {
-    expect(conclusionOf(all, false)).toEqual({ code: 0, lines: [] });
+    expect(determineExit(all, false)).toEqual({ code: 0, lines: [] });
     const lines = [`never reached: ${allSituations[3]}`];
-    expect(conclusionOf({ ...all, situations: others }, false)).toEqual({ code: 1, lines });
-    expect(conclusionOf({ ...all, seeds: 4_999, situations: others }, false).code).toBe(0);
+    expect(determineExit({ ...all, situations: others }, false)).toEqual({ code: 1, lines });
+    expect(determineExit({ ...all, seeds: 4_999, situations: others }, false).code).toBe(0);
   });
 
   it("is 1 after a violation even if the run was interrupted, and 130 without one", () => {
-    expect(conclusionOf({ ...all, findings: [finding] }, true).code).toBe(1);
-    expect(conclusionOf(all, true).code).toBe(130);
+    expect(determineExit({ ...all, findings: [finding] }, true).code).toBe(1);
+    expect(determineExit(all, true).code).toBe(130);
   });
 });
 
@@ -144,14 +151,14 @@ describe("the report of a multi-seed run", () => {
   });
 
   it("indents every line of a violation's details", () => {
-    const text = findingText({ ...finding, detail: "first\nsecond" });
+    const text = formatViolation({ ...finding, detail: "first\nsecond" });
     expect(text).toContain("VIOLATION in seed 4: i (R0)\n  first\n  second\n  replay: ");
   });
 
   it("explains why seeds were not run, and how to resume", () => {
     const summary = { ...emptySummary, findings: [finding, finding] };
     const endingFor = (left: number, isInterrupted: boolean, resume?: string) =>
-      endingText(summary, { left, isInterrupted, resume });
+      formatStopReason(summary, { left, isInterrupted, resume });
     expect(endingFor(0, true)).toEqual([]);
     expect(endingFor(30, false)).toEqual(["stopped after 2 violations; 30 seeds were not run"]);
     expect(endingFor(1, true)).toEqual(["interrupted; 1 seed was not run; --resume FILE keeps what is done"]);
@@ -182,7 +189,7 @@ describe("npm run simulate", () => {
   it("stops after ten violations, and prints the reason", slow, async () => {
     const file = join(folder, "failed.json");
     const summary = { ...emptySummary, seeds: 10, findings: Array.from({ length: 10 }, () => finding) };
-    saveProgress(file, withRange(noProgress, [1, 11], summary));
+    saveProgress(file, addCompletedRange(noProgress, [1, 11], summary));
     const { code, output } = await simulate("--seeds", "40", "--resume", file);
     expect(output).toContain(`no seed is run: ${file} holds 10 violations or more already`);
     expect(output).toContain("stopped after 10 violations; 30 seeds were not run");

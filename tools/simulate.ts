@@ -1,7 +1,7 @@
 import { runCommand } from "./arguments.ts";
 import { readArguments, usage } from "./simulate/arguments.ts";
 import { simulateClients } from "./simulate/clients.ts";
-import { runOne } from "./simulate/one.ts";
+import { runSingleSeed } from "./simulate/one.ts";
 import { runRange } from "./simulate/range.ts";
 
 // `npm run simulate`: simulates whole clusters in virtual time, one per seed, on several threads.
@@ -9,5 +9,5 @@ import { runRange } from "./simulate/range.ts";
 await runCommand("simulate", usage, async (args) => {
   const wanted = readArguments(args);
   if (wanted.clients) return simulateClients(wanted);
-  return wanted.seed === undefined ? runRange(wanted) : runOne(wanted.seed, wanted);
+  return wanted.seed === undefined ? runRange(wanted) : runSingleSeed(wanted.seed, wanted);
 });

@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
 import { objects } from "./kubernetes/objects.ts";
 import { encrypted } from "./kubernetes/tls.ts";
-import { ruleFile } from "./monitoring/alerts.ts";
-import { dashboard } from "./monitoring/dashboard.ts";
+import { buildRuleFile } from "./monitoring/alerts.ts";
+import { buildDashboard } from "./monitoring/dashboard.ts";
 
 const head = "# Generated from deploy/src: npm run -s pnpm -- --filter @quorate/deploy run generate\n";
 
@@ -21,6 +21,6 @@ function renderManifests(): string {
 export const files: ReadonlyMap<string, string> = new Map([
   ["kubernetes/quorate.yaml", renderManifests()],
   ["kubernetes/tls/encrypted.yaml", toYaml([encrypted])],
-  ["monitoring/alerts.yaml", toYaml([ruleFile()])],
-  ["monitoring/dashboard.json", `${JSON.stringify(dashboard(), null, 2)}\n`],
+  ["monitoring/alerts.yaml", toYaml([buildRuleFile()])],
+  ["monitoring/dashboard.json", `${JSON.stringify(buildDashboard(), null, 2)}\n`],
 ]);

@@ -31,7 +31,7 @@ files.splice(
 export const packageDefinition: PackageDefinition = Object.fromEntries(
   Object.entries(loaded).map(([name, definition]) => [
     name,
-    "format" in definition ? definition : strictService(name, definition),
+    "format" in definition ? definition : withStrictDecoding(name, definition),
   ]),
 );
 
@@ -56,7 +56,7 @@ function getDefinition<Definition>(name: string): Definition {
  * The same service with the request decoder that nodes use. The loader's decoder accepts truncated text and invalid
  * UTF-8, and loses its position after a varint of six to nine bytes in a tag, a length, a bool or a 32-bit field.
  */
-function strictService(name: string, service: ServiceDefinition): ServiceDefinition {
+function withStrictDecoding(name: string, service: ServiceDefinition): ServiceDefinition {
   const types = definitionOf(name)?.methods ?? {};
   const methods = Object.entries(service).map(([method, one]) => {
     const requestDeserialize = codecOf(`quorate.v1.${types[method]?.requestType}`).deserialize;

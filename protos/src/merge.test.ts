@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { WireWriter, readRequests, readResponses, services, txnOf, txnRequestOf } from "./codecs.ts";
 
 /** The bytes of one `SessionRequests` whose only request is the concatenation of these requests. */
-function mergedRequest(...parts: readonly object[]): Buffer {
+function encodeMergedRequest(...parts: readonly object[]): Buffer {
   const { requestSerialize } = services.Session.Operate;
   // Each part is short, so its tag and length take two bytes.
   const content = parts.map((part) => Buffer.from(requestSerialize({ requests: [part] })).subarray(2));
@@ -37,12 +37,12 @@ describe.each([
   ],
 ])("a member of a oneof in %s", (_, decode) => {
   it("is merged with its earlier occurrence", () => {
-    const bytes = mergedRequest({ delete: { ifRevision: "r" } }, { delete: { key: "k" } });
+    const bytes = encodeMergedRequest({ delete: { ifRevision: "r" } }, { delete: { key: "k" } });
     expect(decode(bytes)).toMatchObject({ kind: "delete", key: "k", ifRevision: "r" });
   });
 
   it("keeps the repeated fields of its earlier occurrence", () => {
-    const bytes = mergedRequest(
+    const bytes = encodeMergedRequest(
       { txn: { compare: [{ key: "a", absent: {} }] } },
       { txn: { compare: [{ key: "b", absent: {} }], success: [{ get: { key: "c" } }] } },
     );
@@ -50,7 +50,11 @@ describe.each([
   });
 
   it("is reset after another member of the oneof occurs", () => {
-    const bytes = mergedRequest({ delete: { key: "old" } }, { get: { key: "g" } }, { delete: { ifRevision: "r" } });
+    const bytes = encodeMergedRequest(
+      { delete: { key: "old" } },
+      { get: { key: "g" } },
+      { delete: { ifRevision: "r" } },
+    );
     expect(decode(bytes)).toMatchObject({ kind: "delete", key: "", ifRevision: "r" });
   });
 });

@@ -63,7 +63,7 @@ describe("the service definitions", () => {
   });
 
   it("have descriptors that list their imports", () => {
-    const textsOf = (file: Buffer, wanted: number): readonly string[] => {
+    const readStringFields = (file: Buffer, wanted: number): readonly string[] => {
       const texts: string[] = [];
       const reader = new WireReader(file);
       for (let field = reader.next(); field !== 0; field = reader.next()) {
@@ -73,7 +73,7 @@ describe("the service definitions", () => {
       return texts;
     };
     const files = services.KV.Get.requestType.fileDescriptorProtos;
-    const imports = Object.fromEntries(files.map((file) => [textsOf(file, 1)[0], textsOf(file, 3)]));
+    const imports = Object.fromEntries(files.map((file) => [readStringFields(file, 1)[0], readStringFields(file, 3)]));
     expect(imports).toMatchObject({
       "quorate/v1/common.proto": [],
       "quorate/v1/auth.proto": ["quorate/v1/common.proto"],

@@ -27,7 +27,7 @@ const requests = {
   Txn: fc.record({ success: fc.array(fc.record({ put: fc.record({ key: text, value }) })), preview: fc.boolean() }),
 };
 
-function resultOrErrorText(read: () => object): object | string {
+function tryDecode(read: () => object): object | string {
   try {
     return read();
   } catch (error) {
@@ -147,7 +147,7 @@ describe("the schema-driven service definitions", () => {
           expect(own.requestSerialize(sent)).toEqual(bytes);
           for (const { at, byte } of changed) if (bytes.length > 0) bytes[at % bytes.length] = byte;
           const damaged = bytes.subarray(0, bytes.length - missing);
-          const mine = resultOrErrorText(() => own.requestDeserialize(damaged));
+          const mine = tryDecode(() => own.requestDeserialize(damaged));
           if (typeof mine === "string") {
             expect(mine).toMatch(/^DecodeError/);
             expect(damaged).not.toEqual(Buffer.from(theirs.requestSerialize(sent)));

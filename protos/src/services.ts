@@ -8,14 +8,15 @@ type Method<Loaded> = Omit<Loaded, "requestType" | "responseType" | "options">;
 type Service<Loaded> = { readonly [Name in keyof Loaded]: Method<Loaded[Name]> };
 
 /** The service definitions of `quorate.v1`, built from the generated schema without loading a protobuf library. */
-export const services: { readonly [Name in keyof Definitions]: Service<Definitions[Name]> } = mapServices(serviceOf);
+export const services: { readonly [Name in keyof Definitions]: Service<Definitions[Name]> } =
+  mapServices(buildServiceDefinition);
 
 /** Creates a table with one entry for each service. The caller gives the type of the table. */
 export function mapServices<Table>(create: (name: keyof Definitions) => unknown): Table {
   return Object.fromEntries(serviceNames.map((name) => [name, create(name)])) as Table;
 }
 
-function serviceOf(service: string): object {
+function buildServiceDefinition(service: string): object {
   const methods = Object.entries(definitionOf(`quorate.v1.${service}`)?.methods ?? {});
   return Object.fromEntries(
     methods.map(([name, { requestType, responseType, requestStream = false, responseStream = false }]) => {

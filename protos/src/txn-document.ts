@@ -58,10 +58,10 @@ export function txnOutcomes(
   { succeeded, results }: TxnAnswer<TxnStepAnswer>,
 ): readonly TxnOutcome[] {
   const done = succeeded ? success : failure;
-  return results.map((result, index) => outcomeOf(done[index], result));
+  return results.map((result, index) => toTxnOutcome(done[index], result));
 }
 
-function outcomeOf(step: TxnStep | undefined, result: TxnStepAnswer | undefined): TxnOutcome {
+function toTxnOutcome(step: TxnStep | undefined, result: TxnStepAnswer | undefined): TxnOutcome {
   switch (result?.kind) {
     case "get": {
       const { value, revision, version } = result;
@@ -101,7 +101,7 @@ function readStep(where: string, step: unknown, inputText: (input: unknown) => s
     const [key, expiry] = [readString(path, fields, "key"), readExpiry(path, fields)];
     return expiry === undefined ? { kind: name, key, value } : { kind: "expiringPut", key, value, expiry };
   }
-  const { key, machine, id } = readSubject(path, readObject(path, given[name], ["key", "machine", "id"]));
+  const { key, machine, id } = readKeyOrInstance(path, readObject(path, given[name], ["key", "machine", "id"]));
   if (name === "get") return key === "" ? { kind: "readState", machine, id } : { kind: name, key };
   const ifRevision = undefined;
   return key === "" ? { kind: "deleteState", machine, id, ifRevision } : { kind: "delete", key, ifRevision };
@@ -128,7 +128,11 @@ function readComparison(where: string, comparison: unknown): TxnComparison {
   if (name === undefined || more.length > 0) {
     throw new TxnError(`${where} must contain exactly one of "revision", "version", "value" and "absent":true`);
   }
-  return { ...readSubject(where, fields), result: result as TxnRelation, target: readTarget(where, fields, name) };
+  return {
+    ...readKeyOrInstance(where, fields),
+    result: result as TxnRelation,
+    target: readTarget(where, fields, name),
+  };
 }
 
 function readTarget(where: string, fields: Fields, name: string): TxnTarget {
@@ -146,7 +150,7 @@ function readTarget(where: string, fields: Fields, name: string): TxnTarget {
 }
 
 /** Reads a key, or a machine and instance ID. The unused properties are empty. */
-function readSubject(where: string, fields: Fields): Pick<TxnComparison, "key" | "machine" | "id"> {
+function readKeyOrInstance(where: string, fields: Fields): Pick<TxnComparison, "key" | "machine" | "id"> {
   const isKey = fields["key"] !== undefined;
   if (isKey === (fields["machine"] !== undefined || fields["id"] !== undefined)) {
     throw new TxnError(`${where} must contain either "key", or "machine" and "id"`);

@@ -51,7 +51,7 @@ export class Audit {
   #example = "";
 
   constructor(entries: readonly BackupEntry[]) {
-    for (const entry of entries) this.#read(entry);
+    for (const entry of entries) this.#addEntry(entry);
     const archived = [
       ...[...this.articles.values()].flatMap(({ orders }) =>
         Object.entries(orders).map(([id, customer]) => [id, customer.archived] as const),
@@ -92,10 +92,10 @@ export class Audit {
     return this.#findings;
   }
 
-  #read({ key, value, tag }: BackupEntry): void {
+  #addEntry({ key, value, tag }: BackupEntry): void {
     const [space, machine, id = "", failure = ""] = key.split("/");
-    const addRejectable = () => this.#rejectable.set(id, (this.#rejectable.get(id) ?? 0) + 1);
-    if (space === "failure" && !failure.startsWith("effect")) addRejectable();
+    const countReviewOrReminder = () => this.#rejectable.set(id, (this.#rejectable.get(id) ?? 0) + 1);
+    if (space === "failure" && !failure.startsWith("effect")) countReviewOrReminder();
     if (space === "failure") this.pending.failures++;
     if (space !== "machine" || (machine !== "article" && machine !== "order")) return;
     const text = new TextDecoder().decode(value);
@@ -106,11 +106,11 @@ export class Audit {
     this.#example = `${key} ${tag.slice(0, 1_000)}`;
     const { alarms = {}, effects = [], outbox = [] } = JSON.parse(tag) as StoredTag;
     this.pending.alarms += Object.keys(alarms).length;
-    if ("remind" in alarms) addRejectable();
+    if ("remind" in alarms) countReviewOrReminder();
     this.pending.effects += effects.length;
     this.pending.messages += outbox.length;
     for (const { id: to, transition, input } of outbox) {
-      if (transition === "review") addRejectable();
+      if (transition === "review") countReviewOrReminder();
       if (transition === "review" || transition === "mailed" || transition === "proceed") continue;
       const pair = `${id} ${to}`;
       this.#inFlight.set(pair, [...this.#inFlightMessages(pair), { ...(JSON.parse(input) as Numbered), transition }]);

@@ -201,12 +201,12 @@ function settleOrder(state: Order, id: string, status: Order["status"]) {
   return { state: { ...state, status, held: 0 }, send, effects: { mail, charge: null } };
 }
 
-function withResult(state: Order, { effect }: InstanceContext, returned: string | null): Order {
+function recordEffectResult(state: Order, { effect }: InstanceContext, returned: string | null): Order {
   state.results.push({ name: effect?.name ?? "", id: effect?.id ?? "", returned });
   return state;
 }
 
-function withReceived(state: Order, { number, count }: Numbered): Order {
+function receiveUnits(state: Order, { number, count }: Numbered): Order {
   return { ...state, held: state.held + count, received: [...state.received, number] };
 }
 
@@ -249,11 +249,11 @@ export const order = defineMachine({
         state: state.isAllowed ? { ...state, reminders: state.reminders + 1 } : reject("NOT_ALLOWED"),
       }),
     },
-    quote: { internal: true, input: numbered, apply: (state, input) => ({ state: withReceived(state, input) }) },
+    quote: { internal: true, input: numbered, apply: (state, input) => ({ state: receiveUnits(state, input) }) },
     soldOut: {
       internal: true,
       input: numbered,
-      apply: (state, input, { id }) => settleOrder(withReceived(state, input), id, "soldOut"),
+      apply: (state, input, { id }) => settleOrder(receiveUnits(state, input), id, "soldOut"),
     },
     reserved: {
       internal: true,
@@ -261,7 +261,7 @@ export const order = defineMachine({
       apply(state, input) {
         const { fate } = placementOf(state);
         return {
-          state: { ...withReceived(state, input), status: "reserved" },
+          state: { ...receiveUnits(state, input), status: "reserved" },
           effects: { charge: { type: "charge", input: { fate }, onDone: "paid", onError: "declined", ...policy } },
           alarms: { expire: fate === "expired" || fate === "late" ? { afterMs: 150, transition: "expire" } : null },
         };
@@ -271,7 +271,7 @@ export const order = defineMachine({
       internal: true,
       input: receipt,
       apply: (state, { effectId }, context) => ({
-        ...settleOrder(withResult(state, context, effectId), context.id, "paid"),
+        ...settleOrder(recordEffectResult(state, context, effectId), context.id, "paid"),
         alarms: { expire: null },
       }),
     },
@@ -279,7 +279,7 @@ export const order = defineMachine({
       internal: true,
       input: effectError,
       apply: (state, _, context) => ({
-        ...settleOrder(withResult(state, context, null), context.id, "declined"),
+        ...settleOrder(recordEffectResult(state, context, null), context.id, "declined"),
         alarms: { expire: null },
       }),
     },
@@ -290,7 +290,7 @@ export const order = defineMachine({
       apply(old, { effectId }, context) {
         const { sku, fate, isDeleted } = placementOf(old);
         if (fate === "held" && !old.isAllowed) reject("NOT_ALLOWED");
-        const state = { ...withResult(old, context, effectId), isClosed: true };
+        const state = { ...recordEffectResult(old, context, effectId), isClosed: true };
         if (!isDeleted) return { state };
         const input = { from: context.id, number: ++state.sent, count: 0, order: state };
         return { delete: true, send: [message(article, sku, "archive", input)] };

@@ -49,7 +49,7 @@ it.each([
         const where = `${href}, step ${step}`;
         expect(step, where).toBeLessThan(STEPS_MAX);
         // The diagram is resized one frame after its container.
-        await expectEventually(async () => [where, await layoutProblems(page, diagramMin)]).toEqual([where, []]);
+        await expectEventually(async () => [where, await findLayoutProblems(page, diagramMin)]).toEqual([where, []]);
         if (await isGoalReached(page)) break;
         await press(page, "Lesson", "Finish step");
         await waitForSearchEnd(page);
@@ -145,7 +145,7 @@ function isUncovered(element: Element): boolean {
   return found !== null && (element.contains(found) || found.contains(element));
 }
 
-async function layoutProblems(page: Page, diagramMin: number): Promise<readonly string[]> {
+async function findLayoutProblems(page: Page, diagramMin: number): Promise<readonly string[]> {
   const { diagram, code, controls } = await measureLayout(page);
   const { problems, extraControls } = await page.evaluate((playbackControls) => {
     const queryAll = (selector: string) => [...document.querySelectorAll(selector)];

@@ -29,11 +29,11 @@ beforeAll(async () => {
   anonymous.close();
   admin = connect({ endpoints: [info.grpcUrl], tls: cluster.tls, token, timeoutMs: WITHIN_MS });
   await admin.auth.change({ enabled: true });
-  const join = (name: string, ...flags: readonly string[]) =>
+  const joinCluster = (name: string, ...flags: readonly string[]) =>
     cluster.start(name, ["--join", info.grpcUrl, ...flags], { env: { QUORATE_TOKEN: token } });
-  await join("n2", "--zone", "b", ...machines);
-  await join("w1", "--zone", "c", "--role", "witness");
-  await join("s1", "--zone", "b", "--role", "standby", ...machines);
+  await joinCluster("n2", "--zone", "b", ...machines);
+  await joinCluster("w1", "--zone", "c", "--role", "witness");
+  await joinCluster("s1", "--zone", "b", "--role", "standby", ...machines);
   await admin.autopilot.set({ replaceAfterMs: 3_600_000 });
 }, options.timeout);
 afterAll(async () => {
@@ -48,7 +48,7 @@ it(
   "doctor finds no problem with a witness or a standby, even if given only the standby's endpoint",
   options,
   async () => {
-    await expectEventually(() => doctorProblems("s1"), WITHIN_MS).toEqual([]);
+    await expectEventually(() => findDoctorProblems("s1"), WITHIN_MS).toEqual([]);
     await expectEventually(() => runDoctor("w1"), WITHIN_MS).toEqual(
       expect.arrayContaining([
         "ok cluster spare: 3 of 3 members responded; a quorum is 2, so the cluster tolerates 1 more failure",
@@ -98,7 +98,9 @@ it("the Live page reports a failover and the replacement of the suspended voter"
   await expectEventually(() => page.getByRole("status").allInnerTexts(), WITHIN_MS).toContainEqual(
     expect.stringContaining("Do not stop n1."),
   );
-  expect(await doctorProblems("n1")).toContainEqual(expect.stringMatching(/^must cluster suspended: n2 is suspended/));
+  expect(await findDoctorProblems("n1")).toContainEqual(
+    expect.stringMatching(/^must cluster suspended: n2 is suspended/),
+  );
   const metrics = await fetchMetrics(page);
   expect(metrics).toContain("quorate_cluster_suspended_voters 1");
   expect(metrics).toContain("quorate_cluster_failures_tolerated 0");
@@ -112,7 +114,7 @@ it("the Live page reports a failover and the replacement of the suspended voter"
   await expectEventually(() => fetchMetrics(page), WITHIN_MS).toContain(
     'quorate_autopilot_changes_total{cause="dead",outcome="done"} 1',
   );
-  await expectEventually(() => doctorProblems("n1"), WITHIN_MS).toEqual([
+  await expectEventually(() => findDoctorProblems("n1"), WITHIN_MS).toEqual([
     expect.stringContaining("autopilot is paused"),
     expect.stringContaining("autopilot has no standby"),
   ]);
@@ -152,7 +154,7 @@ async function runDoctor(name: string): Promise<readonly string[]> {
 }
 
 /** Doctor's findings that are not `ok`, except those about the test machine and its shared CA. */
-async function doctorProblems(name: string): Promise<readonly string[]> {
+async function findDoctorProblems(name: string): Promise<readonly string[]> {
   return (await runDoctor(name)).filter(
     (line) => !/^ok |^\w+ \w+ (disk|space|files|memory|clocks|peer access):/.test(line),
   );

@@ -30,10 +30,10 @@ it("the Live page shows a restarted member as catching up until it is up to date
   await expectEventually(() => dataStatusOf(page, "n3")).toBe("unknown");
 
   const others = cluster.running();
-  const resume = (): void => others.forEach((other) => other.resume());
+  const resumePeers = (): void => others.forEach((other) => other.resume());
   for (const other of others) other.pause();
   // Resume the paused nodes even if this test fails, because later tests share the cluster.
-  onTestFinished(resume);
+  onTestFinished(resumePeers);
   // n3 cannot catch up while its peers are paused.
   const returned = cluster.start("n3", n3Flags);
   const isServed = () =>
@@ -44,7 +44,7 @@ it("the Live page shows a restarted member as catching up until it is up to date
   await expectEventually(isServed, 60_000).toBe(true);
   const own = await browserFixture.open(`${n3Url}/ui/#live`);
   await expectEventually(() => dataStatusOf(own, "n3")).toBe("catching up");
-  resume();
+  resumePeers();
   await returned;
   for (const each of [own, page]) await expectEventually(() => dataStatusOf(each, "n3")).toBe("up to date");
 });

@@ -23,7 +23,7 @@ try {
   const bytes = (await files()).reduce((sum, { gzippedBytes }) => sum + gzippedBytes, 0);
   console.log(`first load: ${bytes} bytes, gzipped`);
   console.log(`steps per second at 60 / s: ${(await measureStepsPerSecond(page)).toFixed(1)}`);
-  for (const example of examples) console.log(`${example}: ${await search(page, example)}`);
+  for (const example of examples) console.log(`${example}: ${await timeSearch(page, example)}`);
 } finally {
   await Promise.all([browser.close(), site.close()]);
 }
@@ -49,7 +49,7 @@ async function currentStep(page: Page): Promise<number> {
 }
 
 /** Searches an example for a violation. Returns the elapsed time and the page's verdict. */
-async function search(page: Page, example: string): Promise<string> {
+async function timeSearch(page: Page, example: string): Promise<string> {
   await dropdown(page, "Example").selectOption(example);
   await press(page, "Verdict", "Find a violation");
   const startedAt = performance.now();

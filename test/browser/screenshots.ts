@@ -54,23 +54,23 @@ async function captureView(name: string, url: string, act: (page: Page) => Promi
     const page = await context.newPage();
     await page.goto(url);
     await act(page);
-    await save(page, `${name}-desktop`);
+    await saveScreenshots(page, `${name}-desktop`);
     if (name === "code" || name === "lesson") {
       await page.emulateMedia({ colorScheme: "dark" });
-      await save(page, `${name}-desktop-dark`);
+      await saveScreenshots(page, `${name}-desktop-dark`);
       await page.emulateMedia({ colorScheme: "light" });
     }
     await page.setViewportSize(phone);
     if (name === "instances") await scrollToInstances(page);
     else await page.evaluate("scrollTo(0, 0)");
     if (tab !== undefined) await page.getByRole("tab", { name: tab, exact: true }).click();
-    await save(page, `${name}-phone`);
+    await saveScreenshots(page, `${name}-phone`);
   } finally {
     await context.close();
   }
 }
 
-async function save(page: Page, name: string): Promise<void> {
+async function saveScreenshots(page: Page, name: string): Promise<void> {
   // The layout reflects a new size or color scheme after two frames.
   await page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
   const png = await page.screenshot({ animations: "disabled", caret: "hide" });

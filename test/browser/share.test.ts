@@ -26,8 +26,8 @@ it("a shared link restores a run with edited code, crashes and two branches in a
     "custom code",
   );
   await dropdown(page, "Acceptors").selectOption("4");
-  await makeRun(page);
-  const url = await share(page);
+  await createBranchedRun(page);
+  const url = await copyShareLink(page);
 
   const other = await browserFixture.open(url, tall);
   await expectEventually(() => editorText(other, "Machine")).toContain("// Two are enough.");
@@ -51,7 +51,7 @@ it("Share copies the URL in the address bar, and a reload restores the run or le
   const page = await browserFixture.visit("#code", { permissions: ["clipboard-read", "clipboard-write"] });
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
-  const url = await share(page);
+  const url = await copyShareLink(page);
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(url);
   const before = await panelTexts(page, allPanels);
   await page.reload();
@@ -67,7 +67,7 @@ it("the page reports a truncated, mistyped or invalid link and stays usable", as
   const page = await browserFixture.visit();
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
-  const [site = "", link = ""] = (await share(page)).split("#r=");
+  const [site = "", link = ""] = (await copyShareLink(page)).split("#r=");
   const mistyped = `${link.slice(0, 40)}${link[40] === "A" ? "B" : "A"}${link.slice(41)}`;
   for (const damaged of [link.slice(0, -12), mistyped, "nonsense"]) {
     const other = await browserFixture.open(`${site}#r=${damaged}`);
@@ -81,7 +81,7 @@ it("the page reports a truncated, mistyped or invalid link and stays usable", as
 });
 
 /** Creates a run with a dropped message, a duplicate, crashes of a proposer and an acceptor, and two branches. */
-async function makeRun(page: Page): Promise<void> {
+async function createBranchedRun(page: Page): Promise<void> {
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
   await deliverRoundTrips(page, "prepare 100", "Lee", "A0", "A3");
@@ -102,7 +102,7 @@ async function makeRun(page: Page): Promise<void> {
 }
 
 /** Presses Share and returns the page's URL, which is also the copied link. */
-async function share(page: Page): Promise<string> {
+async function copyShareLink(page: Page): Promise<string> {
   await page.getByRole("button", { name: "Share", exact: true }).click();
   await expectEventually(() => page.url()).toContain("#r=");
   await expectEventually(() => page.getByRole("status").allInnerTexts()).toContainEqual(expect.stringMatching(/link/i));

@@ -30,7 +30,7 @@ const RETRY_TIMEOUT_MS = 120_000;
  * Creates and deletes `keys` keys while nodes are killed, then waits until no store has any trace of them. Resolves
  * with the violations.
  */
-export async function runDeletedKeys({ keys, echo }: DeletedKeysOptions): Promise<readonly string[]> {
+export async function runDeletedKeysTest({ keys, echo }: DeletedKeysOptions): Promise<readonly string[]> {
   const cluster = await startCluster({ names: NODES, flags: ["--request-timeout", "2s"] });
   try {
     const client = connect({ endpoints: cluster.endpoints() });

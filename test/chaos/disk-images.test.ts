@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Images, createCrashImages } from "./images/image.ts";
-import { damageNodes } from "./images/node.ts";
+import { testDamagedNodes } from "./images/node.ts";
 import { Results } from "./images/results.ts";
-import { damageStores } from "./images/store.ts";
+import { testDamagedStores } from "./images/store.ts";
 import { truncateLogTail } from "./images/tail.ts";
 import { readSeed, createSeededRandom } from "./random.ts";
 
@@ -24,14 +24,14 @@ afterAll(async () => {
 describe(`a data directory that is corrupted after a crash (SEED=${seed})`, () => {
   it("either fails to open or has exactly its original contents, for every kind of file and damage", async () => {
     const results = new Results();
-    const problems = await damageStores(images, "n1", CASES_OF_KIND, random.fork(), results);
+    const problems = await testDamagedStores(images, "n1", CASES_OF_KIND, random.fork(), results);
     console.log(`${results.total} damaged stores:\n${results.formatTable()}`);
     expect(problems).toEqual([]);
   });
 
   it("is either rejected by its node with a reason, or serves correct reads", async () => {
     const results = new Results();
-    const problems = await damageNodes(images, NODES, random.fork(), results);
+    const problems = await testDamagedNodes(images, NODES, random.fork(), results);
     console.log(`${results.total} damaged nodes:\n${results.formatTable()}`);
     expect(problems).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { createCrashImages } from "./images/image.ts";
-import { damageNodes } from "./images/node.ts";
+import { testDamagedNodes } from "./images/node.ts";
 import { Results } from "./images/results.ts";
-import { damageStores } from "./images/store.ts";
+import { testDamagedStores } from "./images/store.ts";
 import { truncateLogTail } from "./images/tail.ts";
 import { createSeededRandom } from "./random.ts";
 
@@ -18,7 +18,7 @@ export interface DiskImagesOptions {
 }
 
 /** Corrupts many data directories, prints a table of the outcomes, and resolves with the violations. */
-export async function runDiskImages(options: DiskImagesOptions): Promise<readonly string[]> {
+export async function runCorruptionTest(options: DiskImagesOptions): Promise<readonly string[]> {
   const { seed, rounds, each, nodes, echo } = options;
   const random = createSeededRandom(seed);
   const problems: string[] = [];
@@ -27,9 +27,9 @@ export async function runDiskImages(options: DiskImagesOptions): Promise<readonl
     const images = await createCrashImages(random.fork());
     try {
       for (const name of images.directories.keys()) {
-        problems.push(...(await damageStores(images, name, each, random.fork(), stores)));
+        problems.push(...(await testDamagedStores(images, name, each, random.fork(), stores)));
       }
-      problems.push(...(await damageNodes(images, nodes, random.fork(), processes)));
+      problems.push(...(await testDamagedNodes(images, nodes, random.fork(), processes)));
       for (const lost of ["many", "few", "late"] as const) {
         const { caught, stale, why } = await truncateLogTail(images, round, lost).catch((error: unknown) => ({
           caught: false,

@@ -15,7 +15,7 @@ export async function saveEvidence(evidence: Evidence): Promise<string> {
     await slot.kill();
   }
   await writeFile(join(directory, "violations.txt"), `seed ${options.seed}\n${violations.join("\n")}\n`);
-  await writeFile(join(directory, "schedule.txt"), `${tally.schedule().join("\n")}\n`);
+  await writeFile(join(directory, "schedule.txt"), `${tally.formatSchedule().join("\n")}\n`);
   for (const { key, verdict } of findings) {
     const file = join(directory, key.replaceAll("/", "-"));
     const operations: readonly Operation[] = key.startsWith("count/")

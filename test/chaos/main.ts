@@ -1,8 +1,8 @@
-import { runDeletedKeys } from "./deleted-keys.ts";
-import { runDiskImages } from "./disk-images.ts";
+import { runDeletedKeysTest } from "./deleted-keys.ts";
+import { runCorruptionTest } from "./disk-images.ts";
 import { saveEvidence } from "./evidence.ts";
 import { readOptions, usage, UsageError } from "./options.ts";
-import { runOrders } from "./orders.ts";
+import { runOrdersTest } from "./orders.ts";
 import { formatReport } from "./report.ts";
 import { runChaos } from "./run.ts";
 
@@ -22,14 +22,14 @@ async function main(): Promise<number> {
     }
     case "disk-images": {
       console.log(`seed ${seed}, damaged disks`);
-      const problems = await runDiskImages({ seed, rounds: 3, each: 40, nodes: 24, echo: console.log });
+      const problems = await runCorruptionTest({ seed, rounds: 3, each: 40, nodes: 24, echo: console.log });
       for (const problem of problems) console.log(`violation: ${problem}`);
       console.log(`seed ${seed}: ${problems.length} violations`);
       return problems.length === 0 ? 0 : 1;
     }
     case "orders": {
       console.log(`seed ${seed}, ${what.orders} orders`);
-      const reports = Object.entries(await runOrders({ ...what, seed, echo }));
+      const reports = Object.entries(await runOrdersTest({ ...what, seed, echo }));
       for (const [cluster, { violations, orders }] of reports) {
         for (const violation of violations) console.log(`violation: ${violation}`);
         console.log(`${cluster} cluster: ${orders} orders, ${violations.length} violations`);
@@ -38,7 +38,7 @@ async function main(): Promise<number> {
     }
     case "deleted-keys": {
       console.log(`seed ${seed}, ${what.keys} deleted keys`);
-      const problems = await runDeletedKeys({ keys: what.keys, echo: console.log });
+      const problems = await runDeletedKeysTest({ keys: what.keys, echo: console.log });
       for (const problem of problems) console.log(`violation: ${problem}`);
       console.log(`${what.keys} deleted keys: ${problems.length} violations`);
       return problems.length === 0 ? 0 : 1;

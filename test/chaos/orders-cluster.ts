@@ -107,7 +107,7 @@ export class ShopCluster {
   }
 
   /** Returns every effect attempt that a worker has started. */
-  runs(): readonly EffectRun[] {
+  effectAttempts(): readonly EffectRun[] {
     const lines = readFileSync(this.#runsFile, "utf8").split("\n").slice(0, -1);
     return lines.map((line) => JSON.parse(line) as EffectRun);
   }

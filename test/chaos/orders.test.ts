@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runOrders } from "./orders.ts";
+import { runOrdersTest } from "./orders.ts";
 import { readSeed } from "./random.ts";
 
 const seed = readSeed(process.env["SEED"]);
@@ -12,7 +12,7 @@ it.each([
   `the shop applies each message and effect result once under faults and after a restore, $how (SEED=${seed})`,
   { timeout: 600_000 },
   async ({ orders, isSecure }) => {
-    const { original, restored } = await runOrders({ orders, seed, isSecure, echo: console.log });
+    const { original, restored } = await runOrdersTest({ orders, seed, isSecure, echo: console.log });
     expect(original).toMatchObject({ violations: [], orders });
     expect(restored.violations).toEqual([]);
     expect(restored.orders).toBeGreaterThanOrEqual(orders / 2);

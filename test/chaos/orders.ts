@@ -49,7 +49,7 @@ interface Backup {
  * Places orders while nodes and workers are killed and voters are replaced. Then restores a backup that was taken
  * halfway, and lets the new cluster finish the pending work under the same faults. Both are audited.
  */
-export async function runOrders(options: OrdersOptions): Promise<Record<"original" | "restored", ShopReport>> {
+export async function runOrdersTest(options: OrdersOptions): Promise<Record<"original" | "restored", ShopReport>> {
   const random = createSeededRandom(options.seed);
   const first = await ShopCluster.create(random.fork(), options.isSecure);
   const second = await ShopCluster.create(random.fork(), options.isSecure);
@@ -58,15 +58,15 @@ export async function runOrders(options: OrdersOptions): Promise<Record<"origina
     await first.start();
     const shop = new Shop(first, [], (line) => options.echo(`original: ${line}`));
     const backup = await shop.placeAll(options.orders, random);
-    const original = await shop.finish(true);
+    const original = await shop.drainAndAudit(true);
     await first.stop();
 
     current = second;
     await second.start({ file: backup.file, token: first.token });
     const copy = new Shop(second, backup.placed, (line) => options.echo(`restored: ${line}`));
     await Promise.all([second.killNode().then(() => second.replaceVoter()), second.killWorker()]);
-    await copy.release(backup.waiting);
-    return { original, restored: await copy.finish(false) };
+    await copy.releaseWaiting(backup.waiting);
+    return { original, restored: await copy.drainAndAudit(false) };
   } catch (error) {
     options.echo(current.logs());
     throw error;
@@ -116,7 +116,7 @@ class Shop {
         if (isHalfway) backup = await this.#backUp(client, waiting);
         else await Promise.all([batch % 4 === 1 ? cluster.replaceVoter() : cluster.killNode(), cluster.killWorker()]);
       };
-      await Promise.all([placing, injectFault(), this.#retry(client)]);
+      await Promise.all([placing, injectFault(), this.#retryAllFailures(client)]);
       const audit = await this.#audit(client, false);
       this.#echo(`${to} orders placed; pending ${JSON.stringify(audit.pending)}`);
       client.close();
@@ -125,19 +125,19 @@ class Shop {
   }
 
   /** Counts the pending work of the waiting orders, and then lets them proceed. */
-  async release(waiting: readonly string[]): Promise<void> {
+  async releaseWaiting(waiting: readonly string[]): Promise<void> {
     const client = this.#cluster.client();
     const { pending } = await this.#audit(client, false);
     for (const kind of workKinds) this.#counts[`pending ${kind}s`] = pending[`${kind}s`];
-    await this.#allow(client, waiting);
+    await this.#allowOrders(client, waiting);
     client.close();
   }
 
   /** Retries failures until no work is left. `knowsRuns` is false if some results came from another cluster's workers. */
-  async finish(knowsRuns: boolean): Promise<ShopReport> {
+  async drainAndAudit(knowsRuns: boolean): Promise<ShopReport> {
     const client = this.#cluster.client();
     for (let [mostClosed, progressAt] = [-1, 0]; ; await sleep(1_000)) {
-      await this.#retry(client);
+      await this.#retryAllFailures(client);
       const audit = await this.#audit(client, knowsRuns);
       const left = audit.describePendingWork();
       const closed = [...audit.orders.values()].filter(({ isClosed }) => isClosed).length;
@@ -147,8 +147,8 @@ class Shop {
         this.#echo(`${closed} orders closed; pending ${JSON.stringify(audit.pending)}`);
         continue;
       }
-      for (const { status } of audit.orders.values()) this.#count(status);
-      const runs = this.#cluster.runs();
+      for (const { status } of audit.orders.values()) this.#countEvent(status);
+      const runs = this.#cluster.effectAttempts();
       const effects = { effects: new Set(runs.map(({ effectId }) => effectId)).size, attempts: runs.length };
       const counts = { ...this.#cluster.counts, ...effects, ...this.#counts };
       this.#echo(`${closed} orders closed; ${JSON.stringify(counts)}`);
@@ -169,20 +169,20 @@ class Shop {
     );
     const placed = [...this.#placed];
     const file = await this.#cluster.saveBackup();
-    await this.#allow(client, waiting);
+    await this.#allowOrders(client, waiting);
     return { file, placed, waiting };
   }
 
-  async #allow(client: Client, ids: readonly string[]): Promise<void> {
+  async #allowOrders(client: Client, ids: readonly string[]): Promise<void> {
     for (const id of ids) {
       await eventually(`the release of ${id}`, stallMs, () => client.machine(order, id).execute("allow"));
     }
   }
 
-  async #retry(client: Client): Promise<void> {
+  async #retryAllFailures(client: Client): Promise<void> {
     await retryFailures(client, {
       onAttempt: ({ kind, failureId }) => {
-        if (!this.#retried.has(failureId)) this.#count(`retried ${kind}s`);
+        if (!this.#retried.has(failureId)) this.#countEvent(`retried ${kind}s`);
         this.#retried.add(failureId);
       },
       onUnexpected: (problem) => this.#violations.add(problem),
@@ -195,12 +195,12 @@ class Shop {
   async #audit(client: Client, knowsRuns: boolean): Promise<Audit> {
     this.#cluster.checkAlive();
     const audit = new Audit(await eventually("a snapshot", stallMs, () => readSnapshot(client)));
-    const observed = { placed: this.#placed, ...(knowsRuns ? { runs: this.#cluster.runs() } : {}) };
+    const observed = { placed: this.#placed, ...(knowsRuns ? { runs: this.#cluster.effectAttempts() } : {}) };
     for (const { invariant, detail } of audit.findings(observed)) this.#violations.add(`${invariant}: ${detail}`);
     return audit;
   }
 
-  #count(event: string): void {
+  #countEvent(event: string): void {
     this.#counts[event] = (this.#counts[event] ?? 0) + 1;
   }
 }

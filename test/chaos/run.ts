@@ -72,9 +72,9 @@ export async function runChaos(
   const random = createSeededRandom(options.seed);
   const tally = new FaultLog(options.echo);
   const { witness = false, autopilot = false } = options;
-  const note = (what: string): void => tally.record(what);
+  const recordEvent = (what: string): void => tally.record(what);
   const machines = witness || autopilot ? [reminderFile] : [];
-  const fleet = await Fleet.create({ slots: SLOTS, random: random.fork(), note, machines });
+  const fleet = await Fleet.create({ slots: SLOTS, random: random.fork(), note: recordEvent, machines });
   try {
     const stop = new AbortController();
     const administration = { fleet, random: random.fork(), tally, stop: stop.signal, witness };
@@ -103,7 +103,7 @@ export async function runChaos(
     await recoverAndVerify(work, run);
     failures.findings.push(...(await load.checkAll()));
     const violations = [
-      ...failures.describe(fleet, load),
+      ...failures.describeViolations(fleet, load),
       ...bank.problems,
       ...(services?.problems ?? []),
       ...tally.injectorBugs,
@@ -137,7 +137,7 @@ class Failures {
     return this.findings.length + this.others.length > 0;
   }
 
-  *describe(fleet: Fleet, load: Load): Iterable<string> {
+  *describeViolations(fleet: Fleet, load: Load): Iterable<string> {
     for (const { key, verdict } of this.findings) yield `the history of ${key}: ${verdict.kind}`;
     for (const { node, end } of fleet.unexpectedExits) yield `${node} ended by itself with ${end}`;
     yield* load.revisions.problems;

@@ -3,7 +3,7 @@ import type { Cluster } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { expect, it } from "vitest";
 import { eventually, withCluster } from "./support/cluster-fixture.ts";
-import { rawNode } from "./support/raw.ts";
+import { connectRawNode } from "./support/raw.ts";
 
 const FOLLOWED_MS = 40_000;
 const names = ["n1", "n2", "n3"];
@@ -21,7 +21,7 @@ async function restartOnNewPorts(
 }
 
 async function urlsKnownTo(url: string): Promise<readonly string[]> {
-  const node = rawNode(url);
+  const node = connectRawNode(url);
   const response = await node.call(services.Cluster.MemberList, {});
   node.close();
   return response.kind === "answered" ? response.response.members.map(({ peerUrl }) => peerUrl) : [];

@@ -5,7 +5,7 @@ import { services } from "@quorate/protos";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { quorate } from "./support/cli.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
-import { type RawResult, type RawNode, rawNode, fetchView } from "./support/raw.ts";
+import { type RawResult, type RawNode, connectRawNode, fetchView } from "./support/raw.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const machines = fileURLToPath(new URL("./support/fragile.ts", import.meta.url));
@@ -30,7 +30,7 @@ beforeAll(async () => {
     startCluster({ names: ["alone"], flags }),
   ]);
   ({ grpcUrl, httpUrl } = cluster.node("n1").info);
-  n1 = rawNode(grpcUrl);
+  n1 = connectRawNode(grpcUrl);
   pids = cluster.running().map(({ pid }) => pid);
   for (const [key, value] of acknowledged) await n1.call(services.KV.Put, { key, value: Buffer.from(value) });
   expect((await execute({ by: 1 })).kind).toBe("answered");
@@ -259,7 +259,7 @@ describe("requests that the cluster rejects", () => {
   });
 
   it("removing the last member fails with LAST_MEMBER", async () => {
-    const alone = rawNode(other.node("alone").info.grpcUrl);
+    const alone = connectRawNode(other.node("alone").info.grpcUrl);
     const response = await alone.stream(services.Cluster.MemberRemove, { name: "alone" }, () => undefined);
     alone.close();
     expect(response).toEqual(grpcRejection("FAILED_PRECONDITION", "LAST_MEMBER"));

@@ -86,7 +86,7 @@ async function cancelRepeatedly(
   expect(cancelled).toBeGreaterThanOrEqual(times);
 }
 
-async function expectBaseline(): Promise<void> {
+async function expectNoLeaks(): Promise<void> {
   await expectIdle(cluster, names);
   // Allow a few extra descriptors for LevelDB's tables and this test's metrics connections.
   const countExtraFiles = async () =>
@@ -160,7 +160,7 @@ async function cancelLockWaiters(lock: string, wait: (call: Call) => Promise<unk
   await expect.poll(fetchLockState, { timeout: 8_000 }).toMatchObject({ fence: holder.fence, waiting: 0 });
   await holder.release();
   await (await clientOf("n3").lock(lock, { timeoutMs: 5_000 })).release();
-  await expectBaseline();
+  await expectNoLeaks();
 }
 
 /** Like {@link cancelRepeatedly}, while a key is written continuously so that watches have events to send. */
@@ -179,7 +179,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
     await cancelUnderWrites({ withinMs: 400, concurrency: 3 }, (call) =>
       cancelStream(call, async (client, signal) => (await client.backup({ signal })).entries),
     );
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   it("frees the resources of a backup while there is no quorum", async () => {
@@ -190,7 +190,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
     } finally {
       for (const name of ["n2", "n3"]) cluster.node(name).resume();
     }
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   it("frees the resources of a backup save that is stopped by SIGINT or SIGKILL while it writes", async () => {
@@ -205,7 +205,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
       child.kill(random.pick(["SIGINT", "SIGKILL"] as const));
       await exited;
     }
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   it("frees the resources of a list", async () => {
@@ -213,14 +213,14 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
       const snapshot = call.random.chance(0.3);
       return cancelStream(call, (client, signal) => client.list({ prefix: "key/", snapshot, signal }));
     });
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   it("frees the resources of a list over REST", async () => {
     await cancelRepeatedly({ withinMs: 50 }, (call) =>
       cancelRestRequest(call, `/v1/kv?prefix=key/&snapshot=${call.random.chance(0.3)}`),
     );
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   it("frees the resources of a watch", async () => {
@@ -228,14 +228,14 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
       const prefix = call.random.pick(["key/", "key/0", `key/${call.random.below(100)}`]);
       return cancelStream(call, (client, signal) => client.watch({ prefix }, { signal }));
     });
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   it("frees the resources of a watch over REST", async () => {
     await cancelUnderWrites({ withinMs: 300 }, (call) =>
       cancelRestRequest(call, `/v1/watch?prefix=key/${call.random.pick(["", "0", `${call.random.below(100)}`])}`),
     );
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   it("removes a lock waiter from the queue", async () => {
@@ -255,7 +255,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
       await lock.release();
     });
     await (await clientOf("n3").lock("passed", { timeoutMs: 8_000 })).release();
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   it("removes a candidate from an election's queue", async () => {
@@ -268,7 +268,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
     await cancelRepeatedly({ withinMs: 200 }, ({ client, signal }) =>
       drain(client.election("none").observe({ signal })),
     );
-    await expectBaseline();
+    await expectNoLeaks();
   });
 
   // A change that has started continues without its caller, so later ones may be rejected.
@@ -303,6 +303,6 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
     expect(newcomers.filter((node) => !node.running())).toEqual([]);
     await clientOf("n1").reconfigure(names.map((name) => ({ name, peerUrl: cluster.node(name).info.grpcUrl })));
     await Promise.all(newcomers.map((node) => node.stop()));
-    await expectBaseline();
+    await expectNoLeaks();
   });
 });

@@ -6,7 +6,7 @@ import { connect } from "@quorate/client";
 import { type Cluster, machineFiles, startCluster } from "@quorate/demo";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "./support/cluster-fixture.ts";
-import { rawNode } from "./support/raw.ts";
+import { connectRawNode } from "./support/raw.ts";
 
 const READY_MS = 20_000;
 
@@ -129,10 +129,10 @@ describe("/v1/machines/{machine}/{id}", () => {
   it("executes a transition and shows the state", async () => {
     const url = "/v1/machines/icbm/rest";
     const json = { "content-type": "application/json" };
-    const sign = (general: string) => JSON.stringify({ transition: "sign", input: { general } });
-    const lee = await sendRequest("POST", `${url}/execute`, { body: sign("Lee"), headers: json });
+    const signRequestBody = (general: string) => JSON.stringify({ transition: "sign", input: { general } });
+    const lee = await sendRequest("POST", `${url}/execute`, { body: signRequestBody("Lee"), headers: json });
     expect(await lee.json()).toEqual({ output: { launched: false }, revision: expect.any(String), version: 1 });
-    const ross = await sendRequest("POST", `${url}/execute`, { body: sign("Ross"), headers: json });
+    const ross = await sendRequest("POST", `${url}/execute`, { body: signRequestBody("Ross"), headers: json });
     expect(await ross.json()).toMatchObject({ output: { launched: true }, version: 2 });
     const state = await sendRequest("GET", url);
     expect(await state.json()).toMatchObject({ state: { launchedBy: ["Lee", "Ross"] }, version: 2 });
@@ -166,7 +166,7 @@ describe("operational endpoints", () => {
     const client = connect({ endpoints: [cluster.node("n1").info.grpcUrl] });
     expect(await client.health(cluster.node("n1").info.grpcUrl)).toBe("serving");
     client.close();
-    const node = rawNode(cluster.node("n1").info.grpcUrl);
+    const node = connectRawNode(cluster.node("n1").info.grpcUrl);
     const unserved = await node.send("/quorate.v1.KV/Unheard", Buffer.alloc(0));
     expect(unserved).toMatchObject({ kind: "broken", code: "UNIMPLEMENTED" });
     // A request for the list of services, field 7.

@@ -4,8 +4,16 @@ import { type ChangeProgressReceived, services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
-import { clientWrite, roundRobin, Ledger, withDelay, rawRead, readBack, startWriter } from "./support/load.ts";
-import { type RawNode, rawNode, fetchView } from "./support/raw.ts";
+import {
+  createClientWriter,
+  roundRobin,
+  Ledger,
+  withDelay,
+  createGrpcReader,
+  readBack,
+  startWriter,
+} from "./support/load.ts";
+import { type RawNode, connectRawNode, fetchView } from "./support/raw.ts";
 
 /** Enough keys that copying them takes longer than stopping a process. */
 const KEYS = 200;
@@ -55,12 +63,12 @@ describe("when the coordinator of a membership change is killed", () => {
         "a client",
         roundRobin(ledger.keys().slice(0, KEYS_WRITTEN)),
         ledger,
-        withDelay(clientWrite(client)),
+        withDelay(createClientWriter(client)),
       );
       try {
         const { epoch } = await fetchView(cluster.node("n2").info.grpcUrl);
         await driveToFailpoint(cluster, scenario);
-        const seconds = await waitUntilHealed(cluster, scenario, step === undecided ? epoch : epoch + 2);
+        const seconds = await waitForConvergence(cluster, scenario, step === undecided ? epoch : epoch + 2);
         const enough = writer.acknowledged() + KEYS_WRITTEN;
         await eventually("the next writes", WRITES_MS, () => writer.acknowledged() >= enough || undefined);
         const { members: names } = await fetchView(cluster.node("n2").info.grpcUrl);
@@ -100,8 +108,8 @@ async function seedKeys(client: Client, ledger: Ledger): Promise<void> {
 
 /** Starts a membership change that makes n3 reach the failpoint at which it is killed. */
 async function driveToFailpoint(cluster: Cluster, scenario: Scenario): Promise<void> {
-  const coordinator = rawNode(cluster.node("n3").info.grpcUrl);
-  const other = rawNode(cluster.node("n2").info.grpcUrl);
+  const coordinator = connectRawNode(cluster.node("n3").info.grpcUrl);
+  const other = connectRawNode(cluster.node("n2").info.grpcUrl);
   try {
     if (scenario === "abort another's") {
       void reconfigure(other, cluster, ["n2", "n3", "n4"], () => undefined);
@@ -137,7 +145,7 @@ function reconfigure(
 /**
  * Waits until all running nodes agree, then resumes the paused nodes. Resolves with the seconds until the agreement.
  */
-async function waitUntilHealed(cluster: Cluster, scenario: Scenario, epoch: number): Promise<string> {
+async function waitForConvergence(cluster: Cluster, scenario: Scenario, epoch: number): Promise<string> {
   const startedAt = performance.now();
   const silent = scenario === "replace by silent nodes" ? ["n4", "n5"] : [];
   await eventually("one stable configuration", HEALED_MS, () => haveConverged(cluster, silent, epoch));
@@ -163,10 +171,10 @@ async function haveConverged(cluster: Cluster, silent: readonly string[], wanted
 /** Reads back every key through every running member. */
 async function checkThroughEachMember(cluster: Cluster, ledger: Ledger): Promise<void> {
   for (const { info } of cluster.running()) {
-    const node = rawNode(info.grpcUrl);
+    const node = connectRawNode(info.grpcUrl);
     try {
       if ((await fetchView(info.grpcUrl)).stage !== "member") continue;
-      expect(await readBack(rawRead(node), ledger, ledger.keys())).toEqual([]);
+      expect(await readBack(createGrpcReader(node), ledger, ledger.keys())).toEqual([]);
     } finally {
       node.close();
     }

@@ -2,8 +2,16 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, freePort } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
-import { clientWrite, Ledger, rawRead, readBack, startWriter, type Writer, type WriterReport } from "./support/load.ts";
-import { rawNode } from "./support/raw.ts";
+import {
+  createClientWriter,
+  Ledger,
+  createGrpcReader,
+  readBack,
+  startWriter,
+  type Writer,
+  type WriterReport,
+} from "./support/load.ts";
+import { connectRawNode } from "./support/raw.ts";
 
 const ROUNDS = 3;
 const WRITERS_OF_NODE = 4;
@@ -82,7 +90,12 @@ function startLoad(cluster: Cluster, ledger: Ledger, round: number, names?: read
   const writers = clients.flatMap((client, at) =>
     Array.from({ length: WRITERS_OF_NODE }, (_, index) => {
       const own = `${round}/${chosen[at]}/${index}`;
-      return startWriter(own, (turn) => `${own}/${turn % 2 === 0 ? turn % 20 : turn}`, ledger, clientWrite(client));
+      return startWriter(
+        own,
+        (turn) => `${own}/${turn % 2 === 0 ? turn % 20 : turn}`,
+        ledger,
+        createClientWriter(client),
+      );
     }),
   );
   return { clients, writers };
@@ -113,9 +126,9 @@ function formatReports(reports: readonly WriterReport[]): string {
  */
 async function checkThroughEachNode(cluster: Cluster, ledger: Ledger): Promise<void> {
   for (const { info } of cluster.running()) {
-    const node = rawNode(info.grpcUrl);
+    const node = connectRawNode(info.grpcUrl);
     try {
-      expect(await readBack(rawRead(node), ledger, ledger.keys())).toEqual([]);
+      expect(await readBack(createGrpcReader(node), ledger, ledger.keys())).toEqual([]);
     } finally {
       node.close();
     }

@@ -7,8 +7,8 @@ import { services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
-import { Ledger, rawRead, readBack } from "./support/load.ts";
-import { rawNode } from "./support/raw.ts";
+import { Ledger, createGrpcReader, readBack } from "./support/load.ts";
+import { connectRawNode } from "./support/raw.ts";
 
 const KEYS = 400;
 const DAMAGED = 100;
@@ -20,7 +20,7 @@ it.concurrent("a member automatically replaces its store when it reads a corrupt
     await damageRecords(n2.directory, DAMAGED);
     // The files are structurally valid, so the node starts. It fails at the first corrupt record that it reads.
     const node = await restartN2();
-    const raw = rawNode(node.info.grpcUrl);
+    const raw = connectRawNode(node.info.grpcUrl);
     await mapConcurrently(ledger.keys(), 16, async (key) => void (await raw.call(services.KV.Get, { key })));
     raw.close();
     await expectRecovered(cluster, n2.info.storeId, node, ledger);
@@ -80,9 +80,9 @@ async function expectRecovered(cluster: Cluster, lostStore: string, node: ReadyN
   expect((await readdir(node.directory)).some((name) => name.startsWith("damaged-"))).toBe(true);
   // With n1 paused, every quorum must include this node.
   cluster.node("n1").pause();
-  const raw = rawNode(node.info.grpcUrl);
+  const raw = connectRawNode(node.info.grpcUrl);
   try {
-    const read = rawRead(raw);
+    const read = createGrpcReader(raw);
     await eventually("an answer", RECOVERY_MS, async () => (await read("key/0")) !== undefined || undefined);
     expect(await readBack(read, ledger, ledger.keys())).toEqual([]);
   } finally {

@@ -2,7 +2,7 @@ import { type Cluster, machineFiles, withTimeout } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
 import { eventually, withCluster } from "./support/cluster-fixture.ts";
-import { type RawNode, rawNode } from "./support/raw.ts";
+import { type RawNode, connectRawNode } from "./support/raw.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const CLIENTS_OF_NODE = 16;
@@ -24,7 +24,7 @@ class Load {
   #isOver = false;
 
   constructor(cluster: Cluster, name: string) {
-    this.#raw = rawNode(cluster.node(name).info.grpcUrl);
+    this.#raw = connectRawNode(cluster.node(name).info.grpcUrl);
     this.#loops = Array.from({ length: CLIENTS_OF_NODE }, (_, index) => this.#increment(`${name}-${index}`));
   }
 
@@ -107,7 +107,7 @@ describe("a key that clients of all nodes contend for", () => {
 
 /** Checks that every acknowledged increment was applied once, and that any others had an unknown outcome. */
 async function checkCount(cluster: Cluster, name: string, tallies: readonly Tally[]): Promise<void> {
-  const raw = rawNode(cluster.node(name).info.grpcUrl);
+  const raw = connectRawNode(cluster.node(name).info.grpcUrl);
   const response = await raw.call(services.Machine.Get, { machine: "counter", id: "hot" });
   raw.close();
   if (response.kind !== "answered") throw new Error(`the counter cannot be read: ${JSON.stringify(response)}`);

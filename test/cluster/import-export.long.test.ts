@@ -49,7 +49,7 @@ async function quorate(args: readonly string[], input = ""): Promise<string> {
 }
 
 /** Converts an export to "KEY VALUE" lines, both in base64. */
-function pairsOfExport(text: string): readonly string[] {
+function parseExport(text: string): readonly string[] {
   return text
     .trimEnd()
     .split("\n")
@@ -64,7 +64,7 @@ function base64(data: string | Uint8Array): string {
 }
 
 /** Text, binary and empty values, and one of 1 MiB. */
-function valueOf(index: number): string | Uint8Array {
+function sampleValue(index: number): string | Uint8Array {
   if (index === 7) return Buffer.alloc(1024 ** 2, 0xfe);
   if (index % 100 === 0) return "";
   return index % 10 === 1 ? Buffer.alloc(200, index % 256) : `{"größe":${index}}\n`.repeat(10);
@@ -93,7 +93,7 @@ it("the CLI imports 100,000 keys from etcd and exports identical keys and values
     const success = Array.from({ length: batch }, (_, offset) => from + offset).map((index) => ({
       requestPut: {
         key: base64(`app/ü/${index}`),
-        value: base64(valueOf(index)),
+        value: base64(sampleValue(index)),
         lease: index % 1_000 === 5 ? lease : "0",
       },
     }));
@@ -108,7 +108,7 @@ it("the CLI imports 100,000 keys from etcd and exports identical keys and values
     const summary = await quorate(["import", "-", "--etcd-leases=1h", "-wjson", endpoints], dump);
     expect(JSON.parse(summary)).toMatchObject({ format: "etcd", written: keys });
     const exported = await quorate(["export", endpoints]);
-    const pairs = pairsOfExport(exported);
+    const pairs = parseExport(exported);
     expect(pairs).toHaveLength(keys);
     expect(kvs.filter(({ key, value = "" }, index) => pairs[index] !== `${key} ${value}`).slice(0, 3)).toEqual([]);
     expect(exported.match(/,"ttlMs":\d+\}\n/g)).toHaveLength(keys / 1_000);
@@ -133,7 +133,7 @@ it("the CLI imports a Consul export over TLS while a node is killed", async (con
   await consulKv("put", "folder/");
   for (let from = 0; from < 6_400; from += 64) {
     const operations = Array.from({ length: 64 }, (_, offset) => ({
-      KV: { Verb: "set", Key: `folder/${from + offset}`, Value: base64(valueOf(10 + from + offset)) },
+      KV: { Verb: "set", Key: `folder/${from + offset}`, Value: base64(sampleValue(10 + from + offset)) },
     }));
     const response = await fetch(`http://127.0.0.1:${http}/v1/txn`, {
       method: "PUT",
@@ -167,6 +167,6 @@ it("the CLI imports a Consul export over TLS while a node is killed", async (con
       killed,
     ]);
     expect(JSON.parse(summary)).toMatchObject({ format: "consul", written: expected.length });
-    expect(pairsOfExport(await quorate(["export", ...flags]))).toEqual(expected);
+    expect(parseExport(await quorate(["export", ...flags]))).toEqual(expected);
   });
 });

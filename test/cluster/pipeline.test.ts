@@ -21,12 +21,15 @@ it("256 concurrent puts are batched into shared network frames and fsyncs", asyn
     const after = await scrapeMetrics(cluster);
     client.close();
     for (const [name, metrics] of after) {
-      const mean = (histogram: string): number => {
-        const increase = (part: string) =>
+      const histogramMean = (histogram: string): number => {
+        const metricIncrease = (part: string) =>
           (metrics.get(`${histogram}_${part}`) ?? 0) - (before.get(name)?.get(`${histogram}_${part}`) ?? 0);
-        return increase("sum") / increase("count");
+        return metricIncrease("sum") / metricIncrease("count");
       };
-      const [messages, operations] = [mean("quorate_network_frame_messages"), mean("quorate_disk_batch_operations")];
+      const [messages, operations] = [
+        histogramMean("quorate_network_frame_messages"),
+        histogramMean("quorate_disk_batch_operations"),
+      ];
       console.log(`${name}: ${messages.toFixed(1)} messages a frame, ${operations.toFixed(1)} operations a sync`);
       expect(messages).toBeGreaterThan(SHARED_MIN);
       expect(operations).toBeGreaterThan(SHARED_MIN);

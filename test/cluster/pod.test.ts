@@ -23,7 +23,7 @@ describe.each([
   const adminTokenFile = (): string => join(cluster.directory, "admin.token");
   const memberNames = async (): Promise<string[]> => (await admin.members()).members.map(({ name }) => name).toSorted();
 
-  function contextOf(ordinal: number): Context {
+  function podContext(ordinal: number): Context {
     const pod = { name: `quorate-${ordinal}`, url: urls[ordinal] ?? "" };
     const directory = join(cluster.directory, pod.name);
     const certificates = {
@@ -43,7 +43,7 @@ describe.each([
   }
 
   async function start(ordinal: number): Promise<void> {
-    const context = contextOf(ordinal);
+    const context = podContext(ordinal);
     const flags = await prepareStart(context);
     const env = existsSync(adminTokenFile()) ? { QUORATE_TOKEN_FILE: adminTokenFile() } : {};
     await cluster.start(context.pod.name, ["--listen-url", context.pod.url, ...flags], { env });
@@ -51,7 +51,7 @@ describe.each([
 
   async function stop(ordinal: number): Promise<void> {
     const node = cluster.node(`quorate-${ordinal}`);
-    await prepareStop(contextOf(ordinal));
+    await prepareStop(podContext(ordinal));
     await node.stop();
   }
 
@@ -59,7 +59,7 @@ describe.each([
     cluster = await createCluster({ flags: [], tls });
     while (urls.length < 3) urls.push(`${tls ? "https" : "http"}://127.0.0.1:${await freePort()}`);
     await cluster.form(...urls.map((url, ordinal) => ({ name: `quorate-${ordinal}`, flags: ["--listen-url", url] })));
-    const { quorate } = contextOf(0);
+    const { quorate } = podContext(0);
     const file = join(cluster.directory, "alice.token");
     expect(await quorate(["user", "add", "alice", "--role", "admin", "--out", file], urls, 20_000)).toMatchObject({
       code: 0,

@@ -49,7 +49,7 @@ async function startProxy(context: TestContext, server: (address: string) => str
   };
   onTestFinished(stop);
   const proxy = { url: `https://${address}`, stop };
-  await eventually("the start of nginx", 30_000, () => rest(proxy, "GET", "/livez"));
+  await eventually("the start of nginx", 30_000, () => callRest(proxy, "GET", "/livez"));
   return proxy;
 }
 
@@ -59,7 +59,13 @@ function clientOf({ url }: Proxy, options: Partial<ConnectOptions> = {}): Client
   return client;
 }
 
-async function rest({ url }: Proxy, method: string, path: string, body?: string, headers: OutgoingHttpHeaders = {}) {
+async function callRest(
+  { url }: Proxy,
+  method: string,
+  path: string,
+  body?: string,
+  headers: OutgoingHttpHeaders = {},
+) {
   const authorization = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const ca = readFileSync(pathOf("ca.pem"));
   const sent = request(url, { method, path, ca, agent: false, headers: { ...authorization, ...headers } });
@@ -84,19 +90,19 @@ function defineCommonTests(start: (context: TestContext) => Promise<Proxy>): voi
 
   it("a lease is renewed by a POST without a body", async (context) => {
     const proxy = await start(context);
-    const { lease } = JSON.parse((await rest(proxy, "POST", "/v1/leases", '{"ttlMs":60000}')).body);
-    expect(await rest(proxy, "POST", `/v1/leases/${lease}/keep-alive`)).toMatchObject({ status: 200 });
+    const { lease } = JSON.parse((await callRest(proxy, "POST", "/v1/leases", '{"ttlMs":60000}')).body);
+    expect(await callRest(proxy, "POST", `/v1/leases/${lease}/keep-alive`)).toMatchObject({ status: 200 });
   });
 
   it("the UI loads its script, and only its own origin may write", async (context) => {
     const proxy = await start(context);
-    const [, script] = /<script[^>]* src="\.\/([^"]+)"/.exec((await rest(proxy, "GET", "/ui/")).body) ?? [];
+    const [, script] = /<script[^>]* src="\.\/([^"]+)"/.exec((await callRest(proxy, "GET", "/ui/")).body) ?? [];
     const origin = proxy.url;
-    expect(await rest(proxy, "GET", `/ui/${script}`, undefined, { origin })).toMatchObject({ status: 200 });
+    expect(await callRest(proxy, "GET", `/ui/${script}`, undefined, { origin })).toMatchObject({ status: 200 });
     const own = { origin, "sec-fetch-site": "same-origin" };
-    expect(await rest(proxy, "PUT", "/v1/kv/page", "v", own)).toMatchObject({ status: 201 });
+    expect(await callRest(proxy, "PUT", "/v1/kv/page", "v", own)).toMatchObject({ status: 201 });
     const foreign = { origin: "https://other.example", "sec-fetch-site": "cross-site" };
-    expect(await rest(proxy, "PUT", "/v1/kv/page", "v", foreign)).toMatchObject({ status: 403 });
+    expect(await callRest(proxy, "PUT", "/v1/kv/page", "v", foreign)).toMatchObject({ status: 403 });
   });
 }
 
@@ -186,7 +192,7 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
     const proxy = await start(context);
     const client = clientOf(proxy, { discovery: false });
     await client.put("large", new Uint8Array(2 ** 20));
-    expect(await rest(proxy, "PUT", "/v1/kv/a//b%2Fc", "x".repeat(2 ** 20))).toMatchObject({ status: 201 });
+    expect(await callRest(proxy, "PUT", "/v1/kv/a//b%2Fc", "x".repeat(2 ** 20))).toMatchObject({ status: 201 });
     expect((await client.get("a//b/c"))?.value).toHaveLength(2 ** 20);
     await (await client.lock("job")).release();
     const followed = client.follow({ prefix: "followed/" });
@@ -196,7 +202,7 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
   });
 
   it("blocks the peer service", async (context) => {
-    expect(await rest(await start(context), "POST", "/quorate.v1.Peer/Any")).toMatchObject({ status: 403 });
+    expect(await callRest(await start(context), "POST", "/quorate.v1.Peer/Any")).toMatchObject({ status: 403 });
   });
 
   it("the CLI contacts only the proxy with --no-discovery", async (context) => {

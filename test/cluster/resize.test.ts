@@ -6,18 +6,18 @@ import { expect, it } from "vitest";
 import { eventually, withCluster } from "./support/cluster-fixture.ts";
 import {
   type KeyChooser,
-  clientRead,
-  clientWrite,
+  createClientReader,
+  createClientWriter,
   roundRobin,
   Ledger,
-  rawWrite,
+  createGrpcWriter,
   readBack,
   startWriter,
   type Write,
   type Writer,
   type WriterReport,
 } from "./support/load.ts";
-import { rawNode } from "./support/raw.ts";
+import { connectRawNode } from "./support/raw.ts";
 
 const KEYS = 10_000;
 const SEEDERS = 255;
@@ -97,7 +97,7 @@ class Load {
 
   addNode(name: string): void {
     const client = connect({ endpoints: this.#cluster.endpoints(name) });
-    const raw = rawNode(this.#cluster.node(name).info.grpcUrl);
+    const raw = connectRawNode(this.#cluster.node(name).info.grpcUrl);
     this.#closers.push(
       () => client.close(),
       () => raw.close(),
@@ -106,8 +106,8 @@ class Load {
       startWriter(`${kind} ${name}`, keyOf, this.#ledger, write);
     const old = roundRobin(this.#ownKeys());
     const chooseKey = (turn: number) => (turn % 2 === 0 ? old(turn) : `new/${name}/${turn}`);
-    this.#clientWriters.push(start("client via", chooseKey, clientWrite(client)));
-    this.#rawWriters.push(start("raw to", roundRobin(this.#ownKeys()), rawWrite(raw)));
+    this.#clientWriters.push(start("client via", chooseKey, createClientWriter(client)));
+    this.#rawWriters.push(start("raw to", roundRobin(this.#ownKeys()), createGrpcWriter(raw)));
   }
 
   /** Runs a membership change, and expects every client to make progress during it. */
@@ -167,7 +167,7 @@ async function checkAllKeys(cluster: Cluster, ledger: Ledger): Promise<void> {
       const client = connect({ endpoints: cluster.endpoints(name) });
       const keys = ledger.keys().filter((_, index) => index % nodes.length === share);
       try {
-        return await readBack(clientRead(client), ledger, keys);
+        return await readBack(createClientReader(client), ledger, keys);
       } finally {
         client.close();
       }

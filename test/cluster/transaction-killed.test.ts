@@ -4,7 +4,7 @@ import { services } from "@quorate/protos";
 import { transactionFailpoints } from "@quorate/replica";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
-import { rawNode } from "./support/raw.ts";
+import { connectRawNode } from "./support/raw.ts";
 
 const STEP_MS = 20_000;
 const REACHED_MS = 10_000;
@@ -34,7 +34,7 @@ it("locks are released and keys stay consistent when the coordinator of a transa
         const shared = [`a/${step}`, `b/${step}`] as const;
         const direct = connect({ endpoints: [coordinator.info.grpcUrl], discovery: false });
         const before = await Promise.all(shared.map((key) => direct.put(key, "old"))).finally(() => direct.close());
-        const node = rawNode(coordinator.info.grpcUrl);
+        const node = connectRawNode(coordinator.info.grpcUrl);
         const ownKeys = Array.from({ length: groupSize }, (_, member) => `own/${step}/${member}`);
         for (const own of ownKeys) {
           const puts = [...shared, own].map((key) => ({ put: { key, value: Buffer.from("new") } }));

@@ -3,8 +3,8 @@ import type { Cluster } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
-import { clientRead, clientWrite, roundRobin, Ledger, readBack, startWriter } from "./support/load.ts";
-import { rawNode, fetchView } from "./support/raw.ts";
+import { createClientReader, createClientWriter, roundRobin, Ledger, readBack, startWriter } from "./support/load.ts";
+import { connectRawNode, fetchView } from "./support/raw.ts";
 
 const RECONFIG_TIMEOUT_MS = 4_000;
 /**
@@ -32,7 +32,7 @@ describe("when all joining nodes are lost right after the joint configuration is
         const ledger = new Ledger();
         const clients = ["n1", "n2", "n3"].map((name) => connect({ endpoints: cluster.endpoints(name) }));
         const writers = clients.map((client, index) =>
-          startWriter(`client ${index}`, roundRobin(keysOf(index)), ledger, clientWrite(client)),
+          startWriter(`client ${index}`, roundRobin(keysOf(index)), ledger, createClientWriter(client)),
         );
         const countWrites = () => writers.reduce((sum, writer) => sum + writer.acknowledged(), 0);
         try {
@@ -62,7 +62,8 @@ describe("when all joining nodes are lost right after the joint configuration is
           expect(reports.flatMap(({ notApplied, unknown }) => [...notApplied, ...unknown])).toEqual([]);
         }
         expect((await fetchView(url)).members).toEqual(["n1", "n2", "n3"]);
-        for (const client of clients) expect(await readBack(clientRead(client), ledger, ledger.keys())).toEqual([]);
+        for (const client of clients)
+          expect(await readBack(createClientReader(client), ledger, ledger.keys())).toEqual([]);
         if (how === "silent") await retryChange(cluster);
         for (const client of clients) client.close();
       });
@@ -84,7 +85,7 @@ function joiningNodes(cluster: Cluster): ReturnType<Cluster["node"]>[] {
 
 /** Requests from n3 that the joining nodes replace all members. */
 async function replaceAll(cluster: Cluster): Promise<unknown> {
-  const node = rawNode(cluster.node("n3").info.grpcUrl);
+  const node = connectRawNode(cluster.node("n3").info.grpcUrl);
   try {
     const members = joiningNodes(cluster).map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
     return await node.stream(services.Cluster.Reconfigure, { members }, () => undefined);

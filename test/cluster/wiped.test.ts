@@ -4,8 +4,8 @@ import { type Cluster, freePort, withTimeout } from "@quorate/demo";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
-import { Ledger, rawRead, readBack } from "./support/load.ts";
-import { rawNode, fetchView } from "./support/raw.ts";
+import { Ledger, createGrpcReader, readBack } from "./support/load.ts";
+import { connectRawNode, fetchView } from "./support/raw.ts";
 import { openShell } from "./support/shell.ts";
 
 const KEYS = 200;
@@ -50,8 +50,8 @@ it.concurrent("a node with a wiped directory is rejected under its old name, and
 
       // With n1 down, every quorum must include n2, so this shows that n2 has all the data.
       await cluster.node("n1").kill();
-      const n2 = rawNode(before.grpcUrl);
-      expect(await readBack(rawRead(n2), ledger, ledger.keys())).toEqual([]);
+      const n2 = connectRawNode(before.grpcUrl);
+      expect(await readBack(createGrpcReader(n2), ledger, ledger.keys())).toEqual([]);
       n2.close();
     } finally {
       expect(await standby.stop(), standby.stderr()).toBe(0);

@@ -28,7 +28,7 @@ const once = { idempotencyKey: "$once" };
 type Write = Extract<Request, { kind: "put" | "delete" | "execute" | "deleteState" }>;
 
 /** The same write as a transaction: its condition is the comparison, and the other branch reads. */
-function inTransaction(write: Write): Request {
+function asTransaction(write: Write): Request {
   const subject: Subject = "key" in write ? { key: write.key } : { machine: write.machine, id: write.id };
   const compare: Comparison[] = [];
   if (write.ifRevision !== undefined) compare.push({ ...subject, revision: write.ifRevision });
@@ -43,13 +43,13 @@ function inTransaction(write: Write): Request {
  * Returns the cases for a write, alone and in a transaction. Each runs without an idempotency key, and with one that is
  * used, replayed, and reused for another write.
  */
-function writeVariants(exists: boolean, write: Write): readonly Case[] {
+function variantsOfWrite(exists: boolean, write: Write): readonly Case[] {
   const other: Write = "key" in write ? { ...write, key: "$c" } : { ...write, id: "$c" };
-  const casesOf = (first: Request, second: Request): readonly Case[] => [
+  const plainAndIdempotent = (first: Request, second: Request): readonly Case[] => [
     { exists, requests: [first] },
     { exists, requests: [first, first, second].map((request) => Object.assign({}, request, once)) },
   ];
-  return [...casesOf(write, other), ...casesOf(inTransaction(write), inTransaction(other))];
+  return [...plainAndIdempotent(write, other), ...plainAndIdempotent(asTransaction(write), asTransaction(other))];
 }
 
 /** Every combination of initial state, condition and `expiries` for a write. */
@@ -59,7 +59,7 @@ function allCombinations(write: Write, expiries: readonly object[] = [{}]): read
     if (exists) conditions.push({ ifRevision: "key" in write ? "$keyRevision" : "$stateRevision" });
     if (write.kind === "put") conditions.push({ ifAbsent: true });
     return conditions.flatMap((condition) =>
-      expiries.flatMap((expiry) => writeVariants(exists, { ...write, ...condition, ...expiry })),
+      expiries.flatMap((expiry) => variantsOfWrite(exists, { ...write, ...condition, ...expiry })),
     );
   });
 }
@@ -132,9 +132,9 @@ export const cases: Readonly<Record<string, readonly Case[]>> = {
   ],
   // A later write through a transaction or with an idempotency key replaces the TTL. Other requests keep it.
   TTLs: [
-    inTransaction(put),
-    inTransaction({ ...put, ttlMs: leaseTtlMs }),
-    inTransaction({ ...put, ifAbsent: true }),
+    asTransaction(put),
+    asTransaction({ ...put, ttlMs: leaseTtlMs }),
+    asTransaction({ ...put, ifAbsent: true }),
     { ...put, ...once },
     { ...put, ifRevision: stale },
     { kind: "delete", ...key } as const,
@@ -144,7 +144,7 @@ export const cases: Readonly<Record<string, readonly Case[]>> = {
     sequenceCase(...requests),
   ),
   "invalid input": [
-    ...invalidWrites.flatMap((write) => [write, { ...write, ...once }, inTransaction(write)].map(singleRequestCase)),
+    ...invalidWrites.flatMap((write) => [write, { ...write, ...once }, asTransaction(write)].map(singleRequestCase)),
     ...writes.flatMap((write) =>
       ["", "k".repeat(256)].map((idempotencyKey) => singleRequestCase({ ...write, idempotencyKey })),
     ),
@@ -157,7 +157,7 @@ export const cases: Readonly<Record<string, readonly Case[]>> = {
 };
 
 const guarded: readonly Request[] = [
-  ...writes.flatMap((write) => [write, { ...write, ...once }, inTransaction(write)]),
+  ...writes.flatMap((write) => [write, { ...write, ...once }, asTransaction(write)]),
   { ...put, ifRevision: "$keyRevision", ttlMs: leaseTtlMs, ...once },
   { ...put, ...lease },
   ...reads,

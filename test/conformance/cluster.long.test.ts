@@ -5,7 +5,7 @@ import { type OpenNode, type OpenOptions, open } from "@quorate/node";
 import { afterAll, beforeAll } from "vitest";
 import { writeCertificates } from "../../apps/node/src/net/tls/issuing.ts";
 import { counter, valueBytesMax } from "./model.ts";
-import { type Cluster, conformanceSuite } from "./suite.ts";
+import { type Cluster, declareConformanceTests } from "./suite.ts";
 
 // Every case on every interface, against three nodes with TLS.
 // Requests go to one node, and another one prepares and checks the state.
@@ -45,4 +45,4 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-conformanceSuite(() => cluster);
+declareConformanceTests(() => cluster);

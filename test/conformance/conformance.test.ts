@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type OpenNode, open } from "@quorate/node";
 import { beforeAll } from "vitest";
-import { coverageSuite } from "./coverage.ts";
+import { declareCoverageTests } from "./coverage.ts";
 import { counter, valueBytesMax } from "./model.ts";
-import { conformanceSuite } from "./suite.ts";
+import { declareConformanceTests } from "./suite.ts";
 
 let node: OpenNode;
 
@@ -21,5 +21,5 @@ beforeAll(async () => {
 });
 
 // Runs a fifth of the cases for each interface. cluster.long.test.ts runs them all.
-conformanceSuite(() => ({ node, observer: node }), 5);
-coverageSuite();
+declareConformanceTests(() => ({ node, observer: node }), 5);
+declareCoverageTests();

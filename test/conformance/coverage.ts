@@ -68,10 +68,10 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
 };
 
 const allCases = [cases, casesByUser].flatMap((groups) => Object.values(groups).flat());
-const shortName = (endpoint: string): string => endpoint.replace("/quorate.v1.", "");
+const shortEndpointName = (endpoint: string): string => endpoint.replace("/quorate.v1.", "");
 
 /** Declares the tests that check that the conformance suite covers every endpoint. */
-export function coverageSuite(): void {
+export function declareCoverageTests(): void {
   it("every RPC and REST route has a conformance case or a named test file", () => {
     // Peer and Standby are internal, and Session carries the operations of the client driver.
     const { Peer: _peer, Standby: _standby, Session: _session, ...clientServices } = services;
@@ -85,8 +85,8 @@ export function coverageSuite(): void {
         .flatMap(({ requests }) => requests.map((request) => driver.prepare(request)))
         .flatMap((call) => (typeof call === "string" ? [] : (call.endpoints ?? []))),
     );
-    const covered = [...new Set(called.map(shortName)), ...Object.values(testedElsewhere).flat()];
-    expect(covered.toSorted()).toEqual([...rpcs, ...routes].map(shortName).toSorted());
+    const covered = [...new Set(called.map(shortEndpointName)), ...Object.values(testedElsewhere).flat()];
+    expect(covered.toSorted()).toEqual([...rpcs, ...routes].map(shortEndpointName).toSorted());
     expect(
       Object.keys(testedElsewhere).filter((file) => !existsSync(new URL(`../../${file}`, import.meta.url))),
     ).toEqual([]);

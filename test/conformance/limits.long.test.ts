@@ -15,7 +15,7 @@ import { collect } from "../support/collect.ts";
 
 const mebibyte = 1024 * 1024;
 const padToMaxKeyLength = (name: string): string => name.padEnd(1_024, "k");
-const times = <Item>(length: number, item: (index: number) => Item): Item[] =>
+const buildArray = <Item>(length: number, item: (index: number) => Item): Item[] =>
   Array.from({ length }, (_, index) => item(index));
 const newIdempotencyKey = () => ({ idempotencyKey: randomUUID().padEnd(255, "i") });
 const ttlMs = 24 * 3_600_000;
@@ -87,7 +87,9 @@ async function observeKeyCounts(
 /** Grants a lease, and attaches `count` of the longest keys. */
 async function grantLeaseWithKeys({ clients: [client] }: Cluster, prefix: string, count: number): Promise<string> {
   const { id: lease } = await client.leases.grant(ttlMs);
-  const puts = times(count, (index) => ({ put: { key: padToMaxKeyLength(`${prefix}${index}/`), value: "v", lease } }));
+  const puts = buildArray(count, (index) => ({
+    put: { key: padToMaxKeyLength(`${prefix}${index}/`), value: "v", lease },
+  }));
   while (puts.length > 0) await client.txn({ then: puts.splice(0, 128) }, newIdempotencyKey());
   return lease;
 }
@@ -113,19 +115,19 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     const { id: lease } = await client.leases.grant(ttlMs);
     const seen = await observeKeyCounts(cluster, "txn/");
     const value = "v".repeat(Math.min(cluster.valueBytesMax, mebibyte / 128));
-    const compare = times(128, (index) => ({
+    const compare = buildArray(128, (index) => ({
       key: padToMaxKeyLength(`txn/compared/${index}/`),
       absent: true as const,
     }));
-    const keys = times(128, (index) => padToMaxKeyLength(`txn/written/${index}/`));
+    const keys = buildArray(128, (index) => padToMaxKeyLength(`txn/written/${index}/`));
     const then = keys.map((key, index) => ({ put: { key, value, ...(index % 2 === 0 ? { lease } : { ttlMs }) } }));
-    const otherwise = times(128, (index) => ({ get: { key: padToMaxKeyLength(`txn/read/${index}/`) } }));
+    const otherwise = buildArray(128, (index) => ({ get: { key: padToMaxKeyLength(`txn/read/${index}/`) } }));
     expect(await standbyClient.txn({ compare, then, else: otherwise }, newIdempotencyKey())).toMatchObject({
       succeeded: true,
     });
-    await expect.poll(seen).toEqual(times(3, () => [128]));
+    await expect.poll(seen).toEqual(buildArray(3, () => [128]));
     await client.txn({ then: keys.map((key) => ({ delete: { key } })) }, newIdempotencyKey());
-    await expect.poll(seen).toEqual(times(3, () => [128, 0]));
+    await expect.poll(seen).toEqual(buildArray(3, () => [128, 0]));
   },
 
   async "a full lease with the largest value and a lock is revoked atomically"(cluster) {
@@ -147,7 +149,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     });
     await standbyClient.leases.revoke(lease);
     expect(await next).toEqual([]);
-    await expect.poll(seen).toEqual(times(3, () => [0]));
+    await expect.poll(seen).toEqual(buildArray(3, () => [0]));
   },
 
   async "a lease with more values than one transaction can lock is revoked"({ clients, value }) {
@@ -164,14 +166,14 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     const seen = await observeKeyCounts(cluster, "group/");
     const value = cluster.value(1 / 32);
     const run = (index: number) => {
-      const keys = ["group", ...times(24, (at) => padToMaxKeyLength(`group/${index}/${at}/`))];
+      const keys = ["group", ...buildArray(24, (at) => padToMaxKeyLength(`group/${index}/${at}/`))];
       return cluster.clients[index % 3]?.txn(
         { then: keys.map((key) => ({ put: { key, value } })) },
         newIdempotencyKey(),
       );
     };
-    await Promise.all(times(9, run));
-    await expect.poll(() => seen().map((sizes) => sizes.at(-1))).toEqual(times(3, () => 9 * 24));
+    await Promise.all(buildArray(9, run));
+    await expect.poll(() => seen().map((sizes) => sizes.at(-1))).toEqual(buildArray(3, () => 9 * 24));
     expect(seen().flatMap((sizes) => sizes.filter((size) => size % 24 !== 0))).toEqual([]);
     expect(await cli(cluster.nodes[2].url, "del", "--prefix", "group/")).toBe(`${9 * 24}\n`);
   },
@@ -179,7 +181,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
   async "a lock with the longest name serves a paged queue of the largest entries"({ clients, nodes }) {
     const [name, options] = ["q".repeat(512), { ttlMs, value: "v".repeat(4_096) }];
     const first = await clients[0].lock(name, options);
-    const served = Promise.all(times(70, async () => (await clients[1].lock(name, options)).release()));
+    const served = Promise.all(buildArray(70, async () => (await clients[1].lock(name, options)).release()));
     const fetchLockState = async (): Promise<unknown> => (await fetch(`${nodes[0].httpUrl}/v1/locks/${name}`)).json();
     await expect.poll(fetchLockState).toMatchObject({ waiting: 70 });
     await first.release();
@@ -199,11 +201,11 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
 
   async "a session never batches valid requests into an oversized message"({ clients: [client], value }) {
     const compare = [{ key: "a", value: value() }];
-    const reads = times(128, () => ({ get: { key: "a" } }));
+    const reads = buildArray(128, () => ({ get: { key: "a" } }));
     const results = await Promise.allSettled([
-      ...times(3, () => client.txn({ compare })),
-      ...times(260, () => client.txn({ then: reads, else: reads })),
-      client.txn({ compare: times(5, () => ({ key: "a", value: "v".repeat(mebibyte) })) }),
+      ...buildArray(3, () => client.txn({ compare })),
+      ...buildArray(260, () => client.txn({ then: reads, else: reads })),
+      client.txn({ compare: buildArray(5, () => ({ key: "a", value: "v".repeat(mebibyte) })) }),
       client.get("a"),
     ]);
     const failed = results.flatMap((result, index) => (result.status === "rejected" ? [[index, result.reason]] : []));

@@ -42,7 +42,7 @@ interface Entry extends Expiry {
 
 class Rejection extends Error {}
 
-function check(isSatisfied: boolean, reason: string): void {
+function rejectUnless(isSatisfied: boolean, reason: string): void {
   if (!isSatisfied) throw new Rejection(reason);
 }
 
@@ -83,15 +83,15 @@ export class Model {
     const mayRead = this.#user === "reader" && reads.has(request.kind);
     if (this.#user !== "root" && !mayRead && !openToUsers.has(request.kind)) return failure("PERMISSION_DENIED");
     const key = "idempotencyKey" in request ? request.idempotencyKey : undefined;
-    if (key === undefined) return this.#atomically(request);
+    if (key === undefined) return this.#applyAtomically(request);
     if (key === "" || key.length > 255) return failure("INVALID_ARGUMENT");
     const text = JSON.stringify(request);
-    const record = this.#records.get(key) ?? { request: text, result: this.#atomically(request) };
+    const record = this.#records.get(key) ?? { request: text, result: this.#applyAtomically(request) };
     this.#records.set(key, record);
     return record.request === text ? record.result : failure("INVALID_ARGUMENT");
   }
 
-  #atomically(request: Request): Result {
+  #applyAtomically(request: Request): Result {
     const [keys, instances] = [new Map(this.#keys), new Map(this.#instances)];
     try {
       return this.#operations[request.kind](request as never);
@@ -105,7 +105,7 @@ export class Model {
   readonly #operations: { readonly [Kind in keyof Inputs]: (input: Inputs[Kind]) => Result } = {
     put: (input) => {
       const found = this.#find(input);
-      check(input.ifAbsent === undefined || found === undefined, "KEY_EXISTS");
+      rejectUnless(input.ifAbsent === undefined || found === undefined, "KEY_EXISTS");
       checkRevision(input, found);
       return { ...this.#put(input), revision: input.idempotencyKey === undefined ? "stored" : "" };
     },
@@ -133,7 +133,7 @@ export class Model {
       return { entries: reverse === true ? entries.toReversed() : entries };
     },
     listStates: ({ machine, prefix }) => {
-      check(machine === counter.name, "UNKNOWN_MACHINE");
+      rejectUnless(machine === counter.name, "UNKNOWN_MACHINE");
       return { states: sortedEntries(this.#instances, prefix).map(([id, { value }]) => ({ id, state: value })) };
     },
     alarms: (input) => {
@@ -165,10 +165,10 @@ export class Model {
 
   #find(subject: Subject): Entry | undefined {
     if ("key" in subject) {
-      check(subject.key !== "" && subject.key.length <= 1_024, "INVALID_ARGUMENT");
+      rejectUnless(subject.key !== "" && subject.key.length <= 1_024, "INVALID_ARGUMENT");
       return this.#keys.get(subject.key);
     }
-    check(subject.machine === counter.name, "UNKNOWN_MACHINE");
+    rejectUnless(subject.machine === counter.name, "UNKNOWN_MACHINE");
     return this.#instances.get(subject.id);
   }
 
@@ -187,8 +187,8 @@ export class Model {
 
   #put({ key, value, ttlMs, lease }: Inputs["put"]): { created: boolean; version: number } {
     const version = (this.#find({ key })?.version ?? 0) + 1;
-    check(value.length <= valueBytesMax, "VALUE_TOO_LARGE");
-    check(ttlMs === undefined || lease === undefined, "INVALID_ARGUMENT");
+    rejectUnless(value.length <= valueBytesMax, "VALUE_TOO_LARGE");
+    rejectUnless(ttlMs === undefined || lease === undefined, "INVALID_ARGUMENT");
     if (ttlMs !== undefined) checkTtl(ttlMs);
     if (lease !== undefined) this.#checkLease(lease);
     const expiry = { ...(ttlMs === undefined ? {} : { ttlMs }), ...(lease === undefined ? {} : { lease }) };
@@ -204,15 +204,15 @@ export class Model {
 
   #execute(request: Transition): { output: number; version: number } {
     const found = this.#find(request);
-    check(request.transition !== "refuse", "REJECTED_BY_TRANSITION");
-    check(request.transition === "add", "UNKNOWN_TRANSITION");
+    rejectUnless(request.transition !== "refuse", "REJECTED_BY_TRANSITION");
+    rejectUnless(request.transition === "add", "UNKNOWN_TRANSITION");
     const [output, version] = [Number(found?.value ?? 0) + (request.input ?? 0), (found?.version ?? 0) + 1];
     this.#instances.set(request.id, { value: output, version, revision: "written" });
     return { output, version };
   }
 
   #checkLease(lease: string): void {
-    check(lease === "$lease" && this.#hasLease, "LEASE_NOT_FOUND");
+    rejectUnless(lease === "$lease" && this.#hasLease, "LEASE_NOT_FOUND");
   }
 
   #leasedKeys(): readonly string[] {
@@ -225,11 +225,11 @@ function failure(reason: string): Result {
 }
 
 function checkRevision({ ifRevision }: { readonly ifRevision?: string }, found: Entry | undefined): void {
-  check(ifRevision === undefined || ifRevision === found?.revision, "REVISION_MISMATCH");
+  rejectUnless(ifRevision === undefined || ifRevision === found?.revision, "REVISION_MISMATCH");
 }
 
 function checkTtl(ttlMs: number): void {
-  check(ttlMs >= 1_000 && ttlMs <= 24 * 3_600_000, "INVALID_ARGUMENT");
+  rejectUnless(ttlMs >= 1_000 && ttlMs <= 24 * 3_600_000, "INVALID_ARGUMENT");
 }
 
 function sortedEntries(entries: ReadonlyMap<string, Entry>, prefix = ""): readonly (readonly [string, Entry])[] {

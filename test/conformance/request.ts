@@ -100,12 +100,15 @@ export interface Driver<Connection = unknown> {
 }
 
 /** Selects the entry of `calls` for a request. */
-export function callFor<Connection>(calls: Calls<Connection>, { kind, ...input }: Request): Call<Connection> | string {
+export function selectCall<Connection>(
+  calls: Calls<Connection>,
+  { kind, ...input }: Request,
+): Call<Connection> | string {
   return calls[kind](input as never);
 }
 
 /** The fields of a transaction's results that all interfaces return. */
-export function stepResult({ value, created, deleted, output }: Result): Result {
+export function normalizeStepResult({ value, created, deleted, output }: Result): Result {
   return {
     value: value instanceof Uint8Array ? Buffer.from(value).toString() : (value ?? undefined),
     created,

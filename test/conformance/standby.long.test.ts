@@ -5,7 +5,7 @@ import { type OpenNode, type OpenOptions, open } from "@quorate/node";
 import { afterAll, beforeAll } from "vitest";
 import { writeCertificates } from "../../apps/node/src/net/tls/issuing.ts";
 import { counter, valueBytesMax } from "./model.ts";
-import { type Cluster, conformanceSuite } from "./suite.ts";
+import { type Cluster, declareConformanceTests } from "./suite.ts";
 
 // Runs every case on every interface of a standby. Its node certificate has all permissions, and its clients must not
 // inherit them.
@@ -36,4 +36,4 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-conformanceSuite(() => cluster);
+declareConformanceTests(() => cluster);

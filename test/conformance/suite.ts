@@ -44,7 +44,7 @@ export function whyUnsupported(driver: Driver, { user, requests }: Case): string
  * Declares one test for each interface and group of cases. With a `stride` of n, each interface runs every nth case,
  * starting at a different one.
  */
-export function conformanceSuite(cluster: () => Cluster, stride = 1): void {
+export function declareConformanceTests(cluster: () => Cluster, stride = 1): void {
   const tokens = new Map<User | undefined, string>();
   const declareTests = (groups: typeof cases): void => {
     for (const [offset, driver] of drivers.entries()) {
@@ -92,7 +92,7 @@ export async function findModelMismatches(
   const found: string[] = [];
   try {
     await mapConcurrently(all, concurrency, async (one) => {
-      const [expected, actual] = [predict(driver, one), await run(observer, driver, connection, one)];
+      const [expected, actual] = [predictResults(driver, one), await runCase(observer, driver, connection, one)];
       if (isDeepStrictEqual(actual, expected)) return;
       found.push(`case: ${abbreviate(one)}\nexpected: ${abbreviate(expected)}\nactual: ${abbreviate(actual)}`);
     });
@@ -109,7 +109,7 @@ function abbreviate(value: unknown): string {
   );
 }
 
-function predict(driver: Driver, { exists, user = "root", requests }: Case): unknown {
+function predictResults(driver: Driver, { exists, user = "root", requests }: Case): unknown {
   const model = new Model(exists, user, driver);
   const results = requests.map((request) => {
     const { omits = [] } = driver.prepare(request) as Call<unknown>;
@@ -119,7 +119,7 @@ function predict(driver: Driver, { exists, user = "root", requests }: Case): unk
   return JSON.parse(JSON.stringify({ results, state: model.state() }));
 }
 
-async function run(
+async function runCase(
   observer: OpenNode,
   driver: Driver,
   connection: unknown,

@@ -5,13 +5,13 @@ import { describe, expect, it } from "vitest";
 import { readManifest, root } from "../../tools/workspace.ts";
 import { parseBlocks, readPages } from "./blocks.ts";
 import { contexts } from "./contexts.ts";
-import { type Step, stepsOf } from "./steps.ts";
+import { type Step, buildSteps } from "./steps.ts";
 
 // Checks, without running anything, that no example escapes `examples.long.test.ts`.
 
 const pages = readPages();
-const steps = [...pages].flatMap(([page, blocks]) => stepsOf(page, blocks));
-const placesOf = (found: readonly Step[]): readonly string[] => found.map(({ place }) => place);
+const steps = [...pages].flatMap(([page, blocks]) => buildSteps(page, blocks));
+const locationsOf = (found: readonly Step[]): readonly string[] => found.map(({ place }) => place);
 
 it("parseBlocks finds fenced, nested and indented code blocks", () => {
   const text = "1. Save:\n\n   ```ts file=a.ts\n   one\n\n       two\n   ```\n\n    three\n\n~~~\nfour\n~~~\n";
@@ -35,21 +35,21 @@ it("no README states the output of a block in prose, where nothing checks it", (
 
 describe("every code block in the docs", () => {
   it("is run, is marked as `text`, or has a reason in contexts.ts for not running", () => {
-    expect(placesOf(steps.filter(({ action }) => action === "unknown"))).toEqual([]);
+    expect(locationsOf(steps.filter(({ action }) => action === "unknown"))).toEqual([]);
   });
 
   it("that is `text` contains no command", () => {
     const command = /^(\$ )?(quorate|npm|node|curl|grpcurl|docker|kubectl|import|const|await) /m;
-    expect(placesOf(steps.filter(({ action, code }) => action === "text" && command.test(code)))).toEqual([]);
+    expect(locationsOf(steps.filter(({ action, code }) => action === "text" && command.test(code)))).toEqual([]);
   });
 
   it("that is saved is used by a command on its page", () => {
     const unused = [...pages].flatMap(([page, blocks]) => {
-      const all = stepsOf(page, blocks);
+      const all = buildSteps(page, blocks);
       const commands = all.flatMap(({ action, before, code, after }) => [before, action === "shell" && code, after]);
       return all.filter(({ file }) => file !== undefined && !commands.join("\n").includes(file));
     });
-    expect(placesOf(unused)).toEqual([]);
+    expect(locationsOf(unused)).toEqual([]);
   });
 });
 
@@ -69,7 +69,7 @@ describe("shell blocks that are not run", () => {
   const notRun = steps.filter(({ action, language }) => action === "not-run" && language === "sh");
 
   it("are valid Bash", () => {
-    expect(placesOf(notRun.filter(({ code }) => spawnSync("bash", ["-n", "-c", code]).status !== 0))).toEqual([]);
+    expect(locationsOf(notRun.filter(({ code }) => spawnSync("bash", ["-n", "-c", code]).status !== 0))).toEqual([]);
   });
 
   it("name npm scripts that exist, with flags that their sources declare", () => {

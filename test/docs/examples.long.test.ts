@@ -9,8 +9,8 @@ import { catalogVersion, root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
 import { readPages } from "./blocks.ts";
 import { contexts } from "./contexts.ts";
-import { marker, buildScript } from "./script.ts";
-import { type Step, isRun, stepsOf } from "./steps.ts";
+import { stepMarker, buildScript } from "./script.ts";
+import { type Step, isExecuted, buildSteps } from "./steps.ts";
 
 // Follows every page as a reader would: installs the packed tarballs, then runs the blocks in order in one Bash session.
 // The session has its own network namespace, in which 10.0.0.0/24 is local, so examples keep their addresses and ports.
@@ -44,7 +44,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const pages = [...readPages()]
-  .map(([page, blocks]) => ({ page, steps: stepsOf(page, blocks).filter(isRun) }))
+  .map(([page, blocks]) => ({ page, steps: buildSteps(page, blocks).filter(isExecuted) }))
   .filter(({ steps }) => steps.length > 0);
 
 for (const { page, steps } of pages) {
@@ -72,9 +72,9 @@ for (const { page, steps } of pages) {
       writeFileSync(script, buildScript(first, selected, cwd));
       const { stdout, output } = await run("env", [...launcher, "bash", script], { cwd, env, deadlineMs });
       // Check for the end marker instead of the exit code, which an example's EXIT trap can change.
-      test.expect(stdout.includes(marker("end")), `the step after the last ### failed:\n${output}`).toBe(true);
+      test.expect(stdout.includes(stepMarker("end")), `the step after the last ### failed:\n${output}`).toBe(true);
       for (const { place, prints, output: stated } of selected) {
-        const printed = stdout.split(marker(place))[1]?.split("\n### ")[0];
+        const printed = stdout.split(stepMarker(place))[1]?.split("\n### ")[0];
         if (prints !== undefined) test.expect(printed, place).toMatch(prints);
         else if (stated !== undefined) test.expect(printed?.trim(), place).toBe(stated.trim());
       }

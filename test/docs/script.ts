@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { Step } from "./steps.ts";
 
 /** The line that a script prints before each step, and with `end` after the last. */
-export function marker(place: string): string {
+export function stepMarker(place: string): string {
   return `\n### ${place}\n`;
 }
 
@@ -11,7 +11,7 @@ export function marker(place: string): string {
  * examples are moved below `directory`.
  */
 export function buildScript(setup: string, steps: readonly Step[], directory: string): string {
-  const announce = (place: string): string => `printf %s '${marker(place)}'`;
+  const announce = (place: string): string => `printf %s '${stepMarker(place)}'`;
   const lines = [
     setup,
     ...steps.flatMap((step) => [step.before ?? "", announce(step.place), commandsOf(step), step.after ?? ""]),

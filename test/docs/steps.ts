@@ -15,21 +15,21 @@ export interface Step extends CodeBlock, BlockContext {
 }
 
 /** Joins the blocks of a page with their contexts. */
-export function stepsOf(page: string, blocks: readonly CodeBlock[]): readonly Step[] {
+export function buildSteps(page: string, blocks: readonly CodeBlock[]): readonly Step[] {
   const known = Object.entries(contexts[page]?.blocks ?? {});
   return blocks.map((block) => {
     const context = known.find(([excerpt]) => block.code.includes(excerpt))?.[1];
     const step = { ...block, ...context, file: context?.saveAs ?? block.file };
-    return { ...step, action: actionOf(step) };
+    return { ...step, action: classifyBlock(step) };
   });
 }
 
 /** Whether the test executes the step. */
-export function isRun({ action }: Step): boolean {
+export function isExecuted({ action }: Step): boolean {
   return ["install", "shell", "program", "save"].includes(action);
 }
 
-function actionOf({ language, code, file, notRun }: CodeBlock & BlockContext): Step["action"] {
+function classifyBlock({ language, code, file, notRun }: CodeBlock & BlockContext): Step["action"] {
   if (notRun !== undefined) return "not-run";
   if (file !== undefined) return "save";
   if (language === "sh") return /^npm (init|install) /.test(code) ? "install" : "shell";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { kill } from "./kill.ts";
+import { killMutant } from "./kill.ts";
 import { mutantNamed } from "./registry/index.ts";
 
 /** A sample of mutants that are detected quickly, covering each kind of check. `npm run mutants` runs all of them. */
@@ -22,10 +22,10 @@ describe("mutation testing", () => {
       file: "packages/replica/src/operations/operation.test.ts",
       test: "no such test",
     } as const;
-    await expect(kill({ ...mutant, killer })).rejects.toThrow("do not pass without it");
+    await expect(killMutant({ ...mutant, killer })).rejects.toThrow("do not pass without it");
   });
 
   it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kills the mutant %s", async (_, mutant) => {
-    expect(await kill(mutant)).toMatchObject({ killed: true });
+    expect(await killMutant(mutant)).toMatchObject({ killed: true });
   });
 });

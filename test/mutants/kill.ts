@@ -21,7 +21,7 @@ interface ProcessResult {
  * Runs the check that should detect a mutant, in a separate process. Rejects if the mutant fails to load, because that
  * proves nothing about the tests, or if the check also fails on the unmodified source.
  */
-export async function kill(mutant: Mutant): Promise<KillResult> {
+export async function killMutant(mutant: Mutant): Promise<KillResult> {
   const { killer } = mutant;
   switch (killer.by) {
     case "simulator":

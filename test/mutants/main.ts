@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { KillResult } from "./hunt.ts";
-import { kill } from "./kill.ts";
+import { killMutant } from "./kill.ts";
 import type { Mutant } from "./mutant.ts";
 import { mutantNamed, mutants } from "./registry/index.ts";
 import { renderTable } from "./table.ts";
@@ -42,7 +42,7 @@ function readArguments(): Arguments | undefined {
 async function killAndReport(mutant: Mutant): Promise<KillResult | undefined> {
   const startedAtMs = performance.now();
   try {
-    const result = await kill(mutant);
+    const result = await killMutant(mutant);
     const seconds = ((performance.now() - startedAtMs) / 1000).toFixed(1);
     const verdict = result.killed ? "killed  " : "SURVIVED";
     console.log(`${verdict} ${mutant.name} (${mutant.killer.by}, ${result.effort}, ${seconds} s) ${result.what}`);

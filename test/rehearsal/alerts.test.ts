@@ -18,7 +18,7 @@ type Samples = string;
 type Changes = Readonly<Record<string, Samples>>;
 
 const minutes = 30;
-const constant = (value: number): Samples => `${value}x${minutes}`;
+const constantSeries = (value: number): Samples => `${value}x${minutes}`;
 const risingSeries = (by: number): Samples => `0+${by}x${minutes}`;
 /** A series that has `value` for `during` minutes, and `otherwise` before and after. */
 const pulseSeries = (value: number, during: number, otherwise: number): Samples =>
@@ -29,11 +29,11 @@ const fsync = "quorate_disk_batch_fsync_duration_seconds_bucket";
 const [hour, day, gibibyte] = [3_600, 86_400, 2 ** 30];
 /** The samples begin at Unix time 0. */
 const certificateSeries = (from: number, until: number): Changes => ({
-  quorate_tls_certificate_start_timestamp_seconds: constant(from),
-  quorate_tls_certificate_expiry_timestamp_seconds: constant(until),
+  quorate_tls_certificate_start_timestamp_seconds: constantSeries(from),
+  quorate_tls_certificate_expiry_timestamp_seconds: constantSeries(until),
 });
 /** A target that is scraped for five minutes, and then fails or disappears from service discovery. */
-const lostTarget = (labels: string, how: "fails" | "disappears"): object[] => [
+const lostTargetSeries = (labels: string, how: "fails" | "disappears"): object[] => [
   { series: `up{${labels}}`, values: how === "fails" ? `1x4 0x${minutes - 5}` : "1x4 stale" },
   { series: `quorate_build_info{${labels}}`, values: "1x4 stale" },
 ];
@@ -44,25 +44,25 @@ const lostTarget = (labels: string, how: "fails" | "disappears"): object[] => [
 function nodeSeries(name: string, peers: Readonly<Record<string, Samples>>, changes: Changes = {}): object[] {
   const series: Changes = {
     ...Object.fromEntries(Object.entries(peers).map(([peer, up]) => [`quorate_network_peer_up{peer="${peer}"}`, up])),
-    [`quorate_repair_behind{member="${name}"}`]: constant(0),
-    quorate_cluster_members: constant(Object.keys(peers).length + 1),
-    up: constant(1),
-    quorate_build_info: constant(1),
-    quorate_node_ready: constant(1),
-    quorate_cluster_suspended_voters: constant(0),
-    quorate_cluster_failovers_total: constant(0),
-    quorate_cluster_standbys: constant(0),
-    quorate_disk_size_bytes: constant(100 * gibibyte),
-    quorate_disk_available_bytes: constant(20 * gibibyte),
+    [`quorate_repair_behind{member="${name}"}`]: constantSeries(0),
+    quorate_cluster_members: constantSeries(Object.keys(peers).length + 1),
+    up: constantSeries(1),
+    quorate_build_info: constantSeries(1),
+    quorate_node_ready: constantSeries(1),
+    quorate_cluster_suspended_voters: constantSeries(0),
+    quorate_cluster_failovers_total: constantSeries(0),
+    quorate_cluster_standbys: constantSeries(0),
+    quorate_disk_size_bytes: constantSeries(100 * gibibyte),
+    quorate_disk_available_bytes: constantSeries(20 * gibibyte),
     ...certificateSeries(-300 * day, 65 * day),
-    quorate_cluster_epoch: constant(3),
-    quorate_cluster_joint: constant(0),
-    quorate_cluster_level: constant(2),
-    quorate_store_level: constant(2),
-    quorate_store_damaged: constant(0),
-    quorate_disk_full: constant(0),
-    quorate_absurd_counters_total: constant(0),
-    quorate_proposer_outcome_unknown_total: constant(0),
+    quorate_cluster_epoch: constantSeries(3),
+    quorate_cluster_joint: constantSeries(0),
+    quorate_cluster_level: constantSeries(2),
+    quorate_store_level: constantSeries(2),
+    quorate_store_damaged: constantSeries(0),
+    quorate_disk_full: constantSeries(0),
+    quorate_absurd_counters_total: constantSeries(0),
+    quorate_proposer_outcome_unknown_total: constantSeries(0),
     'quorate_proposer_requests_total{op="read",outcome="applied"}': risingSeries(60),
     [`${fsync}{le="0.01"}`]: risingSeries(600),
     [`${fsync}{le="+Inf"}`]: risingSeries(600),
@@ -75,31 +75,31 @@ function nodeSeries(name: string, peers: Readonly<Record<string, Samples>>, chan
   });
 }
 
-const [up, down] = [constant(1), constant(0)];
+const [up, down] = [constantSeries(1), constantSeries(0)];
 const healthy = { n2: up, n3: up };
 /** The two healthy nodes other than n1. */
 const others = [...nodeSeries("n2", { n1: up, n3: up }), ...nodeSeries("n3", { n1: up, n2: up })];
-const clusterWith = (changes: Changes): object[] => [...nodeSeries("n1", healthy, changes), ...others];
+const clusterSeries = (changes: Changes): object[] => [...nodeSeries("n1", healthy, changes), ...others];
 
 /** A node that proxies requests runs no reads of its own. */
-const proxyingNode = (role: string, changes: Changes = {}): Changes => ({
+const proxyingNodeSeries = (role: string, changes: Changes = {}): Changes => ({
   [`quorate_node_info{role="${role}"}`]: up,
-  'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(0),
+  'quorate_proposer_requests_total{op="read",outcome="applied"}': constantSeries(0),
   ...changes,
 });
 /** The voters n1 and n2 and the witness n3, which all report these changes. */
-const withWitness = (changes: Changes): object[] => [
+const witnessClusterSeries = (changes: Changes): object[] => [
   ...nodeSeries("n1", healthy, { 'quorate_node_info{role="voter"}': up, ...changes }),
   ...nodeSeries("n2", { n1: up, n3: up }, { 'quorate_node_info{role="voter"}': up, ...changes }),
-  ...nodeSeries("n3", { n1: up, n2: up }, proxyingNode("witness", changes)),
+  ...nodeSeries("n3", { n1: up, n2: up }, proxyingNodeSeries("witness", changes)),
 ];
 /** A standby has no configuration and no peers. */
 const standbySeries = (changes: Changes = {}): object[] => {
   const blank = { quorate_cluster_epoch: down, quorate_cluster_level: down, quorate_cluster_members: down };
-  return nodeSeries("s1", {}, proxyingNode("standby", { ...blank, ...changes }));
+  return nodeSeries("s1", {}, proxyingNodeSeries("standby", { ...blank, ...changes }));
 };
 const autopilotSeries = (state: string, reason: string, changes: Changes = {}): object[] =>
-  clusterWith({
+  clusterSeries({
     [`quorate_autopilot_state{state="${state}",reason="${reason}"}`]: up,
     quorate_cluster_standbys: up,
     ...changes,
@@ -111,60 +111,60 @@ const suspended = { quorate_cluster_suspended_voters: up };
 type Case = readonly [what: string, series: object[], firing: readonly string[], stepMinutes?: number];
 
 const cases: readonly Case[] = [
-  ["three healthy nodes", clusterWith({}), []],
+  ["three healthy nodes", clusterSeries({}), []],
   ["a cluster of one", nodeSeries("n1", {}), []],
   [
     "all nodes down",
-    ["n1", "n2", "n3"].flatMap((name) => lostTarget(`job="quorate",instance="${name}"`, "fails")),
+    ["n1", "n2", "n3"].flatMap((name) => lostTargetSeries(`job="quorate",instance="${name}"`, "fails")),
     ["QuorateAllTargetsDown", "QuorateTargetDown"],
   ],
   ["no target at all", [], ["QuorateAllTargetsDown"]],
   [
     "a second cluster that has never been scraped",
-    [...clusterWith({}), { series: 'up{job="quorate-b",instance="b1"}', values: down }],
+    [...clusterSeries({}), { series: 'up{job="quorate-b",instance="b1"}', values: down }],
     ["QuorateAllTargetsDown", "QuorateTargetDown"],
   ],
   [
     "all pods of one of two clusters gone from a shared job",
     [
       { series: 'quorate_build_info{job="pods",namespace="a",instance="a1"}', values: up },
-      ...lostTarget('job="pods",namespace="b",instance="b1"', "disappears"),
+      ...lostTargetSeries('job="pods",namespace="b",instance="b1"', "disappears"),
     ],
     ["QuorateAllTargetsDown"],
   ],
-  ["one target down", [...others, ...lostTarget('job="quorate",instance="n1"', "fails")], ["QuorateTargetDown"]],
-  ["a node that was scaled away", [...others, ...lostTarget('job="quorate",instance="n1"', "disappears")], []],
-  ["another program's target down", [...clusterWith({}), { series: 'up{job="web",instance="w"}', values: down }], []],
+  ["one target down", [...others, ...lostTargetSeries('job="quorate",instance="n1"', "fails")], ["QuorateTargetDown"]],
+  ["a node that was scaled away", [...others, ...lostTargetSeries('job="quorate",instance="n1"', "disappears")], []],
+  ["another program's target down", [...clusterSeries({}), { series: 'up{job="web",instance="w"}', values: down }], []],
   [
     "a large disk with 5% left",
-    clusterWith({ quorate_disk_available_bytes: constant(5 * gibibyte) }),
+    clusterSeries({ quorate_disk_available_bytes: constantSeries(5 * gibibyte) }),
     ["QuorateDiskFillingUp"],
   ],
   [
     "a small disk with 20% left",
-    clusterWith({
-      quorate_disk_size_bytes: constant(3 * gibibyte),
-      quorate_disk_available_bytes: constant(gibibyte * 0.625),
+    clusterSeries({
+      quorate_disk_size_bytes: constantSeries(3 * gibibyte),
+      quorate_disk_available_bytes: constantSeries(gibibyte * 0.625),
     }),
     ["QuorateDiskFillingUp"],
   ],
   [
     "a small disk that is nearly empty",
-    clusterWith({
-      quorate_disk_size_bytes: constant(gibibyte),
-      quorate_disk_available_bytes: constant(gibibyte * 0.75),
+    clusterSeries({
+      quorate_disk_size_bytes: constantSeries(gibibyte),
+      quorate_disk_available_bytes: constantSeries(gibibyte * 0.75),
     }),
     [],
   ],
   [
     "a certificate with ten days left",
-    clusterWith(certificateSeries(-355 * day, 10 * day)),
+    clusterSeries(certificateSeries(-355 * day, 10 * day)),
     ["QuorateCertificateExpiresSoon"],
   ],
-  ["a one-day certificate with half of it left", clusterWith(certificateSeries(-12 * hour, 12 * hour)), []],
+  ["a one-day certificate with half of it left", clusterSeries(certificateSeries(-12 * hour, 12 * hour)), []],
   [
     "an expired certificate",
-    clusterWith(certificateSeries(-365 * day, -hour)),
+    clusterSeries(certificateSeries(-365 * day, -hour)),
     ["QuorateCertificateExpiresSoon", "QuorateCertificateExpiryImminent"],
   ],
   [
@@ -188,7 +188,7 @@ const cases: readonly Case[] = [
   ["two of three members down", nodeSeries("n1", { n2: down, n3: down }), ["QuorateMembersDown", "QuorateNoQuorum"]],
   [
     "a node that reaches all peers but completes no read",
-    clusterWith({ 'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(7) }),
+    clusterSeries({ 'quorate_proposer_requests_total{op="read",outcome="applied"}': constantSeries(7) }),
     ["QuorateNoQuorum"],
   ],
   [
@@ -199,73 +199,85 @@ const cases: readonly Case[] = [
         "n4",
         {},
         {
-          quorate_cluster_epoch: constant(0),
-          'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(0),
+          quorate_cluster_epoch: constantSeries(0),
+          'quorate_proposer_requests_total{op="read",outcome="applied"}': constantSeries(0),
         },
       ),
     ],
     [],
   ],
-  ["a member that keeps lagging", clusterWith({ 'quorate_repair_behind{member="n3"}': up }), ["QuorateMemberBehind"]],
-  ["a member that catches up", clusterWith({ 'quorate_repair_behind{member="n3"}': pulseSeries(1, 6, 0) }), []],
+  ["a member that keeps lagging", clusterSeries({ 'quorate_repair_behind{member="n3"}': up }), ["QuorateMemberBehind"]],
+  ["a member that catches up", clusterSeries({ 'quorate_repair_behind{member="n3"}': pulseSeries(1, 6, 0) }), []],
   [
     "a write with an unknown outcome",
-    clusterWith({ quorate_proposer_outcome_unknown_total: `0x${minutes - 5} 1x4` }),
+    clusterSeries({ quorate_proposer_outcome_unknown_total: `0x${minutes - 5} 1x4` }),
     ["QuorateOutcomeUnknown"],
   ],
   [
     "a slow disk",
-    clusterWith({ [`${fsync}{le="0.01"}`]: constant(0), [`${fsync}{le="0.5"}`]: risingSeries(600) }),
+    clusterSeries({ [`${fsync}{le="0.01"}`]: constantSeries(0), [`${fsync}{le="0.5"}`]: risingSeries(600) }),
     ["QuorateHighFsyncDurations"],
   ],
-  ["a full disk", clusterWith({ quorate_disk_full: up }), ["QuorateDiskLowSpace"]],
-  ["a damaged store", clusterWith({ quorate_store_damaged: up }), ["QuorateCorruption"]],
+  ["a full disk", clusterSeries({ quorate_disk_full: up }), ["QuorateDiskLowSpace"]],
+  ["a damaged store", clusterSeries({ quorate_store_damaged: up }), ["QuorateCorruption"]],
   [
     "an implausibly high ballot counter",
-    clusterWith({ quorate_absurd_counters_total: `0x${minutes - 5} 1x4` }),
+    clusterSeries({ quorate_absurd_counters_total: `0x${minutes - 5} 1x4` }),
     ["QuorateAbsurdCounters"],
   ],
-  ["a membership change that finishes", clusterWith({ quorate_cluster_joint: pulseSeries(1, 8, 0) }), []],
-  ["a membership change that is stuck", clusterWith({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
-  ["an interrupted upgrade", clusterWith({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
+  ["a membership change that finishes", clusterSeries({ quorate_cluster_joint: pulseSeries(1, 8, 0) }), []],
+  ["a membership change that is stuck", clusterSeries({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
+  ["an interrupted upgrade", clusterSeries({ quorate_cluster_level: constantSeries(1) }), ["QuorateUpgradeIncomplete"]],
   [
     "a failure that is retried",
-    clusterWith({ 'quorate_machine_failures_stored{kind="effect"}': pulseSeries(1, 3, 0) }),
+    clusterSeries({ 'quorate_machine_failures_stored{kind="effect"}': pulseSeries(1, 3, 0) }),
     [],
   ],
   [
     "an unresolved failure",
-    clusterWith({ 'quorate_machine_failures_stored{kind="effect"}': up }),
+    clusterSeries({ 'quorate_machine_failures_stored{kind="effect"}': up }),
     ["QuorateUnresolvedFailures"],
   ],
-  ["two voters and a witness", withWitness({}), []],
+  ["two voters and a witness", witnessClusterSeries({}), []],
   [
     "a rolling restart with a witness",
-    withWitness({
+    witnessClusterSeries({
       quorate_cluster_suspended_voters: pulseSeries(1, 3, 0),
       quorate_cluster_failovers_total: "0x4 1x4 2x20",
     }),
     [],
   ],
-  ["a voter that stays suspended", withWitness(suspended), ["QuorateVoterSuspended"]],
+  ["a voter that stays suspended", witnessClusterSeries(suspended), ["QuorateVoterSuspended"]],
   [
     "a suspended voter and a witness without the only voter",
     [
-      ...nodeSeries("n2", { n1: down, n3: up }, proxyingNode("suspended", { ...suspended, quorate_node_ready: down })),
-      ...nodeSeries("n3", { n1: down, n2: up }, proxyingNode("witness", { ...suspended, quorate_node_ready: down })),
+      ...nodeSeries(
+        "n2",
+        { n1: down, n3: up },
+        proxyingNodeSeries("suspended", { ...suspended, quorate_node_ready: down }),
+      ),
+      ...nodeSeries(
+        "n3",
+        { n1: down, n2: up },
+        proxyingNodeSeries("witness", { ...suspended, quorate_node_ready: down }),
+      ),
     ],
     ["QuorateNoQuorum", "QuorateMembersDown", "QuorateNoFaultToleranceLeft", "QuorateVoterSuspended"],
   ],
   [
     "a reachable member that cannot write",
-    clusterWith({ quorate_cluster_failures_tolerated: constant(0) }),
+    clusterSeries({ quorate_cluster_failures_tolerated: constantSeries(0) }),
     ["QuorateNoFaultToleranceLeft"],
   ],
-  ["a flapping voter", withWitness({ quorate_cluster_failovers_total: risingSeries(1) }), ["QuorateFrequentFailovers"]],
-  ["a standby", [...clusterWith({}), ...standbySeries()], []],
+  [
+    "a flapping voter",
+    witnessClusterSeries({ quorate_cluster_failovers_total: risingSeries(1) }),
+    ["QuorateFrequentFailovers"],
+  ],
+  ["a standby", [...clusterSeries({}), ...standbySeries()], []],
   [
     "a standby that reaches no voter",
-    [...clusterWith({}), ...standbySeries({ quorate_node_ready: down })],
+    [...clusterSeries({}), ...standbySeries({ quorate_node_ready: down })],
     ["QuorateNoQuorum"],
   ],
   ["an idle autopilot", autopilotSeries("idle", "healthy"), []],

@@ -13,12 +13,12 @@ import {
   authHeaders,
   backupFile,
   callRest,
-  observeFeatures,
+  readFeatures,
   passphraseFile,
   type StoredFeatures,
   type Target,
 } from "./support/features.ts";
-import { finishPendingWork, observePendingWork, type PendingWork } from "./support/pending-work.ts";
+import { finishPendingWork, readPendingWork, type PendingWork } from "./support/pending-work.ts";
 import { dataArchivePath, releases } from "./support/release.ts";
 
 const preload = join(import.meta.dirname, "support/stored-addresses.ts");
@@ -33,7 +33,7 @@ function machineFlags(folder: string): readonly string[] {
 }
 
 async function expectFeatures(target: Target, { lease, fence, observed }: StoredFeatures): Promise<void> {
-  expect(await observeFeatures(target, lease)).toEqual(observed);
+  expect(await readFeatures(target, lease)).toEqual(observed);
   const next = await callRest(target, "POST", "locks/free/acquire", { ttlMs: 5_000 });
   expect(next.body["fence"]).toBeGreaterThan(fence);
   await callRest(target, "DELETE", `leases/${lease}`);
@@ -42,7 +42,7 @@ async function expectFeatures(target: Target, { lease, fence, observed }: Stored
 
 async function expectPendingWork(target: Target, stored: PendingWork | undefined): Promise<void> {
   if (stored === undefined) return;
-  expect(await observePendingWork(target)).toEqual(stored);
+  expect(await readPendingWork(target)).toEqual(stored);
   expect(await finishPendingWork(target)).toEqual([{ received: ["first", "second"] }, { received: ["sent"] }]);
 }
 

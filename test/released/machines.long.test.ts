@@ -18,12 +18,12 @@ it("state machines run on nodes of release 0.2.0 and current nodes together, and
   copyFileSync(file, oldFile);
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     await cluster.form(...names.map((name) => ({ name, script, flags: ["--machines", oldFile] })));
-    const update = async (name: string): Promise<void> => {
+    const upgradeNode = async (name: string): Promise<void> => {
       const { grpcUrl } = cluster.node(name).info;
       await cluster.node(name).stop();
       await cluster.start(name, ["--listen-url", grpcUrl, "--machines", file]);
     };
-    await update("n3");
+    await upgradeNode("n3");
     const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name), discovery: false }));
     onTestFinished(() => clients.forEach((client) => client.close()));
     const [old, , current] = clients as [Client, Client, Client];
@@ -34,14 +34,14 @@ it("state machines run on nodes of release 0.2.0 and current nodes together, and
       });
 
     // Contention makes the nodes forward transitions and deletions to each other.
-    const contend = async (client: Client): Promise<void> => {
+    const runContendedCalls = async (client: Client): Promise<void> => {
       for (let scan = 0; scan < scansEach; scan++) {
         await client.machine(parcel, "shared").execute("scan", undefined, options);
         await client.machine(parcel, "deleted").execute("scan", undefined, options);
         await client.machine(parcel, "deleted").delete(options);
       }
     };
-    await Promise.all(clients.map(contend));
+    await Promise.all(clients.map(runContendedCalls));
     await waitForState("shared", { scans: names.length * scansEach });
     expect(await old.machine(parcel, "deleted").get()).toMatchObject({ version: 0 });
     for (const [index, client] of clients.entries()) await client.machine(parcel, `p${index}`).execute("plan");
@@ -52,7 +52,7 @@ it("state machines run on nodes of release 0.2.0 and current nodes together, and
       await expect(current.machine(parcel, "shared").execute(transition)).rejects.toMatchObject(outdated);
     }
 
-    for (const name of ["n1", "n2"]) await update(name);
+    for (const name of ["n1", "n2"]) await upgradeNode(name);
     await current.upgrade();
     await eventually("the first message", 30_000, () => current.machine(parcel, "shared").execute("ship"));
     await waitForState("depot", { scans: 1 });

@@ -5,15 +5,15 @@ import type { Cluster } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import {
-  clientWrite,
+  createClientWriter,
   Ledger,
   withDelay,
-  rawRead,
+  createGrpcReader,
   readBack,
   startWriter,
   type Writer,
 } from "../cluster/support/load.ts";
-import { rawNode } from "../cluster/support/raw.ts";
+import { connectRawNode } from "../cluster/support/raw.ts";
 import { createProject, releases } from "./support/release.ts";
 
 /** The nodes are upgraded in this order, and rolled back in reverse order. */
@@ -52,7 +52,7 @@ describe.each(releases)("a cluster of release %s", (release) => {
         const ledger = new Ledger();
         const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name) }));
         const writers = clients.map((client, index) =>
-          startWriter(`w${index}`, (turn) => `w${index}/${turn % 20}`, ledger, withDelay(clientWrite(client))),
+          startWriter(`w${index}`, (turn) => `w${index}/${turn % 20}`, ledger, withDelay(createClientWriter(client))),
         );
         for (const name of isRollback ? names.toReversed() : names) {
           const { grpcUrl } = cluster.node(name).info;
@@ -71,8 +71,8 @@ describe.each(releases)("a cluster of release %s", (release) => {
         for (const writer of writers) expect(await writer.stop()).toMatchObject({ notApplied: [], unknown: [] });
         for (const client of clients) client.close();
         for (const { info } of cluster.running()) {
-          const node = rawNode(info.grpcUrl);
-          expect(await readBack(rawRead(node), ledger, ledger.keys())).toEqual([]);
+          const node = connectRawNode(info.grpcUrl);
+          expect(await readBack(createGrpcReader(node), ledger, ledger.keys())).toEqual([]);
           node.close();
         }
       }

@@ -4,7 +4,7 @@ import { type Account, type Transition, balanceAfter } from "./model.ts";
 
 const input = z.object({ id: z.number(), amount: z.number() });
 
-function transitionOf(name: Transition) {
+function createTransition(name: Transition) {
   return {
     input,
     apply: (old: Account, { id, amount }: z.infer<typeof input>): { state: Account; output: Account } => {
@@ -21,5 +21,9 @@ function transitionOf(name: Transition) {
 export const account = defineMachine({
   name: "account",
   initial: { balance: 0, history: "" },
-  transitions: { deposit: transitionOf("deposit"), take: transitionOf("take"), raise: transitionOf("raise") },
+  transitions: {
+    deposit: createTransition("deposit"),
+    take: createTransition("take"),
+    raise: createTransition("raise"),
+  },
 });

@@ -1,7 +1,7 @@
 import type { Configuration, Member, ReconfigureRequest, Replica } from "@quorate/replica";
 import type { Services } from "@quorate/services";
 import type { ClientProcess, Context } from "./context.ts";
-import { slowdownOf } from "./dimensions.ts";
+import { slowdownFactor } from "./dimensions.ts";
 import { type Layout, zoneOf } from "./plan.ts";
 
 /** How long faults may delay a change after the outage that justified it. */
@@ -36,7 +36,7 @@ export class AutopilotScenario {
   constructor(context: Context, layout: Layout) {
     this.#context = context;
     this.#layout = layout;
-    this.#replaceAfterMs = 1_000 * slowdownOf(context.plan);
+    this.#replaceAfterMs = 1_000 * slowdownFactor(context.plan);
     this.#target = layout.witness ? 2 : 3;
   }
 
@@ -90,7 +90,7 @@ export class AutopilotScenario {
       time.after(stream.between(0, 3 * replaceAfterMs), () => cluster.start(victim));
     }
     if (event !== "leave") return;
-    const leave = async (node: typeof victim): Promise<void> => {
+    const handOverAndStop = async (node: typeof victim): Promise<void> => {
       const { autopilot, clock, replica } = servicesOf(node.name);
       const { owner } = node;
       this.#leaving.add(replica().status().store);
@@ -98,7 +98,7 @@ export class AutopilotScenario {
       count(hasLeft ? "autopilot handover" : "autopilot no handover");
       if (node.owner === owner) cluster.crash(node, "it has left");
     };
-    await Promise.all(voters.slice(0, stream.between(1, voters.length)).map(leave));
+    await Promise.all(voters.slice(0, stream.between(1, voters.length)).map(handOverAndStop));
   }
 
   /** Describes what autopilot still has to repair, or returns undefined if nothing remains. */
@@ -145,7 +145,7 @@ export class AutopilotScenario {
     const others = members.filter((member) => member !== voter);
     const missing = others.filter(
       ({ store }) =>
-        this.#silentUntilMs(`${store} ${voter.store}`) > time.nowMs - delayMsMax * slowdownOf(this.#context.plan),
+        this.#silentUntilMs(`${store} ${voter.store}`) > time.nowMs - delayMsMax * slowdownFactor(this.#context.plan),
     );
     if (2 * missing.length > members.length) return this.#context.count("autopilot replacement");
     const sizeOf = (name: string): number =>

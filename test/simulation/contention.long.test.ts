@@ -3,9 +3,9 @@ import { Simulation, type Stream } from "@quorate/simulator/services";
 import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { expect, it } from "vitest";
 import { ClientProcess } from "./context.ts";
-import { VirtualGlobals, inProcess } from "./globals.ts";
+import { VirtualGlobals, runInProcess } from "./globals.ts";
 import { Nodes, urlOf } from "./nodes.ts";
-import { planOf } from "./plan.ts";
+import { generatePlan } from "./plan.ts";
 
 /** One call that a caller repeats in a loop. */
 type Work = (client: Client, stream: Stream, sleep: (ms: number) => Promise<void>) => Promise<unknown>;
@@ -30,7 +30,7 @@ async function measureLatencies(
   forMs: number,
   { seed = 5, roundTripMs = 0 } = {},
 ): Promise<readonly (readonly number[])[]> {
-  const plan = { ...planOf(5), delayMs: 1, lateResponses: 0, sandboxMs: 0, requestTimeoutMs: 5_000 };
+  const plan = { ...generatePlan(5), delayMs: 1, lateResponses: 0, sandboxMs: 0, requestTimeoutMs: 5_000 };
   const simulation: Simulation = new Simulation(seed, {
     plan: { ...plan.cluster, ...(roundTripMs > 0 && likeProduction), changes: 0, forwarding: true, faults: noFaults },
     guestOf: (name, clock) => nodes.start(name, clock, network, (replica) => replica),
@@ -39,7 +39,7 @@ async function measureLatencies(
   });
   const { time, stream, cluster } = simulation;
   const nodes = new Nodes(simulation, plan, () => {});
-  const network: ClientNetwork = new ClientNetwork(simulation, plan, (url) => nodes.serverAt(url), inProcess);
+  const network: ClientNetwork = new ClientNetwork(simulation, plan, (url) => nodes.serverAt(url), runInProcess);
   const latencies = callers.map((): number[] => []);
   await new Promise(setImmediate);
   const globals = new VirtualGlobals(time, stream.fork("globals"));
@@ -52,7 +52,7 @@ async function measureLatencies(
       }
       const processes = cluster.nodes.map(({ name }) => new ClientProcess(`at ${name}`, network, [urlOf(name)]));
       const untilMs = time.nowMs + forMs;
-      const loop = async (work: Work, index: number, { client }: ClientProcess): Promise<void> => {
+      const runCaller = async (work: Work, index: number, { client }: ClientProcess): Promise<void> => {
         for (let beganAtMs = time.nowMs; beganAtMs < untilMs; beganAtMs = time.nowMs) {
           await work(client, stream, (ms) => time.sleep(ms));
           latencies[index]?.push(time.nowMs - beganAtMs);
@@ -61,7 +61,7 @@ async function measureLatencies(
       await Promise.all(
         callers.map((work, index) => {
           const process = processes.at(index % processes.length)!;
-          return process.spawn(() => loop(work, index, process));
+          return process.spawn(() => runCaller(work, index, process));
         }),
       );
     });
@@ -103,7 +103,7 @@ it("commits a slow transaction while single-key transactions keep writing its ke
 
 it("a slow transaction that plain puts starve until its deadline reports its conflicts", async () => {
   const errors: unknown[] = [];
-  const starved: Work = (client, _, sleep) =>
+  const slowTransaction: Work = (client, _, sleep) =>
     client
       .transaction(
         async (transaction) => {
@@ -114,7 +114,7 @@ it("a slow transaction that plain puts starve until its deadline reports its con
         { timeoutMs: 700 },
       )
       .catch((error: unknown) => errors.push(error));
-  const [[tookMs] = []] = await measureLatencies([starved, (client) => client.put("k0", "v")], 700);
+  const [[tookMs] = []] = await measureLatencies([slowTransaction, (client) => client.put("k0", "v")], 700);
   expect(tookMs).toBeLessThanOrEqual(700);
   expect(errors[0]).toMatchObject({
     reason: "DEADLINE",

@@ -3,8 +3,8 @@ import { type Transport, connectWith } from "@quorate/client/local";
 import { Owner, type Simulation, type Stream } from "@quorate/simulator/services";
 import type { ClientNetwork } from "@quorate/testing/internal";
 import { readSnapshot } from "../actors/operations.ts";
-import { slowdownOf } from "./dimensions.ts";
-import { inProcess } from "./globals.ts";
+import { slowdownFactor } from "./dimensions.ts";
+import { runInProcess } from "./globals.ts";
 import type { History } from "./history.ts";
 import type { Plan } from "./plan.ts";
 
@@ -48,7 +48,7 @@ export class ClientProcess extends Owner {
 
   /** Runs a task in this process. */
   spawn<Result>(task: () => Result): Result {
-    return inProcess(this, task);
+    return runInProcess(this, task);
   }
 
   /** Closes the client, which abandons its calls, locks and leases, and creates a new one. */
@@ -74,10 +74,10 @@ export function randomCallOptions(
   process: Owner,
 ): CallOptions & { timeoutMs: number } {
   const isShort = stream.chance(plan.shortTimeouts);
-  const timeoutMs = isShort ? stream.between(1, plan.shortTimeoutMsMax) : longTimeoutMs * slowdownOf(plan);
+  const timeoutMs = isShort ? stream.between(1, plan.shortTimeoutMsMax) : longTimeoutMs * slowdownFactor(plan);
   if (!stream.chance(plan.cancellations)) return { timeoutMs };
   const controller = new AbortController();
-  const abort = (): void => inProcess(process, () => controller.abort());
+  const abort = (): void => runInProcess(process, () => controller.abort());
   simulation.time.after(stream.between(0, plan.shortTimeoutMsMax), abort, process);
   return { timeoutMs, signal: controller.signal };
 }
@@ -105,7 +105,7 @@ const expectedReasons: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the outcome of a failed call, and reports a violation if the error is not one that faults explain. */
-export function outcomeOf({ plan, report, count }: Context, error: unknown): "not-applied" | "unknown" {
+export function classifyFailure({ plan, report, count }: Context, error: unknown): "not-applied" | "unknown" {
   const isExpected = (reason: string): boolean =>
     expectedReasons.has(reason) || (reason === "MACHINE_OUTDATED" && plan.deployment !== undefined);
   if (!(error instanceof QuorateError) || !isExpected(error.reason)) {
@@ -121,7 +121,7 @@ export function outcomeOf({ plan, report, count }: Context, error: unknown): "no
 export function takeBackup(context: Context, { client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
   return readSnapshot(client).catch((error: unknown) => {
     // A backup fails if a member whose snapshot it reads crashes.
-    if (!(error instanceof QuorateError && error.reason === "MEMBER_UNREACHABLE")) outcomeOf(context, error);
+    if (!(error instanceof QuorateError && error.reason === "MEMBER_UNREACHABLE")) classifyFailure(context, error);
     return undefined;
   });
 }

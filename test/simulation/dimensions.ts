@@ -50,7 +50,7 @@ export interface Dimensions {
   readonly deployment?: Deployment | undefined;
 }
 
-export function dimensionsOf(seed: number): Dimensions {
+export function drawDimensions(seed: number): Dimensions {
   const maybeGenerate = <Value>(name: string, share: number, valueOf: (stream: Stream) => Value): Value | undefined => {
     const stream = streamOf(seed).fork(name);
     return stream.chance(share) ? valueOf(stream) : undefined;
@@ -103,7 +103,7 @@ export function latencyOf({ distance }: Dimensions, from: string, to: string): n
 }
 
 /** The factor by which timeouts and the phases of a run grow with the distance between the nodes. */
-export function slowdownOf({ distance }: Dimensions): number {
+export function slowdownFactor({ distance }: Dimensions): number {
   return 1 + Math.round((distance?.roundTripMs ?? 0) / 100);
 }
 

@@ -12,7 +12,7 @@ export const epochMs = 1_700_000_000_000;
 const currentProcess = new AsyncLocalStorage<Owner | undefined>();
 
 /** Runs `task` in a simulated process: the timers that it and its continuations set are frozen with that process. */
-export function inProcess<Result>(process: Owner | undefined, task: () => Result): Result {
+export function runInProcess<Result>(process: Owner | undefined, task: () => Result): Result {
   return currentProcess.run(process, task);
 }
 
@@ -56,7 +56,7 @@ export class VirtualGlobals {
       setInterval: (callback: () => void, delayMs: number) => this.#schedule(new Timer(callback), delayMs, true),
       setImmediate: (callback: () => void) => {
         const process = currentProcess.getStore();
-        time.defer(() => inProcess(process, callback), process);
+        time.defer(() => runInProcess(process, callback), process);
       },
       clearTimeout: clear,
       clearInterval: clear,
@@ -77,7 +77,7 @@ export class VirtualGlobals {
   }
 
   /** The source text of the pending timers that would keep this process from exiting. */
-  timersOf(process: Owner): readonly string[] {
+  pendingTimersOf(process: Owner): readonly string[] {
     const pending = [...this.#timers].filter((timer) => timer.process === process && timer.isReferenced);
     return pending.map(({ callback }) => String(callback));
   }
@@ -91,7 +91,7 @@ export class VirtualGlobals {
     const fire = (): void => {
       if (repeats) this.#schedule(timer, delayMs, true);
       else this.#timers.delete(timer);
-      inProcess(timer.process, timer.callback);
+      runInProcess(timer.process, timer.callback);
     };
     // Like Node.js, which uses 1 ms for a delay that is out of range.
     const isInRange = delayMs >= 1 && delayMs < 2 ** 31;

@@ -1,6 +1,6 @@
 import { type Operation, checkHistory, describeViolation } from "@quorate/linearizability";
 import type { Simulation } from "@quorate/simulator/services";
-import { type Request, type Result, type Step, requestText, storeModel } from "./model.ts";
+import { type Request, type Result, type Step, formatRequest, createStoreModel } from "./model.ts";
 
 /** What a caller received: a result, or the outcome of an error that reveals nothing about the store. */
 export type CallResult = Result | "not-applied" | "unknown";
@@ -38,7 +38,7 @@ export class History {
   record(client: string, input: Request, call: number, result: CallResult): void {
     const { trace, watch } = this.#simulation;
     const text = typeof result === "string" ? result : result.join(" ");
-    trace.note("return", client, input.id + text.length, () => `${requestText(input)} → ${text}`);
+    trace.note("return", client, input.id + text.length, () => `${formatRequest(input)} → ${text}`);
     let entry = this.#entries.get(input.id);
     // A call that was not applied cannot explain an effect, so the operation starts with its retry.
     if (entry === undefined || entry.outcome === "not-applied") {
@@ -50,7 +50,7 @@ export class History {
     } else if (entry.output === undefined) {
       Object.assign(entry, { outcome: "applied", output: result, return: this.nextTimestamp() });
     } else if (entry.output.join(" ") !== text) {
-      const detail = `${requestText(input)} returned "${entry.output.join(" ")}" and then "${text}"`;
+      const detail = `${formatRequest(input)} returned "${entry.output.join(" ")}" and then "${text}"`;
       watch.reportViolation("an idempotency key has one result", "R16", detail);
     }
   }
@@ -92,13 +92,13 @@ export class History {
       for (const id of output.flatMap((result) => result.split("=")[0]?.split(".") ?? [])) {
         const write = this.#entries.get(Number(id));
         if (write?.outcome !== "not-applied") continue;
-        const detail = `${requestText(write.input)} was reported as not applied, but ${requestText(input)} saw it`;
+        const detail = `${formatRequest(write.input)} was reported as not applied, but ${formatRequest(input)} saw it`;
         watch.reportViolation("a call reported as not applied has no effect", "R16", detail);
         return true;
       }
     }
     const effective = operations.filter(({ outcome }) => outcome !== "not-applied");
-    const model = storeModel(effective);
+    const model = createStoreModel(effective);
     const verdict = checkHistory(model, effective, { statesMax });
     if (verdict.kind === "violation") {
       watch.reportViolation("calls are strictly serializable", "R15, R16, R23, R24", describeViolation(model, verdict));

@@ -59,7 +59,7 @@ export function balanceAfter(transition: Transition, balance: number, amount: nu
   return amount > balance ? amount : undefined;
 }
 
-export function accountText({ balance, history }: Account): string {
+export function formatAccount({ balance, history }: Account): string {
   return history === "" ? absent : `${history}=${balance}`;
 }
 
@@ -80,13 +80,13 @@ const unseen = "?";
 const readKinds: ReadonlySet<Step["kind"]> = new Set(["get", "require", "read", "renew"]);
 
 /** Creates the model for checking one history. */
-export function storeModel(history: readonly Operation<Request, Result>[]): Model<Store, Request, Result> {
+export function createStoreModel(history: readonly Operation<Request, Result>[]): Model<Store, Request, Result> {
   const seen = observedValues(history);
   const steps = history.flatMap(({ input }) => [...input.success, ...input.failure]);
   const resets = new Set(steps.filter(({ kind }) => kind === "reset").map(({ subject }) => subject));
   // Prunes the search. The final read lists every transition of an account that is never reset, so a state with a
   // transition that no caller saw is impossible.
-  const isRefuted = (store: Store): boolean =>
+  const isImpossible = (store: Store): boolean =>
     Object.entries(store).some(([subject, value]) => value.startsWith(`${unseen}=`) && !resets.has(subject));
   return {
     name: "transactional store",
@@ -95,7 +95,7 @@ export function storeModel(history: readonly Operation<Request, Result>[]): Mode
       const next = { ...store };
       const result = applyRequest(next, request, seen);
       if (output !== undefined && output.join() !== result.join()) return [];
-      if (result[0] === "ok" || result[0] === "failed") return output === undefined && isRefuted(next) ? [] : [next];
+      if (result[0] === "ok" || result[0] === "failed") return output === undefined && isImpossible(next) ? [] : [next];
       return output === undefined ? [] : [store];
     },
     stateKey: formatStore,
@@ -103,7 +103,7 @@ export function storeModel(history: readonly Operation<Request, Result>[]): Mode
       const taken = output === undefined ? [...success, ...failure] : { ok: success, failed: failure }[output[0] ?? ""];
       return taken?.every(({ kind }) => readKinds.has(kind)) ?? true;
     },
-    describeOperation: (request, output) => `${requestText(request)} → ${output?.join(" ") ?? "?"}`,
+    describeOperation: (request, output) => `${formatRequest(request)} → ${output?.join(" ") ?? "?"}`,
     describeState: formatStore,
   };
 }
@@ -154,7 +154,7 @@ function applyStep(
       const balance = step.kind === "drain" ? 0 : balanceAfter(step.kind, Number(balanceText), step.amount);
       if (balance === undefined) return { rejection: "rejected" };
       const history = `${before}.${request.id}`;
-      return (store[subject] = accountText({ balance, history: seen.has(history) ? history : unseen }));
+      return (store[subject] = formatAccount({ balance, history: seen.has(history) ? history : unseen }));
     }
     case "renew":
       return value === undefined ? done : { rejection: "no-lease" };
@@ -192,7 +192,7 @@ function formatStore(store: Store): string {
 }
 
 /** A request as one line, for traces and violations. */
-export function requestText({ id, conditions, success, failure }: Request): string {
+export function formatRequest({ id, conditions, success, failure }: Request): string {
   const formatSteps = (list: readonly Step[]): string => list.map((step) => Object.values(step).join(" ")).join(", ");
   const tests = conditions.map(({ subject, value }) => `${subject} is ${value}`).join(" and ");
   return `#${id} ${tests && `if ${tests}: `}${formatSteps(success)}${failure.length > 0 ? `; else ${formatSteps(failure)}` : ""}`;

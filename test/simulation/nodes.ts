@@ -21,7 +21,7 @@ import { sleep } from "@quorate/primitives";
 import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
-import { type Version, paymentCode } from "./payments.ts";
+import { type Version, paymentMachines } from "./payments.ts";
 import { type Plan, zoneOf } from "./plan.ts";
 import { simulateSandbox } from "./sandbox.ts";
 import { runStandbyLifecycle } from "./standbys.ts";
@@ -98,7 +98,7 @@ export class Nodes {
     const server = new RpcServer(services);
     const connection = inProcessConnection(server);
     const call: Server["call"] = (path, timeoutMs, events, metadata) =>
-      path === restLockPath ? restLockCall(server, events) : connection.call(path, timeoutMs, events, metadata);
+      path === restLockPath ? serveRestLock(server, events) : connection.call(path, timeoutMs, events, metadata);
     this.#processes.set(urlOf(name), { process, services, call });
     const onRelay = this.#withDuplicateCheck(services.replicaOptions.onRelay);
     const opened = (replica: Replica): void => {
@@ -118,7 +118,7 @@ export class Nodes {
     if (this.#plan.deployment === undefined) return [];
     const version = this.#versions.get(name) ?? this.#newNodeVersion;
     this.#versions.set(name, version);
-    return paymentCode(this.#plan, version).all;
+    return paymentMachines(this.#plan, version).all;
   }
 
   /** The replica simulator's limits and timeouts are tiny. Large sizes and distances need those of a real node. */
@@ -193,7 +193,7 @@ export class Nodes {
   }
 }
 
-function restLockCall({ services, pipeline }: RpcServer, events: CallEvents): Call {
+function serveRestLock({ services, pipeline }: RpcServer, events: CallEvents): Call {
   const closed = new AbortController();
   const { signal } = closed;
   const serve = async (request: RestLockRequest): Promise<void> => {

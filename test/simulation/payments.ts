@@ -1,6 +1,6 @@
 import { type AnyMachine, defineMachine, message } from "@quorate/machine";
 import { z } from "zod";
-import { type Dimensions, slowdownOf } from "./dimensions.ts";
+import { type Dimensions, slowdownFactor } from "./dimensions.ts";
 
 // Two machines in two versions. Version 1 counts in whole dollars. Version 2 counts in cents and adds a currency, so an
 // input is misread if older code runs it, and also if its migration is skipped or repeated.
@@ -29,7 +29,7 @@ export function labelOf(kind: (typeof workKinds)[number], payment: number): stri
 }
 
 /** Returns the sum that code of this version reads from an input. */
-export function sumOf(version: Version, { amount, currency }: Money): string {
+export function readSum(version: Version, { amount, currency }: Money): string {
   return version === 1 ? `${100 * amount} USD` : `${amount} ${currency}`;
 }
 
@@ -38,9 +38,9 @@ export function describeMisreading(reference: string, sum: string): string | und
   return reference.endsWith(`> ${sum}`) ? undefined : `${reference} was read as ${sum}`;
 }
 
-function moneyOf(version: Version, label: string): Money {
+function createMoney(version: Version, label: string): Money {
   const money = version === 1 ? { amount: 5 } : { amount: 700, currency: "EUR" };
-  return { ...money, reference: `${label} ${sumOf(version, { ...money, reference: "" })}` };
+  return { ...money, reference: `${label} ${readSum(version, { ...money, reference: "" })}` };
 }
 
 function toVersion2(input: unknown): Money {
@@ -56,7 +56,7 @@ function bookTransition(version: Version) {
     input,
     migrateInput: toVersion2,
     apply: (state: Books, money: Money) => ({
-      state: { ...state, booked: [...state.booked, { reference: money.reference, sum: sumOf(version, money) }] },
+      state: { ...state, booked: [...state.booked, { reference: money.reference, sum: readSum(version, money) }] },
     }),
   };
 }
@@ -66,9 +66,9 @@ const payment = z.object({ number: z.number(), ledger: z.string(), afterMs: z.nu
 const retry = { attempts: 1_000, delayMs: 20, maxDelayMs: 200 };
 
 /** The machines that a node or worker loads. The payer's messages have the form of the ledger's version. */
-export function paymentCode(dimensions: Dimensions, ledgerVersion: Version) {
+export function paymentMachines(dimensions: Dimensions, ledgerVersion: Version) {
   const payerVersion = dimensions.deployment?.changesSender === true ? ledgerVersion : 1;
-  const timeoutMs = 1_500 * slowdownOf(dimensions);
+  const timeoutMs = 1_500 * slowdownFactor(dimensions);
   const ledger = defineMachine({
     name: "ledger",
     version: ledgerVersion,
@@ -87,11 +87,11 @@ export function paymentCode(dimensions: Dimensions, ledgerVersion: Version) {
       pay: {
         input: payment,
         apply(state, { number, ledger: id, afterMs }) {
-          const due = moneyOf(payerVersion, labelOf("alarm", number));
-          const charge = moneyOf(payerVersion, labelOf("effect", number));
+          const due = createMoney(payerVersion, labelOf("alarm", number));
+          const charge = createMoney(payerVersion, labelOf("effect", number));
           return {
             state: { ...state, started: [...state.started, number] },
-            send: [message(ledger, id, "book", moneyOf(ledgerVersion, labelOf("message", number)))],
+            send: [message(ledger, id, "book", createMoney(ledgerVersion, labelOf("message", number)))],
             alarms: { [`due-${number}`]: { afterMs, transition: "book", input: due } },
             effects: {
               [`charge-${number}`]: { type: "charge", input: charge, onDone: "book", timeoutMs, retry },

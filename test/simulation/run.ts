@@ -2,15 +2,15 @@ import { Simulation, type TraceEvent, type Violation } from "@quorate/simulator/
 import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { AutopilotScenario } from "./autopilot.ts";
 import { ClientProcess, type Context } from "./context.ts";
-import { latencyOf, slowdownOf } from "./dimensions.ts";
+import { latencyOf, slowdownFactor } from "./dimensions.ts";
 import { ClientFaults } from "./faults.ts";
-import { VirtualGlobals, inProcess } from "./globals.ts";
+import { VirtualGlobals, runInProcess } from "./globals.ts";
 import { History } from "./history.ts";
 import { absent } from "./model.ts";
 import { Nodes, urlOf } from "./nodes.ts";
-import { type Plan, planOf } from "./plan.ts";
+import { type Plan, generatePlan } from "./plan.ts";
 import { restoreShop } from "./restore.ts";
-import { ActorWorkload, type ShopBackup, runsShop } from "./workloads/actors.ts";
+import { ActorWorkload, type ShopBackup, hasShopWorkload } from "./workloads/actors.ts";
 import { checkContention } from "./workloads/contention.ts";
 import { DeploymentWorkload } from "./workloads/deployment.ts";
 import { FollowedBankWorkload } from "./workloads/followed-bank.ts";
@@ -104,7 +104,7 @@ class SeedRun {
   #isOver = false;
 
   constructor(seed: number, traceEvents: number, restored?: ShopBackup) {
-    const plan = planOf(seed);
+    const plan = generatePlan(seed);
     const simulation = new Simulation(restored === undefined ? seed : (seed + 2 ** 31) % 2 ** 32, {
       plan: plan.cluster,
       guestOf: (name, clock) =>
@@ -121,12 +121,12 @@ class SeedRun {
     this.#simulation = simulation;
     const count = (event: string): void => void (this.#counts[event] = (this.#counts[event] ?? 0) + 1);
     this.#nodes = new Nodes(simulation, plan, count);
-    this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url), inProcess);
+    this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url), runInProcess);
     const report: Context["report"] = (...violation) => simulation.watch.reportViolation(...violation);
     this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count, report };
     this.#autopilot = plan.layout?.event && new AutopilotScenario(this.#context, plan.layout);
     this.#restoring = restored;
-    this.#shop = runsShop(seed)
+    this.#shop = hasShopWorkload(seed)
       ? new ActorWorkload(this.#context, (name) => this.#createClientProcess(name), restored)
       : undefined;
   }
@@ -141,7 +141,7 @@ class SeedRun {
     const globals = new VirtualGlobals(simulation.time, simulation.stream.fork("globals"));
     try {
       const isFormed = await simulation.bootstrap();
-      const limitMs = 10 * recoveryMsMax * slowdownOf(this.#plan);
+      const limitMs = 10 * recoveryMsMax * slowdownFactor(this.#plan);
       if (!isFormed || !(await simulation.run("workload", limitMs, () => this.#runScenario(globals)))) return;
       this.#context.count(this.#context.history.check() ? "history decided" : "history undecided");
     } catch (error) {
@@ -186,15 +186,15 @@ class SeedRun {
     simulation.startFaults();
     faults.resetDeadConnections();
     const watching = spawn(plan.watchers, stream.below(plan.clients), (process) => watcher.work(process));
-    watching.push(...spawn(Math.min(1, bank.tellers), 1, (process) => bank.follow(process)));
+    watching.push(...spawn(Math.min(1, bank.tellers), 1, (process) => bank.followAccounts(process)));
     const storing = Promise.all(spawn(plan.clients * plan.workers, 0, (process) => store.work(process)));
     const others = Promise.all([
       ...spawn(plan.lockers, 0, (process) => locks.work(process)),
       ...spawn(queue.waiters, 0, (process) => queue.work(process)),
       ...spawn(plan.producers, 1, (process) => log.produce(process)),
       ...spawn(Math.min(1, plan.producers), 0, (process) => log.consume(process)),
-      ...spawn(bank.tellers, 0, (process) => bank.work(process)),
-      ...spawn(Math.min(1, bank.tellers), 0, (process) => bank.audit(process)),
+      ...spawn(bank.tellers, 0, (process) => bank.runTransfers(process)),
+      ...spawn(Math.min(1, bank.tellers), 0, (process) => bank.auditSnapshots(process)),
       ...workloads.map((workload) => workload.run(processes)),
       simulation.changeMembers(),
       faults.inject(),
@@ -215,12 +215,12 @@ class SeedRun {
 
     const auditor = this.#createClientProcess("auditor");
     await auditor.spawn(async () => {
-      await this.#drain(workloads, auditor);
+      await this.#drainWorkloads(workloads, auditor);
       await store.readAll(auditor);
-      await store.checkUnusedKeys(auditor);
+      await store.checkIdempotencyKeys(auditor);
       if (plan.producers > 0) await log.check(auditor);
-      if (plan.lockers > 0) await locks.checkFree(auditor);
-      if (queue.waiters > 0) await this.#checkReclaimed(() => queue.checkReclaimed(auditor));
+      if (plan.lockers > 0) await locks.checkAcquirable(auditor);
+      if (queue.waiters > 0) await this.#checkLocksDeleted(() => queue.checkReclaimed(auditor));
       await this.#eventually("every key with a TTL or lease expires", () => store.findUnexpiredValue(auditor));
       if (bank.tellers > 0)
         await this.#eventually("follow shows the last state", () => bank.describeDifference(auditor));
@@ -250,13 +250,13 @@ class SeedRun {
   /** Resolves when the workloads and the faults should stop. Open-ended workloads have no number of operations. */
   async #waitForFaultPhaseEnd(storing: Promise<unknown>, isOpenEnded: boolean): Promise<void> {
     const { time } = this.#simulation;
-    const [startedAtMs, slowdown] = [time.nowMs, slowdownOf(this.#plan)];
+    const [startedAtMs, slowdown] = [time.nowMs, slowdownFactor(this.#plan)];
     const minimum = time.sleep(isOpenEnded ? workloadMsMin * slowdown : 0);
     await Promise.race([Promise.all([storing, minimum]), time.sleep(workloadMsMax * slowdown)]);
     if (this.#autopilot !== undefined) await time.sleep(startedAtMs + autopilotMs * slowdown - time.nowMs);
   }
 
-  async #drain(workloads: readonly Workload[], auditor: ClientProcess): Promise<void> {
+  async #drainWorkloads(workloads: readonly Workload[], auditor: ClientProcess): Promise<void> {
     for (const workload of workloads) {
       await this.#eventually(workload.invariant, () => workload.findUnfinishedWork(auditor));
       await workload.stop();
@@ -301,7 +301,7 @@ class SeedRun {
   }
 
   /** Waits until all free locks have been deleted, and then acquires one again. */
-  async #checkReclaimed(acquire: () => Promise<void>): Promise<void> {
+  async #checkLocksDeleted(acquire: () => Promise<void>): Promise<void> {
     await this.#eventually("free locks are deleted", async () =>
       this.#nodes.findLeftoverLock((await this.#simulation.stableMembers()).at(0)!.name),
     );
@@ -313,7 +313,7 @@ class SeedRun {
     for (const process of processes) process.spawn(() => process.client.close());
     await this.#eventually("no resource is left behind", async () => {
       const [timer] = processes.flatMap((each) =>
-        globals.timersOf(each).map((text) => `${each.name} has a timer: ${text}`),
+        globals.pendingTimersOf(each).map((text) => `${each.name} has a timer: ${text}`),
       );
       const connection = [...this.#network.connections].find(({ client }) => client instanceof ClientProcess);
       const member = (await this.#simulation.stableMembers()).at(0)!;
@@ -325,7 +325,7 @@ class SeedRun {
   /** Polls until `problem` finds none, and reports a violation if that takes too long. */
   async #eventually(invariant: string, problem: () => Promise<string | undefined>): Promise<void> {
     const { time, watch } = this.#simulation;
-    for (const untilMs = time.nowMs + recoveryMsMax * slowdownOf(this.#plan); ; await time.sleep(200)) {
+    for (const untilMs = time.nowMs + recoveryMsMax * slowdownFactor(this.#plan); ; await time.sleep(200)) {
       const found = await problem();
       if (found === undefined) return;
       if (time.nowMs > untilMs) return watch.reportViolation(invariant, "liveness", found);
@@ -339,6 +339,6 @@ class SeedRun {
     const future = Array.from({ length: plan.changes > 0 ? nodesMax : 0 }, (_, index) => `n${index + 1}`);
     const discovery = this.#plan.layout === undefined || stream.chance(0.3);
     const endpoints = [...new Set([...present, ...future])].map(urlOf);
-    return new ClientProcess(name, this.#network, endpoints, discovery, slowdownOf(this.#plan));
+    return new ClientProcess(name, this.#network, endpoints, discovery, slowdownFactor(this.#plan));
   }
 }

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { runTwice } from "./run.ts";
-import { runSeeds, violationText } from "./summary.ts";
+import { runSeeds, formatViolation } from "./summary.ts";
 
 const firstSeed = Number(process.env["SEED"]);
 
 it("the client simulation finds no violation in a few seeds", async () => {
   const { violations, counts } = await runSeeds(firstSeed + 1, firstSeed + 3);
-  expect(violations.map(violationText)).toEqual([]);
+  expect(violations.map(formatViolation)).toEqual([]);
   expect(counts["outcome applied"]).toBeGreaterThan(0);
 });
 

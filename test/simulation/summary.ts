@@ -16,12 +16,16 @@ export async function runSeeds(from: number, to: number): Promise<Summary> {
   let summary = emptySummary;
   for (let seed = from; seed < to; seed++) {
     const { counts, violation } = await runSeed(seed);
-    summary = merge(summary, { seeds: 1, counts, violations: violation === undefined ? [] : [{ seed, ...violation }] });
+    summary = mergeSummaries(summary, {
+      seeds: 1,
+      counts,
+      violations: violation === undefined ? [] : [{ seed, ...violation }],
+    });
   }
   return summary;
 }
 
-export function merge(first: Summary, second: Summary): Summary {
+export function mergeSummaries(first: Summary, second: Summary): Summary {
   const counts = { ...first.counts };
   for (const [name, count] of Object.entries(second.counts)) counts[name] = (counts[name] ?? 0) + count;
   const violations = [...first.violations, ...second.violations].toSorted((a, b) => a.seed - b.seed);
@@ -29,7 +33,7 @@ export function merge(first: Summary, second: Summary): Summary {
 }
 
 /** Describes a violation, with the command that replays it. */
-export function violationText({ seed, atMs, invariant, rule, detail }: Summary["violations"][number]): string {
+export function formatViolation({ seed, atMs, invariant, rule, detail }: Summary["violations"][number]): string {
   const replay = `replay: npm run simulate -- --clients --seed ${seed} --trace seed-${seed}.json`;
   return `VIOLATION in seed ${seed} after ${atMs} ms: ${invariant} (${rule})\n${detail}\n${replay}`.replaceAll(
     "\n",

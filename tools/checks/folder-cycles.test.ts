@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { folderCycles } from "./folder-cycles.ts";
+import { findFolderCycles } from "./folder-cycles.ts";
 
 function cyclesOf(imports: Readonly<Record<string, string>>): readonly string[] {
   const sources = Object.entries(imports).map(([file, to]) => [`p/src/${file}`, `import type { X } from "${to}";`]);
-  return folderCycles(new Map(sources as [string, string][]));
+  return findFolderCycles(new Map(sources as [string, string][]));
 }
 
 it("the import check finds a cycle between nested folders even if their files form none", () => {

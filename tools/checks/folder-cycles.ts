@@ -9,13 +9,13 @@ const relativeImport = /(?:\bfrom |\bimport\(?\s*)"(\.\.?\/[^"]+)"/g;
  * Finds import cycles between the entries of a folder, at any depth. A subfolder counts as one entry, so it must not
  * import a file or folder that imports it. Tests are exempt, and imports of types count.
  */
-export function folderCycles(sources: ReadonlyMap<string, string>): readonly string[] {
+export function findFolderCycles(sources: ReadonlyMap<string, string>): readonly string[] {
   const graph: Graph = new Map();
   for (const [file, text] of sources) {
     if (!/\/src\/.*\.tsx?$/.test(file) || /\.test(-support)?\.ts$/.test(file)) continue;
     for (const [, specifier = ""] of text.matchAll(relativeImport)) {
       const target = posix.join(posix.dirname(file), specifier);
-      const [from, to] = siblingsOf(file, target);
+      const [from, to] = divergingEntries(file, target);
       graph.set(from, (graph.get(from) ?? new Map<string, string>()).set(to, `${file} imports ${target}`));
     }
   }
@@ -23,7 +23,7 @@ export function folderCycles(sources: ReadonlyMap<string, string>): readonly str
 }
 
 /** Returns the two entries of the deepest common folder that contain these files. */
-function siblingsOf(one: string, other: string): readonly [string, string] {
+function divergingEntries(one: string, other: string): readonly [string, string] {
   const [ones, others] = [one.split("/"), other.split("/")];
   const depth = ones.findIndex((part, index) => part !== others[index]) + 1;
   return [ones.slice(0, depth).join("/"), others.slice(0, depth).join("/")];

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { linkProblems } from "./links.ts";
+import { findBrokenLinks } from "./links.ts";
 
-function problemsOf(text: string): readonly string[] {
+function checkLinks(text: string): readonly string[] {
   const pages = new Map([
     ["docs/a/page.md", `# Page\n${text}`],
     ["docs/other.md", "## The `--form` flag, again\n## Twice\n## Twice\n```sh\n# comment\n```"],
     ["pkg/README.md", "# Usage"],
   ]);
-  return linkProblems("docs/a/page.md", {
+  return findBrokenLinks("docs/a/page.md", {
     exists: (path) => path === "pkg" || pages.has(path),
     read: (path) => pages.get(path),
   });
@@ -22,7 +22,7 @@ describe("the link check", () => {
     "../../pkg#usage",
     "https://example.com/missing#heading",
   ])("accepts %s", (link) => {
-    expect(problemsOf(`[text](${link})`)).toEqual([]);
+    expect(checkLinks(`[text](${link})`)).toEqual([]);
   });
 
   it.each([
@@ -33,10 +33,10 @@ describe("the link check", () => {
     ["[text](../other.md#comment)", "missing heading"],
     ["[text](../../pkg#gone)", "missing heading"],
   ])("reports %s", (text, problem) => {
-    expect(problemsOf(text)).toEqual([expect.stringContaining(problem)]);
+    expect(checkLinks(text)).toEqual([expect.stringContaining(problem)]);
   });
 
   it("ignores links in code spans and code blocks", () => {
-    expect(problemsOf("`calls[0](gone)`\n```ts\ncalls[0](gone)\n```")).toEqual([]);
+    expect(checkLinks("`calls[0](gone)`\n```ts\ncalls[0](gone)\n```")).toEqual([]);
   });
 });

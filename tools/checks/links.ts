@@ -31,7 +31,7 @@ function anchorsOf(text: string): ReadonlySet<string> {
 }
 
 /** The relative links of a Markdown file whose path or anchor does not exist. */
-export function linkProblems(file: string, files: Files): readonly string[] {
+export function findBrokenLinks(file: string, files: Files): readonly string[] {
   const prose = (files.read(file) ?? "").replace(fencedBlock, "").replace(codeSpan, "");
   return [...prose.matchAll(linkTarget)].flatMap(([, link = ""]) => {
     if (absoluteUrl.test(link)) return [];

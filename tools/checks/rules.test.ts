@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { ruleProblems } from "./rules.ts";
+import { findRuleProblems } from "./rules.ts";
 
 const rules = ["## Ballots", "### R1 Ballots", "## R2 Frames"].join("\n");
 
 describe("the check of rule citations", () => {
   it("passes if every rule is both defined and cited", () => {
     const texts = new Map([["a.ts", "// Of this epoch (R1, R2)."]]);
-    expect(ruleProblems(texts, rules)).toEqual([]);
+    expect(findRuleProblems(texts, rules)).toEqual([]);
   });
 
   it("covers standby rules, and rejects citations with a letter suffix", () => {
     const part = ["R1", "a"].join("");
-    expect(ruleProblems(new Map([["a.ts", `// R1, R2, ${part} and G2.`]]), `${rules}\n### G1 Standbys`)).toEqual([
+    expect(findRuleProblems(new Map([["a.ts", `// R1, R2, ${part} and G2.`]]), `${rules}\n### G1 Standbys`)).toEqual([
       `a.ts: cites ${part}, which is not defined in docs/internals/rules.md`,
       "a.ts: cites G2, which is not defined in docs/internals/rules.md",
       "docs/internals/rules.md: nothing cites G1",
@@ -23,7 +23,7 @@ describe("the check of rule citations", () => {
       ["a.ts", "// As R1 and R17 say."],
       ["docs/internals/rules.md", "R2"],
     ]);
-    expect(ruleProblems(texts, rules)).toEqual([
+    expect(findRuleProblems(texts, rules)).toEqual([
       "a.ts: cites R17, which is not defined in docs/internals/rules.md",
       "docs/internals/rules.md: nothing cites R2",
     ]);

@@ -8,7 +8,7 @@ const citation = /\b(?:R[1-9]\d?|[GTW][1-9])[a-z]?\b/g;
 const heading = /^#+ ([GRTW]\d+) /gm;
 
 /** Finds rules that are cited but not defined, or defined but never cited. `texts` are the sources by path. */
-export function ruleProblems(texts: ReadonlyMap<string, string>, rules: string): readonly string[] {
+export function findRuleProblems(texts: ReadonlyMap<string, string>, rules: string): readonly string[] {
   const written = new Set([...rules.matchAll(heading)].map(([, rule]) => rule));
   const cited = new Map<string, string>();
   for (const [file, text] of texts) {

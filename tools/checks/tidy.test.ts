@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findForbiddenPatterns, manifestProblems, pathProblems, referenceProblems } from "./tidy.ts";
+import { findForbiddenPatterns, checkManifest, findMissingPaths, checkReferences } from "./tidy.ts";
 
 const manifest = { name: "@quorate/a", version: "1.0.0", license: "Apache-2.0" };
 
@@ -16,19 +16,17 @@ describe("the repository hygiene check", () => {
 
   it("reports source paths in the docs that do not exist", () => {
     const text = "decided in `packages/a/src/b.ts`, as `tools/c.ts` says; `npm test`";
-    expect(pathProblems("docs/d.md", text, (path) => path === "tools/c.ts")).toEqual([
+    expect(findMissingPaths("docs/d.md", text, (path) => path === "tools/c.ts")).toEqual([
       "docs/d.md: packages/a/src/b.ts does not exist",
     ]);
   });
 
   it("requires the shared version, the license and catalog dependencies in every manifest", () => {
-    expect(manifestProblems({ path: "packages/a", manifest }, "1.0.0")).toEqual([]);
-    expect(manifestProblems({ path: "packages/a", manifest }, "1.0.1")).toHaveLength(1);
-    expect(manifestProblems({ path: "packages/a", manifest: { ...manifest, license: "MIT" } }, "1.0.0")).toHaveLength(
-      1,
-    );
+    expect(checkManifest({ path: "packages/a", manifest }, "1.0.0")).toEqual([]);
+    expect(checkManifest({ path: "packages/a", manifest }, "1.0.1")).toHaveLength(1);
+    expect(checkManifest({ path: "packages/a", manifest: { ...manifest, license: "MIT" } }, "1.0.0")).toHaveLength(1);
     const dependencies = { "@quorate/b": "^1.0.0", zod: "^4", level: "catalog:" };
-    expect(manifestProblems({ path: "packages/a", manifest: { ...manifest, dependencies } }, "1.0.0")).toHaveLength(2);
+    expect(checkManifest({ path: "packages/a", manifest: { ...manifest, dependencies } }, "1.0.0")).toHaveLength(2);
   });
 
   it("requires the references of a tsconfig to match the package's dependencies", () => {
@@ -36,7 +34,7 @@ describe("the repository hygiene check", () => {
     const primitives = { path: "packages/primitives", manifest: { ...manifest, name: "@quorate/primitives" } };
     const dependencies = { "@quorate/primitives": "workspace:*", "@quorate/synod": "workspace:*" };
     const membership = { path: "packages/membership", manifest: { ...manifest, dependencies } };
-    expect(referenceProblems(membership, [primitives, synod, membership])).toEqual([]);
-    expect(referenceProblems({ ...membership, manifest }, [primitives, synod, membership])).toHaveLength(1);
+    expect(checkReferences(membership, [primitives, synod, membership])).toEqual([]);
+    expect(checkReferences({ ...membership, manifest }, [primitives, synod, membership])).toHaveLength(1);
   });
 });

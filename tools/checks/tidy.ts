@@ -1,9 +1,9 @@
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { folders } from "../layout.ts";
-import { folderCycles } from "./folder-cycles.ts";
-import { linkProblems } from "./links.ts";
-import { ruleProblems, rulesFile } from "./rules.ts";
+import { findFolderCycles } from "./folder-cycles.ts";
+import { findBrokenLinks } from "./links.ts";
+import { findRuleProblems, rulesFile } from "./rules.ts";
 import { readManifest, root, type WorkspacePackage, workspacePackages } from "../workspace.ts";
 
 // Checks that no other tool covers: the workspace structure, the READMEs, and forbidden patterns in files.
@@ -32,13 +32,13 @@ export function findForbiddenPatterns(file: string, text: string): readonly stri
 }
 
 /** Finds source paths that a documentation page mentions but that do not exist. */
-export function pathProblems(file: string, text: string, exists: (path: string) => boolean): readonly string[] {
+export function findMissingPaths(file: string, text: string, exists: (path: string) => boolean): readonly string[] {
   const named = text.matchAll(/`((?:apps|deploy|examples|packages|protos|test|tools)\/[^`*]+)`/g);
   return [...named].flatMap(([, path = ""]) => (exists(path) ? [] : [`${file}: ${path} does not exist`]));
 }
 
 /** Checks the manifest of a package. `version` is the version that all packages share. */
-export function manifestProblems({ path, manifest }: WorkspacePackage, version: string): readonly string[] {
+export function checkManifest({ path, manifest }: WorkspacePackage, version: string): readonly string[] {
   const internal = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies });
   const loose = internal.filter(
     ([name, range]) => range !== (name.startsWith("@quorate/") ? "workspace:*" : "catalog:"),
@@ -56,7 +56,7 @@ export function manifestProblems({ path, manifest }: WorkspacePackage, version: 
  * Checks that a tsconfig's references match its package's workspace dependencies. For a package that Vite bundles,
  * these include the development dependencies.
  */
-export function referenceProblems(found: WorkspacePackage, all: readonly WorkspacePackage[]): readonly string[] {
+export function checkReferences(found: WorkspacePackage, all: readonly WorkspacePackage[]): readonly string[] {
   const file = join(root, found.path, "tsconfig.json");
   if (!existsSync(file)) return [];
   const config: { references?: { path: string }[] } = JSON.parse(readFileSync(file, "utf8"));
@@ -106,15 +106,15 @@ function findProblems(): readonly string[] {
     ...[...sources].flatMap(([file, text]) => findForbiddenPatterns(file, text)),
     ...pages
       .filter((file) => file.startsWith("docs/"))
-      .flatMap((file) => pathProblems(file, readText(file) ?? "", isPresent)),
-    ...pages.flatMap((file) => linkProblems(file, { exists: isPresent, read: readText })),
-    ...ruleProblems(sources, readText(rulesFile) ?? ""),
-    ...folderCycles(sources),
+      .flatMap((file) => findMissingPaths(file, readText(file) ?? "", isPresent)),
+    ...pages.flatMap((file) => findBrokenLinks(file, { exists: isPresent, read: readText })),
+    ...findRuleProblems(sources, readText(rulesFile) ?? ""),
+    ...findFolderCycles(sources),
     ...[".", ...all.map(({ path }) => path).filter((path) => path !== "test")].flatMap((path) =>
       existsSync(join(root, path, "README.md")) ? [] : [`${path}: README.md is missing`],
     ),
-    ...all.flatMap((found) => manifestProblems(found, repository.version)),
-    ...all.flatMap((found) => referenceProblems(found, all)),
+    ...all.flatMap((found) => checkManifest(found, repository.version)),
+    ...all.flatMap((found) => checkReferences(found, all)),
     ...all
       .filter(({ path }) => path !== "test" && !folders.some((folder) => folder.path === path))
       .map(({ path }) => `${path}: add the package and its allowed imports to tools/layout.ts`),

@@ -139,7 +139,7 @@ export function formatCounterexample({ name }: ExploreRun, { violation }: Explor
 }
 
 /** Describes why a run failed, or returns undefined if it ended as expected. */
-export function problemOf(run: ExploreRun, exploration: Exploration, bound: number): string | undefined {
+export function describeFailure(run: ExploreRun, exploration: Exploration, bound: number): string | undefined {
   const { isWrong, ends, statesMax } = run;
   const { ended } = exploration;
   if (isCutShort(run, exploration, bound)) return undefined;

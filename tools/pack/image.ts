@@ -1,7 +1,7 @@
 import { chmodSync, copyFileSync, cpSync, existsSync, linkSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { layOutProgram } from "./program.ts";
-import { outputOf } from "../run.ts";
+import { unpackProgram } from "./program.ts";
+import { captureOutput } from "../run.ts";
 import { root } from "../workspace.ts";
 
 /** The directory of the program and its dependencies in the image. */
@@ -11,13 +11,13 @@ const installDirectory = "opt/quorate";
  * Prepares a build context from which any container builder can create the image offline: the packed program, its
  * locked dependencies, Node.js and its shared libraries. Linux only.
  */
-export async function layOutImage(tarball: string, context: string): Promise<void> {
+export async function prepareImageContext(tarball: string, context: string): Promise<void> {
   if (process.platform !== "linux")
     throw new Error(
       `the container image must be built on Linux because it copies the local Node.js binary, got ${process.platform}`,
     );
   const image = join(context, "root");
-  await layOutProgram(tarball, join(image, installDirectory));
+  await unpackProgram(tarball, join(image, installDirectory));
   await copyNode(join(image, "usr/local/bin/node"), image);
   cpSync(join(root, "deploy/image"), context, { recursive: true });
   const pod = join(image, "opt/quorate-pod");
@@ -40,7 +40,7 @@ async function copyNode(destination: string, image: string): Promise<void> {
     // Hard links cannot cross file systems.
     copyFileSync(node, destination);
   }
-  const libraries = await outputOf("ldd", [process.execPath]);
+  const libraries = await captureOutput("ldd", [process.execPath]);
   const paths = [...libraries.matchAll(/(?:=> |^\s*)(\/\S+) \(0x/gm)].map(([, path = ""]) => path);
   // Older C libraries load their DNS resolver modules at run time, so `ldd` does not list them.
   const folder = dirname(paths.find((path) => path.includes("/libc.so")) ?? "");

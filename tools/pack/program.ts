@@ -1,12 +1,12 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { outputOf } from "../run.ts";
+import { captureOutput } from "../run.ts";
 import { type Manifest, root, workspacePackages } from "../workspace.ts";
 
 /** Unpacks the tarball of `@quorate/node` into a folder and adds its dependencies, as the lockfile pins them. */
-export async function layOutProgram(tarball: string, folder: string): Promise<void> {
+export async function unpackProgram(tarball: string, folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
-  await outputOf("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
+  await captureOutput("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
   const manifest: Manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   const modules = join(folder, "node_modules");
   for (const name of Object.keys(manifest.dependencies ?? {})) {
@@ -22,7 +22,7 @@ export async function layOutProgram(tarball: string, folder: string): Promise<vo
 function copyPackage(path: string, name: string, common: string, own: string): void {
   const destination = join(existsSync(join(common, name)) ? own : common, name);
   if (existsSync(destination)) return;
-  cpSync(path, destination, { recursive: true, dereference: true, filter: (file) => isUsed(file, path) });
+  cpSync(path, destination, { recursive: true, dereference: true, filter: (file) => shouldCopy(file, path) });
   const { dependencies = {}, optionalDependencies = {} } = JSON.parse(
     readFileSync(join(path, "package.json"), "utf8"),
   ) as Manifest;
@@ -39,7 +39,7 @@ function copyPackage(path: string, name: string, common: string, own: string): v
 /**
  * Whether a file is copied. pnpm's own links, binaries for other platforms, type declarations and source maps are not.
  */
-function isUsed(file: string, path: string): boolean {
+function shouldCopy(file: string, path: string): boolean {
   const [, folder, platform] = /^\/([^/]+)(?:\/([^/]+))?/.exec(file.slice(path.length)) ?? [];
   if (folder === "prebuilds") return platform === undefined || platform === `${process.platform}-${process.arch}`;
   return folder !== "node_modules" && !/\.(d\.[cm]?ts|map)$/.test(file);

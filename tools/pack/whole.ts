@@ -2,10 +2,10 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { layOutImage } from "./image.ts";
+import { prepareImageContext } from "./image.ts";
 import { packAll } from "./pack.ts";
-import { layOutProgram } from "./program.ts";
-import { outputOf, run } from "../run.ts";
+import { unpackProgram } from "./program.ts";
+import { captureOutput, run } from "../run.ts";
 import { type Manifest, root } from "../workspace.ts";
 
 // `npm run pack [-- FOLDER]`: packs every published package into a self-contained tarball. Each bundles the workspace
@@ -30,7 +30,7 @@ try {
   for (const tarball of await packAll(work)) {
     const folder = join(work, basename(tarball, ".tgz"));
     mkdirSync(folder);
-    await outputOf("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
+    await captureOutput("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
     const manifest: Manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
     packages.set(manifest.name, { folder, manifest });
   }
@@ -39,12 +39,12 @@ try {
   if (values.branch !== undefined) console.log(await commitProgram(values.branch));
   if (values.program === true) {
     rmSync(join(target, "program"), { recursive: true, force: true });
-    await layOutProgram(join(target, "quorate-node.tgz"), join(target, "program"));
+    await unpackProgram(join(target, "quorate-node.tgz"), join(target, "program"));
   }
   if (values.image === true) {
     const context = join(target, "image");
     rmSync(context, { recursive: true, force: true });
-    await layOutImage(join(target, "quorate-node.tgz"), context);
+    await prepareImageContext(join(target, "quorate-node.tgz"), context);
     console.log(`docker build --tag quorate ${context}`);
   }
 } finally {
@@ -67,7 +67,7 @@ async function packSelfContained({ manifest }: Unpacked, packages: ReadonlyMap<s
   const whole = { ...manifest, scripts: {}, dependencies, bundleDependencies };
   writeFileSync(join(staging, "package/package.json"), `${JSON.stringify(whole, null, 2)}\n`);
   const tarball = join(target, `${manifest.name.replace("@", "").replace("/", "-")}.tgz`);
-  await outputOf("tar", ["-czf", tarball, "-C", staging, "package"]);
+  await captureOutput("tar", ["-czf", tarball, "-C", staging, "package"]);
   return tarball;
 }
 
@@ -75,7 +75,7 @@ async function packSelfContained({ manifest }: Unpacked, packages: ReadonlyMap<s
 async function commitProgram(branch: string): Promise<string> {
   const folder = join(work, "program");
   mkdirSync(folder);
-  await outputOf("tar", ["-xzf", join(target, "quorate-node.tgz"), "-C", folder, "--strip-components=1"]);
+  await captureOutput("tar", ["-xzf", join(target, "quorate-node.tgz"), "-C", folder, "--strip-components=1"]);
   // A separate index leaves this clone's working tree and staged changes untouched.
   const [name, email] = ["quorate", "quorate@localhost"];
   // The commit is generated, so it must not require a configured Git identity.

@@ -83,14 +83,14 @@ function measurePeer(
 }
 
 /** A batch of one kind of message, with consecutive attempt numbers. */
-function batchOf(kind: Message["body"]["kind"]): readonly Message[] {
+function createBatch(kind: Message["body"]["kind"]): readonly Message[] {
   const sample = sampleMessages.find(({ body }) => body.kind === kind);
   if (sample === undefined) throw new Error(`no sample message has the kind ${kind}`);
   return Array.from({ length: batch }, (_, index) => ({ ...sample, attempt: index + 1 }));
 }
 
 /** Converts decoded accepts to the messages that a node uses, without validating them. */
-function acceptsOf({ messages, processes }: protos.FrameReceived): object {
+function toAcceptMessages({ messages, processes }: protos.FrameReceived): object {
   return messages.flatMap(({ attempt, accept }) => {
     const { epoch, proposer: index, keys, counters, nexts, values } = accept as protos.AcceptsReceived;
     const proposer = processes[index - 1];
@@ -121,8 +121,8 @@ console.table({
   "session get response": measureSession("SessionResponses", (codec, writer, id) =>
     codec.writeResponse(writer, id, { kind: "get", value, revision, version: 7 }),
   ),
-  "peer accept": measurePeer(batchOf("accept"), batch, acceptsOf),
-  "peer prepare": measurePeer(batchOf("prepare")),
-  "peer forward": measurePeer(batchOf("forward")),
+  "peer accept": measurePeer(createBatch("accept"), batch, toAcceptMessages),
+  "peer prepare": measurePeer(createBatch("prepare")),
+  "peer forward": measurePeer(createBatch("forward")),
   "peer copied register": measurePeer([{ kind: "question", attempt: 1, body: { kind: "fill", copies } }], 1_000),
 });

@@ -14,14 +14,15 @@ const { FileDescriptorProto } = descriptor;
 const any = { name: "google/protobuf/any.proto", goPackage: "google.golang.org/protobuf/types/known/anypb" };
 
 /** Returns the source of `protos/src/gen/descriptors.ts` for these files and their imports. */
-export function descriptorsModule(files: readonly string[]): string {
+export function emitDescriptorsModule(files: readonly string[]): string {
   const loaded = new protobuf.Root();
   loaded.resolvePath = (_origin, target) => (target === any.name ? target : join(folder, target));
   loaded.loadSync([...files], { keepCase: true }).resolveAll();
   const descriptors: Record<string, Record<string, string>> = {
-    [any.name]: partsOf({ name: any.name, package: "google.protobuf", options: { goPackage: any.goPackage } }, [
-      loaded.lookupType("google.protobuf.Any"),
-    ]),
+    [any.name]: encodeDeclarations(
+      { name: any.name, package: "google.protobuf", options: { goPackage: any.goPackage } },
+      [loaded.lookupType("google.protobuf.Any")],
+    ),
   };
   const names = new Set(files);
   for (const name of names) {
@@ -33,7 +34,10 @@ export function descriptorsModule(files: readonly string[]): string {
     const declarations = (loaded.lookup(scope) as protobuf.Namespace).nestedArray.filter(
       (one) => one.filename === path,
     );
-    descriptors[name] = partsOf({ name, package: scope, dependency: imports, options: { goPackage } }, declarations);
+    descriptors[name] = encodeDeclarations(
+      { name, package: scope, dependency: imports, options: { goPackage } },
+      declarations,
+    );
   }
   return `// Generated from the proto files. Each file's parts are base64; concatenated, they are its FileDescriptorProto.
 
@@ -42,7 +46,7 @@ export const descriptors: Readonly<Record<string, Readonly<Record<string, string
 }
 
 /** Encodes each declaration as a separate base64 string, so that a diff shows which one changed. */
-function partsOf(header: object, declarations: readonly ReflectionObject[]): Record<string, string> {
+function encodeDeclarations(header: object, declarations: readonly ReflectionObject[]): Record<string, string> {
   const toBase64 = (part: object): string =>
     Buffer.from(FileDescriptorProto.encode(FileDescriptorProto.fromObject(part)).finish()).toString("base64");
   const parts = declarations.map((declaration) => [declaration.name, toBase64(groupByKind([declaration]))] as const);
@@ -54,8 +58,8 @@ function groupByKind(
 ): Record<"messageType" | "enumType" | "service", object[]> {
   return {
     messageType: declarations.filter((one) => one instanceof protobuf.Type).map(messageOf),
-    enumType: declarations.filter((one) => one instanceof protobuf.Enum).map(enumOf),
-    service: declarations.filter((one) => one instanceof protobuf.Service).map(serviceOf),
+    enumType: declarations.filter((one) => one instanceof protobuf.Enum).map(enumDescriptor),
+    service: declarations.filter((one) => one instanceof protobuf.Service).map(serviceDescriptor),
   };
 }
 
@@ -70,7 +74,7 @@ function messageOf(message: Type): object {
   return {
     name,
     field: fields.map((field) => ({
-      ...fieldOf(field),
+      ...fieldDescriptor(field),
       ...(field.partOf ? { oneofIndex: oneofs.indexOf(field.partOf.name) } : {}),
       ...(field.map && {
         label: "LABEL_REPEATED",
@@ -78,14 +82,14 @@ function messageOf(message: Type): object {
         typeName: `${fullName}.${entryNameOf(field)}`,
       }),
     })),
-    nestedType: [...messageType, ...fields.flatMap(mapEntryOf)],
+    nestedType: [...messageType, ...fields.flatMap(mapEntryDescriptor)],
     enumType,
     oneofDecl: oneofs.map((name) => ({ name })),
-    ...reservedOf(message, 1),
+    ...reservedDescriptors(message, 1),
   };
 }
 
-function fieldOf({
+function fieldDescriptor({
   name,
   id,
   type,
@@ -107,19 +111,19 @@ function fieldOf({
   };
 }
 
-function mapEntryOf(field: Field): readonly object[] {
+function mapEntryDescriptor(field: Field): readonly object[] {
   if (!(field instanceof protobuf.MapField)) return [];
-  const key = fieldOf({ name: "key", id: 1, type: field.keyType });
-  const value = fieldOf({ name: "value", id: 2, type: field.type, resolvedType: field.resolvedType });
+  const key = fieldDescriptor({ name: "key", id: 1, type: field.keyType });
+  const value = fieldDescriptor({ name: "value", id: 2, type: field.type, resolvedType: field.resolvedType });
   return [{ name: entryNameOf(field), field: [key, value], options: { mapEntry: true } }];
 }
 
-function enumOf(declaration: Enum): object {
+function enumDescriptor(declaration: Enum): object {
   const value = Object.entries(declaration.values).map(([name, number]) => ({ name, number }));
-  return { name: declaration.name, value, ...reservedOf(declaration, 0) };
+  return { name: declaration.name, value, ...reservedDescriptors(declaration, 0) };
 }
 
-function serviceOf({ name, methodsArray }: Service): object {
+function serviceDescriptor({ name, methodsArray }: Service): object {
   const method = methodsArray.map((one) => ({
     name: one.name,
     inputType: one.resolvedRequestType?.fullName,
@@ -131,7 +135,7 @@ function serviceOf({ name, methodsArray }: Service): object {
 }
 
 /** The end of a reserved range is exclusive in a message and inclusive in an enum. */
-function reservedOf({ reserved = [] }: Partial<Pick<Type, "reserved">>, endOffset: 0 | 1): object {
+function reservedDescriptors({ reserved = [] }: Partial<Pick<Type, "reserved">>, endOffset: 0 | 1): object {
   return {
     reservedName: reserved.filter((one) => typeof one === "string"),
     reservedRange: reserved.flatMap((one) =>

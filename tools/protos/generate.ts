@@ -2,9 +2,9 @@ import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import protobuf from "protobufjs";
 import { root } from "../workspace.ts";
-import { descriptorsModule } from "./descriptors.ts";
-import { peerCodecModule } from "./peer-codec.ts";
-import { sessionCodecModule } from "./session-codec.ts";
+import { emitDescriptorsModule } from "./descriptors.ts";
+import { emitPeerCodec } from "./peer-codec.ts";
+import { emitSessionCodec } from "./session-codec.ts";
 
 // Generates the modules of protos/src/gen that proto-loader-gen-types does not. The argument is the output directory, or
 // --check to fail if the committed modules are stale. The build runs that check, because a field that is missing from
@@ -27,7 +27,7 @@ parsed.resolveAll();
 const declarations = (parsed.lookup("quorate.v1") as protobuf.Namespace).nestedArray;
 
 /** The schema as a constant, so that importing the package reads and parses no .proto file. */
-function schemaModule(): string {
+function emitSchemaModule(): string {
   // One line per field or method.
   const json = JSON.stringify(parsed.toJSON(), null, 2).replaceAll(/\{[^{}]+\}/g, (leaf) =>
     leaf.replaceAll(/\s+/g, " "),
@@ -41,7 +41,7 @@ export const schema: Namespace = ${json};
 }
 
 /** Re-exports the type of every message and service under its public name. */
-function messagesModule(): string {
+function emitMessagesModule(): string {
   const lines = declarations.map((declaration) => {
     const { name } = declaration;
     const names =
@@ -58,7 +58,7 @@ ${lines.toSorted().join("\n")}
 }
 
 /** Lists the services, and maps their names to the generated types. */
-function servicesModule(): string {
+function emitServicesModule(): string {
   const names = declarations.filter((one) => one instanceof protobuf.Service).map(({ name }) => name);
   const emitProperties = (kind: string): string =>
     names.map((name) => `  readonly ${name}: types.${name}${kind};`).join("\n");
@@ -75,14 +75,14 @@ export const serviceNames: readonly (keyof Definitions)[] = ${JSON.stringify(nam
 }
 
 const modules = {
-  "services.ts": servicesModule(),
-  "schema.ts": schemaModule(),
-  "messages.ts": messagesModule(),
-  "descriptors.ts": descriptorsModule([...files, "grpc/health/v1/health.proto"]),
-  "session-codec.ts": sessionCodecModule(["SessionRequest", "SessionResponses"].map((name) => parsed.lookupType(name))),
+  "services.ts": emitServicesModule(),
+  "schema.ts": emitSchemaModule(),
+  "messages.ts": emitMessagesModule(),
+  "descriptors.ts": emitDescriptorsModule([...files, "grpc/health/v1/health.proto"]),
+  "session-codec.ts": emitSessionCodec(["SessionRequest", "SessionResponses"].map((name) => parsed.lookupType(name))),
 };
 const peerMessages = ["ScanPage", "Filled", "Compare", "Compared", "Fetch", "Told", "Relay", "Relayed"];
-const peerCodec = peerCodecModule(peerMessages.map((name) => parsed.lookupType(`quorate.v1.${name}`)));
+const peerCodec = emitPeerCodec(peerMessages.map((name) => parsed.lookupType(`quorate.v1.${name}`)));
 const peerCodecPath = "packages/transport-grpc/src/gen/peer-codec.ts";
 
 function checkCommitted(path: string, content: string): void {

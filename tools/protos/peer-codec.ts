@@ -1,5 +1,5 @@
 import protobuf, { type Field, type Type } from "protobufjs";
-import { block, scalars } from "./session-codec.ts";
+import { emitBlock, scalars } from "./session-codec.ts";
 
 // Emits `writeX` and `readX` for messages of peer.proto. Unlike the session codec, it writes every field that is defined,
 // even with its default value. uint64 is a number, and bytes are views of the input.
@@ -10,7 +10,7 @@ const scalarTypes: Readonly<Record<string, { type: string; method: string; zero:
 };
 
 /** Returns the source of `packages/transport-grpc/src/gen/peer-codec.ts`. */
-export function peerCodecModule(roots: readonly Type[]): string {
+export function emitPeerCodec(roots: readonly Type[]): string {
   // Iterating over the set also visits the nested messages that are added meanwhile.
   const messages = new Set(roots);
   for (const { fieldsArray } of messages) {
@@ -33,9 +33,10 @@ ${parts.join("\n\n")}
 }
 
 /** `Copies` is encoded by hand, row by row. Its ballots refer to the frame's process table. */
-function needsProcesses({ name, fieldsArray }: Type): boolean {
+function needsProcessTable({ name, fieldsArray }: Type): boolean {
   return (
-    name === "Copies" || fieldsArray.some(({ resolvedType }) => isMessage(resolvedType) && needsProcesses(resolvedType))
+    name === "Copies" ||
+    fieldsArray.some(({ resolvedType }) => isMessage(resolvedType) && needsProcessTable(resolvedType))
   );
 }
 
@@ -44,7 +45,7 @@ function isMessage(type: Field["resolvedType"]): type is Type {
 }
 
 function processesArgument(message: Type, annotation = ""): string {
-  return needsProcesses(message) ? `, processes${annotation}` : "";
+  return needsProcessTable(message) ? `, processes${annotation}` : "";
 }
 
 function scalarOf({ name, type, repeated }: Field): (typeof scalarTypes)[string] {
@@ -81,8 +82,8 @@ function emitWriter(message: Type, keyword: string): string {
   const properties = fields.map((field) => `readonly ${field.name}?: ${typeOf(field, "")} | undefined;`);
   const statements = fields.map((field) => `if (m.${field.name} !== undefined) ${emitWrite(field)}`);
   const parameters = `writer: WireWriter, m: ${name}${processesArgument(message, ": ProcessTable")}`;
-  const type = block(`export interface ${name} {`, properties);
-  return [type, ...sizes, block(`${keyword} write${name}(${parameters}): void {`, statements)].join("\n\n");
+  const type = emitBlock(`export interface ${name} {`, properties);
+  return [type, ...sizes, emitBlock(`${keyword} write${name}(${parameters}): void {`, statements)].join("\n\n");
 }
 
 function emitReader(message: Type, keyword: string): string {
@@ -99,13 +100,13 @@ function emitReader(message: Type, keyword: string): string {
     return `readonly ${field.name}: ${typeOf(field, "Received")}${absent};`;
   });
   const parameters = `reader: WireReader${processesArgument(message, ": Processes")}`;
-  const cases = block("switch (field) {", [...fields.map(emitRead), "default: reader.skip();"]);
-  const body = block(`${keyword} read${name}(${parameters}): ${name}Received {`, [
+  const cases = emitBlock("switch (field) {", [...fields.map(emitRead), "default: reader.skip();"]);
+  const body = emitBlock(`${keyword} read${name}(${parameters}): ${name}Received {`, [
     `const m: any = { ${fields.map((field) => `${field.name}: ${defaultOf(field)}`).join(", ")} };`,
     "const outer = reader.enter();",
-    block("for (let field = reader.next(); field !== 0; field = reader.next()) {", [cases]),
+    emitBlock("for (let field = reader.next(); field !== 0; field = reader.next()) {", [cases]),
     "reader.leave(outer);",
     "return m;",
   ]);
-  return `${block(`export interface ${name}Received {`, properties)}\n\n${body}`;
+  return `${emitBlock(`export interface ${name}Received {`, properties)}\n\n${body}`;
 }

@@ -5,7 +5,7 @@ import {
   type Property,
   type Scalar,
   type ValueType,
-  modelsOf,
+  buildModels,
   soleOneof,
 } from "./session-model.ts";
 
@@ -24,8 +24,8 @@ export const scalars: Readonly<Record<Scalar, { type: string; method: string; ze
 const elementsMax: Readonly<Record<string, number>> = { TxnRequest: 4_096 };
 
 /** Returns the source of `protos/src/gen/session-codec.ts`. */
-export function sessionCodecModule(roots: readonly Type[]): string {
-  const parts = modelsOf(roots).flatMap((message) => [
+export function emitSessionCodec(roots: readonly Type[]): string {
+  const parts = buildModels(roots).flatMap((message) => [
     typeDeclaration(message),
     emitReader(message),
     emitWriter(message),
@@ -44,7 +44,7 @@ ${parts.join("\n\n")}
 `;
 }
 
-export function block(head: string, lines: readonly string[], tail = "}"): string {
+export function emitBlock(head: string, lines: readonly string[], tail = "}"): string {
   return [head, ...lines.flatMap((line) => line.split("\n")).map((line) => `  ${line}`), tail].join("\n");
 }
 
@@ -82,10 +82,10 @@ function typeDeclaration(message: Message): string {
     const declared = property.isOmittable ? `?: ${type.replace(/( \| undefined)?$/, " | undefined")}` : `: ${type}`;
     return `${docComment(property.comment)}readonly ${property.name}${declared};`;
   });
-  return block(`${docComment(comment)}export interface ${name} {`, lines);
+  return emitBlock(`${docComment(comment)}export interface ${name} {`, lines);
 }
 
-function zeroOf(type: ValueType): string {
+function defaultLiteral(type: ValueType): string {
   if (type.kind === "enum") return `"${Object.keys(type.values)[0]}"`;
   return type.kind === "scalar" ? scalars[type.scalar].zero : "undefined";
 }
@@ -93,7 +93,8 @@ function zeroOf(type: ValueType): string {
 /** The object literal of an empty message. Inlining it gives each kind of object one hidden class. */
 function emptyLiteral({ properties }: Message, tag?: string): string {
   const initialValue = ({ shape, fields }: Property): string =>
-    ({ implicit: zeroOf(fields[0].type), repeated: "[]", map: "Object.create(null)" })[shape as string] ?? "undefined";
+    ({ implicit: defaultLiteral(fields[0].type), repeated: "[]", map: "Object.create(null)" })[shape as string] ??
+    "undefined";
   const entries = properties
     .filter(({ isOmittable }) => !isOmittable)
     .map((one) => `${one.name}: ${initialValue(one)}`);
@@ -101,7 +102,7 @@ function emptyLiteral({ properties }: Message, tag?: string): string {
 }
 
 /** The expression that reads one value. A message is merged into `previous`, as protobuf specifies. */
-function readValue(type: ValueType, previous?: string): string {
+function emitReadValue(type: ValueType, previous?: string): string {
   if (type.kind === "scalar") return `reader.${scalars[type.scalar].method}()`;
   if (type.kind === "enum") {
     const names = Object.fromEntries(Object.entries(type.values).map(([name, number]) => [number, name]));
@@ -112,17 +113,17 @@ function readValue(type: ValueType, previous?: string): string {
   return `read${message.name}(reader, ${previous === undefined ? initialValue : `${previous} ?? ${initialValue}`})`;
 }
 
-function readField({ shape, isOmittable }: Property, { name, type }: Field, target: string): string {
+function emitReadField({ shape, isOmittable }: Property, { name, type }: Field, target: string): string {
   const containerOf = (initialValue: string): string => (isOmittable ? `(${target} ??= ${initialValue})` : target);
-  if (shape === "repeated") return `${containerOf("[]")}.push(${readValue(type)});`;
+  if (shape === "repeated") return `${containerOf("[]")}.push(${emitReadValue(type)});`;
   if (shape === "map") return `readStringEntry(reader, ${containerOf("Object.create(null)")});`;
   if (shape === "implicit" && isOmittable) {
     // Some encoders send default values, which mean the same as an absent field.
-    const assign = `if (${isSet(type, "value")}) ${target} = value; else delete ${target};`;
-    return `{ const value = ${readValue(type)}; ${assign} }`;
+    const assign = `if (${emitIsNonDefault(type, "value")}) ${target} = value; else delete ${target};`;
+    return `{ const value = ${emitReadValue(type)}; ${assign} }`;
   }
-  if (shape !== "oneof") return `${target} = ${readValue(type, target)};`;
-  if (type.kind !== "message") return `${target} = { kind: "${name}", ${name}: ${readValue(type)} };`;
+  if (shape !== "oneof") return `${target} = ${emitReadValue(type, target)};`;
+  if (type.kind !== "message") return `${target} = { kind: "${name}", ${name}: ${emitReadValue(type)} };`;
   const previous = `${target}?.kind === "${name}" ? ${target} : ${emptyLiteral(type.message, name)}`;
   return `${target} = read${type.message.name}(reader, ${previous});`;
 }
@@ -136,10 +137,10 @@ function emitReader(message: Message): string {
   const { name, properties } = message;
   const cases = properties.flatMap((property) =>
     property.fields.map(
-      (field) => `case ${field.id}: ${readField(property, field, propertyAccess(message, property))} break;`,
+      (field) => `case ${field.id}: ${emitReadField(property, field, propertyAccess(message, property))} break;`,
     ),
   );
-  const loop = [block("switch (field) {", [...cases, "default: reader.skip();"])];
+  const loop = [emitBlock("switch (field) {", [...cases, "default: reader.skip();"])];
   const limit = elementsMax[name];
   if (limit !== undefined) {
     const lengths = properties.filter(({ shape }) => shape === "repeated").map((one) => `(m.${one.name}?.length ?? 0)`);
@@ -148,17 +149,22 @@ function emitReader(message: Message): string {
     );
   }
   const initialValue = soleOneof(message) === undefined ? ` = ${emptyLiteral(message)}` : "";
-  return block(`export function read${name}(reader: WireReader, m: any${initialValue}, isNested = true): ${name} {`, [
-    "const outer = isNested ? reader.enter() : 0;",
-    block("for (let field = reader.next(); field !== 0; field = reader.next()) {", loop),
-    "if (isNested) reader.leave(outer);",
-    "return m;",
-  ]);
+  return emitBlock(
+    `export function read${name}(reader: WireReader, m: any${initialValue}, isNested = true): ${name} {`,
+    [
+      "const outer = isNested ? reader.enter() : 0;",
+      emitBlock("for (let field = reader.next(); field !== 0; field = reader.next()) {", loop),
+      "if (isNested) reader.leave(outer);",
+      "return m;",
+    ],
+  );
 }
 
 /** The condition that a value, which is not undefined, differs from the default of its type. */
-function isSet(type: ValueType, value: string): string {
-  return type.kind === "scalar" && type.scalar === "bytes" ? `${value}.length !== 0` : `${value} !== ${zeroOf(type)}`;
+function emitIsNonDefault(type: ValueType, value: string): string {
+  return type.kind === "scalar" && type.scalar === "bytes"
+    ? `${value}.length !== 0`
+    : `${value} !== ${defaultLiteral(type)}`;
 }
 
 function emitWriter(message: Message): string {
@@ -179,7 +185,7 @@ function emitWriter(message: Message): string {
     const present = `${value} !== undefined`;
     switch (property.shape) {
       case "implicit":
-        return `if (${present} && ${isSet(field.type, value)}) ${emitWrite(field, value)}`;
+        return `if (${present} && ${emitIsNonDefault(field.type, value)}) ${emitWrite(field, value)}`;
       case "explicit":
         return `if (${present}) ${emitWrite(field, value)}`;
       case "repeated":
@@ -187,12 +193,12 @@ function emitWriter(message: Message): string {
       case "map":
         return `if (${present}) writeStringMap(writer, ${field.id}, ${value});`;
       case "oneof":
-        return block(`switch (${value}?.kind) {`, property.fields.map(memberType));
+        return emitBlock(`switch (${value}?.kind) {`, property.fields.map(memberType));
     }
   });
   const parameters = lines.length === 0 ? ["_writer", "_m"] : ["writer", "m"];
   const head = `export function write${message.name}(${parameters[0]}: WireWriter, ${parameters[1]}: ${message.name}): void {`;
-  return sizes.join("") + block(head, lines);
+  return sizes.join("") + emitBlock(head, lines);
 }
 
 function fromWireValue(type: ValueType, value: string): string {
@@ -210,7 +216,7 @@ function emitFromWire(message: Message): string {
       const value = fromWireValue(type, source);
       switch (property.shape) {
         case "implicit":
-          return `if (${source} != null${property.isOmittable ? ` && ${isSet(type, value)}` : ""}) ${target} = ${value};`;
+          return `if (${source} != null${property.isOmittable ? ` && ${emitIsNonDefault(type, value)}` : ""}) ${target} = ${value};`;
         case "explicit":
         case "map":
           return `if (${source} != null) ${target} = ${value};`;
@@ -225,7 +231,7 @@ function emitFromWire(message: Message): string {
   });
   const initialValue = soleOneof(message) === undefined ? `const m: any = ${emptyLiteral(message)};` : "let m: any;";
   const head = `export function fromWire${message.name}(${lines.length === 0 ? "_" : ""}wire: any): ${message.name} {`;
-  return block(head, [initialValue, ...lines, "return m;"]);
+  return emitBlock(head, [initialValue, ...lines, "return m;"]);
 }
 
 /**
@@ -244,10 +250,10 @@ function emitToWire(message: Message): string {
         return `if (${source}?.kind === "${name}") wire.${name} = ${value};`;
       }
       const value = shape === "repeated" ? `${source}.map((item) => ${convert(type, "item")})` : convert(type, source);
-      const nonDefault = shape === "implicit" && isOmittable ? ` && ${isSet(type, source)}` : "";
+      const nonDefault = shape === "implicit" && isOmittable ? ` && ${emitIsNonDefault(type, source)}` : "";
       return `if (${source} !== undefined${nonDefault}) wire.${name} = ${value};`;
     });
   });
   const head = `export function toWire${message.name}(${lines.length === 0 ? "_" : ""}m: ${message.name}): any {`;
-  return block(head, ["const wire: any = {};", ...lines, "return wire;"]);
+  return emitBlock(head, ["const wire: any = {};", ...lines, "return wire;"]);
 }

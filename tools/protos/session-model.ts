@@ -73,10 +73,10 @@ const lastRequiredField: Readonly<Record<string, number>> = {
 };
 
 /** Returns the models of these messages and of every message that they contain. */
-export function modelsOf(roots: readonly protobuf.Type[]): readonly Message[] {
+export function buildModels(roots: readonly protobuf.Type[]): readonly Message[] {
   const models = new Map<protobuf.Type, Message>();
 
-  function modelOf(parsed: protobuf.Type): Message {
+  function buildModel(parsed: protobuf.Type): Message {
     const known = models.get(parsed);
     if (known !== undefined) return known;
     const fields = parsed.fieldsArray.filter(({ type }) => type !== "ResponseHeader" || roots.includes(parsed));
@@ -98,10 +98,10 @@ export function modelsOf(roots: readonly protobuf.Type[]): readonly Message[] {
     if (!isSupported(field)) throw new Error(`the session codec does not support the type of field ${name} = ${id}`);
     if (resolvedType === null) return { name, id, type: { kind: "scalar", scalar: type as Scalar } };
     if (resolvedType instanceof protobuf.Enum) return { name, id, type: { kind: "enum", values: resolvedType.values } };
-    return { name, id, type: { kind: "message", message: modelOf(resolvedType) } };
+    return { name, id, type: { kind: "message", message: buildModel(resolvedType) } };
   }
 
-  for (const root of roots) modelOf(root);
+  for (const root of roots) buildModel(root);
   return [...models.values()];
 }
 

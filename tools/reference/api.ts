@@ -11,7 +11,7 @@ import {
 import type { PluginOptions } from "typedoc-plugin-markdown";
 import { root } from "../workspace.ts";
 import { declaredStability, entryPoints } from "./entry-points.ts";
-import { code, page } from "./markdown.ts";
+import { code, renderPage } from "./markdown.ts";
 
 const markdown: PluginOptions = {
   outputFileStrategy: "modules",
@@ -35,21 +35,23 @@ const markdown: PluginOptions = {
 };
 
 /** Returns the API reference of the stable entry points, by file name. */
-export async function apiPages(): Promise<ReadonlyMap<string, string>> {
+export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
   const stability = declaredStability();
   const stable = new Map([...entryPoints()].filter(([, specifier]) => stability.get(specifier) === "stable"));
   return await withTypeDoc(stable, { excludeInternal: true }, async (project, application, out) => {
     await application.generateOutputs(project);
-    return new Map(readdirSync(out).map((name) => [name, page([readFileSync(join(out, name), "utf8").trimEnd()])]));
+    return new Map(
+      readdirSync(out).map((name) => [name, renderPage([readFileSync(join(out, name), "utf8").trimEnd()])]),
+    );
   });
 }
 
 /** Returns a list of the exported names for each entry point, by file name, so that a new export shows in a diff. */
-export async function exportReports(): Promise<ReadonlyMap<string, string>> {
+export async function renderExportLists(): Promise<ReadonlyMap<string, string>> {
   return await withTypeDoc(entryPoints(), { excludeExternals: false }, async ({ children = [] }) => {
     const reports = children.map((module) => {
       const file = `${module.name.replace("@quorate/", "").replaceAll("/", "-")}.md`;
-      return [file, page([`# ${module.name}`, exportedNames(module).toSorted().join("\n")])] as const;
+      return [file, renderPage([`# ${module.name}`, exportedNames(module).toSorted().join("\n")])] as const;
     });
     return new Map(reports);
   });

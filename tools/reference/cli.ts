@@ -2,7 +2,7 @@ import { startCommand } from "../../apps/node/src/cli/commands/start.ts";
 import { buildProgram } from "../../apps/node/src/cli/program.ts";
 import { type ProcessContext, createShell } from "../../apps/node/src/cli/shell.ts";
 import { environmentName, flags } from "../../apps/node/src/start/settings/flags.ts";
-import { code, page, prose, table } from "./markdown.ts";
+import { code, renderPage, escapeMarkdown, table } from "./markdown.ts";
 
 type Command = ReturnType<typeof startCommand>;
 
@@ -15,12 +15,14 @@ function descendantsOf(command: Command): readonly Command[] {
 }
 
 function formatSentence(text: string): string {
-  return prose(`${text.charAt(0).toUpperCase()}${text.slice(1)}`);
+  return escapeMarkdown(`${text.charAt(0).toUpperCase()}${text.slice(1)}`);
 }
 
 function flagRows(command: Command): readonly (readonly [flag: string, description: string])[] {
   const help = command.createHelp();
-  return help.visibleOptions(command).map((option) => [code(option.flags), prose(help.optionDescription(option))]);
+  return help
+    .visibleOptions(command)
+    .map((option) => [code(option.flags), escapeMarkdown(help.optionDescription(option))]);
 }
 
 /** The notes and examples that `--help` prints after the flags. */
@@ -38,7 +40,7 @@ function commandSection(command: Command, globalFlags: ReadonlySet<string>): rea
   const parameters = [
     ...help
       .visibleArguments(command)
-      .map((argument) => [code(argument.name()), prose(help.argumentDescription(argument))]),
+      .map((argument) => [code(argument.name()), escapeMarkdown(help.argumentDescription(argument))]),
     ...flagRows(command).filter((row) => !globalFlags.has(row.join())),
   ];
   return [
@@ -55,11 +57,11 @@ const surroundings = { argv: [], env: {} } as unknown as ProcessContext;
 const program = await buildProgram(createShell(surroundings), surroundings, startCommand());
 
 /** The reference of all subcommands, with the same text as `--help`. */
-export function cliPage(): string {
+export function renderCliPage(): string {
   const globalFlags = flagRows(program);
   const listed = new Set(globalFlags.map((row) => row.join()));
   const link = (command: Command): string => `[${code(command.name())}](#quorate-${command.name()})`;
-  return page([
+  return renderPage([
     "# Command-line reference",
     table(
       ["Subcommand", "Description"],
@@ -74,15 +76,15 @@ export function cliPage(): string {
 }
 
 /** The reference of the flags of `quorate start`. */
-export function serverFlagsPage(): string {
+export function renderServerFlagsPage(): string {
   const start = startCommand();
   const variables = new Map(flags.map(({ name }) => [`--${name}`, code(environmentName(name))]));
   const rows = start.options.map((option) => [
     code(option.flags),
     variables.get(option.long ?? "") ?? "",
-    prose(option.description),
+    escapeMarkdown(option.description),
   ]);
-  return page([
+  return renderPage([
     "# Server flags",
     "The flags of `quorate start`.",
     table(["Flag", "Environment variable", "Description"], rows),

@@ -3,7 +3,7 @@ import { ExitCode, exitCodeOf } from "../../apps/node/src/base/exit-code.ts";
 import { explainError } from "../../apps/node/src/cli/failure.ts";
 import { type ErrorReason, wireStatus } from "../../packages/services/src/base/error.ts";
 import { statusName } from "../../packages/client/src/status.ts";
-import { code, page, table } from "./markdown.ts";
+import { code, renderPage, table } from "./markdown.ts";
 import { backupReasons, clientReasons, httpReasons, libraryReasons, nodeReasons, storeReasons } from "./reasons.ts";
 
 const exitCodes: Readonly<Record<keyof typeof ExitCode, string>> = {
@@ -45,9 +45,9 @@ function backupRow([reason, remedy]: readonly [string, string]): readonly string
 }
 
 /** The reference of error reasons. Status and exit codes come from the tables that the node and the CLI use. */
-export function errorsPage(): string {
+export function renderErrorsPage(): string {
   const remedy = "Cause or remedy";
-  return page([
+  return renderPage([
     "# Errors",
     "## Outcomes",
     `Every error has a stable \`reason\` and an \`outcome\`: \`not-applied\`, \`applied\` or \`unknown\`. After \`unknown\`, the write may have been applied, or may be applied later.

@@ -1,8 +1,8 @@
 import { createMetrics } from "../../apps/node/src/telemetry/metrics.ts";
-import { code, page, prose, table } from "./markdown.ts";
+import { code, renderPage, escapeMarkdown, table } from "./markdown.ts";
 
 /** The reference of metrics, from a scrape of a node that has not started. */
-export async function metricsPage(): Promise<string> {
+export async function renderMetricsPage(): Promise<string> {
   const metrics = createMetrics({ version: "", status: () => undefined, peers: () => [], isScraped: false });
   const scrape = await metrics.text();
   // A metric without samples shows no labels in a scrape, and the request histograms are not in the registry.
@@ -12,9 +12,14 @@ export async function metricsPage(): Promise<string> {
     return declared?.labelNames ?? sample.match(/\w+(?==")/g) ?? [];
   };
   const rows = [...scrape.matchAll(/^# HELP (\w+) (.*)\n# TYPE \1 (\w+)$/gm)]
-    .map(([, name = "", help = "", type = ""]) => [code(name), type, labelsOf(name).map(code).join(", "), prose(help)])
+    .map(([, name = "", help = "", type = ""]) => [
+      code(name),
+      type,
+      labelsOf(name).map(code).join(", "),
+      escapeMarkdown(help),
+    ])
     .toSorted(([a = ""], [b = ""]) => (a < b ? -1 : 1));
-  return page([
+  return renderPage([
     "# Metrics",
     "`GET /metrics` serves these and the standard Node.js process metrics in Prometheus format. See also [Monitoring](../operations/monitoring.md).",
     table(["Metric", "Type", "Labels", "Description"], rows),

@@ -1,13 +1,13 @@
-import { cliPage, serverFlagsPage } from "./cli.ts";
-import { errorsPage } from "./errors.ts";
-import { metricsPage } from "./metrics.ts";
+import { renderCliPage, renderServerFlagsPage } from "./cli.ts";
+import { renderErrorsPage } from "./errors.ts";
+import { renderMetricsPage } from "./metrics.ts";
 
 /** The generated pages other than the API, by path. */
 export const pages: Readonly<Record<string, () => string | Promise<string>>> = {
-  "docs/reference/cli.md": cliPage,
-  "docs/reference/server-flags.md": serverFlagsPage,
-  "docs/reference/errors.md": errorsPage,
-  "docs/reference/metrics.md": metricsPage,
+  "docs/reference/cli.md": renderCliPage,
+  "docs/reference/server-flags.md": renderServerFlagsPage,
+  "docs/reference/errors.md": renderErrorsPage,
+  "docs/reference/metrics.md": renderMetricsPage,
 };
 
 /** The folder of the lists of exported names. */

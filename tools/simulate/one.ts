@@ -8,7 +8,7 @@ import { indentDetail } from "./report.ts";
 const traceEventsMax = 1_000_000;
 
 /** Runs one seed, prints the result, and writes its trace if requested. Resolves with the exit code. */
-export async function runOne(seed: number, { plan: difference, trace }: SimulateArguments): Promise<number> {
+export async function runSingleSeed(seed: number, { plan: difference, trace }: SimulateArguments): Promise<number> {
   const plan = planWithOverrides(seed, difference);
   if (trace !== undefined)
     for (const file of [trace, `${trace}.txt`]) writeOrThrow(file, () => closeSync(openSync(file, "a")));

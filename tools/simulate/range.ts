@@ -2,11 +2,11 @@ import { type Summary, runSeed, runTwice, sameTrace, shrink } from "@quorate/sim
 import { FileError } from "../arguments.ts";
 import type { SimulateArguments } from "./arguments.ts";
 import {
-  conclusionOf,
-  endingText,
-  findingText,
+  determineExit,
+  formatStopReason,
+  formatViolation,
   sortedFindings,
-  progressLine,
+  formatProgress,
   formatReport,
   formatMinimizedPlan,
 } from "./report.ts";
@@ -17,8 +17,8 @@ import {
   loadProgress,
   noProgress,
   saveProgress,
-  slicesOf,
-  withRange,
+  remainingSlices,
+  addCompletedRange,
 } from "./state.ts";
 import { runInWorkers } from "./threads.ts";
 
@@ -34,15 +34,15 @@ export async function runRange({ from, seeds, jobs, resume }: SimulateArguments)
   // Detect an unwritable file before the run, which can take hours.
   if (resume !== undefined) saveProgress(resume, before);
   const range: Range = [from, from + seeds];
-  const slices = slicesOf(range, before.done, sliceSeeds);
+  const slices = remainingSlices(range, before.done, sliceSeeds);
   const total = before.summary.seeds + countRemaining(range, before.done);
   const startedAtMs = performance.now();
   let progress: Progress = before;
   let saveFailure: FileError | undefined;
   const reportProgress = () => {
     const ran = progress.summary.seeds - before.summary.seeds;
-    console.log(progressLine(progress.summary, total, (performance.now() - startedAtMs) / 1000, ran));
-    if (resume !== undefined) saveFailure = failureOf(() => saveProgress(resume, progress));
+    console.log(formatProgress(progress.summary, total, (performance.now() - startedAtMs) / 1000, ran));
+    if (resume !== undefined) saveFailure = catchFileError(() => saveProgress(resume, progress));
     if (saveFailure !== undefined) console.error(`simulate: ${saveFailure.message}`);
   };
   const timer = setInterval(reportProgress, progressMs);
@@ -54,14 +54,14 @@ export async function runRange({ from, seeds, jobs, resume }: SimulateArguments)
     console.log(`no seed is run: ${resume} holds ${findingsMax} violations or more already; begin with another file`);
   }
   await runInWorkers<Summary>(new URL("worker.ts", import.meta.url), jobs, nextRange, (done, summary) => {
-    progress = withRange(progress, done, summary);
+    progress = addCompletedRange(progress, done, summary);
   }).finally(() => clearInterval(timer));
   reportProgress();
   console.log(formatReport(progress.summary));
   const left = countRemaining(range, progress.done);
-  for (const line of endingText(progress.summary, { left, isInterrupted: isStopped, resume })) console.log(line);
+  for (const line of formatStopReason(progress.summary, { left, isInterrupted: isStopped, resume })) console.log(line);
   await showFindings(progress.summary);
-  const { code, lines } = conclusionOf(progress.summary, isStopped);
+  const { code, lines } = determineExit(progress.summary, isStopped);
   for (const line of lines) console.log(line);
   if (code === 0 && saveFailure !== undefined) throw saveFailure;
   return code;
@@ -69,7 +69,7 @@ export async function runRange({ from, seeds, jobs, resume }: SimulateArguments)
 
 async function showFindings(summary: Summary): Promise<void> {
   const findings = sortedFindings(summary);
-  for (const finding of findings) console.log(findingText(finding));
+  for (const finding of findings) console.log(formatViolation(finding));
   const [first] = findings;
   if (first === undefined) return;
   // Nondeterminism shows only in a second run, so each candidate plan must also run twice during shrinking.
@@ -80,7 +80,7 @@ async function showFindings(summary: Summary): Promise<void> {
   console.log(formatMinimizedPlan(result, runs));
 }
 
-function failureOf(save: () => void): FileError | undefined {
+function catchFileError(save: () => void): FileError | undefined {
   try {
     save();
     return undefined;

@@ -8,7 +8,7 @@ const enoughSeeds = 5_000;
 /** The maximum number of unreached situations to list for a smaller run, where some are expected. */
 const missingShown = 10;
 
-export function progressLine(summary: Summary, total: number, seconds: number, ran: number): string {
+export function formatProgress(summary: Summary, total: number, seconds: number, ran: number): string {
   const { seeds, findings, completed } = summary;
   const pace = ran === 0 ? "" : `, ${(ran / seconds).toFixed(1)} seeds/s`;
   const counts = `${sumOf(summary.operations)} operations, ${completed} changes, ${sumOf(summary.faults)} faults`;
@@ -37,7 +37,7 @@ export function sortedFindings({ findings }: Summary): Summary["findings"] {
 }
 
 /** Explains why a run ended before its last seed; empty if it completed. */
-export function endingText(
+export function formatStopReason(
   { findings }: Summary,
   { left, isInterrupted, resume }: { left: number; isInterrupted: boolean; resume: string | undefined },
 ): readonly string[] {
@@ -49,7 +49,7 @@ export function endingText(
 }
 
 /** Formats a violation with the command that replays it. */
-export function findingText({ seed, invariant, rule, detail }: Summary["findings"][number]): string {
+export function formatViolation({ seed, invariant, rule, detail }: Summary["findings"][number]): string {
   const replay = `npm run simulate -- --seed ${seed} --trace seed-${seed}.json`;
   return `VIOLATION in seed ${seed}: ${invariant} (${rule})\n  ${indentDetail(detail)}\n  replay: ${replay}`;
 }
@@ -67,7 +67,7 @@ export function formatMinimizedPlan({ plan, seed, violation }: SeedResult, runs:
 }
 
 /** The exit code of a multi-seed run, and its closing messages. */
-export function conclusionOf(
+export function determineExit(
   summary: Summary,
   isStopped: boolean,
 ): { readonly code: number; readonly lines: readonly string[] } {

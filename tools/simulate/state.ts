@@ -26,7 +26,7 @@ export function loadProgress(file: string): Progress {
   const text = withFileError(file, "read", () => (existsSync(file) ? readFileSync(file, "utf8") : undefined));
   if (text === undefined) return noProgress;
   const progress = parseJson(text);
-  const problem = problemOf(progress);
+  const problem = validateProgress(progress);
   if (problem === undefined) return progress as Progress;
   throw new FileError(`${file} is no progress of simulations: ${problem}; delete it, or give --resume another file`);
 }
@@ -40,7 +40,7 @@ export function saveProgress(file: string, progress: Progress): void {
 }
 
 /** Returns the progress with one more completed range. */
-export function withRange({ done, summary }: Progress, range: Range, more: Summary): Progress {
+export function addCompletedRange({ done, summary }: Progress, range: Range, more: Summary): Progress {
   const joined: [number, number][] = [];
   for (const [from, to] of [...done, range].toSorted((a, b) => a[0] - b[0])) {
     const last = joined.at(-1);
@@ -51,7 +51,7 @@ export function withRange({ done, summary }: Progress, range: Range, more: Summa
 }
 
 /** Yields the parts of a range that are not done, in slices of at most `size` seeds. */
-export function* slicesOf([from, to]: Range, done: readonly Range[], size: number): Generator<Range, undefined> {
+export function* remainingSlices([from, to]: Range, done: readonly Range[], size: number): Generator<Range, undefined> {
   let next = from;
   for (const [start, end] of [...done, [to, to] as const]) {
     for (; next < Math.min(start, to); next = Math.min(next + size, start, to)) {
@@ -65,7 +65,7 @@ export function* slicesOf([from, to]: Range, done: readonly Range[], size: numbe
 /** Returns how many seeds of a range are not done. */
 export function countRemaining(range: Range, done: readonly Range[]): number {
   let count = 0;
-  for (const [from, to] of slicesOf(range, done, Number.POSITIVE_INFINITY)) count += to - from;
+  for (const [from, to] of remainingSlices(range, done, Number.POSITIVE_INFINITY)) count += to - from;
   return count;
 }
 
@@ -78,7 +78,7 @@ function parseJson(text: string): unknown {
 }
 
 /** Describes why the content of a progress file is invalid; undefined if it is valid. */
-function problemOf(content: unknown): string | undefined {
+function validateProgress(content: unknown): string | undefined {
   if (!isRecord(content)) return "it holds no JSON object";
   if (content["format"] !== format) return `its format is ${JSON.stringify(content["format"])}, not ${format}`;
   const { done, summary } = content;

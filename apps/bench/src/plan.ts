@@ -13,7 +13,7 @@ import { witnessCell } from "./scenarios/witness.ts";
 import { applicationCell, applications, starvationCell } from "./workloads/applications.ts";
 import { type Cell, VALUE_BYTES } from "./workloads/cell.ts";
 import { listCell, listedKeys } from "./workloads/lists.ts";
-import { sharedCell, sharedInFlight } from "./workloads/shared.ts";
+import { sharedKeysCell, sharedInFlight } from "./workloads/shared.ts";
 import { throughputCell, type ThroughputOperation } from "./workloads/throughput.ts";
 import { transferCell, transfers } from "./workloads/transfers.ts";
 import { watchCell, watcherCounts } from "./workloads/watches.ts";
@@ -51,7 +51,7 @@ export function buildPlan({ mode, repetitions, only }: Arguments): Plan {
 
 /** The cells that the normal and the full run share. */
 const commonCells: readonly Cell[] = [
-  ...sharedInFlight.map(sharedCell),
+  ...sharedInFlight.map(sharedKeysCell),
   ...listedKeys.map(listCell),
   ...watcherCounts.map(watchCell),
   ...transfers.map(transferCell),

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { Plan } from "./plan.ts";
-import { sampleOf } from "./samples/sample.test-support.ts";
+import { createSample } from "./samples/sample.test-support.ts";
 import { runPlan } from "./run.ts";
 import type { Cell } from "./workloads/cell.ts";
 
@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function cellOf(id: string, run: Cell["run"]): Cell {
+function createCell(id: string, run: Cell["run"]): Cell {
   return { id, title: id, run };
 }
 
@@ -25,8 +25,8 @@ function runCells(cells: readonly Cell[], mode: Plan["mode"] = "full"): Promise<
 }
 
 it("runPlan reports a failed benchmark and still measures the others", async () => {
-  const broken = cellOf("put/1/128B", () => Promise.reject(new Error("no quorum")));
-  const good = cellOf("get/1/128B", async ({ record }) => record(sampleOf("quorate session", 1, 5)));
+  const broken = createCell("put/1/128B", () => Promise.reject(new Error("no quorum")));
+  const good = createCell("get/1/128B", async ({ record }) => record(createSample("quorate session", 1, 5)));
   expect(await runCells([broken, good])).toEqual(["put/1/128B"]);
   expect(logged.join("\n")).toContain("no quorum");
   expect(readFileSync(join(folder, "full.txt"), "utf8")).toMatch(/get\/1\/128B +quorate session/);
@@ -34,11 +34,11 @@ it("runPlan reports a failed benchmark and still measures the others", async () 
 
 it("runPlan skips the benchmarks that an earlier full run finished", async () => {
   let runs = 0;
-  const good = cellOf("get/1/128B", async ({ record }) => {
+  const good = createCell("get/1/128B", async ({ record }) => {
     runs += 1;
-    record(sampleOf("quorate session", 1, 5));
+    record(createSample("quorate session", 1, 5));
   });
-  const later = cellOf("put/1/128B", async ({ record }) => record(sampleOf("quorate session", 1, 7)));
+  const later = createCell("put/1/128B", async ({ record }) => record(createSample("quorate session", 1, 7)));
   await runCells([good]);
   await runCells([good, later]);
   expect(runs).toBe(1);
@@ -46,9 +46,12 @@ it("runPlan skips the benchmarks that an earlier full run finished", async () =>
 });
 
 it("runPlan writes a table, a JSON file with every sample, and a chart", async () => {
-  await runCells([cellOf("get/1/128B", async ({ record }) => record(sampleOf("quorate session", 1, 5)))], "quick");
+  await runCells(
+    [createCell("get/1/128B", async ({ record }) => record(createSample("quorate session", 1, 5)))],
+    "quick",
+  );
   expect(readdirSync(folder).toSorted()).toEqual(["quick.json", "quick.svg", "quick.txt"]);
   const { machine, cells } = JSON.parse(readFileSync(join(folder, "quick.json"), "utf8")) as Record<string, unknown>;
   expect(machine).toMatchObject({ node: process.versions.node });
-  expect(cells).toEqual([{ cell: "get/1/128B", samples: [sampleOf("quorate session", 1, 5)] }]);
+  expect(cells).toEqual([{ cell: "get/1/128B", samples: [createSample("quorate session", 1, 5)] }]);
 });

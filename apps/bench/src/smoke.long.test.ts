@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Driver } from "./generators/driver.ts";
 import { withTimestamp } from "./generators/timestamps.ts";
-import { etcdDriver } from "./generators/etcd.ts";
-import { etcd3Driver } from "./generators/etcd3.ts";
-import { keyOf } from "./generators/loops.ts";
-import { sessionDriver } from "./generators/session.ts";
+import { createEtcdDriver } from "./generators/etcd.ts";
+import { createEtcd3Driver } from "./generators/etcd3.ts";
+import { formatKey } from "./generators/loops.ts";
+import { createSessionDriver } from "./generators/session.ts";
 import { totalBalance } from "./generators/transfer.ts";
-import { unaryDriver } from "./generators/unary.ts";
+import { createUnaryDriver } from "./generators/unary.ts";
 import { startWatchers } from "./generators/watchers.ts";
 import { findTools } from "./report/machine-facts.ts";
 import type { Sample } from "./samples/sample.ts";
@@ -92,7 +92,7 @@ it(
       const keys = { prefix: `${name}/watched`, count: 10, digits: 1 };
       const watchers = await startWatchers(driver, { keys, watchers: 100, withinMs: DEADLINE_MS });
       const puts = Array.from({ length: 10 }, (_, index) =>
-        driver.put(keyOf(keys, index), withTimestamp(Buffer.alloc(8))),
+        driver.put(formatKey(keys, index), withTimestamp(Buffer.alloc(8))),
       );
       const { operations, errors } = await watchers.record(0, Promise.all(puts));
       expect(errors, name).toEqual({});
@@ -106,10 +106,10 @@ it(
 async function createDrivers(): Promise<readonly (readonly [string, Driver])[]> {
   const quorate = endpointsOf(await testbed.cluster("session"));
   const ours = [
-    ["session", sessionDriver(quorate)],
-    ["unary", unaryDriver(quorate)],
+    ["session", createSessionDriver(quorate)],
+    ["unary", createUnaryDriver(quorate)],
   ] as const;
   if (tools.etcd === undefined) return ours;
   const etcd = endpointsOf(await testbed.cluster("etcd"));
-  return [...ours, ["etcd", etcdDriver(etcd)], ["etcd3", etcd3Driver(etcd)]];
+  return [...ours, ["etcd", createEtcdDriver(etcd)], ["etcd3", createEtcd3Driver(etcd)]];
 }

@@ -74,16 +74,16 @@ describe("checkIncrements", () => {
 
 describe("checkLaunches", () => {
   const reported = { Lee: ["l1"], Ross: ["l1"] };
-  const launchesBy = (launchedBy: readonly string[] | null) => [{ id: "l1", state: { signed: [], launchedBy } }];
+  const createLaunches = (launchedBy: readonly string[] | null) => [{ id: "l1", state: { signed: [], launchedBy } }];
 
   it("passes if two different clients signed off a missile launch", () => {
-    expect(failedClaims(checkLaunches(launchesBy(["Ross", "Lee"]), reported))).toEqual([]);
+    expect(failedClaims(checkLaunches(createLaunches(["Ross", "Lee"]), reported))).toEqual([]);
   });
 
   it.each([[["Lee"]], [["Lee", "Lee"]], [["Lee", "Ross", "Lee"]], [["Lee", "Kong"]], [[]]])(
     "fails if a launch was signed by %j",
     (by) => {
-      expect(failedClaims(checkLaunches(launchesBy(by), reported))).toEqual([
+      expect(failedClaims(checkLaunches(createLaunches(by), reported))).toEqual([
         "every launch had sign-offs from two different clients",
       ]);
     },
@@ -91,7 +91,7 @@ describe("checkLaunches", () => {
 
   it("fails if a missile launch that was reported to a client is undone or missing", () => {
     const claim = "every launch reported to a client happened";
-    expect(failedClaims(checkLaunches(launchesBy(null), reported))).toContain(claim);
+    expect(failedClaims(checkLaunches(createLaunches(null), reported))).toContain(claim);
     expect(
       failedClaims(checkLaunches([{ id: "l2", state: { signed: [], launchedBy: ["Lee", "Ross"] } }], reported)),
     ).toEqual([claim]);

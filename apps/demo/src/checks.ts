@@ -54,20 +54,20 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
   const unknown = sumOf(sent.map((increments) => increments.unknown.length));
   const refused = sumOf(sent.map((increments) => increments.refused.length));
   return [
-    check("every acknowledged increment was applied", lost.length, lost, `${acknowledged} acknowledged`),
-    check(
+    buildCheck("every acknowledged increment was applied", lost.length, lost, `${acknowledged} acknowledged`),
+    buildCheck(
       "no increment was applied twice",
       doubledCount,
       doubled,
       `${acknowledged} acknowledged, ${unknown} with unknown outcome`,
     ),
-    check(
+    buildCheck(
       "no rejected or unsent increment was applied",
       unexpected.length,
       unexpected,
       `${refused} rejected, none applied; ${unknown} with unknown outcome, ${unknownApplied} applied`,
     ),
-    check(
+    buildCheck(
       "every counter equals the number of its increments",
       wrongSums.length,
       wrongSums,
@@ -98,13 +98,13 @@ export function checkLaunches(
   const shown = invalid.map(({ id, state }) => `${id} by ${state.launchedBy?.join(" and ")}`);
   const enough = launched.length === 0 ? ["no launch happened"] : shown;
   return [
-    check(
+    buildCheck(
       "every launch had sign-offs from two different clients",
       enough.length,
       enough,
       `${launched.length} launches`,
     ),
-    check("every launch reported to a client happened", notLaunched.length, notLaunched, seen.join(", ")),
+    buildCheck("every launch reported to a client happened", notLaunched.length, notLaunched, seen.join(", ")),
   ];
 }
 
@@ -117,7 +117,7 @@ export function checkOrders(signed: LaunchState, unsigned: LaunchState): Check {
     ...(unsigned.limit === "passed" ? [] : ["the order without a second sign-off did not expire"]),
   ];
   const claim = "a launch order expires unless it gets a second sign-off in time";
-  return check(claim, wrong.length, wrong, "one launched, one expired during the membership changes");
+  return buildCheck(claim, wrong.length, wrong, "one launched, one expired during the membership changes");
 }
 
 /** Checks that all surviving nodes return the same counters. */
@@ -127,14 +127,14 @@ export function checkAgreement(countersByNode: Readonly<Record<string, Counters>
   const differing = others.filter(([, counters]) => JSON.stringify(counters) !== expected).map(([node]) => node);
   const nodes = Object.keys(countersByNode);
   const offenders = nodes.length < 2 ? ["fewer than two nodes were read"] : differing;
-  return check("every surviving node reads the same counters", offenders.length, offenders, nodes.join(", "));
+  return buildCheck("every surviving node reads the same counters", offenders.length, offenders, nodes.join(", "));
 }
 
 /** Checks that the final membership is the requested one. */
 export function checkMembers(expected: readonly string[], actual: readonly string[], joint: boolean): Check {
   const wrong = expected.toSorted().join() !== actual.toSorted().join() || joint;
   const shown = `${actual.toSorted().join(", ")}${joint ? ", with a change in progress" : ""}`;
-  return check(
+  return buildCheck(
     "the final membership is as requested",
     wrong ? 1 : 0,
     [`expected ${expected.join(", ")}, got ${shown}`],
@@ -147,7 +147,7 @@ export function checkReplacement(history: readonly AutopilotAttempt[], dead: str
   const done = history.filter(({ outcome }) => outcome === "done").map(({ action }) => action);
   const [only] = done;
   const isRight = done.length === 1 && only?.cause === "dead" && only.remove === dead && only.add === standby;
-  return check(
+  return buildCheck(
     "autopilot replaced the dead voter with the standby, and changed nothing else",
     isRight ? 0 : 1,
     [`expected ${standby} for ${dead}, got ${JSON.stringify(done)}`],
@@ -166,8 +166,8 @@ export function checkLoad(phases: readonly Phase[], clients: readonly string[], 
   );
   const longest = phases.reduce((most, { longestPauseMs }) => Math.max(most, longestPauseMs), 0);
   return [
-    check("every client made progress in every phase", idle.length, idle, clients.join(", ")),
-    check(
+    buildCheck("every client made progress in every phase", idle.length, idle, clients.join(", ")),
+    buildCheck(
       `no client paused longer than ${pauseMaxMs / 1_000} s`,
       shown.length,
       shown,
@@ -177,7 +177,7 @@ export function checkLoad(phases: readonly Phase[], clients: readonly string[], 
 }
 
 /** Builds a check, which passes if `failures` is 0. */
-export function check(claim: string, failures: number, offenders: readonly string[], detail: string): Check {
+export function buildCheck(claim: string, failures: number, offenders: readonly string[], detail: string): Check {
   if (failures === 0) return { passed: true, claim, detail };
   const more = failures > OFFENDERS_SHOWN ? ", …" : "";
   return { passed: false, claim, detail: `${failures}: ${offenders.slice(0, OFFENDERS_SHOWN).join(", ")}${more}` };

@@ -83,14 +83,14 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
   const processes: NodeProcess[] = [];
   const nodes: ReadyNode[] = [];
   let closed = false;
-  const atExit = (): void => {
+  const cleanUpAtExit = (): void => {
     for (const node of processes) if (node.running() && node.pid !== undefined) killNow(node.pid);
     rmSync(directory, { recursive: true, force: true });
   };
-  process.on("exit", atExit);
+  process.on("exit", cleanUpAtExit);
 
   const running = (): readonly ReadyNode[] => nodes.filter((node) => node.running());
-  const spawnOne = (name: string, flags: readonly string[], settings: NodeSettings = {}): NodeProcess => {
+  const spawnTrackedNode = (name: string, flags: readonly string[], settings: NodeSettings = {}): NodeProcess => {
     if (closed) throw new Error("the cluster is closed");
     const node = spawnNode({
       name,
@@ -115,11 +115,11 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
       if (found === undefined) throw new Error(`no node "${name}" was started`);
       return found;
     },
-    spawn: spawnOne,
+    spawn: spawnTrackedNode,
     async form(...initialMembers) {
       const bootstrapFlag = (index: number) => (index === 0 ? "--form" : "--standby");
       const starting = initialMembers.map(async ({ name, flags = [], ...settings }, index) =>
-        whenReady(spawnOne(name, [bootstrapFlag(index), ...(await withListenUrl(flags))], settings)),
+        whenReady(spawnTrackedNode(name, [bootstrapFlag(index), ...(await withListenUrl(flags))], settings)),
       );
       const ready = await Promise.all(starting);
       nodes.push(...ready);
@@ -127,7 +127,7 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
         await withTimeout("the initial members to form a cluster", MEMBERS_MS, addAllMembers(ready, tls));
     },
     async start(name, flags, settings) {
-      const node = await whenReady(spawnOne(name, await withListenUrl(flags), settings));
+      const node = await whenReady(spawnTrackedNode(name, await withListenUrl(flags), settings));
       nodes.push(node);
       return node;
     },
@@ -140,7 +140,7 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
       closed = true;
       await Promise.allSettled(processes.filter((one) => one.running()).map((one) => stopNode(one)));
       await rm(directory, { recursive: true, force: true });
-      process.off("exit", atExit);
+      process.off("exit", cleanUpAtExit);
     },
     logs: () => processes.map((node) => `${node.name}${formatLastLogLines(node.logs())}`).join("\n"),
   };

@@ -2,7 +2,7 @@ import { type Client, connect, type QuorateError } from "@quorate/client";
 import type { Statistics } from "./statistics.ts";
 import type { Cluster } from "./cluster.ts";
 import { withTimeout } from "./deadline.ts";
-import { type LoadOptions, runGeneral, runIncrements, type SentIncrements } from "./load.ts";
+import { type LoadOptions, runSignOffClient, runIncrements, type SentIncrements } from "./load.ts";
 
 /** The record of the load, for the checks. */
 export interface LoadResult {
@@ -67,7 +67,7 @@ export function createLoadClients(
   };
   return {
     addGeneral(general, node) {
-      const play = runGeneral(general, clientFor(node), options);
+      const play = runSignOffClient(general, clientFor(node), options);
       generals.push(reportRejection(play.then((launched) => [general, launched] as const)));
     },
     addIncrements(node) {

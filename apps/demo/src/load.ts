@@ -38,7 +38,11 @@ const AFTER_FAILURE_MS = 20;
  * Alternates `unsign` and `sign` on one missile instance until it launches, then moves to the next instance. Resolves
  * with the launches that it observed.
  */
-export async function runGeneral(general: string, client: Client, options: LoadOptions): Promise<readonly string[]> {
+export async function runSignOffClient(
+  general: string,
+  client: Client,
+  options: LoadOptions,
+): Promise<readonly string[]> {
   const { statistics, now, stop } = options;
   const launched: string[] = [];
   statistics.addClient(general, now());

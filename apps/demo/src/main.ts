@@ -28,8 +28,9 @@ const EXIT_INTERRUPTED = 130;
 const RUN_WITHIN_MS = 300_000;
 
 const startedAtMs = performance.now();
-const now = (): number => performance.now() - startedAtMs;
-const log = (line: string): void => void process.stdout.write(`${(now() / 1_000).toFixed(1).padStart(5)} s  ${line}\n`);
+const elapsedMs = (): number => performance.now() - startedAtMs;
+const log = (line: string): void =>
+  void process.stdout.write(`${(elapsedMs() / 1_000).toFixed(1).padStart(5)} s  ${line}\n`);
 
 // A closed stdout must not prevent the checks or the cleanup.
 process.stdout.on("error", () => undefined);
@@ -76,10 +77,10 @@ async function runMainJob(cluster: Cluster, options: Options, stop: AbortSignal)
   }
   log("workload 1: clients Lee (through n1) and Ross (through n2) sign off on launches, which need both sign-offs");
   log(`workload 2: one client per node increments the counters ${COUNTERS.join(", ")}`);
-  const result = await runScenario({ cluster, now, log, stop, onPhase: (phase) => log(formatPhase(phase)) });
+  const result = await runScenario({ cluster, now: elapsedMs, log, stop, onPhase: (phase) => log(formatPhase(phase)) });
   const passed = printSummary(result);
   if (options.report !== undefined) {
-    await writeReport(options.report, result, now());
+    await writeReport(options.report, result, elapsedMs());
     log(`report written to ${options.report}`);
   }
   return passed ? 0 : 1;

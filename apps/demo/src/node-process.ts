@@ -91,11 +91,11 @@ export function spawnNode(options: NodeOptions): NodeProcess {
       log(error.message);
       resolve({ code: null, signal: null });
     });
-    child.once("close", (code, signal) => resolve({ code, signal }));
+    child.once("close", (code, signalAndWait) => resolve({ code, signal: signalAndWait }));
   });
   const ready = waitForReadyLine(child.stdout, log);
   forEachLine(child.stderr, log);
-  const signal = async (chosen: NodeJS.Signals, withinMs: number): Promise<Exit> => {
+  const signalAndWait = async (chosen: NodeJS.Signals, withinMs: number): Promise<Exit> => {
     child.kill(chosen);
     return await withTimeout(`${name} to exit after ${chosen}`, withinMs, exited);
   };
@@ -107,13 +107,13 @@ export function spawnNode(options: NodeOptions): NodeProcess {
     exited,
     running: () => child.exitCode === null && child.signalCode === null && child.pid !== undefined,
     logs: () => logs,
-    kill: () => signal("SIGKILL", KILL_WITHIN_MS),
+    kill: () => signalAndWait("SIGKILL", KILL_WITHIN_MS),
     async stop() {
       try {
-        return await signal("SIGTERM", STOP_WITHIN_MS);
+        return await signalAndWait("SIGTERM", STOP_WITHIN_MS);
       } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        return await signal("SIGKILL", KILL_WITHIN_MS);
+        return await signalAndWait("SIGKILL", KILL_WITHIN_MS);
       }
     },
     pause: () => void child.kill("SIGSTOP"),
@@ -147,8 +147,8 @@ export function formatLastLogLines(logs: readonly string[]): string {
 }
 
 /** Formats an exit status, such as `SIGKILL` or `exit code 5`. */
-export function formatExit({ code, signal }: Exit): string {
-  return signal ?? `exit code ${code}`;
+export function formatExit({ code, signal: signalAndWait }: Exit): string {
+  return signalAndWait ?? `exit code ${code}`;
 }
 
 function nodeFlags({ name, directory, flags }: NodeOptions): string[] {

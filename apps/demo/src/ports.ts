@@ -14,7 +14,7 @@ const HOST = "127.0.0.1";
 export async function freePort(): Promise<number> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const port = PORTS.first + Math.floor(Math.random() * PORTS.count);
-    if ((await reserve(port)) && (await isFree(port))) return port;
+    if ((await tryReservePort(port)) && (await isFree(port))) return port;
   }
   throw new Error(`no free port was found in ${ATTEMPTS} attempts`);
 }
@@ -24,7 +24,7 @@ export async function freePort(): Promise<number> {
  * has a different number, because some servers listen on both TCP and UDP. apps/node/src/net/ports.test-support.ts
  * takes the same locks.
  */
-async function reserve(port: number): Promise<boolean> {
+async function tryReservePort(port: number): Promise<boolean> {
   const socket = createSocket("udp4").unref();
   const isReserved = await isBound(socket.bind(port - PORTS.count, HOST));
   if (!isReserved) socket.close();

@@ -10,7 +10,7 @@ export function formatCheck({ passed, claim, detail }: Check): string {
 
 /** The summary that is printed after a phase. */
 export function formatPhase(phase: Phase): string {
-  const seconds = lengthMs(phase) / 1_000;
+  const seconds = phaseDurationMs(phase) / 1_000;
   const rate = Math.round(phase.operations / Math.max(seconds, 0.001));
   const { notApplied, unknown, operations, longestPauseMs, longestPauseClient } = phase;
   const failures =
@@ -40,7 +40,7 @@ export async function writeReport(file: string, result: RunResult, durationMs: n
     passed: checks.every(({ passed }) => passed),
     durationMs: Math.round(durationMs),
     totals: summarizePhases(phases),
-    phases: phases.map((phase) => ({ ...phase, lengthMs: Math.round(lengthMs(phase)) })),
+    phases: phases.map((phase) => ({ ...phase, lengthMs: Math.round(phaseDurationMs(phase)) })),
     checks,
     launches: Object.fromEntries(Object.entries(load.launchedByGeneral).map(([general, ids]) => [general, ids.length])),
     increments: load.sent.map(({ client, counter, acknowledged, unknown, refused }) => ({
@@ -56,6 +56,6 @@ export async function writeReport(file: string, result: RunResult, durationMs: n
   await writeFile(file, `${JSON.stringify(report, null, 2)}\n`);
 }
 
-function lengthMs({ startedAtMs, endedAtMs }: Phase): number {
+function phaseDurationMs({ startedAtMs, endedAtMs }: Phase): number {
   return (endedAtMs ?? startedAtMs) - startedAtMs;
 }

@@ -6,7 +6,7 @@ import { awaitReplacement } from "./automatic-replacement.ts";
 import { type Statistics, createStatistics, type Phase } from "./statistics.ts";
 import {
   type Check,
-  check,
+  buildCheck,
   checkAgreement,
   checkIncrements,
   checkLaunches,
@@ -242,7 +242,7 @@ async function runChecks(
       checkAgreement(countersByNode),
       checkReplacement(autopilotHistory, "n3", "n7"),
       checkMembers(["n4", "n5", "n6", "n7"], names, joint),
-      check(
+      buildCheck(
         "the removed node shut down with exit code 0",
         removed.code === 0 ? 0 : 1,
         [`it exited with ${formatExit(removed)}`],

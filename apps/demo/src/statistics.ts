@@ -39,7 +39,7 @@ export function createStatistics(): Statistics {
   const entries: Entry[] = [];
   const lastSeen = new Map<string, number>();
 
-  const currentEntry = (): Entry => {
+  const currentPhase = (): Entry => {
     const entry = entries.at(-1);
     if (entry === undefined) throw new Error("no phase has begun");
     return entry;
@@ -62,17 +62,17 @@ export function createStatistics(): Statistics {
   return {
     beginPhase(name, atMs) {
       end(atMs);
-      entries.push(emptyEntry(name, atMs));
+      entries.push(emptyPhase(name, atMs));
     },
     addClient: (client, atMs) => void lastSeen.set(client, atMs),
     acknowledge(client, atMs) {
-      const entry = currentEntry();
+      const entry = currentPhase();
       entry.operations += 1;
       entry.operationsByClient[client] = (entry.operationsByClient[client] ?? 0) + 1;
       recordPause(client, atMs);
     },
     recordFailure(outcome) {
-      currentEntry()[outcome === "unknown" ? "unknown" : "notApplied"] += 1;
+      currentPhase()[outcome === "unknown" ? "unknown" : "notApplied"] += 1;
     },
     removeClient(client, atMs) {
       recordPause(client, atMs);
@@ -83,7 +83,7 @@ export function createStatistics(): Statistics {
   };
 }
 
-function emptyEntry(name: string, startedAtMs: number): Entry {
+function emptyPhase(name: string, startedAtMs: number): Entry {
   return {
     name,
     startedAtMs,

@@ -82,7 +82,7 @@ async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<v
     case "code":
     case "run":
     case "lesson":
-      return share(await page.link(), page.session.problems.peek().length > 0 ? labels.sharedWithoutDraft : "");
+      return share(await page.createLink(), page.session.problems.peek().length > 0 ? labels.sharedWithoutDraft : "");
     case "cluster":
       return share(
         sharing.current === undefined ? location.hash : hashOf({ ...route, state: await sharing.current() }),

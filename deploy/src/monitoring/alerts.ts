@@ -33,7 +33,7 @@ const expiry = "quorate_tls_certificate_expiry_timestamp_seconds";
  * The threshold is also capped at a share of the lifetime, so that short-lived certificates that are renewed on time do
  * not fire the alert.
  */
-const expiresWithin = (days: number, share: number): string =>
+const expiryCondition = (days: number, share: number): string =>
   `${expiry} - time() < clamp_max((${expiry} - quorate_tls_certificate_start_timestamp_seconds) * ${share}, ${days} * 86400)`;
 const certificate = "The certificate {{ $labels.subject }} ({{ $labels.source }}) of {{ $labels.instance }}";
 
@@ -158,14 +158,14 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateCertificateExpiresSoon",
     severity: "warning",
-    expr: expiresWithin(14, 0.2),
+    expr: expiryCondition(14, 0.2),
     for: "5m",
     summary: `${certificate} is due for renewal.`,
   },
   {
     name: "QuorateCertificateExpiryImminent",
     severity: "critical",
-    expr: expiresWithin(1, 0.1),
+    expr: expiryCondition(1, 0.1),
     for: "0m",
     summary: `${certificate} is about to expire, or has expired.`,
   },
@@ -211,7 +211,7 @@ export const alerts: readonly Alert[] = [
 const manual = "https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md";
 
 /** Returns the content of the Prometheus rule file. */
-export function ruleFile(): object {
+export function buildRuleFile(): object {
   const rules = alerts.map(({ name, severity, expr, for: during, summary }) => ({
     alert: name,
     expr,

@@ -6,7 +6,7 @@ const columns = 3;
 const size = { w: 24 / columns, h: 7 };
 
 /** Returns the dashboard in Grafana's import format. */
-export function dashboard(): object {
+export function buildDashboard(): object {
   let y = 0;
   const panels = rowsFor(metricDescriptions.keys()).flatMap(([title, all]) => {
     const row = { type: "row", title, collapsed: false, gridPos: { x: 0, y, w: 24, h: 1 }, panels: [] };

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-const read = (page: string): string => readFileSync(join(import.meta.dirname, "../../..", page), "utf8");
+const readPage = (page: string): string => readFileSync(join(import.meta.dirname, "../../..", page), "utf8");
 
 /** The description of each metric by name, from the generated reference. */
 export const metricDescriptions: ReadonlyMap<string, string> = new Map(
-  read("docs/reference/metrics.md")
+  readPage("docs/reference/metrics.md")
     .split("\n")
     .filter((line) => line.startsWith("| `quorate_"))
     .map((line) => {
@@ -15,6 +15,6 @@ export const metricDescriptions: ReadonlyMap<string, string> = new Map(
 );
 
 /** The headings of the alert runbooks. */
-export const headings: readonly string[] = [...read("docs/operations/alerts.md").matchAll(/^#+ (.+)$/gm)].map(
+export const headings: readonly string[] = [...readPage("docs/operations/alerts.md").matchAll(/^#+ (.+)$/gm)].map(
   ([, heading = ""]) => heading,
 );

@@ -47,7 +47,7 @@ export function createCli({ program, env, directory, adminTokenFile }: CliOption
     const command = [...args, "--endpoints", endpoints.join(",")];
     for (const file of [join(directory, "quorate-pass"), adminTokenFile].filter((path) => existsSync(path))) {
       const result = await run([...command, "--token-file", file], timeoutMs);
-      if (!isDenied(result)) return result;
+      if (!isAccessDenied(result)) return result;
     }
     return await run(command, timeoutMs);
   };
@@ -61,7 +61,7 @@ function certificateFlags(env: NodeJS.ProcessEnv): readonly string[] {
 }
 
 /** Whether a node rejected the credentials. */
-export function isDenied({ code, stdout, stderr }: CommandResult): boolean {
+export function isAccessDenied({ code, stdout, stderr }: CommandResult): boolean {
   return code !== 0 && /\b(UNAUTHENTICATED|PERMISSION_DENIED)\b/.test(stdout + stderr);
 }
 
@@ -82,5 +82,5 @@ function commandError(problem: string, result: CommandResult): Error {
   const advice =
     "the cluster requires authentication; use the TLS component, or run " +
     "`kubectl create secret generic quorate-admin --from-file token=FILE` with an administrator's token";
-  return new Error(`${problem}: ${isDenied(result) ? advice : result.stderr}`);
+  return new Error(`${problem}: ${isAccessDenied(result) ? advice : result.stderr}`);
 }

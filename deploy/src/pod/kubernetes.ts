@@ -17,10 +17,13 @@ interface StatefulSetResponse {
 /** Reads the StatefulSet's desired size. Resolves with undefined if it does not exist or is being deleted. */
 export async function readStatefulSet(name: string): Promise<StatefulSet | undefined> {
   const readAccountFile = (file: string): string => readFileSync(join(account, file), "utf8").trim();
-  const { status, body } = await get(`/apis/apps/v1/namespaces/${readAccountFile("namespace")}/statefulsets/${name}`, {
-    ca: readAccountFile("ca.crt"),
-    headers: { authorization: `Bearer ${readAccountFile("token")}` },
-  });
+  const { status, body } = await requestApi(
+    `/apis/apps/v1/namespaces/${readAccountFile("namespace")}/statefulsets/${name}`,
+    {
+      ca: readAccountFile("ca.crt"),
+      headers: { authorization: `Bearer ${readAccountFile("token")}` },
+    },
+  );
   if (status === 404) return undefined;
   if (status !== 200)
     throw new Error(`cannot read the StatefulSet ${name} from the Kubernetes API (HTTP ${status}): ${body}`);
@@ -29,7 +32,7 @@ export async function readStatefulSet(name: string): Promise<StatefulSet | undef
   return { replicas: spec.replicas ?? 1, first: spec.ordinals?.start ?? 0, pods: observed?.replicas ?? 0 };
 }
 
-function get(
+function requestApi(
   path: string,
   options: { readonly ca: string; readonly headers: Readonly<Record<string, string>> },
 ): Promise<{ readonly status: number | undefined; readonly body: string }> {

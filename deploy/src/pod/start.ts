@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Stage, chooseBootstrapAction, statefulSetName } from "./bootstrap.ts";
-import { type Cli, isDenied, listMembers, removeMember } from "./command.ts";
+import { type Cli, isAccessDenied, listMembers, removeMember } from "./command.ts";
 import { type Context, retry } from "./context.ts";
 
 /** Waits until the node can start, and returns its bootstrap flags. A member needs none. */
@@ -29,7 +29,7 @@ export async function prepareStart(context: Context): Promise<readonly string[]>
 async function fetchStage(quorate: Cli, url: string): Promise<Stage> {
   const ended = await quorate(["endpoint", "status"], [url]);
   // Only a node that belongs to a cluster has users.
-  if (isDenied(ended)) return "member";
+  if (isAccessDenied(ended)) return "member";
   const [status] = JSON.parse(ended.stdout || "[]") as readonly { readonly stage: Stage }[];
   return status?.stage;
 }

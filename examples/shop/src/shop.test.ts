@@ -25,9 +25,9 @@ async function openShop({ client }: TestCluster, adapt = (payments: Payments) =>
   return { charges, mail, worker };
 }
 
-const place = (client: Client, id: string, count: number) =>
+const placeOrder = (client: Client, id: string, count: number) =>
   client.machine(order, id).execute("place", { sku: "tea", count, email: "buyer@example.com" });
-const pay = (client: Client, id: string, card = "4242") => client.machine(order, id).execute("pay", { card });
+const payOrder = (client: Client, id: string, card = "4242") => client.machine(order, id).execute("pay", { card });
 const statusOf = async (client: Client, id: string) => (await client.machine(order, id).get()).state.status;
 const stockOf = async (client: Client) => (await client.machine(article, "tea").get()).state.stock;
 
@@ -36,7 +36,7 @@ describe("an order", () => {
     await using cluster = await testCluster({ machines });
     const { client } = cluster;
     const { mail } = await openShop(cluster);
-    await place(client, "1", 2);
+    await placeOrder(client, "1", 2);
     await cluster.settle();
 
     await cluster.advance("29m");
@@ -50,12 +50,12 @@ describe("an order", () => {
     await using cluster = await testCluster({ machines });
     const { client } = cluster;
     const { charges, mail, worker } = await openShop(cluster);
-    await place(client, "1", 2);
+    await placeOrder(client, "1", 2);
     await cluster.settle();
 
     cluster.crash("n1");
     cluster.crash(worker);
-    await pay(client, "1");
+    await payOrder(client, "1");
     await cluster.advance("1h");
     expect(await statusOf(client, "1")).toBe("paying");
     cluster.restart(worker);
@@ -69,23 +69,23 @@ describe("an order", () => {
     await using cluster = await testCluster({ machines });
     const { client } = cluster;
     await openShop(cluster);
-    await place(client, "1", 2);
+    await placeOrder(client, "1", 2);
     await cluster.settle();
 
-    await pay(client, "1", "declined");
+    await payOrder(client, "1", "declined");
     await cluster.settle();
     expect((await client.machine(order, "1").get()).state).toMatchObject({
       status: "open",
       problem: "the card was declined",
     });
     await cluster.advance("30m");
-    await expect(pay(client, "1")).rejects.toMatchObject({ refusal: { code: "WRONG_STATUS" } });
+    await expect(payOrder(client, "1")).rejects.toMatchObject({ refusal: { code: "WRONG_STATUS" } });
   });
 
   it("is marked as sold out if it exceeds the stock", async () => {
     await using cluster = await testCluster({ machines });
     await openShop(cluster);
-    await place(cluster.client, "1", 6);
+    await placeOrder(cluster.client, "1", 6);
     await cluster.settle();
     expect([await statusOf(cluster.client, "1"), await stockOf(cluster.client)]).toEqual(["sold-out", 5]);
   });
@@ -99,10 +99,10 @@ describe("the shop under simulated faults", { timeout: 120_000 }, () => {
   async function scenario(cluster: SimulatedCluster, adapt?: (payments: Payments) => Payments) {
     const { client } = cluster;
     const { charges } = await openShop(cluster, adapt);
-    await Promise.all(ids.map((id) => place(client, id, 2)));
+    await Promise.all(ids.map((id) => placeOrder(client, id, 2)));
     await cluster.settle();
     for (const id of ids) {
-      if ((await statusOf(client, id)) === "open" && cluster.random() < 0.7) await pay(client, id);
+      if ((await statusOf(client, id)) === "open" && cluster.random() < 0.7) await payOrder(client, id);
     }
     await cluster.advance("31m");
     return charges;
@@ -120,11 +120,11 @@ describe("the shop under simulated faults", { timeout: 120_000 }, () => {
   });
 
   it("charges a card twice if the effect ID is not used as the idempotency key", async () => {
-    const ignoringEffectId = (payments: Payments): Payments => {
+    const withoutIdempotency = (payments: Payments): Payments => {
       let requests = 0;
       return { charge: (card, cents) => payments.charge(card, cents, `request-${++requests}`) };
     };
-    const simulation = simulate({ machines, scenario: (cluster) => scenario(cluster, ignoringEffectId), invariant });
+    const simulation = simulate({ machines, scenario: (cluster) => scenario(cluster, withoutIdempotency), invariant });
     await expect(simulation).rejects.toThrow(/^seed \d+ failed in the invariant: charges: expected/);
   });
 });

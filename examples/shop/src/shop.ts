@@ -56,7 +56,7 @@ function requireStatus({ status }: Order, expected: Order["status"]): void {
   if (status !== expected) reject("WRONG_STATUS", { status }, `the order must be ${expected}, but it is ${status}`);
 }
 
-function mail({ email }: Order, subject: string) {
+function emailEffect({ email }: Order, subject: string) {
   return { type: "email", input: { to: email, subject } } as const;
 }
 
@@ -111,7 +111,7 @@ export const order = defineMachine({
       input: z.object({ chargeId: z.string() }),
       apply: (state, { chargeId }, { id }) => ({
         state: { ...state, status: "paid", chargeId },
-        effects: { mail: mail(state, `Order ${id} is paid`) },
+        effects: { mail: emailEffect(state, `Order ${id} is paid`) },
       }),
     },
     declined: {
@@ -127,7 +127,7 @@ export const order = defineMachine({
       apply: (state, _, { id }) => ({
         state: { ...state, status: "expired" },
         send: [message(article, state.sku, "restock", { count: state.count })],
-        effects: { mail: mail(state, `Order ${id} has expired`) },
+        effects: { mail: emailEffect(state, `Order ${id} has expired`) },
       }),
     },
   },

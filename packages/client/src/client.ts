@@ -17,8 +17,8 @@ import { http2Transport } from "./connection/http2-transport.ts";
 import { type Failures, createFailuresApi } from "./failures.ts";
 import { type WorkOptions, parseWorkSettings } from "./effects/options.ts";
 import { PollingWorker, type Worker } from "./effects/worker.ts";
-import { type Inspectable, type InspectOptions, type Inspected, inspect } from "./inspection/register.ts";
-import { type Examined, examine } from "./inspection/examine.ts";
+import { type Inspectable, type InspectOptions, type Inspected, inspectRegister } from "./inspection/register.ts";
+import { type Examined, fetchDiagnostics } from "./inspection/examine.ts";
 import { KeyValue, type DeleteOptions, type Entry, type ExpectedEntry, type PutOptions, type Written } from "./kv.ts";
 import { type Election, createElection } from "./leases/election.ts";
 import { type Lease, type LeaseOptions, grantRenewedLease } from "./leases/lease.ts";
@@ -310,8 +310,8 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     abortReconfiguration: (options) => cluster.abortReconfiguration(options),
     status: (endpoint, options) => fetchStatus(runner, endpoint, options),
     health: (endpoint, options) => callNode(runner, "health", endpoint, healthCheck, null, options),
-    inspect: (endpoint, subject, options) => inspect(runner, endpoint, subject, options),
-    examine: (endpoint, options) => examine(runner, endpoint, options),
+    inspect: (endpoint, subject, options) => inspectRegister(runner, endpoint, subject, options),
+    examine: (endpoint, options) => fetchDiagnostics(runner, endpoint, options),
     backup: (options) => startBackup(runner, options),
     putState: (entry, options) => putState(runner, entry, options),
     close: () => runner.close(),

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it } from "vitest";
 import { useEventLoopClock } from "./clock.test-support.ts";
-import { NodeRejection, unusedUrl } from "./fake-node.test-support.ts";
+import { NodeRejection, findUnusedUrl } from "./fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
 import type { Progress } from "./cluster.ts";
 
@@ -95,7 +95,7 @@ describe("a membership change", () => {
   });
 
   it("rejects a role that a member cannot be given", async () => {
-    const client = connectTo([await unusedUrl()]);
+    const client = connectTo([await findUnusedUrl()]);
     const rejection = { reason: "INVALID_ARGUMENT", message: expect.stringContaining('must be "voter" or "witness"') };
     await expect(client.addMember("n2", "http://h:1", { role: "learner" as "voter" })).rejects.toMatchObject(rejection);
     await expect(client.reconfigure([{ name: "n2", peerUrl: "http://h:1", role: "standby" }])).rejects.toMatchObject(
@@ -108,7 +108,7 @@ describe("a membership change", () => {
     first.onStream["MemberRemove"] = () => {
       throw new NodeRejection(status.UNAVAILABLE, "NOT_READY", "not-applied");
     };
-    const client = connectTo([await unusedUrl(), first, second]);
+    const client = connectTo([await findUnusedUrl(), first, second]);
     await expect(client.removeMember("n9")).resolves.toMatchObject({ phase: "DONE" });
     expect([first.callCount("MemberRemove"), second.callCount("MemberRemove")]).toEqual([1, 1]);
   });
@@ -177,7 +177,7 @@ describe("a membership change", () => {
       send({ phase: "DONE" });
     };
     await expect(connectTo([node], { timeoutMs: 200 }).removeMember("n9")).resolves.toMatchObject({ phase: "DONE" });
-    const error = await rejectionOf(connectTo([await unusedUrl()], { timeoutMs: 200 }).removeMember("n9"));
+    const error = await rejectionOf(connectTo([await findUnusedUrl()], { timeoutMs: 200 }).removeMember("n9"));
     expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied" });
   });
 

@@ -9,9 +9,9 @@ import {
   describeValue,
   invalidArgument,
   requireEpoch,
-  requireFlags,
+  requireBooleans,
   requireOptions,
-  requireOptionsOf,
+  requireOptionsWith,
   requireText,
 } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
@@ -179,7 +179,7 @@ export class Cluster {
   }
 
   async abortReconfiguration(options: CallOptions = {}): Promise<Omit<Members, "joint" | "joining">> {
-    requireOptionsOf(significant.condition, options);
+    requireOptionsWith(significant.condition, options);
     const method = services.Cluster.Abort;
     const { header, members } = await this.runner.unary("abortReconfiguration", "write", method, {}, options);
     return { ...headerOf(header), members: members.map(memberOf) };
@@ -187,7 +187,7 @@ export class Cluster {
 
   async addMember(name: string, peerUrl: string, given: NewMemberOptions = {}): Promise<Progress> {
     const request = { name: requireText("name", name), peerUrl: requireUrlArgument(peerUrl) };
-    const { role, options } = splitRole(given);
+    const { role, options } = extractRoleOption(given);
     if (role === "witness") {
       return this.runChange("addMember", services.Cluster.MemberChange, { add: { ...request, role } }, options);
     }
@@ -210,7 +210,7 @@ export class Cluster {
       newName: requireText("newName", newName),
       peerUrl: requireUrlArgument(peerUrl),
     };
-    const { role, options } = splitRole(given);
+    const { role, options } = extractRoleOption(given);
     if (role !== undefined) {
       const replace = { oldName, member: { name: newName, peerUrl: request.peerUrl, role } };
       return this.runChange("replaceMember", services.Cluster.MemberChange, { replace }, options);
@@ -245,7 +245,7 @@ export class Cluster {
     request: Request,
     given: ChangeOptions,
   ): Promise<Progress> {
-    requireOptionsOf(significantChangeOptions, given, ...changeOptionNames);
+    requireOptionsWith(significantChangeOptions, given, ...changeOptionNames);
     const { expectedEpoch, dryRun: _, allowDegraded: __, onProgress, ...options } = given;
     const [dryRun, allowDegraded] = [readBooleanOption(given, "dryRun"), readBooleanOption(given, "allowDegraded")];
     const epoch = requireEpoch(expectedEpoch);
@@ -255,7 +255,7 @@ export class Cluster {
     };
     const seen: { last?: ChangeProgressReceived } = {};
     try {
-      await this.runner.runChange(name, method, fullRequest, options, (message) => {
+      await this.runner.runMembershipChange(name, method, fullRequest, options, (message) => {
         seen.last = message;
         if (onProgress !== undefined) notify(onProgress, progressOf(message));
       });
@@ -276,12 +276,12 @@ const changeOptionNames = ["expectedEpoch", "dryRun", "allowDegraded", "onProgre
 /** Earlier releases accepted null and numbers. A string is rejected, because "false" would count as true. */
 function readBooleanOption(options: ChangeOptions, name: "dryRun" | "allowDegraded"): boolean {
   const given: unknown = options[name] ?? false;
-  if (typeof given !== "number") requireFlags({ [name]: given });
+  if (typeof given !== "number") requireBooleans({ [name]: given });
   return Boolean(given);
 }
 
-function splitRole(given: NewMemberOptions): { role: NewMemberOptions["role"]; options: ChangeOptions } {
-  requireOptionsOf(significantChangeOptions, given, ...changeOptionNames, "role");
+function extractRoleOption(given: NewMemberOptions): { role: NewMemberOptions["role"]; options: ChangeOptions } {
+  requireOptionsWith(significantChangeOptions, given, ...changeOptionNames, "role");
   const { role, ...options } = given;
   return { role: role === undefined ? undefined : requireRole(role), options };
 }

@@ -67,7 +67,7 @@ export interface Failures {
 }
 
 export function createFailuresApi(runner: Runner): Failures {
-  const resolve = async (rpc: "Retry" | "Discard", failureId: unknown, options: CallOptions = {}) => {
+  const resolveFailure = async (rpc: "Retry" | "Discard", failureId: unknown, options: CallOptions = {}) => {
     requireOptions(options);
     // A failure ID contains an instance ID, so the usual length limit does not apply.
     if (typeof failureId !== "string" || !failureId.isWellFormed()) {
@@ -78,8 +78,8 @@ export function createFailuresApi(runner: Runner): Failures {
   };
   return {
     list: (options) => listFailures(runner, options),
-    retry: (failureId, options) => resolve("Retry", failureId, options),
-    discard: (failureId, options) => resolve("Discard", failureId, options),
+    retry: (failureId, options) => resolveFailure("Retry", failureId, options),
+    discard: (failureId, options) => resolveFailure("Discard", failureId, options),
   };
 }
 
@@ -87,12 +87,13 @@ async function* listFailures(runner: Runner, options: ListFailuresOptions = {}):
   requireOptions(options, "machine", "id", "kind", "limit");
   const { machine, id, kind, limit = Number.POSITIVE_INFINITY } = options;
   requireLimit(limit);
-  const optionalText = (what: string, text: unknown): string => (text === undefined ? "" : requireText(what, text));
+  const parseOptionalText = (what: string, text: unknown): string =>
+    text === undefined ? "" : requireText(what, text);
   const filter = {
     machine:
       machine === undefined ? "" : requireText("machine name", typeof machine === "string" ? machine : machine?.name),
-    id: optionalText("instance id", id),
-    kind: optionalText("kind", kind),
+    id: parseOptionalText("instance id", id),
+    kind: parseOptionalText("kind", kind),
   };
   for (let left = limit, after = ""; left > 0; ) {
     const request = { ...filter, after, limit: left < pageMax ? left : 0 };

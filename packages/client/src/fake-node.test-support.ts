@@ -147,8 +147,8 @@ export class FakeNode {
       const handlers = Object.entries(service).map(([method, { responseStream }]) => [
         method,
         responseStream
-          ? this.streamHandler(method)
-          : this.unaryHandler(service === Machine && method !== "Execute" ? `Machine.${method}` : method),
+          ? this.createStreamHandler(method)
+          : this.createUnaryHandler(service === Machine && method !== "Execute" ? `Machine.${method}` : method),
       ]);
       this.server.addService(service, Object.fromEntries(handlers) as UntypedServiceImplementation);
     }
@@ -169,7 +169,7 @@ export class FakeNode {
     });
   }
 
-  private unaryHandler(method: string) {
+  private createUnaryHandler(method: string) {
     return (call: ServerUnaryCall<never, object>, callback: sendUnaryData<object>): void => {
       this.calls.push(method);
       if (this.paused) return;
@@ -254,7 +254,7 @@ export class FakeNode {
     return kind === "txn" ? "TxnOnce" : "Write";
   }
 
-  private streamHandler(method: string) {
+  private createStreamHandler(method: string) {
     return (call: ServerWritableStream<never, ChangeProgress>): void => {
       this.calls.push(method);
       if (this.paused) return;
@@ -377,7 +377,7 @@ function toSessionFailure(error: Error): SessionFailure {
 }
 
 /** Returns a URL at which no server listens. */
-export async function unusedUrl(): Promise<string> {
+export async function findUnusedUrl(): Promise<string> {
   const { url, close } = await startSilentServer();
   await close();
   return url;

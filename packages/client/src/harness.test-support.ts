@@ -35,7 +35,7 @@ export function connectTo(
 /**
  * Starts a server that accepts connections and never responds, and returns its URL. It is closed when the test ends.
  */
-export async function silentServerUrl(): Promise<string> {
+export async function startUnresponsiveServer(): Promise<string> {
   const { url, close } = await startSilentServer();
   onTestFinished(close);
   return url;

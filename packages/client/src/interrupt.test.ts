@@ -2,8 +2,8 @@ import { getEventListeners } from "node:events";
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "./clock.test-support.ts";
-import { FakeNode, NodeRejection, neverRespond, unusedUrl } from "./fake-node.test-support.ts";
-import { connectTo, rejectionOf, silentServerUrl, startFakeNodes } from "./harness.test-support.ts";
+import { FakeNode, NodeRejection, neverRespond, findUnusedUrl } from "./fake-node.test-support.ts";
+import { connectTo, rejectionOf, startUnresponsiveServer, startFakeNodes } from "./harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -31,12 +31,12 @@ describe("an operation's deadline", () => {
   });
 
   it("fails the operation with outcome not-applied if it expires before the request is sent", async () => {
-    const error = await rejectionOf(connectTo([await silentServerUrl()], { timeoutMs: 200 }).put("k", "v"));
+    const error = await rejectionOf(connectTo([await startUnresponsiveServer()], { timeoutMs: 200 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "not-applied", retryable: true, code: 4 });
   });
 
   it("fails the operation with UNREACHABLE if it expires while no endpoint accepts connections", async () => {
-    const client = connectTo([await unusedUrl(), await unusedUrl()], { timeoutMs: 300 });
+    const client = connectTo([await findUnusedUrl(), await findUnusedUrl()], { timeoutMs: 300 });
     const error = await rejectionOf(client.put("k", "v"));
     expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 });
     expect(error.message).toMatch(/^no endpoint accepts connections \(\d+ attempts in \d+ ms\); nothing was applied$/);
@@ -87,7 +87,7 @@ describe("an operation's AbortSignal", () => {
 
   it("rejects immediately with outcome not-applied if aborted while connecting", async () => {
     const stop = new AbortController();
-    const failure = rejectionOf(connectTo([await silentServerUrl()]).put("k", "v", { signal: stop.signal }));
+    const failure = rejectionOf(connectTo([await startUnresponsiveServer()]).put("k", "v", { signal: stop.signal }));
     const firedAt = performance.now();
     stop.abort(abortReason);
     expect(await failure).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", cause: abortReason });
@@ -204,7 +204,7 @@ describe("closing the client", () => {
       client.close();
       return neverRespond();
     };
-    const waiting = connectTo([await silentServerUrl()]);
+    const waiting = connectTo([await startUnresponsiveServer()]);
     const unsent = rejectionOf(waiting.put("k", "v"));
     waiting.close();
     expect(await unsent).toMatchObject({ reason: "CLIENT_CLOSED", outcome: "not-applied" });

@@ -23,12 +23,12 @@ describe("get, put, delete and compareAndSet", () => {
   it("send their preconditions in the request", async () => {
     const [node] = await startFakeNodes(1);
     const requests: object[] = [];
-    const record = (request: never): object => {
+    const recordRequest = (request: never): object => {
       requests.push(request);
       return { revision: "r9", version: 2, deleted: 1 };
     };
-    node.on["CompareAndSet"] = record;
-    node.on["Delete"] = record;
+    node.on["CompareAndSet"] = recordRequest;
+    node.on["Delete"] = recordRequest;
     const client = connectTo([node]);
     expect(await client.compareAndSet("k", { revision: "r8" }, "v")).toEqual({ revision: "r9", version: 2 });
     await client.compareAndSet("k", { absent: true }, "v");

@@ -1,14 +1,14 @@
 import type { ExpectedContent } from "@quorate/protos/calls";
-import { type Life, requireExpiry } from "./leases/leases.ts";
+import { type Life, parseExpiry } from "./leases/leases.ts";
 import type { CallOptions, Operator } from "./operations/runner.ts";
 import { type OnceOptions, runDelete, runStepAsTxn, withIdempotencyKey } from "./operations/idempotency.ts";
 import { significant, warnOnce } from "./input/options.ts";
 import {
   invalidArgument,
   rejectBareTtl,
-  requireFlags,
+  requireBooleans,
   requireOptions,
-  requireOptionsOf,
+  requireOptionsWith,
   requireText,
   requireValue,
 } from "./input/validate.ts";
@@ -76,15 +76,15 @@ export class KeyValue {
     options: PutOptions = {},
   ): Promise<Written & { readonly created: boolean }> {
     rejectBareTtl(options);
-    requireOptionsOf(significant.write, options, "ifAbsent", "ifRevision", "ttlMs", "lease", "idempotencyKey");
+    requireOptionsWith(significant.write, options, "ifAbsent", "ifRevision", "ttlMs", "lease", "idempotencyKey");
     const operation = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
-    const { revision, version, created } = await this.write("put", operation, conditionOf(options), options);
+    const { revision, version, created } = await this.write("put", operation, parsePutCondition(options), options);
     return { revision, version, created };
   }
 
   /** See `Client.delete`. */
   async delete(key: string, options: DeleteOptions = {}): Promise<{ readonly deleted: number }> {
-    requireOptionsOf(significant.delete, options, "ifRevision", "idempotencyKey");
+    requireOptionsWith(significant.delete, options, "ifRevision", "idempotencyKey");
     const operation = { kind: "delete", key: requireText("key", key), ifRevision: options.ifRevision } as const;
     const { deleted } = await runDelete(this.operator, operation, options);
     return { deleted };
@@ -97,9 +97,9 @@ export class KeyValue {
     value: string | Uint8Array,
     options: CallOptions & Life & OnceOptions = {},
   ): Promise<Written> {
-    requireOptionsOf(significant.write, options, "ttlMs", "lease", "idempotencyKey");
+    requireOptionsWith(significant.write, options, "ttlMs", "lease", "idempotencyKey");
     const put = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
-    const { revision, version } = await this.write("compareAndSet", put, requireExpected(expected), options);
+    const { revision, version } = await this.write("compareAndSet", put, parseExpected(expected), options);
     return { revision, version };
   }
 
@@ -113,7 +113,7 @@ export class KeyValue {
     expected: ExpectedContent | undefined,
     options: CallOptions & Life & OnceOptions,
   ): Promise<Written & { readonly created: boolean }> {
-    const expiry = requireExpiry(options);
+    const expiry = parseExpiry(options);
     if (expiry !== undefined) {
       const expiring = withIdempotencyKey({ ...put, expiry, condition: expected }, options);
       return this.operator.operate(name, "write", expiring, options);
@@ -125,28 +125,29 @@ export class KeyValue {
   }
 }
 
-function conditionOf({ ifAbsent, ifRevision }: PutOptions): ExpectedContent | undefined {
-  if (ifAbsent !== undefined) requireFlags({ ifAbsent });
-  if (ifAbsent !== true) return revisionCondition(ifRevision);
+function parsePutCondition({ ifAbsent, ifRevision }: PutOptions): ExpectedContent | undefined {
+  if (ifAbsent !== undefined) requireBooleans({ ifAbsent });
+  if (ifAbsent !== true) return parseIfRevision(ifRevision);
   if (ifRevision !== undefined) throw invalidArgument("`ifAbsent` and `ifRevision` cannot be combined");
   return { kind: "absent" };
 }
 
 /** Validates the optional `ifRevision` of a write. */
-export function revisionCondition(ifRevision: string | undefined): ExpectedContent | undefined {
+export function parseIfRevision(ifRevision: string | undefined): ExpectedContent | undefined {
   return ifRevision === undefined ? undefined : { kind: "revision", revision: requireText("ifRevision", ifRevision) };
 }
 
 /** Validates the condition of a write. An {@link Entry} from a read is a valid condition. */
-export function requireExpected(expected: ExpectedEntry): ExpectedContent {
+export function parseExpected(expected: ExpectedEntry): ExpectedContent {
   const { revision, absent }: { readonly revision?: unknown; readonly absent?: unknown } = expected ?? {};
-  const has = (name: string): boolean => (Object(expected) as Readonly<Record<string, unknown>>)[name] !== undefined;
+  const hasProperty = (name: string): boolean =>
+    (Object(expected) as Readonly<Record<string, unknown>>)[name] !== undefined;
   const describeMisplaced = (name: string): string =>
     `${name} must be passed in the options argument, not in the expected condition`;
-  const unapplied = ["ttl", "ttlMs", "lease", "idempotencyKey"].find(has);
+  const unapplied = ["ttl", "ttlMs", "lease", "idempotencyKey"].find(hasProperty);
   if (unapplied !== undefined) throw invalidArgument(describeMisplaced(unapplied));
   for (const name of ["timeoutMs", "signal"])
-    if (has(name)) warnOnce(`${describeMisplaced(name)}, where it is ignored`);
+    if (hasProperty(name)) warnOnce(`${describeMisplaced(name)}, where it is ignored`);
   if (absent === true && revision === undefined) return { kind: "absent" };
   if (absent === undefined && revision !== undefined)
     return { kind: "revision", revision: requireText("revision", revision) };

@@ -5,9 +5,9 @@ import { significant } from "./input/options.ts";
 import {
   describeValue,
   invalidArgument,
-  requireFlags,
+  requireBooleans,
   requireOptions,
-  requireOptionsOf,
+  requireOptionsWith,
   requireText,
   typeName,
   requireLimit,
@@ -61,9 +61,9 @@ const snapshotAttemptsMax = 5;
 
 /** Lists keys, fetching each page on demand. */
 export async function* listEntries(operator: Operator, options: ListOptions = {}): AsyncGenerator<ListedEntry, void> {
-  requireOptionsOf(significant.selection, options, ...pageOptions, "withTtl");
+  requireOptionsWith(significant.selection, options, ...pageOptions, "withTtl");
   const { withTtl = false, ...paging } = options;
-  requireFlags({ withTtl });
+  requireBooleans({ withTtl });
   const pages = iteratePages(paging, (page) => fetchKeysPage(operator, { ...page, withTtl }, false, options));
   for await (const entries of pages) {
     for (const { key, value, revision, version, ttlMs } of entries) {
@@ -155,7 +155,7 @@ async function* iteratePages<Listed>(
   options: ListOptions,
   fetchPage: (page: ListPart) => Promise<Page<Listed>>,
 ): AsyncGenerator<readonly Listed[], void> {
-  requireOptionsOf(significant.selection, options, ...pageOptions);
+  requireOptionsWith(significant.selection, options, ...pageOptions);
   const { prefix = "", after = "", limit = Number.POSITIVE_INFINITY, reverse = false, snapshot = false } = options;
   for (const [name, flag] of Object.entries({ reverse, snapshot })) {
     if (typeof flag !== "boolean") throw invalidArgument(`${name} must be true or false, got ${describeValue(flag)}`);

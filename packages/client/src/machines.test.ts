@@ -33,7 +33,7 @@ const door = { kind: "quorate-machine", name: "door", initial: { open: false, by
 
 describe("a typed machine", () => {
   it("infers input, output and state types from the definition", () => {
-    const calls = async (client: Client): Promise<void> => {
+    const checkCallTypes = async (client: Client): Promise<void> => {
       const machine = client.machine(door, "front");
       expectTypeOf(await machine.execute("open", { by: "Lee" })).toEqualTypeOf<{
         readonly output: { squeaks: number };
@@ -54,7 +54,7 @@ describe("a typed machine", () => {
       // @ts-expect-error the transition takes no input
       await machine.execute("close", { by: "Lee" });
     };
-    expectTypeOf(calls).toBeFunction();
+    expectTypeOf(checkCallTypes).toBeFunction();
   });
 
   it("encodes inputs and decodes outputs and states as JSON", async () => {

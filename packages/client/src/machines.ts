@@ -2,8 +2,8 @@ import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } fro
 import { services } from "@quorate/protos/calls";
 import type { PendingAlarmReceived, SessionAnswer } from "@quorate/protos/contract";
 import { decodeJson, encodeInput } from "./input/json.ts";
-import { requireInstance, requireOptions, requireOptionsOf, requireText } from "./input/validate.ts";
-import { type DeleteOptions, revisionCondition } from "./kv.ts";
+import { requireInstance, requireOptions, requireOptionsWith, requireText } from "./input/validate.ts";
+import { type DeleteOptions, parseIfRevision } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { significant } from "./input/options.ts";
 import { type OnceOptions, runDelete, runStepAsTxn } from "./operations/idempotency.ts";
@@ -118,8 +118,8 @@ export function decodeInput(inputJson: string): Json | undefined {
 export function createMachineHandle(operator: Operator, name: string, id: string): UntypedMachine {
   return {
     async execute(transition, input, options = {}) {
-      requireOptionsOf(significant.write, options, "ifRevision", "idempotencyKey");
-      const expected = revisionCondition(options.ifRevision);
+      requireOptionsWith(significant.write, options, "ifRevision", "idempotencyKey");
+      const expected = parseIfRevision(options.ifRevision);
       const operation = {
         kind: "execute",
         machine: requireText("machine name", name),
@@ -143,7 +143,7 @@ export function createMachineHandle(operator: Operator, name: string, id: string
       return decodeState(await operator.operate("get", "read", operation, options));
     },
     async delete(options = {}) {
-      requireOptionsOf(significant.delete, options, "ifRevision", "idempotencyKey");
+      requireOptionsWith(significant.delete, options, "ifRevision", "idempotencyKey");
       const operation = { kind: "deleteState", ...requireInstance(name, id), ifRevision: options.ifRevision } as const;
       const { deleted } = await runDelete(operator, operation, options);
       return { deleted };

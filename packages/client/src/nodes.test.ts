@@ -3,9 +3,9 @@ import type { AddressInfo } from "node:net";
 import { Server, ServerCredentials, status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { useEventLoopClock } from "./clock.test-support.ts";
-import { NodeRejection, unusedUrl } from "./fake-node.test-support.ts";
+import { NodeRejection, findUnusedUrl } from "./fake-node.test-support.ts";
 import { addHealthService } from "./connection/health.test-support.ts";
-import { connectTo, rejectionOf, silentServerUrl, startFakeNodes } from "./harness.test-support.ts";
+import { connectTo, rejectionOf, startUnresponsiveServer, startFakeNodes } from "./harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -40,7 +40,7 @@ describe("client.status", () => {
   it("fails immediately if the given node is unreachable, without failing over", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node], { timeoutMs: 60_000 });
-    expect(await rejectionOf(client.status(await unusedUrl()))).toMatchObject({ reason: "UNREACHABLE", code: 14 });
+    expect(await rejectionOf(client.status(await findUnusedUrl()))).toMatchObject({ reason: "UNREACHABLE", code: 14 });
   });
 
   it("explains in the error that the URL serves HTTP/1.1 instead of gRPC", async () => {
@@ -61,7 +61,7 @@ describe("client.status", () => {
     const [node] = await startFakeNodes(1);
     node.paused = true;
     const client = connectTo([node]);
-    for (const url of [await silentServerUrl(), node.url]) {
+    for (const url of [await startUnresponsiveServer(), node.url]) {
       const error = await rejectionOf(client.status(url, { timeoutMs: 200 }));
       expect(error).toMatchObject({ reason: "DEADLINE", code: 4 });
       expect(error.message).not.toContain("status:");

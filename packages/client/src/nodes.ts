@@ -88,7 +88,7 @@ export interface NodeStatus {
 export async function fetchStatus(runner: Runner, endpoint: string, options?: CallOptions): Promise<NodeStatus> {
   const { header, ...rest } = await callNode(runner, "status", endpoint, services.Maintenance.Status, {}, options);
   return {
-    ...responderOf(header),
+    ...decodeResponder(header),
     version: rest.version,
     storeId: rest.storeId,
     stage: rest.stage,
@@ -136,7 +136,7 @@ export async function callNode<Request, Response>(
     const node = known ?? new Endpoint(url, runner.pool.transport);
     try {
       const deadline = runner.platform.now() + timeoutMs;
-      const connection = await node.connected(timeoutMs, stop);
+      const connection = await node.waitForConnection(timeoutMs, stop);
       if (connection === "stopped") throw interruption("not-applied");
       if (connection !== "ready") throw await noResponseError(runner, url, connection === "failed");
       const result = await node.unary(method, request, deadline - runner.platform.now(), stop);
@@ -158,6 +158,8 @@ async function noResponseError({ pool }: Runner, url: string, isUnreachable: boo
 }
 
 /** The fields of a response header, which identify the responding node. */
-export function responderOf(header: ResponseHeaderReceived | null): Pick<NodeStatus, "clusterId" | "member" | "epoch"> {
+export function decodeResponder(
+  header: ResponseHeaderReceived | null,
+): Pick<NodeStatus, "clusterId" | "member" | "epoch"> {
   return { clusterId: header?.clusterId ?? "", member: header?.member ?? "", epoch: parseUint64(header?.epoch ?? "0") };
 }

@@ -18,7 +18,7 @@ type Output = number | boolean | null;
 
 /** The state of a linear congruential generator. It is fixed so that every run checks the same history. */
 let seed = 20_261_123;
-function random(below: number): number {
+function randomInt(below: number): number {
   seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0;
   return Math.floor((seed / 2 ** 32) * below);
 }
@@ -32,23 +32,23 @@ function generateHistory(key: string, count: number): Operation<Input, Output>[]
   const free = Array.from({ length: clientsPerKey }, () => 0);
   const planned = Array.from({ length: count }, (_, index) => {
     const client = index % clientsPerKey;
-    const call = (free[client] ?? 0) + random(20);
-    const taken = call + 1 + random(50);
-    const returned = taken + 1 + random(50);
+    const call = (free[client] ?? 0) + randomInt(20);
+    const taken = call + 1 + randomInt(50);
+    const returned = taken + 1 + randomInt(50);
     free[client] = returned + 1;
     return { client: `${key}/${client}`, call, taken, returned };
   });
   let value = 0;
   for (const { client, call, taken, returned } of planned.toSorted((a, b) => a.taken - b.taken)) {
-    const expected = random(4) === 0 ? random(1000) : value;
+    const expected = randomInt(4) === 0 ? randomInt(1000) : value;
     const input: Input = [
       { kind: "read" } as const,
       { kind: "write", value: taken } as const,
       { kind: "compare-and-set", expected, value: taken } as const,
-    ][random(3)] ?? { kind: "read" };
+    ][randomInt(3)] ?? { kind: "read" };
     const before = value;
     if (input.kind === "write" || (input.kind === "compare-and-set" && before === expected)) value = taken;
-    if (random(1 / unknownShare) === 0) {
+    if (randomInt(1 / unknownShare) === 0) {
       history.push({ client, key, input, call, outcome: "unknown" });
       continue;
     }

@@ -9,7 +9,7 @@ type Register = Operation<RegisterInput<number>, number | null>;
 const register = registerModel<number>(0);
 
 /** Wraps the register model to count its steps. */
-function countingModel(): {
+function createCountingModel(): {
   readonly model: Model<number, RegisterInput<number>, number | null>;
   readonly stepCount: () => number;
 } {
@@ -29,7 +29,7 @@ const write = (value: number, end: number): Register => {
 };
 
 /** Returns concurrent writes, and reads of the written values, that return in a shuffled order. */
-function concurrentOperations(count: number): readonly Register[] {
+function createConcurrentOps(count: number): readonly Register[] {
   return Array.from({ length: count }, (_, index) => {
     const end = 1 + ((index * 7919) % count);
     return index % 2 === 0 ? write(index, end) : read(index - 1, end);
@@ -38,8 +38,8 @@ function concurrentOperations(count: number): readonly Register[] {
 
 describe("checkHistory: statesMax", () => {
   it("limits the model steps when many reads and writes of one key overlap", () => {
-    const { model, stepCount } = countingModel();
-    expect(checkHistory(model, concurrentOperations(2_000), { statesMax: 10_000 }).kind).toBe("undecided");
+    const { model, stepCount } = createCountingModel();
+    expect(checkHistory(model, createConcurrentOps(2_000), { statesMax: 10_000 }).kind).toBe("undecided");
     expect(stepCount()).toBeLessThan(10_100);
   });
 
@@ -50,7 +50,7 @@ describe("checkHistory: statesMax", () => {
   });
 
   it("returns undecided for 100,000 concurrent reads and writes of one key", { timeout: 60_000 }, () => {
-    expect(checkHistory(register, concurrentOperations(100_000), { statesMax: 1_000_000 }).kind).toBe("undecided");
+    expect(checkHistory(register, createConcurrentOps(100_000), { statesMax: 1_000_000 }).kind).toBe("undecided");
   });
 
   it("decides 100,000 concurrent operations in one step each if all are reads or all are writes", {

@@ -1,8 +1,8 @@
 import { splitHistory, type ObjectHistory } from "./history.ts";
 import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
-import { entryOf, scheduleOf } from "./search/schedule.ts";
-import { search } from "./search/search.ts";
+import { toSearchEntry, buildSchedule } from "./search/schedule.ts";
+import { findLinearization } from "./search/search.ts";
 import { buildViolation } from "./violation.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -50,8 +50,8 @@ function checkObject<State, Input, Output>(
   { key, operations }: ObjectHistory<Input, Output>,
   statesMax: number,
 ): Verdict<State, Input, Output> {
-  const schedule = scheduleOf(model, operations.map(entryOf));
-  const result = search(model, schedule, statesMax);
+  const schedule = buildSchedule(model, operations.map(toSearchEntry));
+  const result = findLinearization(model, schedule, statesMax);
   switch (result.kind) {
     case "ordered":
       return { kind: "linearizable", operations: operations.length, objects: 1, steps: result.steps };
@@ -59,7 +59,7 @@ function checkObject<State, Input, Output>(
       return {
         kind: "undecided",
         key,
-        reason: undecidedReason(key, operations.length, statesMax),
+        reason: explainUndecided(key, operations.length, statesMax),
         steps: result.steps,
       };
     case "dead-end":
@@ -67,7 +67,7 @@ function checkObject<State, Input, Output>(
   }
 }
 
-function undecidedReason(key: string | undefined, count: number, statesMax: number): string {
+function explainUndecided(key: string | undefined, count: number, statesMax: number): string {
   const object = key === undefined ? "" : ` on ${JSON.stringify(key)}`;
   return `checking the ${count} operations${object} needs more than ${statesMax} states; raise statesMax or reduce concurrency`;
 }

@@ -1,4 +1,4 @@
-import { type Model, operationText, stateText } from "./model.ts";
+import { type Model, formatOperation, formatState } from "./model.ts";
 import type { Operation } from "./operation.ts";
 import type { Violation } from "./verdict.ts";
 
@@ -21,7 +21,7 @@ export function describeViolation<State, Input, Output>(
   return [
     `${object} is not a linearizable ${model.name}: no order explains ${count} of the first ${history.length}`,
     ...lines,
-    `when ${operationText(model, stuck.input, stuck.output)} was tried, the state was ${statesText(model, states)}`,
+    `when ${formatOperation(model, stuck.input, stuck.output)} was tried, the state was ${formatStates(model, states)}`,
     ...(isMinimal ? [] : ["a smaller counterexample may exist; shrinking reached its step limit"]),
   ].join("\n");
 }
@@ -31,7 +31,7 @@ export function describeOperation<State, Input, Output>(
   model: Model<State, Input, Output>,
   { input, output, call, return: returned, outcome }: Operation<Input, Output>,
 ): string {
-  const text = operationText(model, input, outcome === "applied" ? output : undefined);
+  const text = formatOperation(model, input, outcome === "applied" ? output : undefined);
   switch (outcome) {
     case "applied":
       return `[${call}, ${returned}] ${text}`;
@@ -42,6 +42,6 @@ export function describeOperation<State, Input, Output>(
   }
 }
 
-function statesText<State, Input, Output>(model: Model<State, Input, Output>, states: readonly State[]): string {
-  return states.map((state) => stateText(model, state)).join(" or ");
+function formatStates<State, Input, Output>(model: Model<State, Input, Output>, states: readonly State[]): string {
+  return states.map((state) => formatState(model, state)).join(" or ");
 }

@@ -53,7 +53,7 @@ function compareWithBruteForce<State, Input, Output>(
  * Used to skip symmetric histories: if no read returns the initial 0, swapping the values 1 and 2 gives an equivalent
  * history.
  */
-function startsWithTwo(history: readonly Operation<RegisterInput<number>, number | null>[]): boolean {
+function isSymmetricDuplicate(history: readonly Operation<RegisterInput<number>, number | null>[]): boolean {
   const [first] = history;
   return first?.input.kind === "write" ? first.input.value === 2 : first?.output === 2;
 }
@@ -69,7 +69,7 @@ describe("checkHistory on all small histories", () => {
       [0, 1, 2]
         .filter((unknown) => unknown <= count)
         .map((unknown) =>
-          compareWithBruteForce(registerModel<number>(0), registerLabels, count, unknown, startsWithTwo),
+          compareWithBruteForce(registerModel<number>(0), registerLabels, count, unknown, isSymmetricDuplicate),
         ),
     );
     const total = tallies.reduce((sum, tally) => sum + tally.histories, 0);
@@ -161,7 +161,7 @@ describe("counterexample shrinking", () => {
     for (const unknown of [0, 1]) {
       for (const spans of enumerateArrangements(5, unknown)) {
         for (const history of enumerateHistories(spans, registerLabels)) {
-          if (startsWithTwo(history)) continue;
+          if (isSymmetricDuplicate(history)) continue;
           const verdict = checkHistory(model, history, { statesMax });
           if (verdict.kind !== "violation") continue;
           violations++;

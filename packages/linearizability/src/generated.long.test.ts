@@ -17,12 +17,12 @@ import {
 import {
   type RandomSource,
   seededRandom,
-  itemAtWrapped,
+  itemAtModulo,
   type ReferenceObject,
   generateLinearizableHistory,
   type HistoryShape,
 } from "./history-generator.test-support.ts";
-import { list, referenceCounter, referenceList, referenceRegister } from "./reference-objects.test-support.ts";
+import { list, createCounter, createList, createRegister } from "./reference-objects.test-support.ts";
 
 // SEED replays a run; history i of a run has the seed SEED + i.
 const firstSeed = Number(process.env["SEED"]);
@@ -42,7 +42,7 @@ interface Bounds {
 }
 
 /** Returns functions that generate and check a history of one model, with and without an injected violation. */
-function historyCheckers<State, Input, Output>(
+function createCheckers<State, Input, Output>(
   model: Model<State, Input, Output>,
   real: () => ReferenceObject<Input, Output>,
   injectors: readonly ViolationInjector<Input, Output>[],
@@ -77,20 +77,20 @@ function randomShape(random: RandomSource, { operationsMax, unknownPercentMax }:
 }
 
 const kinds = [
-  historyCheckers(
+  createCheckers(
     compareAndSetRegisterModel<number>(0),
-    referenceRegister,
+    createRegister,
     [injectUnwrittenRead, injectStaleRead, injectFutureRead, injectDoubleCompareAndSet],
     {
       operationsMax: 32,
       unknownPercentMax: 20,
     },
   ),
-  historyCheckers(counterModel(), referenceCounter, [injectDuplicateTotal, injectLostUpdate], {
+  createCheckers(counterModel(), createCounter, [injectDuplicateTotal, injectLostUpdate], {
     operationsMax: 32,
     unknownPercentMax: 20,
   }),
-  historyCheckers(machineModel(list, { readOnly: ["read"] }), referenceList, [injectDuplicateAppend], {
+  createCheckers(machineModel(list, { readOnly: ["read"] }), createList, [injectDuplicateAppend], {
     operationsMax: 18,
     unknownPercentMax: 8,
   }),
@@ -100,7 +100,7 @@ describe(`checkHistory on generated histories (SEED=${firstSeed})`, () => {
   it("accepts 10,000 histories produced by sequential reference objects", { timeout: 120_000 }, () => {
     for (let index = 0; index < historiesPerTest; index++) {
       const seed = firstSeed + index;
-      expect(itemAtWrapped(kinds, index).good(seed), `SEED=${seed}, kind ${index % kinds.length}`).toBe("linearizable");
+      expect(itemAtModulo(kinds, index).good(seed), `SEED=${seed}, kind ${index % kinds.length}`).toBe("linearizable");
     }
   });
 
@@ -109,7 +109,7 @@ describe(`checkHistory on generated histories (SEED=${firstSeed})`, () => {
     for (let index = 0; index < historiesPerTest; index++) {
       const seed = firstSeed + index;
       const plant = index % injectors.length;
-      expect(itemAtWrapped(injectors, plant)(seed), `SEED=${seed}, plant ${plant}`).toBe("violation on k0");
+      expect(itemAtModulo(injectors, plant)(seed), `SEED=${seed}, plant ${plant}`).toBe("violation on k0");
     }
   });
 });

@@ -20,7 +20,7 @@ export function seededRandom(seed: number): RandomSource {
 }
 
 /** Returns the item at `index` modulo the length. */
-export function itemAtWrapped<Item>(items: readonly Item[], index: number): Item {
+export function itemAtModulo<Item>(items: readonly Item[], index: number): Item {
   const item = items[index % items.length];
   if (item === undefined) throw new Error("there is nothing to pick from");
   return item;
@@ -56,8 +56,8 @@ export function generateLinearizableHistory<Input, Output>(
   const planned = Array.from({ length: shape.operations }, (_, unique) => {
     const client = random.below(shape.clients);
     const key = random.below(shape.keys);
-    const input = itemAtWrapped(objects, key).chooseInput(random, unique + 1);
-    const call = itemAtWrapped(freeAt, client) + random.below(15);
+    const input = itemAtModulo(objects, key).chooseInput(random, unique + 1);
+    const call = itemAtModulo(freeAt, client) + random.below(15);
     const chance = random.below(100);
     const isUnknown = chance < shape.unknownPercent;
     const isRejected = !isUnknown && chance < shape.unknownPercent + shape.rejectedPercent;
@@ -70,7 +70,7 @@ export function generateLinearizableHistory<Input, Output>(
   return planned
     .toSorted((a, b) => a.taken - b.taken)
     .map(({ client, key, input, call, end, isUnknown, isTaken }) => {
-      const output = isTaken ? itemAtWrapped(objects, key).apply(input) : undefined;
+      const output = isTaken ? itemAtModulo(objects, key).apply(input) : undefined;
       const of = { client, key: `k${key}`, input, call, return: end };
       if (isUnknown) return { ...of, outcome: "unknown" as const };
       if (output === undefined) return { ...of, outcome: "not-applied" as const };

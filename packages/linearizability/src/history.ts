@@ -23,7 +23,7 @@ export function splitHistory<Input, Output>(
     }
     const problem = validateOperation(operation) ?? problemOfModel?.(operation.input, operation.output);
     if (problem !== undefined)
-      throw new TypeError(`operation ${index} of the history, ${operationLabel(operation)}: ${problem}`);
+      throw new TypeError(`operation ${index} of the history, ${formatOperationLabel(operation)}: ${problem}`);
     if (operation.outcome === "not-applied") continue;
     const object = objects.get(operation.key);
     if (object === undefined) objects.set(operation.key, [operation]);
@@ -59,6 +59,6 @@ function validateOperation(operation: Operation): string | undefined {
   }
 }
 
-function operationLabel({ client, key, input }: Operation): string {
+function formatOperationLabel({ client, key, input }: Operation): string {
   return `${formatValue(input)} by ${formatValue(client)}${key === undefined ? "" : ` on ${formatValue(key)}`}`;
 }

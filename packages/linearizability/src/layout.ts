@@ -21,7 +21,7 @@ export interface Layout<Input, Output> {
 }
 
 /** Lays out operations: one row per client, and more where its operations overlap. */
-export function layOut<Input, Output>(operations: readonly Operation<Input, Output>[]): Layout<Input, Output> {
+export function layOutTimeline<Input, Output>(operations: readonly Operation<Input, Output>[]): Layout<Input, Output> {
   const columns = [...new Set(operations.flatMap(timesOf))].toSorted((a, b) => a - b);
   const columnOf = new Map(columns.map((time, column) => [time, column]));
   const clients = new Map<string, Operation<Input, Output>[]>();

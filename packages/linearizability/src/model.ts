@@ -34,7 +34,7 @@ export interface Model<State, Input, Output> {
 }
 
 /** Formats an operation as one line. */
-export function operationText<Input, Output>(
+export function formatOperation<Input, Output>(
   model: Pick<Model<unknown, Input, Output>, "describeOperation">,
   input: Input,
   output: Output | undefined,
@@ -44,6 +44,6 @@ export function operationText<Input, Output>(
 }
 
 /** Formats a state as one line. */
-export function stateText<State>(model: Pick<Model<State, unknown, unknown>, "describeState">, state: State): string {
+export function formatState<State>(model: Pick<Model<State, unknown, unknown>, "describeState">, state: State): string {
   return model.describeState === undefined ? formatValue(state) : model.describeState(state);
 }

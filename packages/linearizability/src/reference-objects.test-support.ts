@@ -8,7 +8,7 @@ export type SetInput = CompareAndSetInput<number>;
 export type SetOutput = number | boolean | null;
 
 /** A compare-and-set register whose initial value is 0. */
-export function referenceRegister(): ReferenceObject<SetInput, SetOutput> {
+export function createRegister(): ReferenceObject<SetInput, SetOutput> {
   let value = 0;
   return {
     chooseInput: (random, unique) => {
@@ -32,7 +32,7 @@ export function referenceRegister(): ReferenceObject<SetInput, SetOutput> {
 }
 
 /** A counter that only increases. Some adds do not return the total. */
-export function referenceCounter(): ReferenceObject<CounterInput, number | null> {
+export function createCounter(): ReferenceObject<CounterInput, number | null> {
   let total = 0;
   return {
     chooseInput: (random) =>
@@ -64,7 +64,7 @@ export const list: MachineLike = {
 };
 
 /** The reference implementation of `list`. */
-export function referenceList(): ReferenceObject<MachineInput, MachineOutput> {
+export function createList(): ReferenceObject<MachineInput, MachineOutput> {
   const items: number[] = [];
   return {
     chooseInput: (random, unique) =>

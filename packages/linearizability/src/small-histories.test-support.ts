@@ -29,10 +29,10 @@ function* arrangementsWithRounds(turns: number, count: number, unknown: number):
     open.push({ call: 2 * call, return: Number.POSITIVE_INFINITY });
   }
   const groups = Array.from({ length: turns - 1 }, (_, turn) => turn);
-  for (const returned of multisets(returning, count - unknown)) {
+  for (const returned of enumerateMultisets(returning, count - unknown)) {
     // Prune here, before the spans of the unknown operations multiply the candidates.
     if (!groups.every((turn) => returned.some((span) => span.return === 2 * turn + 1))) continue;
-    for (const unreturned of multisets(open, unknown)) {
+    for (const unreturned of enumerateMultisets(open, unknown)) {
       const spans = [...returned, ...unreturned];
       // The last group of calls may hold calls without a return, or be empty.
       if (!groups.every((turn) => spans.some((span) => span.call === 2 * turn))) continue;
@@ -51,7 +51,7 @@ export function* enumerateHistories<Input, Output>(
   );
   const chosen = spans.map(() => 0);
   for (;;) {
-    yield spans.map((span, index) => operationOf(index, span, suited[index]?.[chosen[index] ?? 0]));
+    yield spans.map((span, index) => createOperation(index, span, suited[index]?.[chosen[index] ?? 0]));
     let at = spans.length - 1;
     while (at >= 0 && (chosen[at] ?? 0) + 1 === suited[at]?.length) at--;
     if (at < 0) return;
@@ -63,7 +63,7 @@ export function* enumerateHistories<Input, Output>(
   }
 }
 
-function operationOf<Input, Output>(
+function createOperation<Input, Output>(
   index: number,
   span: Span,
   label: Label<Input, Output> | undefined,
@@ -75,13 +75,13 @@ function operationOf<Input, Output>(
     : { ...of, output: label.output, return: span.return, outcome: "applied" };
 }
 
-function* multisets<Item>(items: readonly Item[], count: number, from = 0): Generator<readonly Item[]> {
+function* enumerateMultisets<Item>(items: readonly Item[], count: number, from = 0): Generator<readonly Item[]> {
   if (count === 0) {
     yield [];
     return;
   }
   for (const [at, item] of items.entries()) {
     if (at < from) continue;
-    for (const rest of multisets(items, count - 1, at)) yield [item, ...rest];
+    for (const rest of enumerateMultisets(items, count - 1, at)) yield [item, ...rest];
   }
 }

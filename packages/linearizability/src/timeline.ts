@@ -1,7 +1,7 @@
 import { describeOperation, describeViolation } from "./describe.ts";
 import { splitHistory } from "./history.ts";
-import { type Bar, type Layout, layOut } from "./layout.ts";
-import { type Model, operationText, stateText } from "./model.ts";
+import { type Bar, type Layout, layOutTimeline } from "./layout.ts";
+import { type Model, formatOperation, formatState } from "./model.ts";
 import type { Operation } from "./operation.ts";
 import type { Violation } from "./verdict.ts";
 
@@ -34,14 +34,14 @@ export function renderTimeline<State, Input, Output>(
       ...(operation.key === undefined ? [] : [`on ${JSON.stringify(operation.key)}`]),
       describeOperation(model, operation),
     ].join(" "),
-    label: operationText(model, operation.input, operation.output),
+    label: formatOperation(model, operation.input, operation.output),
   });
   const shown = subject.toSorted((a, b) => a.call - b.call).slice(0, barsMax);
   const legend = renderLegend(["applied", "unknown", "not-applied"]);
   return renderPage(`History of ${subject.length} operations: ${model.name}`, [
     legend,
     renderOmittedCount(subject.length - shown.length),
-    renderSvg(layOut(shown), styleOf),
+    renderSvg(layOutTimeline(shown), styleOf),
   ]);
 }
 
@@ -61,8 +61,8 @@ function renderViolationPage<State, Input, Output>(
   const positions = new Map(order.map(({ operation, state }, index) => [operation, { place: index + 1, state }]));
   const styleOf = (operation: Operation<Input, Output>): BarStyle => {
     const placed = positions.get(operation);
-    const text = operationText(model, operation.input, operation.output);
-    const after = placed === undefined ? "" : `, number ${placed.place}, then ${stateText(model, placed.state)}`;
+    const text = formatOperation(model, operation.input, operation.output);
+    const after = placed === undefined ? "" : `, number ${placed.place}, then ${formatState(model, placed.state)}`;
     const classes = [
       placed === undefined ? "free" : "ordered",
       ...(part.has(operation) ? ["part"] : []),
@@ -83,7 +83,7 @@ function renderViolationPage<State, Input, Output>(
     `<pre>${escapeHtml(describeViolation(model, violation))}</pre>`,
     renderLegend(["ordered", "free", "part", "stuck"]),
     renderOmittedCount(history.length - shown.length),
-    renderSvg(layOut(shown), styleOf),
+    renderSvg(layOutTimeline(shown), styleOf),
   ]);
 }
 

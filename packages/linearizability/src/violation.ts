@@ -1,8 +1,8 @@
 import type { Path } from "./search/configuration.ts";
 import type { DeadEnd } from "./search/furthest.ts";
 import type { Model } from "./model.ts";
-import { byCall, type Entry, type Schedule } from "./search/schedule.ts";
-import { type ShrinkBounds, shrink } from "./search/shrink.ts";
+import { compareCallTimes, type Entry, type Schedule } from "./search/schedule.ts";
+import { type ShrinkBounds, shrinkViolation } from "./search/shrink.ts";
 import type { Placed, Violation } from "./verdict.ts";
 
 /** The steps that a failed search took, and its limit. */
@@ -27,9 +27,9 @@ export function buildViolation<State, Input, Output>(
   const stuck = schedule.required[deadEnd.decision];
   if (stuck === undefined)
     throw new Error(`internal error: the schedule has no required operation at index ${deadEnd.decision}`);
-  const prefix = prefixUntil(schedule, deadEnd.decision, stuck.return);
+  const prefix = takeHistoryPrefix(schedule, deadEnd.decision, stuck.return);
   const bounds = shrinkBoundsFor(prefix.length, { steps, statesMax });
-  const { part, isMinimal } = shrink(model, { entries: prefix, stuck, states: deadEnd.states }, bounds);
+  const { part, isMinimal } = shrinkViolation(model, { entries: prefix, stuck, states: deadEnd.states }, bounds);
   return {
     kind: "violation",
     model: model.name,
@@ -39,7 +39,7 @@ export function buildViolation<State, Input, Output>(
     stuck: stuck.operation,
     states: deadEnd.states,
     history: prefix.map(({ operation }) => operation),
-    order: orderOf(schedule, deadEnd.path),
+    order: toLinearization(schedule, deadEnd.path),
   };
 }
 
@@ -54,7 +54,7 @@ function shrinkBoundsFor(count: number, { steps, statesMax }: SearchCost): Shrin
 }
 
 /** Returns the operations called by the given time. Those that returned later are optional, but keep their outputs. */
-function prefixUntil<Input, Output>(
+function takeHistoryPrefix<Input, Output>(
   { required, optional }: Schedule<Input, Output>,
   decision: number,
   end: number,
@@ -62,10 +62,10 @@ function prefixUntil<Input, Output>(
   const returned = required.slice(0, decision + 1);
   const open = required.slice(decision + 1).filter(({ call }) => call <= end);
   const openEnded = open.map((entry) => ({ ...entry, return: Number.POSITIVE_INFINITY }));
-  return [...returned, ...openEnded, ...optional.filter(({ call }) => call <= end)].toSorted(byCall);
+  return [...returned, ...openEnded, ...optional.filter(({ call }) => call <= end)].toSorted(compareCallTimes);
 }
 
-function orderOf<State, Input, Output>(
+function toLinearization<State, Input, Output>(
   { required, optional }: Schedule<Input, Output>,
   last: Path<State> | undefined,
 ): Placed<State, Input, Output>[] {

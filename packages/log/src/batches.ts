@@ -1,6 +1,6 @@
 import type { CallOptions } from "@quorate/client";
 import { reasonAndOutcomeOf, createError } from "./error.ts";
-import { type Deadline, deadlineAt, timeoutOf } from "./deadline.ts";
+import { type Deadline, deadlineAt, parseTimeout } from "./deadline.ts";
 import { eventsMax } from "./position.ts";
 
 /** The size of an item in a batch. */
@@ -38,7 +38,7 @@ export class Batcher<Item extends BatchItem, Result> {
   /** Queues an item. Resolves with its result, or rejects on timeout or cancellation. */
   async submit(item: Item, options: CallOptions): Promise<Result> {
     const { signal } = options;
-    const timeoutMs = timeoutOf(options);
+    const timeoutMs = parseTimeout(options);
     return await new Promise((resolve) => {
       let hasEnded = false;
       const queued: QueuedItem<Item, Result> = {
@@ -52,7 +52,7 @@ export class Batcher<Item extends BatchItem, Result> {
           hasEnded = true;
         },
       };
-      const giveUp = (reason: "CANCELLED" | "DEADLINE", message: string): void => {
+      const rejectItem = (reason: "CANCELLED" | "DEADLINE", message: string): void => {
         const index = this.waiting.indexOf(queued);
         if (index >= 0) this.waiting.splice(index, 1);
         const outcome = index >= 0 ? "not-applied" : "unknown";
@@ -60,9 +60,9 @@ export class Batcher<Item extends BatchItem, Result> {
           throw createError(reason, message, { outcome, cause: signal?.reason });
         });
       };
-      const abort = (): void => giveUp("CANCELLED", "the operation was cancelled by its AbortSignal");
+      const abort = (): void => rejectItem("CANCELLED", "the operation was cancelled by its AbortSignal");
       const timer = setTimeout(
-        () => giveUp("DEADLINE", `the operation timed out after ${timeoutMs} ms`),
+        () => rejectItem("DEADLINE", `the operation timed out after ${timeoutMs} ms`),
         timeoutMs + graceMs,
       );
       this.waiting.push(queued);

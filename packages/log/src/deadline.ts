@@ -12,14 +12,14 @@ export interface Deadline {
 }
 
 /** Returns the timeout of an operation. Throws if it is invalid. */
-export function timeoutOf({ timeoutMs = timeoutMsDefault }: CallOptions): number {
+export function parseTimeout({ timeoutMs = timeoutMsDefault }: CallOptions): number {
   if (timeoutMs >= 1 && timeoutMs <= timeoutMsMax) return timeoutMs;
   throw invalidArgument(`timeoutMs must be a number between 1 and ${timeoutMsMax}, got ${String(timeoutMs)}`);
 }
 
 /** Creates the deadline of an operation that starts now. */
-export function deadlineOf(options: CallOptions): Deadline {
-  return deadlineAt(performance.now() + timeoutOf(options), options.signal);
+export function startDeadline(options: CallOptions): Deadline {
+  return deadlineAt(performance.now() + parseTimeout(options), options.signal);
 }
 
 /** Creates a deadline at a time on the clock of `performance.now()`. */

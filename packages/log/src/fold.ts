@@ -86,7 +86,7 @@ export class Fold {
     for (let isCurrent = false; ; isCurrent = true) {
       const cached = this.cached;
       if (cached !== undefined) {
-        const evaluation = this.evaluate(cached, commands);
+        const evaluation = this.evaluateCommands(cached, commands);
         // If the commands produce no events, no write confirms that the cached state is current, so their results are
         // valid only after catching up with the log.
         if (evaluation.events.length === 0 && isCurrent) return evaluation;
@@ -110,12 +110,12 @@ export class Fold {
   async saveSnapshot(options: CallOptions): Promise<number> {
     const { state, ...position } = this.cached ?? this.initialState();
     const mine = { ...position, machineVersion: versionOf(this.definition), state: JSON.parse(state) as Json };
-    const keepNewer = (old: Snapshot = mine): Snapshot => (old.next > mine.next ? old : mine);
-    const { value } = await this.client.update<Snapshot>(this.snapshotKey, keepNewer, options);
+    const pickNewerSnapshot = (old: Snapshot = mine): Snapshot => (old.next > mine.next ? old : mine);
+    const { value } = await this.client.update<Snapshot>(this.snapshotKey, pickNewerSnapshot, options);
     return value.next;
   }
 
-  private evaluate(cached: ReplayState, commands: readonly Command[]): Evaluation {
+  private evaluateCommands(cached: ReplayState, commands: readonly Command[]): Evaluation {
     let { state, version } = cached;
     const events: string[] = [];
     const results = commands.map(({ step }): ResultThunk<CommandResult> => {
@@ -143,7 +143,7 @@ export class Fold {
       try {
         const batches = this.journal.readBatches(cached.next, deadline.remainingOptions());
         for await (const { number, events, machineVersion = 1 } of batches) {
-          this.requireVersion(machineVersion);
+          this.rejectNewerVersion(machineVersion);
           let { state, version } = cached;
           for (const event of events) state = this.replayEvent(state, event as unknown as Transition, ++version);
           cached = { state, version, next: number + 1 };
@@ -191,14 +191,14 @@ export class Fold {
     if (known === undefined && (await this.journal.readBounds(deadline.remainingOptions())).begin === 0)
       return this.initialState();
     const machineVersion = known ?? versionOf(this.definition);
-    this.requireVersion(machineVersion);
+    this.rejectNewerVersion(machineVersion);
     const result = migrated(this.definition, JSON.stringify(state), machineVersion);
     if (result.kind === "rejected") throw rejectionError(`${this.definition.name}.migrate`, result);
     return { state: result.state, version, next };
   }
 
   /** Older code must not interpret, or write on top of, what a newer version of the machine stored (R30). */
-  private requireVersion(written: number): void {
+  private rejectNewerVersion(written: number): void {
     const here = versionOf(this.definition);
     if (written <= here) return;
     const message = `version ${written} of the machine wrote ${this.journal.name}, but this process runs version ${here}`;

@@ -197,7 +197,7 @@ export class Journal {
    * left.
    */
   async trim(begin: number, options: CallOptions): Promise<void> {
-    await this.advanceBounds({ begin, trimmedIds: await this.readIdsBefore(begin, options) }, options);
+    await this.advanceBounds({ begin, trimmedIds: await this.readBatchIdsBefore(begin, options) }, options);
     // A delete that started while the listing was awaited could reject before it had a handler, and end the process.
     const deleteAll = (keys: string[]) => Promise.all(keys.map((key) => this.client.delete(key, options)));
     const pending: string[] = [];
@@ -221,7 +221,7 @@ export class Journal {
   }
 
   /** Reads the IDs of the last batches before batch number `end`. */
-  private async readIdsBefore(end: number, options: CallOptions): Promise<Record<number, string>> {
+  private async readBatchIdsBefore(end: number, options: CallOptions): Promise<Record<number, string>> {
     const ids: Record<number, string> = {};
     const first = Math.max(this.knownBegin, end - trimmedIdsMax);
     if (first >= end) return ids;
@@ -235,7 +235,7 @@ export class Journal {
 
   private async advanceBounds(to: Partial<Bounds>, options: CallOptions): Promise<Bounds> {
     const { begin = 0, reached = 0, late = 0, trimmedIds = {} } = to;
-    const merge = (old: Bounds = initialBounds): Bounds => {
+    const mergeBounds = (old: Bounds = initialBounds): Bounds => {
       const first = Math.max(old.begin, begin);
       // Skip batches that a concurrent trim had already removed: an ID read from such a key may belong to a delayed
       // write that recreated it.
@@ -249,7 +249,7 @@ export class Journal {
         ...(kept.length > 0 && { trimmedIds: Object.fromEntries(kept) }),
       };
     };
-    return (await this.client.update<Bounds>(this.boundsKey, merge, options)).value;
+    return (await this.client.update<Bounds>(this.boundsKey, mergeBounds, options)).value;
   }
 
   /** Reads batches in chunks of limited size. Always yields at least one chunk, and the last may be empty. */

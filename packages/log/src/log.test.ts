@@ -6,7 +6,8 @@ import { FakeCluster } from "./fake-cluster.test-support.ts";
 
 type Note = string;
 
-const notes = (count: number, from = 0): Note[] => Array.from({ length: count }, (_, index) => `note ${from + index}`);
+const createEvents = (count: number, from = 0): Note[] =>
+  Array.from({ length: count }, (_, index) => `note ${from + index}`);
 
 async function collect<Event>(entries: AsyncIterable<LogEntry<Event>>): Promise<LogEntry<Event>[]> {
   const found: LogEntry<Event>[] = [];
@@ -32,10 +33,10 @@ describe("a log", () => {
     const log = openLog<Note>(new FakeCluster().client(), "notes");
     expect(await readAll(log)).toEqual([]);
     expect(await log.bounds()).toEqual({ begin: 0, end: 0 });
-    expect(await log.append(notes(3))).toEqual({ position: 0 });
-    expect(await log.append(notes(2, 3))).toEqual({ position: 1_000 });
+    expect(await log.append(createEvents(3))).toEqual({ position: 0 });
+    expect(await log.append(createEvents(2, 3))).toEqual({ position: 1_000 });
     const entries = await readAll(log);
-    expect(entries.map(({ event }) => event)).toEqual(notes(5));
+    expect(entries.map(({ event }) => event)).toEqual(createEvents(5));
     expect(entries.map(({ position }) => position)).toEqual([0, 1, 2, 1_000, 1_001]);
     for (const [index, { position }] of entries.entries()) {
       expect(await readAll(log, { from: position })).toEqual(entries.slice(index));
@@ -52,8 +53,8 @@ describe("a log", () => {
     await log.append(["second"]);
     expect(cluster.calls).toEqual([`compareAndSet ${keyOf(1)}`, "get log/notes/bounds"]);
     cluster.calls.length = 0;
-    const positions = await Promise.all(notes(100).map((note) => log.append([note])));
-    expect(positions.map(({ position }) => position)).toEqual(notes(100).map((_, index) => 2_000 + index));
+    const positions = await Promise.all(createEvents(100).map((note) => log.append([note])));
+    expect(positions.map(({ position }) => position)).toEqual(createEvents(100).map((_, index) => 2_000 + index));
     expect(cluster.calls).toHaveLength(2);
   });
 
@@ -61,7 +62,7 @@ describe("a log", () => {
     const cluster = new FakeCluster();
     const [log, other] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await log.append(["first"]);
-    for (const note of notes(5)) await other.append([note]);
+    for (const note of createEvents(5)) await other.append([note]);
     cluster.calls.length = 0;
     cluster.beforeCall = () => void vi.advanceTimersByTime(500);
     expect(await log.append(["mine"])).toEqual({ position: 6_000 });
@@ -132,7 +133,7 @@ describe("a log", () => {
     const cluster = new FakeCluster();
     cluster.valueBytesMax = 3_000;
     const log = openLog<string>(cluster.client(), "notes");
-    const large = notes(20).map((note) => note.padEnd(1_000, "."));
+    const large = createEvents(20).map((note) => note.padEnd(1_000, "."));
     await Promise.all(large.map((note) => log.append([note])));
     expect((await readAll(log)).map(({ event }) => event)).toEqual(large);
     await expect(log.append(["x".repeat(3_000)])).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
@@ -150,7 +151,7 @@ describe("a log", () => {
     const log = openLog<unknown>(cluster.client(), "notes");
     const rejections: readonly [Promise<unknown>, string][] = [
       [log.append([]), "1 to 1000 events"],
-      [log.append(notes(1_001)), "1 to 1000 events"],
+      [log.append(createEvents(1_001)), "1 to 1000 events"],
       [log.append([{ at: Number.NaN }]), "NaN at events[0].at is not JSON-serializable"],
       [log.append(["a"], { timeoutMs: 0 }), "timeoutMs must be"],
       [readAll(log, { from: -1 }), "from must be"],
@@ -194,7 +195,7 @@ describe("a trimmed log", () => {
   it("begins at the batch that contains the trim position", async () => {
     const cluster = new FakeCluster();
     const log = openLog<Note>(cluster.client(), "notes");
-    for (const from of [0, 3, 6]) await log.append(notes(3, from));
+    for (const from of [0, 3, 6]) await log.append(createEvents(3, from));
     const entries = await readAll(log);
     expect(await log.trim(1_001)).toEqual({ begin: 1_000 });
     expect(await readAll(log)).toEqual(entries.slice(3));
@@ -244,7 +245,7 @@ describe("a trimmed log", () => {
       }
     }
     const log = openLog<Note>({ ...client, listKeys }, "notes");
-    for (const note of notes(3)) await log.append([note]);
+    for (const note of createEvents(3)) await log.append([note]);
     const onUnhandled = vi.fn<() => void>();
     process.on("unhandledRejection", onUnhandled);
     onTestFinished(() => void process.off("unhandledRejection", onUnhandled));
@@ -279,7 +280,7 @@ describe("a trimmed log", () => {
     const cluster = new FakeCluster();
     const [idle, log] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await idle.append(["first"]);
-    for (const note of notes(299)) await log.append([note]);
+    for (const note of createEvents(299)) await log.append([note]);
     await log.trim(300_000);
     vi.advanceTimersByTime(101);
     expect(await idle.append(["late"])).toEqual({ position: 300_000 });
@@ -299,7 +300,7 @@ describe("an append that races with a trim", () => {
       await other.trim((await other.bounds()).end);
     };
     /** Runs `action` once, before the next call that equals `wanted`. */
-    const before = (wanted: string, action: () => Promise<unknown>): void => {
+    const runBeforeCall = (wanted: string, action: () => Promise<unknown>): void => {
       cluster.beforeCall = async (call) => {
         if (call !== wanted) return undefined;
         cluster.beforeCall = () => undefined;
@@ -311,13 +312,13 @@ describe("an append that races with a trim", () => {
       await consume();
       return consumed.filter((event) => event === "mine").length;
     };
-    return { memory: cluster, producer, other, consume, before, copies: countCopies };
+    return { memory: cluster, producer, other, consume, before: runBeforeCall, copies: countCopies };
   }
 
   it.each([0, 99])("is applied once if it is consumed with %i later batches before it is confirmed", async (later) => {
-    const { producer, other, consume, before, copies: countCopies } = await createProducerAndConsumer();
-    before("get log/notes/bounds", async () => {
-      for (const note of notes(later)) {
+    const { producer, other, consume, before: runBeforeCall, copies: countCopies } = await createProducerAndConsumer();
+    runBeforeCall("get log/notes/bounds", async () => {
+      for (const note of createEvents(later)) {
         await other.append([note]);
         if (note.endsWith("0")) await consume();
       }
@@ -328,8 +329,8 @@ describe("an append that races with a trim", () => {
   });
 
   it("is retried if another writer's batch was trimmed from its position first", async () => {
-    const { producer, other, consume, before, copies: countCopies } = await createProducerAndConsumer();
-    before(`compareAndSet ${keyOf(1)}`, () => other.append(["theirs"]).then(consume));
+    const { producer, other, consume, before: runBeforeCall, copies: countCopies } = await createProducerAndConsumer();
+    runBeforeCall(`compareAndSet ${keyOf(1)}`, () => other.append(["theirs"]).then(consume));
     expect(await producer.append(["mine"])).toEqual({ position: 2_000 });
     expect(await countCopies()).toBe(1);
   });
@@ -359,9 +360,9 @@ describe("an append that races with a trim", () => {
   });
 
   it("has an unknown outcome, and is not repeated, once the log no longer records its batch ID", async () => {
-    const { producer, other, consume, before, copies: countCopies } = await createProducerAndConsumer();
-    before("get log/notes/bounds", async () => {
-      for (const note of notes(100)) await other.append([note]);
+    const { producer, other, consume, before: runBeforeCall, copies: countCopies } = await createProducerAndConsumer();
+    runBeforeCall("get log/notes/bounds", async () => {
+      for (const note of createEvents(100)) await other.append([note]);
       await consume();
     });
     await expect(producer.append(["mine"])).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
@@ -370,8 +371,8 @@ describe("an append that races with a trim", () => {
   });
 
   it("has an unknown outcome if it was trimmed by release 0.2.0, which records no batch IDs", async () => {
-    const { memory: cluster, producer, before } = await createProducerAndConsumer();
-    before("get log/notes/bounds", () =>
+    const { memory: cluster, producer, before: runBeforeCall } = await createProducerAndConsumer();
+    runBeforeCall("get log/notes/bounds", () =>
       cluster.client().update("log/notes/bounds", () => ({ begin: 2, reached: 0, late: 0 })),
     );
     await expect(producer.append(["mine"])).rejects.toMatchObject({ outcome: "unknown" });
@@ -382,16 +383,16 @@ describe("an append that races with a trim", () => {
 describe("following a log", () => {
   it("yields the existing events and then new ones, until the loop exits", async () => {
     const log = openLog<Note>(new FakeCluster().client(), "notes");
-    for (const note of notes(2)) await log.append([note]);
+    for (const note of createEvents(2)) await log.append([note]);
     const seen: LogEntry<Note>[] = [];
     const over = (async () => {
       for await (const entry of log.follow({ from: 1_000 })) if (seen.push(entry) === 4) return;
     })();
     await expect.poll(() => seen.length).toBe(1);
-    for (const note of notes(2, 2)) await log.append([note]);
+    for (const note of createEvents(2, 2)) await log.append([note]);
     await log.append(["last"]);
     await over;
-    expect(seen).toEqual(singleEventEntries([...notes(4), "last"]).slice(1));
+    expect(seen).toEqual(singleEventEntries([...createEvents(4), "last"]).slice(1));
   });
 
   it("rejects when its signal is aborted or the awaited position is trimmed", async () => {

@@ -1,7 +1,7 @@
 import type { CallOptions, Client } from "@quorate/client";
 import { claimRegister } from "./claim.ts";
 import { checkOptions } from "./options.ts";
-import { deadlineOf } from "./deadline.ts";
+import { startDeadline } from "./deadline.ts";
 
 /** A register that keeps the first value written to it. */
 export interface WriteOnce {
@@ -26,7 +26,7 @@ export function writeOnce(client: Pick<Client, "get" | "compareAndSet">, key: st
     read,
     async write(value, options = {}) {
       checkOptions("idempotent", options);
-      const deadline = deadlineOf(options);
+      const deadline = startDeadline(options);
       for (;;) {
         const { isMine } = await claimRegister(client, key, value, deadline);
         const stored = isMine ? value : await read(deadline.remainingOptions());

@@ -64,9 +64,9 @@ describe("now and random in a transition's context", () => {
   });
 
   it("are deterministic for one seed, and differ between seeds", () => {
-    const draw = (seed: number) => runTransition(machine, "draw", "0", undefined, { now: 5, seed });
-    expect(draw(1)).toEqual(draw(1));
-    expect(draw(1)).not.toEqual(draw(2));
+    const drawRandomNumbers = (seed: number) => runTransition(machine, "draw", "0", undefined, { now: 5, seed });
+    expect(drawRandomNumbers(1)).toEqual(drawRandomNumbers(1));
+    expect(drawRandomNumbers(1)).not.toEqual(drawRandomNumbers(2));
     const change = transitionChange(machine, "draw", undefined, { now: 5, seed: 1 });
     expect(change(undefined)).toEqual(change(undefined));
   });

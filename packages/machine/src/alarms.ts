@@ -70,7 +70,7 @@ export function parseAlarmChanges(
     if (alarm.at !== undefined && alarm.afterMs !== undefined) {
       warnOnce(`an alarm of ${owner} has both at and afterMs; afterMs is ignored`);
     }
-    const { transition, input, afterMs, at = now() + millisecondsOf(afterMs) } = alarm;
+    const { transition, input, afterMs, at = now() + parseDelayMs(afterMs) } = alarm;
     if (typeof transition !== "string" || !isTransition(transition)) {
       return `the alarm ${JSON.stringify(name)} must name a transition of the machine, got ${String(transition)}`;
     }
@@ -90,7 +90,7 @@ export function parseAlarmChanges(
  * Converts `afterMs` to a number. `Number` alone would read null, false and "" as 0, and the alarm would fire
  * immediately.
  */
-function millisecondsOf(afterMs: unknown): number {
+function parseDelayMs(afterMs: unknown): number {
   const isNumeric = typeof afterMs === "number" || typeof afterMs === "bigint";
   return isNumeric || (typeof afterMs === "string" && afterMs.trim() !== "") ? Number(afterMs) : Number.NaN;
 }

@@ -54,7 +54,7 @@ export function createContext(machine: string, given: ContextSource | undefined)
   const moment = given !== undefined && "now" in given ? given : undefined;
   const context =
     moment === undefined
-      ? contextWithoutMoment(machine, id)
+      ? createClocklessContext(machine, id)
       : { now: moment.now, random: createRandom(moment.seed), machine, id };
   // Not enumerable, so that a transition can still copy its context.
   if (id === undefined) Object.defineProperty(context, "id", { enumerable: false, get: throwMissingId });
@@ -75,13 +75,13 @@ function createRandom(seed: number): () => number {
   };
 }
 
-function contextWithoutMoment(machine: string, id: string | undefined) {
+function createClocklessContext(machine: string, id: string | undefined) {
   return {
     get now(): number {
-      throw missingMomentError();
+      throw missingClockError();
     },
     random: (): number => {
-      throw missingMomentError();
+      throw missingClockError();
     },
     machine,
     id,
@@ -94,7 +94,7 @@ function throwMissingId(): never {
   );
 }
 
-function missingMomentError(): TypeError {
+function missingClockError(): TypeError {
   return new TypeError(
     "this transition cannot use `now`, `random` or `afterMs`, because its caller, such as @quorate/log, provides no time or random seed (the `moment` argument)",
   );

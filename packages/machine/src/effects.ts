@@ -1,4 +1,4 @@
-import { checkExactFields, isRecord, resembles, describeValue, isObject } from "./fields.ts";
+import { checkExactFields, isRecord, isSimilarName, describeValue, isObject } from "./fields.ts";
 import { type Json, encodeJsonOrThrow } from "./json.ts";
 import { type MachineNames, checkName, checkTransitionName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
@@ -106,7 +106,7 @@ export function resemblesEffects(value: unknown): boolean {
 }
 
 /** Whether a value is an object that contains only cancellations, or is empty. */
-export function onlyCancels(value: unknown): boolean {
+export function hasOnlyCancellations(value: unknown): boolean {
   if (!isObject(value)) return false;
   return Object.values(value).every((entry) => entry === null || entry === undefined);
 }
@@ -124,9 +124,9 @@ function resemblesEffect(value: unknown): boolean {
   const fields = Object.keys(value);
   const likely = [...effectFields, ...retryFields, "timeout", "retries"];
   return (
-    fields.some((field) => resembles(field, "type")) &&
+    fields.some((field) => isSimilarName(field, "type")) &&
     (["input", "timeoutMs", "retry"].some((field) => field in value) ||
-      fields.every((field) => likely.some((known) => resembles(field, known))))
+      fields.every((field) => likely.some((known) => isSimilarName(field, known))))
   );
 }
 

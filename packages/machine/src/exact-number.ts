@@ -13,12 +13,12 @@ const precisionMax = 100;
 export function inexactNumber(json: string): string | undefined {
   if (!possiblyInexact.test(json)) return undefined;
   for (const [found] of json.matchAll(token)) {
-    if (!found.startsWith('"') && !roundTrips(found)) return found;
+    if (!found.startsWith('"') && !parsesExactly(found)) return found;
   }
   return undefined;
 }
 
-function roundTrips(literal: string): boolean {
+function parsesExactly(literal: string): boolean {
   const value = Number(literal);
   if (literal.length > lengthMax || !Number.isFinite(value)) return false;
   const digits = normalizeLiteral(literal);

@@ -23,7 +23,7 @@ function machineReturning(fields: object) {
 }
 
 const run = (fields: object) => runTransition(machineReturning(fields), "t", undefined, undefined, moment);
-const expectedMistake = (message: string) => ({
+const expectedBugRejection = (message: string) => ({
   kind: "rejected",
   isMistake: true,
   message: expect.stringContaining(message),
@@ -35,9 +35,9 @@ describe("the result of a transition", () => {
     ["Alarms", "alarms"],
     ["alamrs", "alarms"],
   ])("is rejected if it has the misspelled field %s instead of %s", (field, meant) => {
-    expect(run({ [field]: alarms })).toEqual(expectedMistake(`did you mean "${meant}"?`));
+    expect(run({ [field]: alarms })).toEqual(expectedBugRejection(`did you mean "${meant}"?`));
     const decision = transitionChange(machineReturning({ [field]: alarms }), "t", undefined, moment)(undefined);
-    expect(decision).toEqual({ kind: "keep", output: expectedMistake(`unknown field "${field}"`) });
+    expect(decision).toEqual({ kind: "keep", output: expectedBugRejection(`unknown field "${field}"`) });
   });
 
   it.each([
@@ -83,7 +83,7 @@ describe("an alarm", () => {
     [{ afterMs: "" }, "must have a valid time"],
     [{ afterMs: true }, "must have a valid time"],
   ])("fails the transition if its time is given as %j", (alarm, message) => {
-    expect(runWithAlarm(alarm)).toEqual(expectedMistake(message));
+    expect(runWithAlarm(alarm)).toEqual(expectedBugRejection(message));
   });
 
   it.each([

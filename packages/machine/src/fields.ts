@@ -55,7 +55,7 @@ export function checkFields(
     const meant = names.find(
       (name) =>
         fields[name] === undefined &&
-        [name, ...(added[name]?.synonyms ?? [])].some((known) => resembles(field, known)) &&
+        [name, ...(added[name]?.synonyms ?? [])].some((known) => isSimilarName(field, known)) &&
         (added[name]?.isMisspelt(fields[field], field) ?? true),
     );
     const hint = meant === undefined ? `the fields are ${names.join(", ")}` : `did you mean "${meant}"?`;
@@ -74,7 +74,7 @@ export function checkExactFields(
 ): void {
   const field = Object.keys(value).find((key) => !known.includes(key) && value[key] !== undefined);
   if (field === undefined) return;
-  const meant = known.find((name) => resembles(field, name));
+  const meant = known.find((name) => isSimilarName(field, name));
   const hint = meant === undefined ? `the fields are ${known.join(", ")}` : `did you mean "${meant}"?`;
   throw new TypeError(`unknown field ${describeValue(field)} in ${where}; ${hint}`);
 }
@@ -120,7 +120,7 @@ export function warnOnce(message: string): void {
 }
 
 /** Whether two names are equal apart from case, separators, and one added, missing, changed or swapped letter. */
-export function resembles(field: string, name: string): boolean {
+export function isSimilarName(field: string, name: string): boolean {
   const [a, b] = [field.toLowerCase().replaceAll(/[-_]/g, ""), name.toLowerCase()];
   if (a === b) return true;
   // For a name as short as "at", a difference of one letter is a different word and not a misspelling.

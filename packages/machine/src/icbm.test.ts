@@ -10,7 +10,7 @@ describe("the example missile-launch machine", () => {
   type Step = readonly ["sign" | "unsign", string];
   const generals = ["Lee", "Ross", "Grant"];
 
-  function launch(steps: readonly Step[]) {
+  function runTransitions(steps: readonly Step[]) {
     let current: Current | undefined;
     let writes = 0;
     for (const [transition, general] of steps) {
@@ -24,19 +24,19 @@ describe("the example missile-launch machine", () => {
 
   it("launches the missile once two different officers have signed off", () => {
     expect(
-      launch([
+      runTransitions([
         ["sign", "Lee"],
         ["sign", "Ross"],
       ]),
     ).toEqual({ signed: ["Lee", "Ross"], launched: true, writes: 2 });
     expect(
-      launch([
+      runTransitions([
         ["sign", "Lee"],
         ["sign", "Lee"],
       ]),
     ).toEqual({ signed: ["Lee"], launched: false, writes: 1 });
     expect(
-      launch([
+      runTransitions([
         ["sign", "Lee"],
         ["unsign", "Lee"],
         ["sign", "Ross"],
@@ -51,7 +51,7 @@ describe("the example missile-launch machine", () => {
       ["unsign", "Lee"],
       ["sign", "Grant"],
     ];
-    expect(launch(steps)).toEqual({ signed: ["Lee", "Ross"], launched: true, writes: 2 });
+    expect(runTransitions(steps)).toEqual({ signed: ["Lee", "Ross"], launched: true, writes: 2 });
   });
 
   it(`launches the missile exactly when two officers have unrevoked sign-offs, for any sequence of steps (seed ${seed})`, () => {
@@ -64,7 +64,7 @@ describe("the example missile-launch machine", () => {
           if (transition === "sign") signed.add(general);
           else signed.delete(general);
         }
-        expect(launch(steps)).toMatchObject({ launched: signed.size === 2, signed: [...signed] });
+        expect(runTransitions(steps)).toMatchObject({ launched: signed.size === 2, signed: [...signed] });
       }),
       { seed, numRuns: 500 },
     );

@@ -92,7 +92,7 @@ function encodeArray(value: readonly unknown[], path: JsonPath): string {
 }
 
 function encodeObject(value: object, path: JsonPath): string {
-  if (!isPlain(value)) throw notJsonError(`an instance of ${className(value)}`, path);
+  if (!isPlainObject(value)) throw notJsonError(`an instance of ${className(value)}`, path);
   if (Object.getOwnPropertySymbols(value).length > 0) throw notJsonError("an object with symbol keys", path);
   const fields: string[] = [];
   for (const [key, field] of Object.entries(value)) {
@@ -107,7 +107,7 @@ function childPath(value: object, name: string | number, parent: JsonPath): Json
 }
 
 /** Checks the shape of the prototype chain, so that plain objects from another realm are accepted. */
-export function isPlain(value: object): boolean {
+export function isPlainObject(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }

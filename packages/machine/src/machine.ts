@@ -4,7 +4,7 @@ import type { InstanceContext, TransitionContext } from "./context.ts";
 import type { Effect, Effects } from "./effects.ts";
 import { type AddedFields, checkFields, isRecord, describeValue, warnOnce, isObject } from "./fields.ts";
 import type { AnyHandlers } from "./handlers.ts";
-import { encodeJson, isPlain } from "./json.ts";
+import { encodeJson, isPlainObject } from "./json.ts";
 import type { Message } from "./send.ts";
 import { checkName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
@@ -308,7 +308,7 @@ function checkVersion(version: unknown, migrate: unknown, owner: string): Pick<A
 
 function checkTransitions(transitions: unknown, owner: string): AnyTransitions {
   // `{ __proto__: … }` in a literal sets the prototype, which would silently drop a transition of that name.
-  if (!isRecord(transitions) || !isPlain(transitions) || Object.keys(transitions).length === 0) {
+  if (!isRecord(transitions) || !isPlainObject(transitions) || Object.keys(transitions).length === 0) {
     throw new TypeError(`the transitions of ${owner} must be a plain object with at least one { input, apply } entry`);
   }
   // A null prototype keeps names such as "constructor" from resolving to inherited properties.

@@ -71,7 +71,7 @@ const bugErrorClasses: ReadonlySet<unknown> = new Set([
 ]);
 
 /** Converts an error thrown by `apply`, or while processing its result, to a rejection. */
-export function rejectionOf(thrown: unknown): Rejection {
+export function toRejection(thrown: unknown): Rejection {
   const message = describeThrown(thrown);
   if (isRejectError(thrown)) {
     const { code, details } = thrown;
@@ -82,12 +82,12 @@ export function rejectionOf(thrown: unknown): Rejection {
 }
 
 /** Converts an error to a rejection that is always marked as a bug, for code such as `migrate` that may not reject. */
-export function bugRejectionOf(thrown: unknown, where: string): Rejection {
-  return { ...bugRejection(`${where}: ${describeThrown(thrown)}`), stack: stackOf(thrown) };
+export function toBugRejection(thrown: unknown, where: string): Rejection {
+  return { ...createBugRejection(`${where}: ${describeThrown(thrown)}`), stack: stackOf(thrown) };
 }
 
 /** Returns a rejection that reports a bug in the machine. */
-export function bugRejection(message: string): Rejection {
+export function createBugRejection(message: string): Rejection {
   return { kind: "rejected", message, isMistake: true };
 }
 

@@ -35,7 +35,7 @@ function createMachine(make: (context: InstanceContext) => object): AnyMachine {
 const machineReturning = (fields: object) => createMachine(() => fields);
 const run = (fields: object) => runTransition(machineReturning(fields), "t", "0", undefined, moment);
 const expectedApplied = (work: object) => ({ kind: "applied", state: "0", output: "null", ...work });
-const expectedMistake = (text: string) => ({
+const expectedBugRejection = (text: string) => ({
   kind: "rejected",
   isMistake: true,
   message: expect.stringContaining(text),
@@ -64,12 +64,14 @@ describe("the send field of a transition's result", () => {
     [[{ ...send[0], inputs: 1 }], 'unknown field "inputs" in send[0]; did you mean "input"?'],
     [[message("a", "a", "t", { n: Number.NaN })], "NaN at send[0].input.n is not JSON-serializable"],
   ])("fails the transition if it is %j", (given, text) => {
-    expect(run({ send: given })).toEqual(expectedMistake(text));
+    expect(run({ send: given })).toEqual(expectedBugRejection(text));
   });
 
   it("fails the transition if a message to its own machine names an unknown transition", () => {
     const machine = createMachine((context) => ({ send: [message(context.machine, "b", "toString")] }));
-    expect(runTransition(machine, "t", "0", undefined)).toEqual(expectedMistake("send[0] must name a transition of"));
+    expect(runTransition(machine, "t", "0", undefined)).toEqual(
+      expectedBugRejection("send[0] must name a transition of"),
+    );
   });
 
   it("throws a descriptive error if the receiver is undefined, as after a circular import", () => {
@@ -115,13 +117,15 @@ describe("the effects in a transition's result", () => {
     [{ queue: "" }, "queue must be a string of 1 to 512 characters"],
     [{ input: new Date(0) }, 'an instance of Date at effects["e"].input'],
   ])("fail the transition if an effect has %j", (fields, text) => {
-    expect(run({ effects: { e: { type: "a", ...fields } } })).toEqual(expectedMistake(text));
+    expect(run({ effects: { e: { type: "a", ...fields } } })).toEqual(expectedBugRejection(text));
   });
 
   it.each([[{ type: "a", onDone: "t" }], [[{ type: "a", onDone: "t" }]]])(
     "fail the transition if they are not keyed by name: %j",
     (given) => {
-      expect(run({ effects: given })).toEqual(expectedMistake("effects must be an object that maps names to effects"));
+      expect(run({ effects: given })).toEqual(
+        expectedBugRejection("effects must be an object that maps names to effects"),
+      );
     },
   );
 });
@@ -136,7 +140,7 @@ describe("delete: true in a transition's result", () => {
     [{ effects }, 'cannot start the effect "mail"'],
     [{ alarms: { a: { at: 1, transition: "t" } } }, 'cannot set the alarm "a"'],
   ])("fails the transition if combined with %j", (fields, text) => {
-    expect(run({ delete: true, ...fields })).toEqual(expectedMistake(text));
+    expect(run({ delete: true, ...fields })).toEqual(expectedBugRejection(text));
   });
 });
 
@@ -155,7 +159,7 @@ describe("a field that resembles one added after release 0.2.0", () => {
     [{ effect: { type: "email", onDone: "t" } }, "effects"],
     [{ delte: true }, "delete"],
   ])("is rejected as a misspelling in %j", (fields, meant) => {
-    expect(run(fields)).toEqual(expectedMistake(`did you mean "${meant}"?`));
+    expect(run(fields)).toEqual(expectedBugRejection(`did you mean "${meant}"?`));
   });
 
   it.each([
@@ -196,7 +200,10 @@ it.each([
   [{ delete: true }, "deletes its instance"],
 ])("transitionChange rejects %j, and a replay of an accepted event ignores it", (fields, text) => {
   const machine = machineReturning({ state: 1, ...fields });
-  expect(transitionChange(machine, "t", undefined)(undefined)).toEqual({ kind: "keep", output: expectedMistake(text) });
+  expect(transitionChange(machine, "t", undefined)(undefined)).toEqual({
+    kind: "keep",
+    output: expectedBugRejection(text),
+  });
   expect(replayTransition(machine, "t", "0", undefined)).toStrictEqual(expectedApplied({ state: "1" }));
 });
 
@@ -211,7 +218,7 @@ describe("a transition's context", () => {
   it("fails a transition that reads a missing id, but not one that copies the context", () => {
     const runWithoutId = (make: (context: InstanceContext) => object) =>
       runTransition(createMachine(make), "t", "0", undefined, { now: 1, seed: 1 });
-    expect(runWithoutId(({ id }) => ({ output: id }))).toMatchObject(expectedMistake("cannot use `id`"));
+    expect(runWithoutId(({ id }) => ({ output: id }))).toMatchObject(expectedBugRejection("cannot use `id`"));
     expect(runWithoutId((context) => ({ output: Object.keys({ ...context }) }))).toMatchObject({ kind: "applied" });
   });
 });

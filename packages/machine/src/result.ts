@@ -1,11 +1,11 @@
 import { type AlarmChanges, parseAlarmChanges, resemblesAlarms } from "./alarms.ts";
 import type { TransitionContext } from "./context.ts";
-import { type EffectChanges, parseEffectChanges, onlyCancels, resemblesEffects } from "./effects.ts";
+import { type EffectChanges, parseEffectChanges, hasOnlyCancellations, resemblesEffects } from "./effects.ts";
 import { type AddedFields, checkFields, isRecord, warnOnce } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import { type AnyMachine, findTransition } from "./machine.ts";
 import { type SentMessage, resemblesMessages, parseMessages } from "./send.ts";
-import { type Rejection, bugRejection } from "./rejection.ts";
+import { type Rejection, createBugRejection } from "./rejection.ts";
 import { describeThrown } from "./text.ts";
 
 /** What a transition requests besides its state and output. Each field is absent if there is nothing to do. */
@@ -49,7 +49,7 @@ const addedFields: AddedFields = {
   },
   effects: {
     form: "{ NAME: { type, input, onDone, onError } }",
-    accepts: (value) => onlyCancels(value) || resemblesEffects(value),
+    accepts: (value) => hasOnlyCancellations(value) || resemblesEffects(value),
     isMisspelt: resemblesEffects,
   },
   delete: {
@@ -78,21 +78,21 @@ export function encodeResult(
   if (!isRecord(result) || !("state" in result || result["delete"] === true)) {
     const hint =
       isRecord(result) && result["deleted"] === true ? '; to delete the instance, return "delete: true"' : "";
-    return bugRejection(`apply must return an object { state, output }${hint}`);
+    return createBugRejection(`apply must return an object { state, output }${hint}`);
   }
-  const where = (): string => `the result of ${source.machine.name}.${source.name}`;
-  const misspelt = checkFields(result, resultFields, where, addedFields, losesAlarms);
+  const describeSource = (): string => `the result of ${source.machine.name}.${source.name}`;
+  const misspelt = checkFields(result, resultFields, describeSource, addedFields, losesAlarms);
   if (misspelt !== undefined) {
-    if (!source.isReplay) return bugRejection(misspelt);
+    if (!source.isReplay) return createBugRejection(misspelt);
     warnOnce(misspelt);
   }
   const isOmitted = result["delete"] === true && result["state"] === undefined;
   const state = isOmitted ? ({ kind: "ok", text: before } as const) : encodeJson(result["state"], "state");
-  if (state.kind === "not-json") return bugRejection(state.message);
+  if (state.kind === "not-json") return createBugRejection(state.message);
   const output = encodeJson("output" in result ? result["output"] : null, "output");
-  if (output.kind === "not-json") return bugRejection(output.message);
-  const work = parseWork(result, source, context);
-  if (typeof work === "string") return bugRejection(work);
+  if (output.kind === "not-json") return createBugRejection(output.message);
+  const work = parseTransitionWork(result, source, context);
+  if (typeof work === "string") return createBugRejection(work);
   if (work !== undefined) return { kind: "applied", state: state.text, output: output.text, ...work };
   return { kind: "applied", state: state.text === before ? undefined : state.text, output: output.text };
 }
@@ -101,7 +101,11 @@ export function encodeResult(
  * Parses the alarms, messages, effects and deletion in a transition's result. Returns undefined if there are none, or
  * an error message if they are invalid.
  */
-function parseWork(result: Result, source: Source, context: TransitionContext): TransitionWork | string | undefined {
+function parseTransitionWork(
+  result: Result,
+  source: Source,
+  context: TransitionContext,
+): TransitionWork | string | undefined {
   const { machine, name, isReplay } = source;
   const isTransition = (called: string): boolean => findTransition(machine, called) !== undefined;
   const alarms =
@@ -122,9 +126,9 @@ function parseWork(result: Result, source: Source, context: TransitionContext): 
 }
 
 function parseActorWork(result: Result, machine: AnyMachine): TransitionWork {
-  const has = (field: string): boolean => addedFields[field]?.accepts(result[field]) === true;
-  const send = has("send") ? parseMessages(result["send"], machine) : [];
-  const changes = has("effects") ? parseEffectChanges(result["effects"], machine) : {};
+  const hasField = (field: string): boolean => addedFields[field]?.accepts(result[field]) === true;
+  const send = hasField("send") ? parseMessages(result["send"], machine) : [];
+  const changes = hasField("effects") ? parseEffectChanges(result["effects"], machine) : {};
   return {
     ...(send.length > 0 ? { send } : {}),
     ...(Object.keys(changes).length > 0 ? { effects: changes } : {}),

@@ -42,26 +42,26 @@ const issuesMax = 5;
 export function checkInput(schema: StandardSchema<unknown, unknown> | undefined, input: unknown): CheckedInput {
   if (schema === undefined) {
     if (input === undefined || input === null) return { kind: "ok", input: undefined };
-    return invalidInput("the transition takes no input");
+    return invalidInputResult("the transition takes no input");
   }
   let result: unknown;
   try {
     result = schema["~standard"].validate(input);
   } catch (thrown) {
-    return invalidInput(`the input schema threw: ${describeThrown(thrown)}`);
+    return invalidInputResult(`the input schema threw: ${describeThrown(thrown)}`);
   }
   if (result instanceof Promise) {
     result.catch(() => {
       // Nothing awaits this promise, and an unhandled rejection would terminate the process.
     });
-    return invalidInput("the input schema must be synchronous, but it returned a promise");
+    return invalidInputResult("the input schema must be synchronous, but it returned a promise");
   }
   try {
     const { issues, value } = result as { readonly issues?: readonly StandardIssue[]; readonly value?: unknown };
-    if (issues !== undefined) return invalidInput(describeIssues(issues));
+    if (issues !== undefined) return invalidInputResult(describeIssues(issues));
     return value === undefined ? { kind: "ok", input: undefined } : copyAsJson(value);
   } catch (thrown) {
-    return invalidInput(
+    return invalidInputResult(
       `the input schema must return a Standard Schema result, { value } or { issues }: ${describeThrown(thrown)}`,
     );
   }
@@ -69,11 +69,11 @@ export function checkInput(schema: StandardSchema<unknown, unknown> | undefined,
 
 function copyAsJson(value: unknown): CheckedInput {
   const encoded = encodeJson(value, "input");
-  if (encoded.kind === "not-json") return invalidInput(encoded.message);
+  if (encoded.kind === "not-json") return invalidInputResult(encoded.message);
   return { kind: "ok", input: JSON.parse(encoded.text) as Json };
 }
 
-function invalidInput(message: string): CheckedInput {
+function invalidInputResult(message: string): CheckedInput {
   return { kind: "invalid-input", message };
 }
 

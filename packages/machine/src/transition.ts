@@ -3,7 +3,7 @@ import { type ContextSource, type InstanceContext, type Moment, createContext } 
 import { warnOnce } from "./fields.ts";
 import { encodeJson, encodeJsonOrThrow, type Json } from "./json.ts";
 import { findTransition, type AnyMachine, type AnyTransition } from "./machine.ts";
-import { type Rejection, bugRejectionOf, bugRejection, rejectionOf } from "./rejection.ts";
+import { type Rejection, toBugRejection, createBugRejection, toRejection } from "./rejection.ts";
 import { type Source, type TransitionRun, actorWorkIn, encodeResult } from "./result.ts";
 import { checkInput } from "./schema.ts";
 import { decodeText, describeThrown, encodeText } from "./text.ts";
@@ -71,7 +71,7 @@ export function transitionChange(
       if (result.kind === "rejected") return result;
       const unsupported = actorWorkIn(result);
       if (unsupported !== undefined) {
-        return bugRejection(
+        return createBugRejection(
           `${machine.name}.${transition} ${unsupported}, which transitionChange cannot store; use runTransition or a node`,
         );
       }
@@ -136,7 +136,7 @@ function migrateAndApply(
     const isNew = state !== undefined && version !== versionOf(machine);
     return result.kind === "applied" && isNew ? { ...result, state: result.state ?? before } : result;
   } catch (thrown) {
-    return rejectionOf(thrown);
+    return toRejection(thrown);
   }
 }
 
@@ -160,10 +160,10 @@ export function migrated(machine: AnyMachine, state: string, version: number): M
     if (result instanceof Promise)
       return rejectAsyncResult(result, `${where} must return the state synchronously, but it returned a promise`);
     const encoded = encodeJson(result, "state");
-    if (encoded.kind === "not-json") return bugRejection(`${where}: ${encoded.message}`);
+    if (encoded.kind === "not-json") return createBugRejection(`${where}: ${encoded.message}`);
     return { kind: "applied", state: encoded.text, output: "null" };
   } catch (thrown) {
-    return bugRejectionOf(thrown, where);
+    return toBugRejection(thrown, where);
   }
 }
 
@@ -189,7 +189,7 @@ function toDecision(make: () => TransitionRun): Decision<TransitionResult> {
   try {
     result = make();
   } catch (thrown) {
-    result = rejectionOf(thrown);
+    result = toRejection(thrown);
   }
   if (result.kind === "rejected") return { kind: "keep", output: result };
   // Parse a fresh copy of the output, so that the caller does not share an object with the machine's code.
@@ -219,7 +219,7 @@ function rejectAsyncResult(promise: Promise<unknown>, message: string): Rejectio
   promise.catch(() => {
     // Nothing awaits this promise, and an unhandled rejection would terminate the process.
   });
-  return bugRejection(message);
+  return createBugRejection(message);
 }
 
 function decodeStateJson(machine: Stateful, payload: Uint8Array | undefined): string {

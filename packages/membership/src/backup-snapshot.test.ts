@@ -15,18 +15,18 @@ const [a, b, c] = ["a", "b", "c"].map(
   (name): Member => ({ node: name as NodeId, store: name as StoreId, address: name }),
 ) as [Member, Member, Member];
 let drawn = 0;
-const id = () => `c${++drawn}` as ConfigurationId;
-const entryOf = (configuration: ConfigurationEntry["configuration"]): ConfigurationEntry => {
+const nextConfigurationId = () => `c${++drawn}` as ConfigurationId;
+const toHistoryEntry = (configuration: ConfigurationEntry["configuration"]): ConfigurationEntry => {
   return {
     configuration,
     ballot: { epoch: configuration.epoch, counter: 1, proposer: "p" as ProposerId } satisfies Ballot,
   };
 };
 
-const first = initialConfiguration(a, id(), 3);
-const joint = enterJoint(first, [a, b, c], id());
-const grown = leaveJoint(joint, id());
-const cut = withSnapshot(grown, [a.store, b.store], id());
+const first = initialConfiguration(a, nextConfigurationId(), 3);
+const joint = enterJoint(first, [a, b, c], nextConfigurationId());
+const grown = leaveJoint(joint, nextConfigurationId());
+const cut = withSnapshot(grown, [a.store, b.store], nextConfigurationId());
 
 describe("backup snapshot configuration (R25)", () => {
   it("must list a majority of the voters without duplicates, and requires format level 3", () => {
@@ -34,24 +34,28 @@ describe("backup snapshot configuration (R25)", () => {
       withSnapshot(
         grown,
         stores.map(({ store }) => store),
-        id(),
+        nextConfigurationId(),
       );
     expect(snapshotAttempt([a, c])).not.toThrow();
     expect(snapshotAttempt([a])).toThrow("a majority of the voters");
     expect(snapshotAttempt([a, a])).toThrow("without duplicates");
-    expect(() => withSnapshot({ ...grown, level: 2 }, [a.store, b.store], id())).toThrow("requires format level 3");
+    expect(() => withSnapshot({ ...grown, level: 2 }, [a.store, b.store], nextConfigurationId())).toThrow(
+      "requires format level 3",
+    );
   });
 
   it("ends when a later configuration lists no snapshot stores", () => {
-    expect(snapshotStoresOf(withSnapshot(cut, [], id()))).toEqual([]);
-    expect(snapshotStoresOf(enterJoint(cut, [a], id()))).toEqual([]);
+    expect(snapshotStoresOf(withSnapshot(cut, [], nextConfigurationId()))).toEqual([]);
+    expect(snapshotStoresOf(enterJoint(cut, [a], nextConfigurationId()))).toEqual([]);
   });
 
   it("does not change the epoch since which the members are unchanged", () => {
-    const history = [first, joint, grown, cut, withSnapshot(cut, [], id())].map(entryOf);
+    const history = [first, joint, grown, cut, withSnapshot(cut, [], nextConfigurationId())].map(toHistoryEntry);
     expect(history.map((_, index) => membersUnchangedSince(history.slice(0, index + 1)))).toEqual([1, 2, 3, 3, 3]);
     expect(membersUnchangedSince([])).toBe(0);
-    const earlier = [first, joint, grown, withSnapshot(grown, [], id())].map((each) => entryOf({ ...each, level: 2 }));
+    const earlier = [first, joint, grown, withSnapshot(grown, [], nextConfigurationId())].map((each) =>
+      toHistoryEntry({ ...each, level: 2 }),
+    );
     expect(membersUnchangedSince(earlier)).toBe(4);
   });
 });

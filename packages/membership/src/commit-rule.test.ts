@@ -6,7 +6,7 @@ import { member, members } from "./coordinator/fake-cluster.test-support.ts";
 /**
  * Returns the stores that block the commit if only `responding` have responded. By default, the others have timed out.
  */
-function blockingStores(old: string, target: string, responding: string, hasTimedOut = true): string {
+function findBlockingStores(old: string, target: string, responding: string, hasTimedOut = true): string {
   const responded = new Set<StoreId>(members(responding).map(({ store }) => store));
   const sets = { old: members(old), new: members(target) };
   return membersBlockingCommit(sets, { responded, hasTimedOut })
@@ -31,7 +31,7 @@ describe("a membership change that may commit (R31)", () => {
       "1 2 3 4 6",
     ],
   ])("commits when %s", (_, old, target, responding) => {
-    expect(blockingStores(old, target, responding)).toBe("");
+    expect(findBlockingStores(old, target, responding)).toBe("");
   });
 });
 
@@ -42,10 +42,10 @@ describe("a membership change that must wait for members (R31)", () => {
     ["a healthy member is removed while a remaining member is down", "1 2 3 4", "1 2 4", "1 2 3", "s4"],
     ["the new set has no responsive majority", "1 2 3", "1 2", "1 3", "s2"],
   ])("does not commit when %s", (_, old, target, responding, expected) => {
-    expect(blockingStores(old, target, responding)).toBe(expected);
+    expect(findBlockingStores(old, target, responding)).toBe(expected);
   });
 
   it("does not commit until it is known whether a leaving member is dead", () => {
-    expect(blockingStores("1 2 3 4 5", "1 2 3 4", "1 2 3", false)).toBe(member("4").store);
+    expect(findBlockingStores("1 2 3 4 5", "1 2 3 4", "1 2 3", false)).toBe(member("4").store);
   });
 });

@@ -23,7 +23,7 @@ export function joiningMembersOf({ old, new: members }: MemberSets): readonly Me
  */
 export function membersBlockingCommit(sets: MemberSets, responses: HeartbeatResponses): readonly Member[] {
   const unresponsive = membersNotIn(joiningMembersOf(sets), responses.responded);
-  return unresponsive.length > 0 ? unresponsive : missingForFaultTolerance(sets, responses);
+  return unresponsive.length > 0 ? unresponsive : findMissingMembers(sets, responses);
 }
 
 /**
@@ -31,7 +31,7 @@ export function membersBlockingCommit(sets: MemberSets, responses: HeartbeatResp
  * then cost the quorum (R31). Replacing or removing failed members, or adding members while some are down, leaves the
  * cluster no worse off and is allowed.
  */
-export function missingForFaultTolerance(
+export function findMissingMembers(
   sets: MemberSets,
   { responded, hasTimedOut }: HeartbeatResponses,
 ): readonly Member[] {

@@ -18,23 +18,23 @@ import {
   storesIn,
 } from "./configuration.ts";
 import { newestLevel } from "./level.ts";
-import { member, members, stableEntry } from "./coordinator/fake-cluster.test-support.ts";
+import { member, members, createStableEntry } from "./coordinator/fake-cluster.test-support.ts";
 
-const id = (name: string): ConfigurationId => name as ConfigurationId;
-const base = stableEntry("1 2 3").configuration;
-const joint = enterJoint(base, members("3 4 5"), id("j"));
+const toConfigurationId = (name: string): ConfigurationId => name as ConfigurationId;
+const base = createStableEntry("1 2 3").configuration;
+const joint = enterJoint(base, members("3 4 5"), toConfigurationId("j"));
 const storeIds = (names: string): readonly ReturnType<typeof member>["store"][] => storesIn(members(names));
 
 describe("initial configuration", () => {
   it("has one member, epoch 1, no parent, and by default the newest format level", () => {
     const first = { kind: "stable", epoch: 1, id: "first", parent: undefined, members: [member("1")] };
-    expect(initialConfiguration(member("1"), id("first"))).toEqual({
+    expect(initialConfiguration(member("1"), toConfigurationId("first"))).toEqual({
       ...first,
       level: newestLevel,
       since: 1,
       joined: [1],
     });
-    expect(initialConfiguration(member("1"), id("first"), 1)).toEqual(first);
+    expect(initialConfiguration(member("1"), toConfigurationId("first"), 1)).toEqual(first);
   });
 });
 
@@ -48,7 +48,7 @@ describe("joint consensus transitions", () => {
       old: members("1 2 3"),
       new: members("3 4 5"),
     });
-    expect(leaveJoint(joint, id("n"))).toMatchObject({
+    expect(leaveJoint(joint, toConfigurationId("n"))).toMatchObject({
       kind: "stable",
       epoch: 9,
       parent: "j",
@@ -57,7 +57,7 @@ describe("joint consensus transitions", () => {
   });
 
   it("restore the old members at epoch k+2 on an abort", () => {
-    expect(abortJoint(joint, id("a"))).toMatchObject({
+    expect(abortJoint(joint, toConfigurationId("a"))).toMatchObject({
       kind: "stable",
       epoch: 9,
       parent: "j",
@@ -66,9 +66,11 @@ describe("joint consensus transitions", () => {
   });
 
   it("throw when entering from a joint configuration or leaving from a stable one", () => {
-    expect(() => enterJoint(joint, members("1"), id("x"))).toThrow("must start from a stable configuration");
-    expect(() => leaveJoint(base, id("x"))).toThrow("must be a joint configuration");
-    expect(() => abortJoint(base, id("x"))).toThrow("must be a joint configuration");
+    expect(() => enterJoint(joint, members("1"), toConfigurationId("x"))).toThrow(
+      "must start from a stable configuration",
+    );
+    expect(() => leaveJoint(base, toConfigurationId("x"))).toThrow("must be a joint configuration");
+    expect(() => abortJoint(base, toConfigurationId("x"))).toThrow("must be a joint configuration");
   });
 });
 
@@ -101,7 +103,7 @@ describe("quorums (R10)", () => {
 
 describe("member lists", () => {
   it("list a member of both joint sets once, with its new address", () => {
-    const moved = enterJoint(base, members("3@http://elsewhere 4"), id("m"));
+    const moved = enterJoint(base, members("3@http://elsewhere 4"), toConfigurationId("m"));
     expect(membersOf(moved)).toEqual([...members("1 2"), member("3@http://elsewhere"), member("4")]);
     expect(findMember(moved, member("3").store)?.address).toBe("http://elsewhere");
     expect(findMember(moved, member("9").store)).toBeUndefined();
@@ -131,10 +133,10 @@ describe("configuration validation", () => {
     [{ epoch: 0 }, "epoch must be a positive integer, got 0"],
     [{ epoch: 1.5 }, "epoch must be a positive integer, got 1.5"],
     [{ epoch: 2 ** 53 }, "epoch must be a positive integer, got 9007199254740992"],
-    [{ id: id("") }, "a configuration must have an id"],
+    [{ id: toConfigurationId("") }, "a configuration must have an id"],
     [{ epoch: 1 }, "the configuration of epoch 1 must have no parent, and every later one must have a parent"],
     [{ parent: undefined }, "the configuration of epoch 1 must have no parent, and every later one must have a parent"],
-    [{ parent: id("c7") }, "a configuration must not be its own parent"],
+    [{ parent: toConfigurationId("c7") }, "a configuration must not be its own parent"],
     [{ members: [] }, "a configuration must have at least one member"],
   ];
 

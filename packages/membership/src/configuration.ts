@@ -98,7 +98,7 @@ export function withSoleVoter(members: readonly Member[], survivor: StoreId): re
  * parent below format level 4 count as having joined in its epoch: each of them recorded the new level in that epoch,
  * so none is further behind (T5).
  */
-export function lineageAfter(parent: Configuration, child: Configuration, since: number = parent.epoch): Lineage {
+export function inheritLineage(parent: Configuration, child: Configuration, since: number = parent.epoch): Lineage {
   if (!supports(child, "truncation")) return {};
   const keepsMembers = parent.kind === "stable" && child.kind === "stable";
   return {
@@ -111,7 +111,7 @@ export function lineageAfter(parent: Configuration, child: Configuration, since:
 
 /** Adds the inherited membership epochs (`since` and `joined`) to `child`, and validates the result. */
 export function withLineage<C extends Configuration>(parent: Configuration, child: C, since?: number): C {
-  return assertValidConfiguration({ ...child, ...lineageAfter(parent, child, since) });
+  return assertValidConfiguration({ ...child, ...inheritLineage(parent, child, since) });
 }
 
 /** The first epoch of a store's uninterrupted membership; undefined for a non-member and below format level 4. */

@@ -8,17 +8,18 @@ import {
   initialFailoverState,
   stepFailover,
 } from "./failover.ts";
-import { id, parseMembers, stableWith, storeOf } from "./roles.test-support.ts";
+import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "./roles.test-support.ts";
 
 const limits = failoverLimits(1_000);
-const pair = stableWith("a b w:witness");
-const degraded = stableWith("a b:suspended w:witness");
-const joint = (from: string, to: string) => enterJoint(stableWith(from), parseMembers(to), id("c8"));
-const returning = joint("a b:suspended w:witness", "a b w:witness");
+const pair = createStableConfig("a b w:witness");
+const degraded = createStableConfig("a b:suspended w:witness");
+const createJointConfig = (from: string, to: string) =>
+  enterJoint(createStableConfig(from), parseMembers(to), toConfigurationId("c8"));
+const returning = createJointConfig("a b:suspended w:witness", "a b w:witness");
 
 type Conditions = Readonly<Record<string, Condition | "silent">>;
 
-const conditionLookup = (conditions: Conditions) => (store: string) => {
+const createConditionLookup = (conditions: Conditions) => (store: string) => {
   const condition = conditions[store] ?? "ready";
   return condition === "silent" ? "ready" : condition;
 };
@@ -49,7 +50,7 @@ class Policy {
       const nowMs = this.#state.atMs + stepMs;
       const { state, action } = stepFailover(
         this.#state,
-        { ...input, nowMs, conditionOf: conditionLookup(conditions) },
+        { ...input, nowMs, conditionOf: createConditionLookup(conditions) },
         limits,
       );
       this.#state = state;
@@ -74,7 +75,7 @@ describe("the failover policy", () => {
 
   it("fails over without a second timeout after aborting a change for the same unresponsive peer", () => {
     const policy = new Policy();
-    expect(policy.run(joint("a b w:witness", "a b x:witness"), { b: "silent" })).toBe("abort b after 1000");
+    expect(policy.run(createJointConfig("a b w:witness", "a b x:witness"), { b: "silent" })).toBe("abort b after 1000");
     expect(policy.run(pair, { b: "silent" })).toBe("fail-over b after 100");
   });
 
@@ -91,7 +92,7 @@ describe("the failover policy", () => {
     ["an unresponsive returning voter", returning, { b: "silent" }, "abort b after 1000"],
     [
       "an unresponsive voter during a conversion to a witness layout",
-      joint("a b c", "a b w:witness"),
+      createJointConfig("a b c", "a b w:witness"),
       { b: "silent" },
       "abort b after 1000",
     ],
@@ -109,8 +110,8 @@ describe("the failover policy", () => {
     ["this node is suspended", "b", degraded, { a: "silent" }],
     ["this node is returning", "b", returning, { a: "silent" }],
     ["this node is not the sole voter", "w", degraded, {}],
-    ["there is no witness", "a", stableWith("a b"), { b: "leaving" }],
-    ["a change keeps its data quorum", "a", joint("a b w:witness", "a b c"), { c: "silent" }],
+    ["there is no witness", "a", createStableConfig("a b"), { b: "leaving" }],
+    ["a change keeps its data quorum", "a", createJointConfig("a b w:witness", "a b c"), { c: "silent" }],
     ["the suspended voter is unresponsive", "a", degraded, { b: "silent" }],
     ["the suspended voter's disk is full", "a", degraded, { b: "full" }],
   ])("does nothing if %s", (_, self, configuration, conditions) => {
@@ -151,7 +152,7 @@ describe("a node that is shutting down", () => {
     ["a voter whose peer is unresponsive", "b", pair, { a: "silent" }, false],
   ])("waits for another voter to take over only if one can: %s", (_, self, configuration, conditions, waits) => {
     const unreachable = Object.keys(conditions).filter((store) => conditions[store] === "silent");
-    const input = { self: storeOf(self), configuration, conditionOf: conditionLookup(conditions) };
+    const input = { self: storeOf(self), configuration, conditionOf: createConditionLookup(conditions) };
     expect(awaitsHandover(input, unreachable.map(storeOf))).toBe(waits);
   });
 });

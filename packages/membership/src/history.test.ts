@@ -9,19 +9,22 @@ import {
   leaveJoint,
   withLevel,
 } from "./configuration.ts";
-import { ballot, members, stableEntry } from "./coordinator/fake-cluster.test-support.ts";
+import { ballot, members, createStableEntry } from "./coordinator/fake-cluster.test-support.ts";
 
-const id = (name: string): ConfigurationId => name as ConfigurationId;
-const first = stableEntry("1 2 3");
+const toConfigurationId = (name: string): ConfigurationId => name as ConfigurationId;
+const first = createStableEntry("1 2 3");
 const joint: ConfigurationEntry = {
-  configuration: enterJoint(first.configuration, members("2 3 4"), id("j8")),
+  configuration: enterJoint(first.configuration, members("2 3 4"), toConfigurationId("j8")),
   ballot: ballot(7, 5),
 };
 const committed: ConfigurationEntry = {
-  configuration: leaveJoint(joint.configuration, id("s9")),
+  configuration: leaveJoint(joint.configuration, toConfigurationId("s9")),
   ballot: ballot(8, 2),
 };
-const aborted: ConfigurationEntry = { configuration: abortJoint(joint.configuration, id("a9")), ballot: ballot(8, 2) };
+const aborted: ConfigurationEntry = {
+  configuration: abortJoint(joint.configuration, toConfigurationId("a9")),
+  ballot: ballot(8, 2),
+};
 const history = [first, joint, committed];
 
 describe("configuration history (R3)", () => {
@@ -54,25 +57,25 @@ describe("configuration history (R3)", () => {
     expect(
       extendConfigurationHistory(
         [first, joint],
-        [{ ...joint, configuration: { ...joint.configuration, id: id("other") } }],
+        [{ ...joint, configuration: { ...joint.configuration, id: toConfigurationId("other") } }],
       ),
     ).toEqual({ kind: "forked", epoch: 8 });
   });
 
   it("rejects all entries, without reporting a fork, if one is not a valid successor", () => {
-    const orphan = { ...committed, configuration: { ...committed.configuration, parent: id("other") } };
+    const orphan = { ...committed, configuration: { ...committed.configuration, parent: toConfigurationId("other") } };
     expect(extendConfigurationHistory([first, joint], [orphan])).toEqual({ kind: "unfit", epoch: 9 });
     expect(extendConfigurationHistory([first], [joint, orphan])).toEqual({ kind: "unfit", epoch: 9 });
   });
 
   it("allows a successor with the same members only from format level 2, and never a lower level (R26)", () => {
-    const again = { ...first.configuration, epoch: 8, id: id("s8"), parent: first.configuration.id };
+    const again = { ...first.configuration, epoch: 8, id: toConfigurationId("s8"), parent: first.configuration.id };
     expect(isValidSuccessor(first.configuration, again)).toBe(false);
-    const raised = withLevel(first.configuration, 2, id("s8"));
+    const raised = withLevel(first.configuration, 2, toConfigurationId("s8"));
     expect(isValidSuccessor(first.configuration, raised)).toBe(true);
-    expect(isValidSuccessor(raised, withLevel(raised, 2, id("s9")))).toBe(true);
-    expect(isValidSuccessor(raised, withLevel(raised, 1, id("s9")))).toBe(false);
-    const other = enterJoint(raised, members("1 2"), id("j9"));
+    expect(isValidSuccessor(raised, withLevel(raised, 2, toConfigurationId("s9")))).toBe(true);
+    expect(isValidSuccessor(raised, withLevel(raised, 1, toConfigurationId("s9")))).toBe(false);
+    const other = enterJoint(raised, members("1 2"), toConfigurationId("j9"));
     expect(isValidSuccessor(raised, other)).toBe(true);
     const { level: _, ...lower } = other;
     expect(isValidSuccessor(raised, lower)).toBe(false);
@@ -107,13 +110,18 @@ describe("successor validation", () => {
       { ...end, epoch: 8, parent: from.id },
       false,
     ],
-    ["rejects a joint configuration after a joint one", to, { ...to, epoch: 9, parent: to.id, id: id("x") }, false],
+    [
+      "rejects a joint configuration after a joint one",
+      to,
+      { ...to, epoch: 9, parent: to.id, id: toConfigurationId("x") },
+      false,
+    ],
     ["rejects a configuration that skips an epoch", from, end, false],
-    ["rejects a configuration that names a different parent", from, { ...to, parent: id("x") }, false],
+    ["rejects a configuration that names a different parent", from, { ...to, parent: toConfigurationId("x") }, false],
     [
       "rejects a joint configuration whose old members differ from its parent's",
       from,
-      { ...enterJoint(stableEntry("1 2").configuration, members("4"), id("x")) },
+      { ...enterJoint(createStableEntry("1 2").configuration, members("4"), toConfigurationId("x")) },
       false,
     ],
     [
@@ -128,7 +136,7 @@ describe("successor validation", () => {
       { ...end, members: members("2 3 4@http://elsewhere") } as Configuration,
       false,
     ],
-    ["rejects a configuration with an empty id", to, { ...end, id: id("") }, false],
+    ["rejects a configuration with an empty id", to, { ...end, id: toConfigurationId("") }, false],
   ];
 
   it.each(cases)("%s", (_, parent, child, legal) => {
@@ -138,8 +146,8 @@ describe("successor validation", () => {
   it("classifies a successor as an abort only if it restores the old members", () => {
     expect(isAbort(to, aborted.configuration)).toBe(true);
     expect(isAbort(to, end)).toBe(false);
-    const moving = enterJoint(from, members("1 2 3@http://elsewhere"), id("m"));
-    expect(isAbort(moving, abortJoint(moving, id("x")))).toBe(true);
-    expect(isAbort(moving, leaveJoint(moving, id("x")))).toBe(false);
+    const moving = enterJoint(from, members("1 2 3@http://elsewhere"), toConfigurationId("m"));
+    expect(isAbort(moving, abortJoint(moving, toConfigurationId("x")))).toBe(true);
+    expect(isAbort(moving, leaveJoint(moving, toConfigurationId("x")))).toBe(false);
   });
 });

@@ -5,7 +5,7 @@ import {
   validateConfiguration,
   joinEpochOf,
   levelOf,
-  lineageAfter,
+  inheritLineage,
   sameMembers,
   withSoleVoter,
 } from "./configuration.ts";
@@ -129,7 +129,7 @@ export function isValidSuccessor(parent: Configuration, child: Configuration): b
 
 /** Whether the membership epochs of `child` (`since` and `joined`) are those that follow from `parent` (T1). */
 function inheritsLineage(parent: Configuration, child: Configuration): boolean {
-  const { since, joined = [] } = lineageAfter(parent, child, child.since);
+  const { since, joined = [] } = inheritLineage(parent, child, child.since);
   return child.since === since && joined.every((epoch, index) => child.joined?.[index] === epoch);
 }
 

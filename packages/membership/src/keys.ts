@@ -11,18 +11,18 @@ export function compareByCodePoint(a: string, b: string): number {
 }
 
 /** Whether a key is above an exclusive lower bound. An undefined bound is open. */
-export function isAbove(key: string, bound: string | undefined): boolean {
+export function isAboveBound(key: string, bound: string | undefined): boolean {
   return bound === undefined || compareByCodePoint(key, bound) > 0;
 }
 
 /** Whether a key is at or below an inclusive upper bound. An undefined bound is open. */
-export function isWithin(key: string, bound: string | undefined): boolean {
+export function isAtOrBelowBound(key: string, bound: string | undefined): boolean {
   return bound === undefined || key === bound || compareByCodePoint(key, bound) <= 0;
 }
 
 /** Whether the keys are strictly ascending and above `after`. */
 export function isAscending(keys: readonly string[], after: string | undefined): boolean {
-  return keys.every((key, index) => isAbove(key, index === 0 ? after : keys[index - 1]));
+  return keys.every((key, index) => isAboveBound(key, index === 0 ? after : keys[index - 1]));
 }
 
 /** UTF-16 encodes code points above U+FFFF as surrogates, which are below U+E000 but must sort last. */

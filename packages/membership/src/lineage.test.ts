@@ -11,26 +11,26 @@ import {
   leaveJoint,
   withLevel,
 } from "./configuration.ts";
-import { ballot, member, members, stableEntry } from "./coordinator/fake-cluster.test-support.ts";
+import { ballot, member, members, createStableEntry } from "./coordinator/fake-cluster.test-support.ts";
 import { withSnapshot } from "./backup-snapshot.ts";
 
-const id = (name: string): ConfigurationId => name as ConfigurationId;
-const entryOf = (configuration: Configuration): ConfigurationEntry => ({
+const toConfigurationId = (name: string): ConfigurationId => name as ConfigurationId;
+const toHistoryEntry = (configuration: Configuration): ConfigurationEntry => ({
   configuration,
   ballot: ballot(configuration.epoch - 1, 1),
 });
 
-const old: Stable = { ...(stableEntry("1 2 3").configuration as Stable), level: 3 };
-const upgraded = withLevel(old, 4, id("c8"), 5);
-const joint = enterJoint(upgraded, members("4 3 2"), id("c9"));
-const committed = leaveJoint(joint, id("c10"));
-const cut = withSnapshot(committed, [], id("c11"));
+const old: Stable = { ...(createStableEntry("1 2 3").configuration as Stable), level: 3 };
+const upgraded = withLevel(old, 4, toConfigurationId("c8"), 5);
+const joint = enterJoint(upgraded, members("4 3 2"), toConfigurationId("c9"));
+const committed = leaveJoint(joint, toConfigurationId("c10"));
+const cut = withSnapshot(committed, [], toConfigurationId("c11"));
 const history = [old, upgraded, joint, committed, cut];
 
 describe("the since and joined fields of a configuration (T1)", () => {
   it("first appear on the upgrade to format level 4, with the epoch in which the members recorded that level (T5)", () => {
     expect(upgraded).toMatchObject({ epoch: 8, since: 5, joined: [7, 7, 7] });
-    expect(withLevel(old, 4, id("c8")).since).toBe(7);
+    expect(withLevel(old, 4, toConfigurationId("c8")).since).toBe(7);
   });
 
   it("track each store through a membership change and a snapshot epoch", () => {
@@ -63,7 +63,7 @@ describe("the since and joined fields of a configuration (T1)", () => {
 });
 
 describe("history entries sent to a lagging node (T3)", () => {
-  const entries = history.map(entryOf);
+  const entries = history.map(toHistoryEntry);
 
   it("start right after its epoch if that entry is still retained", () => {
     expect(entriesFrom(entries, 6, 2)).toEqual(entries.slice(0, 2));

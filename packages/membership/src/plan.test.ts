@@ -2,22 +2,30 @@ import { describe, expect, it } from "vitest";
 import type { ChangeRequest, ProbeResponse, ChangeRejection } from "./change.ts";
 import { type ConfigurationId, type NodeId, enterJoint } from "./configuration.ts";
 import { type PlanEntry, validateProbeResponse, planChange } from "./plan.ts";
-import { member, members, changeRequest, stableEntry } from "./coordinator/fake-cluster.test-support.ts";
+import { member, members, createChangeRequest, createStableEntry } from "./coordinator/fake-cluster.test-support.ts";
 
-const current = stableEntry("1 2 3").configuration;
+const current = createStableEntry("1 2 3").configuration;
 const nodeId = (name: string): NodeId => name as NodeId;
 
 describe("planChange", () => {
   const refused: readonly (readonly [ChangeRequest, ChangeRejection["reason"], string])[] = [
-    [{ ...changeRequest("1"), target: [] }, "INVALID_ARGUMENT", "the member list must contain at least one member"],
-    [changeRequest("1 2 2b@http://other"), "INVALID_ARGUMENT", "the member list contains the node n2 twice"],
-    [changeRequest("1 4@http://n1"), "INVALID_ARGUMENT", "the member list contains the address http://n1 twice"],
     [
-      { ...changeRequest("1"), target: [{ node: nodeId(""), address: "x" }] },
+      { ...createChangeRequest("1"), target: [] },
+      "INVALID_ARGUMENT",
+      "the member list must contain at least one member",
+    ],
+    [createChangeRequest("1 2 2b@http://other"), "INVALID_ARGUMENT", "the member list contains the node n2 twice"],
+    [createChangeRequest("1 4@http://n1"), "INVALID_ARGUMENT", "the member list contains the address http://n1 twice"],
+    [
+      { ...createChangeRequest("1"), target: [{ node: nodeId(""), address: "x" }] },
       "INVALID_ARGUMENT",
       "an entry in the member list has an empty node",
     ],
-    [changeRequest("1 2", { expectedEpoch: 6 }), "EPOCH_MISMATCH", "expected epoch 6, but the current epoch is 7"],
+    [
+      createChangeRequest("1 2", { expectedEpoch: 6 }),
+      "EPOCH_MISMATCH",
+      "expected epoch 6, but the current epoch is 7",
+    ],
   ];
 
   it.each(refused)("rejects %j with %s", (changeRequested, reason, detail) => {
@@ -26,7 +34,7 @@ describe("planChange", () => {
 
   it("rejects a change while another is in progress, and names that change", () => {
     const joint = enterJoint(current, members("4 5"), "j" as ConfigurationId);
-    expect(planChange(joint, changeRequest("1 2"))).toEqual({
+    expect(planChange(joint, createChangeRequest("1 2"))).toEqual({
       kind: "refused",
       refusal: {
         reason: "RECONFIG_IN_PROGRESS",
@@ -36,23 +44,23 @@ describe("planChange", () => {
   });
 
   it("reports no change if the request lists the current members in any order", () => {
-    expect(planChange(current, changeRequest("3 1 2", { expectedEpoch: 7 }))).toMatchObject({
+    expect(planChange(current, createChangeRequest("3 1 2", { expectedEpoch: 7 }))).toMatchObject({
       kind: "unchanged",
       entries: [{ kind: "keep" }, { kind: "keep" }, { kind: "keep" }],
     });
   });
 
   it("probes a member that is to be replaced, even if its name and address stay the same", () => {
-    const plan = planChange(current, changeRequest("1 2 3", { replace: [nodeId("n3")] }));
+    const plan = planChange(current, createChangeRequest("1 2 3", { replace: [nodeId("n3")] }));
     const probe = { kind: "probe", target: { node: "n3", address: "http://n3" }, present: member("3"), replaced: true };
-    expect(plan).toEqual({ kind: "change", entries: [keepEntry("1"), keepEntry("2"), probe] });
+    expect(plan).toEqual({ kind: "change", entries: [createKeepEntry("1"), createKeepEntry("2"), probe] });
   });
 
   it("keeps unchanged members, and probes new members and those with a new address", () => {
-    expect(planChange(current, changeRequest("1 2@http://elsewhere 4"))).toEqual({
+    expect(planChange(current, createChangeRequest("1 2@http://elsewhere 4"))).toEqual({
       kind: "change",
       entries: [
-        keepEntry("1"),
+        createKeepEntry("1"),
         { kind: "probe", target: { node: "n2", address: "http://elsewhere" }, present: member("2"), replaced: false },
         { kind: "probe", target: { node: "n4", address: "http://n4" }, present: undefined, replaced: false },
       ],
@@ -60,9 +68,9 @@ describe("planChange", () => {
   });
 
   it("plans a change if the request omits a member", () => {
-    expect(planChange(current, changeRequest("1 2"))).toEqual({
+    expect(planChange(current, createChangeRequest("1 2"))).toEqual({
       kind: "change",
-      entries: [keepEntry("1"), keepEntry("2")],
+      entries: [createKeepEntry("1"), createKeepEntry("2")],
     });
   });
 });
@@ -133,7 +141,7 @@ function validateResponse(entry: Probe, answer: ProbeResponse): ReturnType<typeo
   return validateProbeResponse(entry, answer, { current, cluster: "c1", version: 1 });
 }
 
-function keepEntry(name: string): PlanEntry {
+function createKeepEntry(name: string): PlanEntry {
   return { kind: "keep", member: member(name) };
 }
 

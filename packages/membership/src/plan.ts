@@ -42,10 +42,10 @@ export function planChange(current: Configuration, request: ChangeRequest): Plan
   }
   const problem = validateTargets(request);
   if (problem !== undefined) return rejectWith("INVALID_ARGUMENT", problem);
-  const targets = request.target.map((target) => withRole(current.members, target));
+  const targets = request.target.map((target) => resolveRole(current.members, target));
   const rejection = checkRoles(current, targets, request.replace);
   if (rejection !== undefined) return rejection;
-  const entries = targets.map((target) => planEntry(current.members, target, request.replace));
+  const entries = targets.map((target) => planMember(current.members, target, request.replace));
   return { kind: keepsAllMembers(current.members, entries) ? "unchanged" : "change", entries };
 }
 
@@ -60,7 +60,7 @@ export function listsSameMembers(members: readonly Member[], entries: readonly P
 }
 
 /** Returns the target with the role that it will have. The role is omitted for a voter. */
-function withRole(members: readonly Member[], { node, address, role }: Target): Target {
+function resolveRole(members: readonly Member[], { node, address, role }: Target): Target {
   const wanted = role ?? members.find((member) => member.node === node)?.role;
   return { node, address, ...roleFields(wanted === "suspended" ? "voter" : wanted) };
 }
@@ -150,7 +150,7 @@ export function namesOf(entries: readonly PlanEntry[]): readonly NodeId[] {
   return entries.map((entry) => (entry.kind === "keep" ? entry.member.node : entry.target.node));
 }
 
-function planEntry(members: readonly Member[], target: Target, replace: readonly NodeId[]): PlanEntry {
+function planMember(members: readonly Member[], target: Target, replace: readonly NodeId[]): PlanEntry {
   const present = members.find(({ node }) => node === target.node);
   const replaced = replace.includes(target.node);
   if (present !== undefined && !replaced && present.address === target.address) {

@@ -8,7 +8,7 @@ import {
 } from "./configuration.ts";
 import { type Role, roleFields } from "./roles.ts";
 
-export const id = (name: string): ConfigurationId => name as ConfigurationId;
+export const toConfigurationId = (name: string): ConfigurationId => name as ConfigurationId;
 export const storeOf = (name: string): StoreId => name as StoreId;
 
 /** Parses a member list such as "a b:suspended w:witness". A store has the name of its node. */
@@ -20,14 +20,14 @@ export function parseMembers(text: string): readonly Member[] {
 }
 
 /** Returns a stable configuration at epoch 7 and format level 4, whose members last changed at epoch 5. */
-export function stableWith(text: string): Stable {
+export function createStableConfig(text: string): Stable {
   const members = parseMembers(text);
   const lineage = { since: 5, joined: members.map(() => 1) };
   return assertValidConfiguration({
     kind: "stable",
     epoch: 7,
-    id: id("c7"),
-    parent: id("c6"),
+    id: toConfigurationId("c7"),
+    parent: toConfigurationId("c6"),
     level: 4,
     ...lineage,
     members,

@@ -19,11 +19,11 @@ import {
 import { isValidSnapshot, withSnapshot } from "./backup-snapshot.ts";
 import { planChange } from "./plan.ts";
 import { failuresTolerated, roleIn } from "./roles.ts";
-import { id, parseMembers, stableWith, storeOf } from "./roles.test-support.ts";
+import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "./roles.test-support.ts";
 
-const pair = stableWith("a b w:witness");
-const degraded = failOver(pair, storeOf("a"), id("c8"));
-const returning = enterJoint(degraded, pair.members, id("c9"));
+const pair = createStableConfig("a b w:witness");
+const degraded = failOver(pair, storeOf("a"), toConfigurationId("c8"));
+const returning = enterJoint(degraded, pair.members, toConfigurationId("c9"));
 
 describe("quorums in a cluster with witnesses or suspended voters", () => {
   it.each<[string, Configuration, string[][]]>([
@@ -36,15 +36,17 @@ describe("quorums in a cluster with witnesses or suspended voters", () => {
   });
 
   it("reuse the member array without copying it if all members are voters", () => {
-    const plain = stableWith("a b c");
+    const plain = createStableConfig("a b c");
     expect(votersOf(plain)).toBe(plain.members);
   });
 
   it("count only voters for a backup snapshot", () => {
-    expect(() => withSnapshot(pair, [storeOf("a"), storeOf("w")], id("x"))).toThrow("a majority of the voters");
-    const cut = withSnapshot(pair, [storeOf("a"), storeOf("b")], id("x"));
+    expect(() => withSnapshot(pair, [storeOf("a"), storeOf("w")], toConfigurationId("x"))).toThrow(
+      "a majority of the voters",
+    );
+    const cut = withSnapshot(pair, [storeOf("a"), storeOf("b")], toConfigurationId("x"));
     expect(isValidSnapshot(cut, new Set([storeOf("a"), storeOf("w")]))).toBe(false);
-    expect(withSnapshot(degraded, [storeOf("a")], id("x")).cut).toEqual(["a"]);
+    expect(withSnapshot(degraded, [storeOf("a")], toConfigurationId("x")).cut).toEqual(["a"]);
   });
 
   it.each<[string, string, number]>([
@@ -58,13 +60,15 @@ describe("quorums in a cluster with witnesses or suspended voters", () => {
     ["a b:suspended w:witness", "", 0],
     ["a w:witness", "", 0],
   ])("of %s with %j down tolerate %i more failures", (members, down, tolerated) => {
-    expect(failuresTolerated(stableWith(members), ({ node }) => !down.split(" ").includes(node))).toBe(tolerated);
+    expect(failuresTolerated(createStableConfig(members), ({ node }) => !down.split(" ").includes(node))).toBe(
+      tolerated,
+    );
   });
 
   it("allow any store to be replaced except that of the sole voter", () => {
     const replaceableStores = (configuration: Configuration) =>
       ["a", "b", "w"].filter((store) => isReplaceable(configuration, storeOf(store)));
-    expect([pair, degraded, returning, stableWith("a b")].map(replaceableStores)).toEqual([
+    expect([pair, degraded, returning, createStableConfig("a b")].map(replaceableStores)).toEqual([
       ["a", "b", "w"],
       ["b", "w"],
       ["b", "w"],
@@ -80,8 +84,8 @@ describe("a failover to one of two voters", () => {
   });
 
   it("ends a backup snapshot", () => {
-    const cut = withSnapshot(pair, [storeOf("a"), storeOf("b")], id("x"));
-    expect(failOver(cut, storeOf("b"), id("y")).cut).toBeUndefined();
+    const cut = withSnapshot(pair, [storeOf("a"), storeOf("b")], toConfigurationId("x"));
+    expect(failOver(cut, storeOf("b"), toConfigurationId("y")).cut).toBeUndefined();
   });
 
   it.each([
@@ -91,30 +95,29 @@ describe("a failover to one of two voters", () => {
     ["a b w:witness", "a b:witness w:suspended"],
     ["a b w:witness", "a b:suspended x:witness"],
   ])("is the only role change allowed without a joint epoch, so %s cannot be followed by %s", (from, to) => {
-    const child = { ...stableWith(to), epoch: 8, id: id("c8"), parent: id("c7") };
-    expect(isValidSuccessor(stableWith(from), child)).toBe(false);
+    const child = { ...createStableConfig(to), epoch: 8, id: toConfigurationId("c8"), parent: toConfigurationId("c7") };
+    expect(isValidSuccessor(createStableConfig(from), child)).toBe(false);
   });
 
   it("requires two voters, a witness, and a survivor that is a voter", () => {
-    for (const from of [stableWith("a b"), stableWith("a b c"), degraded, returning]) {
-      expect(() => failOver(from, storeOf("a"), id("x"))).toThrow("two voters and a witness");
+    for (const from of [createStableConfig("a b"), createStableConfig("a b c"), degraded, returning]) {
+      expect(() => failOver(from, storeOf("a"), toConfigurationId("x"))).toThrow("two voters and a witness");
     }
-    expect(() => failOver(pair, storeOf("w"), id("x"))).toThrow("must be a voter");
+    expect(() => failOver(pair, storeOf("w"), toConfigurationId("x"))).toThrow("must be a voter");
   });
 });
 
 describe("the return of a suspended voter", () => {
   it("distinguishes an aborted return from a committed one", () => {
-    expect(isAbort(returning, abortJoint(returning, id("x")))).toBe(true);
-    expect(isAbort(returning, leaveJoint(returning, id("x")))).toBe(false);
+    expect(isAbort(returning, abortJoint(returning, toConfigurationId("x")))).toBe(true);
+    expect(isAbort(returning, leaveJoint(returning, toConfigurationId("x")))).toBe(false);
   });
 
   it("treats the voter as a joining member, and as suspended until the commit", () => {
     expect(joiningMembersOf(returning)).toEqual(parseMembers("b"));
-    expect([returning, leaveJoint(returning, id("x"))].map((each) => roleIn(each, storeOf("b")))).toEqual([
-      "suspended",
-      "voter",
-    ]);
+    expect(
+      [returning, leaveJoint(returning, toConfigurationId("x"))].map((each) => roleIn(each, storeOf("b"))),
+    ).toEqual(["suspended", "voter"]);
   });
 });
 
@@ -130,7 +133,7 @@ describe("a configuration with roles", () => {
     ["a b w:witness", "a b w", "w must get a new store"],
     ["a b:suspended w:witness", "a b:witness", "b must get a new store"],
   ])("cannot change from %s to %s", (from, to, problem) => {
-    expect(() => enterJoint(stableWith(from), parseMembers(to), id("x"))).toThrow(problem);
+    expect(() => enterJoint(createStableConfig(from), parseMembers(to), toConfigurationId("x"))).toThrow(problem);
   });
 });
 
@@ -148,19 +151,19 @@ describe("planChange with roles", () => {
     ["a b c", "a b c:witness", "c needs a new store to change its role from voter to witness"],
     ["a b", "a b c:learner", "role must be voter, suspended or witness"],
   ])("rejects a change from %s to %s", (from, to, detail) => {
-    expect(plan(stableWith(from), parseMembers(to))).toEqual({
+    expect(plan(createStableConfig(from), parseMembers(to))).toEqual({
       kind: "refused",
       refusal: { reason: "INVALID_ARGUMENT", detail: expect.stringContaining(detail) },
     });
   });
 
   it("rejects a witness below format level 4, and suggests the upgrade command", () => {
-    const { kind, epoch, parent, members } = stableWith("a b");
-    expect(plan({ kind, epoch, id: id("c7"), parent, level: 3, members }, parseMembers("a b w:witness"))).toMatchObject(
-      {
-        refusal: { reason: "MEMBER_OUTDATED", detail: expect.stringContaining("quorate upgrade") },
-      },
-    );
+    const { kind, epoch, parent, members } = createStableConfig("a b");
+    expect(
+      plan({ kind, epoch, id: toConfigurationId("c7"), parent, level: 3, members }, parseMembers("a b w:witness")),
+    ).toMatchObject({
+      refusal: { reason: "MEMBER_OUTDATED", detail: expect.stringContaining("quorate upgrade") },
+    });
   });
 
   it("keeps a member's role if the request does not specify one", () => {

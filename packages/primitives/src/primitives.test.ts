@@ -10,7 +10,7 @@ import {
   withTimeout,
 } from "./index.ts";
 
-function manualTimers() {
+function createManualTimers() {
   const tasks = new Set<() => void>();
   const after = (_: number, task: () => void) => (tasks.add(task), () => void tasks.delete(task));
   return { tasks, now: () => 0, after, fire: () => tasks.forEach((task) => task()) };
@@ -47,13 +47,13 @@ describe("MultiMap", () => {
 
 describe("withTimeout and withDeadline", () => {
   it("cancel the timer when the task settles", async () => {
-    const timers = manualTimers();
+    const timers = createManualTimers();
     expect(await withTimeout(timers, 5, Promise.resolve("done"))).toBe("done");
     expect(timers.tasks.size).toBe(0);
   });
 
   it("return the fallback or reject when the time is up", async () => {
-    const timers = manualTimers();
+    const timers = createManualTimers();
     const waits = [
       withTimeout(timers, 5, never, () => "late"),
       withDeadline(timers, 5, never, () => new Error("late")),
@@ -63,7 +63,7 @@ describe("withTimeout and withDeadline", () => {
   });
 
   it("set no timer for an infinite deadline", () => {
-    const timers = manualTimers();
+    const timers = createManualTimers();
     void withDeadline(timers, Number.POSITIVE_INFINITY, never, () => new Error("late"));
     expect(timers.tasks.size).toBe(0);
   });
@@ -74,7 +74,7 @@ describe("waitForCallback", () => {
     ["the callback is called synchronously", "value"],
     ["the wait times out", undefined],
   ])("unsubscribes once and leaves no timer if %s", async (_, value) => {
-    const [timers, unsubscribe] = [manualTimers(), vi.fn<() => void>()];
+    const [timers, unsubscribe] = [createManualTimers(), vi.fn<() => void>()];
     const wait = waitForCallback<string>(timers, 5, (callback) => {
       if (value !== undefined) callback(value);
       return unsubscribe;

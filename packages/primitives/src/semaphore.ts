@@ -36,9 +36,9 @@ export async function mapConcurrently<Item, Result>(
   const pending = (function* () {
     yield* all.entries();
   })();
-  const work = async (): Promise<void> => {
+  const runWorker = async (): Promise<void> => {
     for (const [index, item] of pending) results[index] = await task(item, index);
   };
-  await Promise.all(Array.from({ length: Math.min(limit, all.length) }, work));
+  await Promise.all(Array.from({ length: Math.min(limit, all.length) }, runWorker));
   return results;
 }

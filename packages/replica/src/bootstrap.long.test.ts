@@ -7,21 +7,21 @@ import {
   type TestNode,
   get,
   put,
-  soon,
+  deadlineIn,
   startTestCluster,
-  targets,
+  toTargets,
   until,
 } from "./test-support/cluster.test-support.ts";
 import type { ControlBody, Frame } from "./api/frame.ts";
 import { configurationKey } from "./encoding/keys.ts";
-import { startScripted } from "./test-support/scripted.test-support.ts";
+import { startScriptedReplica } from "./test-support/scripted.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
 console.info(`birth tests: SEED=${seed}`);
 
 describe("bootstrapping a single-member cluster", () => {
   it("writes the cluster id, first configuration and configuration register in one batch", async () => {
-    const { replica, store, clock } = await startScripted();
+    const { replica, store, clock } = await startScriptedReplica();
     store.batches.length = 0;
     const forming = replica.form();
     await clock.settle();
@@ -34,7 +34,7 @@ describe("bootstrapping a single-member cluster", () => {
   });
 
   it("succeeds only once if it is requested twice concurrently", async () => {
-    const { replica, clock } = await startScripted();
+    const { replica, clock } = await startScriptedReplica();
     const [first, second] = [replica.form(), replica.form().catch((error: unknown) => error)];
     await clock.settle();
     const id = await first;
@@ -49,7 +49,7 @@ describe("bootstrapping a single-member cluster", () => {
 
 describe("a store's reservation for a cluster bootstrap", () => {
   const former = memberOf("former");
-  const reserveRequest = (change: Partial<ControlBody & { readonly kind: "reserve" }> = {}): ControlBody => ({
+  const buildReserveRequest = (change: Partial<ControlBody & { readonly kind: "reserve" }> = {}): ControlBody => ({
     kind: "reserve",
     token: "token",
     list: ["former=x", "self=y"],
@@ -59,18 +59,18 @@ describe("a store's reservation for a cluster bootstrap", () => {
   const anyone: Partial<Frame> = { cluster: "", to: "", epoch: 0, configuration: "" };
   const noConfiguration = { configuration: { epoch: 0, id: "" } } as never;
 
-  async function startReserved() {
-    const scripted = await startScripted();
-    const responses = scripted.request(former, noConfiguration, reserveRequest(), anyone);
+  async function startReservedNode() {
+    const scripted = await startScriptedReplica();
+    const responses = scripted.request(former, noConfiguration, buildReserveRequest(), anyone);
     await scripted.clock.settle();
     expect(responses).toEqual([{ kind: "reserved" }]);
     return scripted;
   }
 
   it("is acknowledged only after it is durable", async () => {
-    const { request, clock, store, replica } = await startScripted();
+    const { request, clock, store, replica } = await startScriptedReplica();
     const release = store.block("write");
-    const responses = request(former, noConfiguration, reserveRequest(), anyone);
+    const responses = request(former, noConfiguration, buildReserveRequest(), anyone);
     await clock.settle();
     expect(responses).toEqual([]);
     release();
@@ -80,7 +80,7 @@ describe("a store's reservation for a cluster bootstrap", () => {
   });
 
   it("prevents the store from forming a cluster itself", async () => {
-    const { replica, clock } = await startReserved();
+    const { replica, clock } = await startReservedNode();
     const refused = replica.form().catch((error: unknown) => error);
     await clock.settle();
     expect(await refused).toMatchObject({ reason: "STORE_MISMATCH", outcome: "not-applied" });
@@ -89,19 +89,19 @@ describe("a store's reservation for a cluster bootstrap", () => {
   });
 
   it("can be repeated by the same bootstrapping node", async () => {
-    const { request, clock, replica } = await startReserved();
-    const responses = request(former, noConfiguration, reserveRequest(), anyone);
+    const { request, clock, replica } = await startReservedNode();
+    const responses = request(former, noConfiguration, buildReserveRequest(), anyone);
     await clock.settle();
     expect(responses).toEqual([{ kind: "reserved" }]);
     await replica.close();
   });
 
   it.each([
-    ["token", reserveRequest({ token: "other" })],
-    ["list", reserveRequest({ list: ["former=x", "self=y", "third=z"] })],
-    ["former", reserveRequest({ former: "store-other" as StoreId })],
+    ["token", buildReserveRequest({ token: "other" })],
+    ["list", buildReserveRequest({ list: ["former=x", "self=y", "third=z"] })],
+    ["former", buildReserveRequest({ former: "store-other" as StoreId })],
   ])("rejects a second request with a different %s", async (_, body) => {
-    const { request, clock, replica } = await startReserved();
+    const { request, clock, replica } = await startReservedNode();
     const responses = request(former, noConfiguration, body, anyone);
     await clock.settle();
     expect(responses).toMatchObject([{ kind: "refused", why: "reserved" }]);
@@ -117,11 +117,11 @@ describe("bootstrapping from an initial member list", () => {
   afterEach(() => cluster.close());
 
   const initialCluster = (names: readonly string[], token = "token") => ({
-    members: targets(names.map((name) => ({ node: name as NodeId, address: `memory://${name}` }))),
+    members: toTargets(names.map((name) => ({ node: name as NodeId, address: `memory://${name}` }))),
     token,
   });
   const names = ["a", "b", "c"];
-  const start = async (): Promise<readonly [TestNode, TestNode, TestNode]> => [
+  const startThreeNodes = async (): Promise<readonly [TestNode, TestNode, TestNode]> => [
     await cluster.add("a"),
     await cluster.add("b"),
     await cluster.add("c"),
@@ -140,7 +140,7 @@ describe("bootstrapping from an initial member list", () => {
   const stageOf = ({ replica }: TestNode) => replica.status().stage.kind;
 
   it("creates one cluster of all listed nodes", async () => {
-    const [a, b, c] = await start();
+    const [a, b, c] = await startThreeNodes();
     const id = await a.replica.formWith(initialCluster(names));
     for (const node of [a, b, c]) {
       expect(node.replica.status()).toMatchObject({
@@ -166,7 +166,7 @@ describe("bootstrapping from an initial member list", () => {
   });
 
   it("serves no clients until it commits, and resumes after the bootstrapping node restarts", async () => {
-    const [a, b, c] = await start();
+    const [a, b, c] = await startThreeNodes();
     cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
     const first = a.replica.formWith(initialCluster(names)).catch((error: unknown) => error);
     await until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
@@ -186,7 +186,7 @@ describe("bootstrapping from an initial member list", () => {
   });
 
   it("can be repeated after a restart, but not with a different list or token", async () => {
-    const [a] = await start();
+    const [a] = await startThreeNodes();
     cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
     void a.replica.formWith(initialCluster(names)).catch(() => undefined);
     await until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
@@ -205,7 +205,7 @@ describe("bootstrapping from an initial member list", () => {
   });
 
   it("fails if a node is reserved for another bootstrap", async () => {
-    const [a] = await start();
+    const [a] = await startThreeNodes();
     const isReserved = watchReservations();
     const first = a.replica.formWith(initialCluster(["a", "b", "missing"])).catch((error: unknown) => error);
     await until("b is reserved", isReserved);
@@ -220,7 +220,7 @@ describe("bootstrapping from an initial member list", () => {
   });
 
   it("fails if a node already belongs to a cluster", async () => {
-    const [a, b] = await start();
+    const [a, b] = await startThreeNodes();
     await b.replica.form();
     await expect(a.replica.formWith(initialCluster(["a", "b"]))).rejects.toMatchObject(
       notAppliedError("STORE_MISMATCH"),
@@ -229,10 +229,10 @@ describe("bootstrapping from an initial member list", () => {
   });
 
   it("never resets an existing cluster to its initial members", async () => {
-    const [a, b] = await start();
+    const [a, b] = await startThreeNodes();
     await a.replica.formWith(initialCluster(["a", "b"]));
-    const request = { target: targets([a]), replace: [], expectedEpoch: undefined, dryRun: false };
-    await a.replica.reconfigure(request, () => {}, soon());
+    const request = { target: toTargets([a]), replace: [], expectedEpoch: undefined, dryRun: false };
+    await a.replica.reconfigure(request, () => {}, deadlineIn());
     await expect(a.replica.formWith(initialCluster(["a", "b"]))).rejects.toMatchObject(
       notAppliedError("STORE_MISMATCH"),
     );
@@ -244,7 +244,7 @@ describe("bootstrapping from an initial member list", () => {
     ["omits the bootstrapping node", initialCluster(["b", "c"])],
     ["contains a node twice", initialCluster(["a", "b", "b"])],
   ])("rejects a list that %s, without changing the store", async (_, initial) => {
-    const [a] = await start();
+    const [a] = await startThreeNodes();
     await expect(a.replica.formWith(initial)).rejects.toMatchObject(notAppliedError("INVALID_ARGUMENT"));
     expect(stageOf(a)).toBe("blank");
   });

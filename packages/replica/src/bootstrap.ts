@@ -13,7 +13,7 @@ import { newId } from "./encoding/ids.ts";
 import { OperationError, notAppliedError } from "./api/error.ts";
 import type { ResponseBody, ControlBody } from "./api/frame.ts";
 import type { InitialCluster, ReconfigureRequest, ReplicaOptions } from "./api/replica.ts";
-import { notReady } from "./serving.ts";
+import { notReadyError } from "./serving.ts";
 
 /** The retry interval for reserving the initial members and for adding them. */
 const retryMs = 500;
@@ -36,23 +36,23 @@ export class Bootstrap {
 
   /** Creates a single-member cluster and resolves with its id. Implements `Replica.form`. */
   async form(): Promise<string> {
-    this.#checkRoles([]);
+    this.#rejectWitnesses([]);
     return await this.#form(undefined);
   }
 
   /** Bootstraps a cluster with the given members and resolves with its id. Implements `Replica.formWith`. */
   async formWith(initial: InitialCluster): Promise<string> {
     const { node, address, core } = this.#options;
-    this.#checkRoles(initial.members);
+    this.#rejectWitnesses(initial.members);
     const problem = validateMemberList(initial.members, { node, address });
     if (problem !== undefined) throw notAppliedError("INVALID_ARGUMENT", problem);
     if (stageOf(core().host.state).kind === "blank") {
-      await this.#reserveAll(initial);
+      await this.#reserveMembers(initial);
       await this.#form(initial);
     } else {
-      this.#checkForming(initial);
+      this.#checkSameBootstrap(initial);
     }
-    await this.#commit(initial);
+    await this.#commitInitialMembers(initial);
     return core().currentConfiguration.context().cluster;
   }
 
@@ -61,7 +61,7 @@ export class Bootstrap {
     const { host, narrate } = this.#options.core();
     const { forming } = host.state.identity;
     if (forming === undefined) return;
-    this.#commit(parseMemberList(forming)).catch((error: unknown) => {
+    this.#commitInitialMembers(parseMemberList(forming)).catch((error: unknown) => {
       narrate(`failed to commit the initial cluster configuration: ${String(error)}`);
     });
   }
@@ -85,7 +85,7 @@ export class Bootstrap {
    * Durably reserves every other initial member, so that none forms a cluster itself. Retries until all accept, one
    * rejects or this node stops.
    */
-  async #reserveAll({ token, members }: InitialCluster): Promise<void> {
+  async #reserveMembers({ token, members }: InitialCluster): Promise<void> {
     const { clock, core, isStopped } = this.#options;
     const { exchange, self } = core();
     const body: ControlBody = { kind: "reserve", token, list: canonicalMemberList(members), former: self };
@@ -105,16 +105,18 @@ export class Bootstrap {
       missing = missing.filter((_, index) => responses[index]?.kind !== "reserved");
     }
     if (missing.length === 0) return;
-    throw notReady("the cluster was not created: this node was stopped while waiting for the other initial members");
+    throw notReadyError(
+      "the cluster was not created: this node was stopped while waiting for the other initial members",
+    );
   }
 
-  #checkRoles(members: readonly Target[]): void {
+  #rejectWitnesses(members: readonly Target[]): void {
     if (![this.#options, ...members].some(({ role }) => role === "witness")) return;
     throw notAppliedError("INVALID_ARGUMENT", noWitnessAtBootstrap);
   }
 
   /** Allows only the resumption of the same bootstrap. An existing cluster must not be reset to its initial members. */
-  #checkForming(initial: InitialCluster): void {
+  #checkSameBootstrap(initial: InitialCluster): void {
     const { forming } = this.#options.core().host.state.identity;
     if (forming === undefined) {
       throw notAppliedError("STORE_MISMATCH", "cannot bootstrap a cluster: the store is already in use");
@@ -124,7 +126,7 @@ export class Bootstrap {
     throw notAppliedError("STORE_MISMATCH", detail);
   }
 
-  #commit(initial: InitialCluster): Promise<void> {
+  #commitInitialMembers(initial: InitialCluster): Promise<void> {
     this.#committing ??= this.#addInitialMembers(initial);
     return this.#committing;
   }

@@ -11,8 +11,8 @@ import { GarbageCollector } from "./gc/garbage-collector.ts";
 import {
   type DurableState,
   adoptedConfiguration,
-  blankState,
-  identityMeta,
+  createBlankState,
+  encodeIdentityMeta,
   readDurableState,
   stageOf,
 } from "./encoding/durable-state.ts";
@@ -34,7 +34,7 @@ import { AcceptPublisher } from "./watch/accept-publisher.ts";
 import { Lister } from "./list/lister.ts";
 import { createLockedReader } from "./list/locked-reader.ts";
 import { SnapshotReads } from "./list/snapshot-reads.ts";
-import { startOfLastKeys } from "./cache/ranges/last-part.ts";
+import { findTailStart } from "./cache/ranges/last-part.ts";
 import type { KeyRange } from "./api/listing.ts";
 import { Reader } from "./proposer/reader.ts";
 import { ForwardReceiver } from "./forward-receiver.ts";
@@ -49,7 +49,7 @@ import { WallClocks } from "./peers/wall-clocks.ts";
 import { FailoverMonitor } from "./membership/failover-monitor.ts";
 import { MembershipMonitor } from "./membership/membership-monitor.ts";
 import { RestartCheck } from "./membership/restart-check.ts";
-import { checkServing, notReady } from "./serving.ts";
+import { checkServing, notReadyError } from "./serving.ts";
 import { Transactions } from "./transactions/transactions.ts";
 import type { Dependencies } from "./membership/dependencies.ts";
 
@@ -107,14 +107,14 @@ export interface OpenedStore {
  * Reads the state of a store, and formats the store if it is blank (R12). This process start is recorded durably before
  * any batch sequence number is sent to a peer (R19).
  */
-export async function readStore(
+export async function loadStoreState(
   { store, random }: Pick<ReplicaOptions, "store" | "random">,
   head: StoreHead,
 ): Promise<OpenedStore> {
   const found = readDurableState(head);
-  const state = found ?? blankState(newId(random) as StoreId);
+  const state = found ?? createBlankState(newId(random) as StoreId);
   const startHistory = new StartHistory(head, newId(random));
-  const meta = found === undefined ? [identityMeta(state.identity), startHistory.meta] : [startHistory.meta];
+  const meta = found === undefined ? [encodeIdentityMeta(state.identity), startHistory.meta] : [startHistory.meta];
   const batch = { registers: [], meta, counter: head.counter, registersTotal: head.registers };
   const sequence = await store.write(batch);
   return { state, head: { ...head, sequence }, startHistory, isNew: found === undefined };
@@ -139,7 +139,7 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
     stop: () => {
       stopped = true;
       core.restartCheck.stop();
-      core.learner.stop(notReady("this node is stopping"));
+      core.learner.stop(notReadyError("this node is stopping"));
       core.collection.stop();
       core.repair.stop();
       core.membershipMonitor.stop();
@@ -197,7 +197,7 @@ function createAcceptor(
       if (register !== undefined) promises.onLocalPromise(key, register.promised);
       collection.onWritten(key, register);
       transactions.onWritten(key, register);
-      publisher.written(key, register);
+      publisher.onWritten(key, register);
     },
     onProposed: (key, ballot, value) => core().learner.onProposed(key, ballot, value),
     onFollow: (body, from, respond) => publisher.subscribe(body, from, respond),
@@ -252,7 +252,7 @@ function createVotingParts(
   const { configuration } = currentConfiguration;
   if (configuration !== undefined) restartCheck.startChecking(configuration, currentConfiguration.context());
   const rounds = new Rounds({ ...base, exchange });
-  currentConfiguration.onAdopted((entry) => rounds.supersede(entry.configuration.id));
+  currentConfiguration.onAdopted((entry) => rounds.endStalePhases(entry.configuration.id));
   return {
     ...base,
     outbox,
@@ -285,24 +285,24 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Depen
   const proposer = new Proposer({ ...shared, promises, forwarder, lacksSpace, onLostBallot });
   const isSpaceLow = () => host.isFull || peers.isAnyFull;
   const hasSpace = () => !isSpaceLow() || hasQuorumWithFreeSpace(currentConfiguration.dataQuorumContext(), isFull);
-  const mayTag = () =>
+  const supportsTags = () =>
     currentConfiguration.configuration === undefined || supports(currentConfiguration.configuration, "transactions");
   const { payloadBytesMax, payloadBytesMaxOf } = limits;
-  const bounds = { payloadBytesMax, payloadBytesMaxOf, hasSpace, mayTag };
+  const bounds = { payloadBytesMax, payloadBytesMaxOf, hasSpace, mayTag: supportsTags };
   const transactions: Transactions = new Transactions({
     ...shared,
     proposer,
     bounds,
     read: (key, deadline, readBehindLock) => reader.read(key, deadline, undefined, readBehindLock),
     cachedRegisterOf: (key) => host.cachedRegisterOf(key),
-    registerOf: (key) => host.registerOf(key),
+    registerOf: (key) => host.loadRegister(key),
     isMember: () => stageOf(host.state).kind === "member" && currentConfiguration.role === "voter",
   });
   const waitForUnlock = transactions.waitForUnlock.bind(transactions);
   const pendingMax = limits.pendingOperationsMax;
   const reader = new Reader({ ...shared, proposer, pendingMax, isSpaceLow, waitForUnlock });
   const estimateTailStart = (range: KeyRange, entriesMax: number) =>
-    startOfLastKeys(store, range, { entriesMax, bytesMax: limits.pageBytesMax });
+    findTailStart(store, range, { entriesMax, bytesMax: limits.pageBytesMax });
   const lister = new Lister({ ...shared, reader, estimateTailStart });
   const readLocked = createLockedReader({ transactions, reader });
   return {

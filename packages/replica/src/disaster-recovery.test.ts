@@ -39,7 +39,7 @@ function surveyOrThrow(stores: readonly NamedStore[]): Survey<NamedStore> {
   return survey;
 }
 
-async function contentsOf({ members }: Survey<NamedStore>): Promise<Record<string, string>> {
+async function recoverContents({ members }: Survey<NamedStore>): Promise<Record<string, string>> {
   const contents: Record<string, string> = {};
   const settling = new BackupResolver();
   for await (const page of mergeStoreRegisters(members.map(({ store }) => store))) {
@@ -64,10 +64,10 @@ describe("disaster recovery from surviving stores", () => {
     await cluster.put(n1, "c", "new");
     const both = surveyOrThrow([await read("n3"), await read("n1")]);
     expect(both).toMatchObject({ isMajority: true, missing: [{ node: "n2" }], strangers: [] });
-    expect(await contentsOf(both)).toEqual({ a: "new", c: "new" });
+    expect(await recoverContents(both)).toEqual({ a: "new", c: "new" });
     const alone = surveyOrThrow([await read("n3")]);
     expect(alone).toMatchObject({ isMajority: false, missing: [{ node: "n1" }, { node: "n2" }] });
-    expect(await contentsOf(alone)).toEqual({ a: "old", b: "old" });
+    expect(await recoverContents(alone)).toEqual({ a: "old", b: "old" });
   });
 
   it("ignores the store of a removed member, and detects an old copy from what the others saw", async () => {
@@ -87,7 +87,7 @@ describe("disaster recovery from surviving stores", () => {
     await cluster.put(n1, "more", "2");
     const survey = surveyOrThrow([removed, await read("n1"), await read("n2")]);
     expect(survey).toMatchObject({ isMajority: true, missing: [], strangers: [{ node: "n3" }] });
-    expect(await contentsOf(survey)).toEqual({ more: "2" });
+    expect(await recoverContents(survey)).toEqual({ more: "2" });
     expect(surveyStores([await read("n3")])).toBe(
       "none of these stores belongs to a current member; the members are n1, n2",
     );

@@ -8,15 +8,15 @@ import {
   chosenReply,
   processOf,
   forwardRepliesOf,
-  startForwarding,
+  startForwardingNode,
 } from "./forwarding/forwarding.test-support.ts";
-import { accepted, append, proposalOf, rivalEnvelope } from "./proposer/proposer.test-support.ts";
+import { acceptedReply, append, proposalOf, rivalEnvelope } from "./proposer/proposer.test-support.ts";
 import type { Sent } from "./test-support/scripted.test-support.ts";
 import { encodeText } from "./encoding/text.ts";
 
 let node: Forwarding;
 beforeEach(async () => {
-  node = await startForwarding();
+  node = await startForwardingNode();
 });
 afterEach(() => node.replica.close());
 
@@ -28,7 +28,7 @@ async function takeOwnership(): Promise<Ballot> {
   const done = node.replica.change("k", append("o"), node.clock.now() + 10_000);
   await node.promise();
   const accepts = await node.take("accept");
-  for (const sent of accepts) node.respondTo(sent, accepted());
+  for (const sent of accepts) node.respondTo(sent, acceptedReply());
   await done;
   await node.takeResponses();
   return proposalOf(accepts[0]).next;
@@ -63,7 +63,7 @@ describe("operations forwarded by another node", () => {
       ],
     });
     expect(await takeReplies()).toEqual([]);
-    node.respondTo(toB, accepted());
+    node.respondTo(toB, acceptedReply());
     expect(await takeReplies()).toEqual([{ kind: "chosen", ballot, alone: false }]);
   });
 
@@ -73,14 +73,14 @@ describe("operations forwarded by another node", () => {
     await node.forward();
     const toB = await takeAccept();
     expect(proposalOf(toB).text).toBe("omx");
-    node.respondTo(toB, accepted());
+    node.respondTo(toB, acceptedReply());
     expect(await mine).toMatchObject({ output: "om" });
   });
 
   it("are recorded for deduplication even if they change nothing", async () => {
     await takeOwnership();
     await node.forward({ operations: appendOperations(".") });
-    node.respondTo(await takeAccept(), accepted());
+    node.respondTo(await takeAccept(), acceptedReply());
     await node.forward({ operations: [{ number: 9, command: encodeText("z") }] });
     const { text, envelope, ballot } = proposalOf(await takeAccept());
     expect(text).toBe("o.");
@@ -91,13 +91,13 @@ describe("operations forwarded by another node", () => {
     await takeOwnership();
     await node.forward();
     const first = await takeAccept();
-    node.respondTo(first, accepted());
+    node.respondTo(first, acceptedReply());
     await takeReplies();
     await node.forward();
     const again = await takeAccept();
     expect(proposalOf(again).text).toBe("ox");
     expect(await takeReplies()).toEqual([]);
-    node.respondTo(again, accepted());
+    node.respondTo(again, acceptedReply());
     expect(await takeReplies()).toEqual([{ kind: "chosen", ballot: proposalOf(first).ballot, alone: false }]);
   });
 
@@ -112,7 +112,7 @@ describe("operations forwarded by another node", () => {
   it("are all declined if only some of them were already applied", async () => {
     await takeOwnership();
     await node.forward({ operations: appendOperations("x") });
-    node.respondTo(await takeAccept(), accepted());
+    node.respondTo(await takeAccept(), acceptedReply());
     await takeReplies();
     await node.forward({ operations: appendOperations("x", "y") });
     expect(await takeReplies()).toEqual([{ kind: "declined" }]);
@@ -166,7 +166,7 @@ describe("operations forwarded by another node", () => {
     const toB = await takeAccept();
     expect(compareBallots(proposalOf(toB).ballot, node.ballotOfB(500))).toBeGreaterThan(0);
     expect(proposalOf(toB).text).toBe("xx");
-    node.respondTo(toB, accepted());
+    node.respondTo(toB, acceptedReply());
     expect((await takeReplies()).map(({ kind }) => kind)).toEqual(["attempted", "chosen"]);
   });
 
@@ -226,10 +226,10 @@ describe("forwarded operations on a key that a local transaction has locked", ()
       const isPrepare = sent.request.body.kind === "prepare";
       node.respondTo(
         sent,
-        isPrepare ? { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot } : accepted(),
+        isPrepare ? { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot } : acceptedReply(),
       );
     }
-    node.respondTo(await takeAccept(), accepted());
+    node.respondTo(await takeAccept(), acceptedReply());
     await node.clock.settle();
   }
 
@@ -239,7 +239,7 @@ describe("forwarded operations on a key that a local transaction has locked", ()
     await node.forward();
     expect(await takeReplies()).toEqual([]);
     resolve();
-    node.respondTo(await takeAccept(), accepted());
+    node.respondTo(await takeAccept(), acceptedReply());
     const proposed = (await node.take("accept")).map((sent) => proposalOf(sent).text);
     expect(proposed).toContain("tx");
   });

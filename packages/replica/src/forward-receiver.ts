@@ -1,7 +1,7 @@
 import type { ConfigurationId } from "@quorate/membership";
 import type { ProposerId } from "@quorate/synod";
 import { type ReceivedBatch, type BatchOperation, batchMax } from "./operations/received-batch.ts";
-import { type Bounded, type Bounds, boundChange, valueLimitOf } from "./operations/bounded-change.ts";
+import { type Bounded, type Bounds, enforceLimits, valueLimitOf } from "./operations/bounded-change.ts";
 import type { Change } from "./api/change.ts";
 import type { Commands } from "./api/command.ts";
 import { stageOf } from "./encoding/durable-state.ts";
@@ -12,7 +12,7 @@ import type { Transactions } from "./transactions/transactions.ts";
 import type { Dependencies } from "./membership/dependencies.ts";
 
 export interface ForwardReceiverOptions extends Dependencies {
-  readonly proposer: Pick<Proposer, "join" | "mayJoin">;
+  readonly proposer: Pick<Proposer, "enqueueBatch" | "canAcceptBatch">;
   /** Decodes forwarded changes. Without it, every batch is declined. */
   readonly commands: Commands | undefined;
   readonly bounds: Bounds;
@@ -41,29 +41,37 @@ export class ForwardReceiver {
     const decision = transactions.decisionOn(body.key);
     // Reads never wait, because `ReplyBarrier` relies on a prompt reply to a forwarded read.
     if (decision === undefined || body.operations.every(({ command }) => command === undefined)) {
-      return this.#admit(header, origin, body, reply);
+      return this.#enqueueOrDecline(header, origin, body, reply);
     }
     // Wait for the transaction. Otherwise the batch would be declined, and its sender's own round would preempt the
     // transaction's rounds. The wait is equivalent to a network delay, and lets the batch share the round that unlocks
     // the key.
     let isWaiting = true;
-    const admit = (): void => {
+    const enqueueOrDecline = (): void => {
       if (!isWaiting) return;
       isWaiting = false;
       cancel();
-      this.#admit(header, origin, body, reply);
+      this.#enqueueOrDecline(header, origin, body, reply);
     };
-    const cancel = clock.after(Math.min(waitMsMax, Math.max(waitMsMin, transactionPhases * phaseMs())), admit);
-    void decision.then(admit);
+    const cancel = clock.after(
+      Math.min(waitMsMax, Math.max(waitMsMin, transactionPhases * phaseMs())),
+      enqueueOrDecline,
+    );
+    void decision.then(enqueueOrDecline);
   }
 
-  #admit(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
+  #enqueueOrDecline(
+    header: FrameHeader,
+    origin: ProposerId,
+    body: ForwardBody,
+    reply: (reply: ForwardReply) => void,
+  ): void {
     const { proposer } = this.#options;
-    const isAdmissible = this.#isAddressedToThisVoter(header) && this.#isValid(header, body);
+    const isAdmissible = this.#isAddressedToThisVoter(header) && this.#isValidBatch(header, body);
     // Check this before decoding the commands, which a declined batch does not need.
-    const mayJoin = isAdmissible && proposer.mayJoin(body.key, body.operations.length);
+    const mayJoin = isAdmissible && proposer.canAcceptBatch(body.key, body.operations.length);
     const batch = mayJoin ? this.#decodeBatch(header, origin, body, reply) : undefined;
-    if (batch === undefined || !proposer.join(body.key, batch)) reply({ kind: "declined" });
+    if (batch === undefined || !proposer.enqueueBatch(body.key, batch)) reply({ kind: "declined" });
   }
 
   /** Whether the frame addresses this store, in its cluster and current configuration (R2, R12), and it is a voter. */
@@ -76,8 +84,8 @@ export class ForwardReceiver {
     return stageOf(host.state).kind === "member" && currentConfiguration.role === "voter";
   }
 
-  #isValid({ epoch }: FrameHeader, { key, birth, operations }: ForwardBody): boolean {
-    if (operations.length === 0 || operations.length > batchMax || !areAscending(operations)) return false;
+  #isValidBatch({ epoch }: FrameHeader, { key, birth, operations }: ForwardBody): boolean {
+    if (operations.length === 0 || operations.length > batchMax || !hasAscendingNumbers(operations)) return false;
     try {
       checkKey(key, this.#options.limits.keyBytesMax);
     } catch {
@@ -106,7 +114,7 @@ export class ForwardReceiver {
     try {
       const change = this.#options.commands?.(command);
       const { bounds } = this.#options;
-      return change && boundChange(change, bounds, valueLimitOf(bounds, key));
+      return change && enforceLimits(change, bounds, valueLimitOf(bounds, key));
     } catch {
       return undefined;
     }
@@ -114,7 +122,7 @@ export class ForwardReceiver {
 }
 
 /** Whether the changes have strictly increasing, positive numbers. */
-function areAscending(operations: readonly ForwardedOperation[]): boolean {
+function hasAscendingNumbers(operations: readonly ForwardedOperation[]): boolean {
   let last = 0;
   return operations.every(({ number, command }) => {
     if (command === undefined) return true;

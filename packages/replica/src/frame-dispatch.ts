@@ -41,20 +41,20 @@ export function dispatchFrame(core: Core, frame: Frame, inbound: PeerConnection)
     }
     const { attempt, body } = message;
     const { process } = frame.from;
-    const responderFor = (connection: PeerConnection) => (response: ResponseBody) =>
+    const createResponder = (connection: PeerConnection) => (response: ResponseBody) =>
       outbox.post(connection, replyHeader, { kind: "answer", attempt, process, body: response });
     if (body.kind === "relay") {
-      core.channelReceiver.receive(frame, body, responderFor(inbound));
+      core.channelReceiver.receive(frame, body, createResponder(inbound));
       continue;
     }
     if (body.kind !== "forward") {
-      host.submit(header, body, frame.from.node, responderFor(inbound));
+      host.submit(header, body, frame.from.node, createResponder(inbound));
       continue;
     }
     const member = currentConfiguration.memberOf(frame.from.store);
     // Reply on the connection that accepts use, to preserve their order.
     const connection = member === undefined ? inbound : exchange.connectionTo(member);
-    core.forwardReceiver.receive(header, process, body, responderFor(connection));
+    core.forwardReceiver.receive(header, process, body, createResponder(connection));
   }
   for (const attempt of frame.unread ?? []) {
     const body = { kind: "refused", why: "unknown-message", detail: unknownMessage } as const;

@@ -8,18 +8,18 @@ import { encodeText } from "./encoding/text.ts";
 
 /** Throws INVALID_ARGUMENT if the query is invalid. */
 export function checkQuery({ prefix, after, entriesMax }: RegistersQuery, keyBytesMax: number): void {
-  const invalidArgument = (detail: string) => notAppliedError("INVALID_ARGUMENT", detail);
+  const invalidArgumentError = (detail: string) => notAppliedError("INVALID_ARGUMENT", detail);
   for (const text of [prefix, after ?? ""]) {
     if (!text.isWellFormed())
-      throw invalidArgument(
+      throw invalidArgumentError(
         `prefix and after must be well-formed Unicode, but ${JSON.stringify(text)} has an unpaired surrogate`,
       );
     const bytes = encodeText(text).length;
     if (bytes > keyBytesMax)
-      throw invalidArgument(`prefix and after must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
+      throw invalidArgumentError(`prefix and after must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
   }
   if (!Number.isSafeInteger(entriesMax) || entriesMax < 1)
-    throw invalidArgument(`page size must be a positive integer, got ${entriesMax}`);
+    throw invalidArgumentError(`page size must be a positive integer, got ${entriesMax}`);
 }
 
 /** Reads a page of the registers that match the query, in `compareKeys` order. Rejects on a storage error. */
@@ -42,12 +42,12 @@ export async function readPage(
 }
 
 /** Converts a store's page to the result of `Replica.inspect`. */
-export function describePage({ entries, last }: StorePage, collection: GarbageCollector): RegisterPage {
+export function toRegisterPage({ entries, last }: StorePage, collection: GarbageCollector): RegisterPage {
   const registers = entries.map(([key, { promised, accepted, value }]): StoredRegister => {
     const bytes = value?.length ?? 0;
     if (value === undefined) return { key, promised, accepted, bytes, content: { kind: "promise" } };
     const envelope = decodeEnvelope(value);
-    const content = contentOf(key, envelope, collection);
+    const content = summarizeContent(key, envelope, collection);
     return { key, promised, accepted, bytes, content, ...optionalFieldsOf(envelope) };
   });
   return { registers, last };
@@ -65,8 +65,8 @@ function optionalFieldsOf({ payload, tag, transactionState }: Envelope): Partial
   };
 }
 
-function contentOf(key: string, envelope: Envelope, collection: GarbageCollector): StoredContent {
-  if (envelope.payload === undefined) return { kind: "deleted", collection: collection.stateOf(key) };
+function summarizeContent(key: string, envelope: Envelope, collection: GarbageCollector): StoredContent {
+  if (envelope.payload === undefined) return { kind: "deleted", collection: collection.collectionStateOf(key) };
   return { kind: "value", revision: revisionOf(envelope), version: envelope.version };
 }
 

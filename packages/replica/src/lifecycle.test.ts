@@ -1,8 +1,12 @@
 import type { ProposerId } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { changeTo } from "./test-support/acceptor.test-support.ts";
+import { buildChangeEntries } from "./test-support/acceptor.test-support.ts";
 import type { Change } from "./api/change.ts";
-import { type ScriptedMember, startScripted, startScriptedMember } from "./test-support/scripted.test-support.ts";
+import {
+  type ScriptedMember,
+  startScriptedReplica,
+  startScriptedMember,
+} from "./test-support/scripted.test-support.ts";
 
 let node: ScriptedMember;
 beforeEach(async () => {
@@ -16,8 +20,8 @@ const fatalEvents = () => node.events.filter(({ kind }) => kind === "fatal");
 const read = { kind: "read", key: "k" } as const;
 
 /** Makes this node adopt a configuration that removes it. */
-async function retire(): Promise<void> {
-  const { joint, last } = changeTo(node.last, [node.b, node.c]);
+async function adoptOwnRemoval(): Promise<void> {
+  const { joint, last } = buildChangeEntries(node.last, [node.b, node.c]);
   node.request(node.b, last, { kind: "adopt", links: [joint, last] });
   await node.clock.settle();
   expect(node.replica.status().stage).toEqual({ kind: "retired", removed: true });
@@ -55,18 +59,18 @@ describe("R19: detecting a disk rollback from the write sequence numbers that pe
   });
 
   it("sends each peer the highest batches seen from its most advanced processes", async () => {
-    const reportBatch = async (process: string, durable: number) => {
+    const reportDurableBatch = async (process: string, durable: number) => {
       const from = { node: node.b.node, store: node.b.store, process: process as ProposerId };
       node.request(node.b, node.last, read, { from, durable });
       await node.clock.settle();
     };
-    await reportBatch("first", 40);
-    await reportBatch("first", 41);
-    await reportBatch("second", 39);
-    await reportBatch("third", 45);
-    await reportBatch("first", 40);
+    await reportDurableBatch("first", 40);
+    await reportDurableBatch("first", 41);
+    await reportDurableBatch("second", 39);
+    await reportDurableBatch("third", 45);
+    await reportDurableBatch("first", 40);
     for (let farDeadline = 1; farDeadline <= 7; farDeadline++)
-      await reportBatch(`later ${farDeadline}`, 45 + farDeadline);
+      await reportDurableBatch(`later ${farDeadline}`, 45 + farDeadline);
     const result = node.replica.read("k", farDeadline()).catch((error: unknown) => error);
     const sent = await node.take("read");
     const seen = [
@@ -102,7 +106,7 @@ describe("R18: a storage error", () => {
 
 describe("admission of client operations", () => {
   it("rejects with NOT_READY if the store belongs to no cluster", async () => {
-    const { replica } = await startScripted();
+    const { replica } = await startScriptedReplica();
     for (const attempt of [replica.change("k", write, 1), replica.read("k", 1), reconfigure(replica)]) {
       await expect(attempt).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
     }
@@ -110,7 +114,7 @@ describe("admission of client operations", () => {
   });
 
   it("rejects with NOT_READY until the cluster's first configuration is durable", async () => {
-    const blank = await startScripted();
+    const blank = await startScriptedReplica();
     const release = blank.store.block("write");
     const forming = blank.replica.form();
     await blank.clock.settle();
@@ -125,7 +129,7 @@ describe("admission of client operations", () => {
   });
 
   it("rejects with NOT_A_MEMBER on a removed member, and lists the current members", async () => {
-    await retire();
+    await adoptOwnRemoval();
     const members = [node.b.address, node.c.address].join(",");
     for (const attempt of [node.replica.change("k", write, farDeadline()), node.replica.read("k", farDeadline())]) {
       await expect(attempt).rejects.toMatchObject({ reason: "NOT_A_MEMBER", metadata: { members } });
@@ -191,7 +195,7 @@ describe("key validation", () => {
 
 describe("Replica.close", () => {
   it("rejects a pending bootstrap as unknown and a pending read as not applied", async () => {
-    const blank = await startScripted();
+    const blank = await startScriptedReplica();
     blank.store.block("write");
     const forming = blank.replica.form().catch((error: unknown) => error);
     await blank.clock.settle();
@@ -228,7 +232,7 @@ describe("R12: Replica.reformat", () => {
   });
 
   it("turns a retired store into a blank one with a new id", async () => {
-    await retire();
+    await adoptOwnRemoval();
     const before = node.replica.status();
     await node.replica.reformat();
     const after = node.replica.status();
@@ -243,7 +247,7 @@ describe("R12: Replica.reformat", () => {
   });
 
   it("rejects the second of two concurrent calls", async () => {
-    await retire();
+    await adoptOwnRemoval();
     const [first, second] = [node.replica.reformat(), node.replica.reformat()];
     await expect(second).rejects.toMatchObject({ reason: "STORE_MISMATCH" });
     await first;
@@ -253,7 +257,7 @@ describe("R12: Replica.reformat", () => {
   });
 
   it("stops the node if erasing the disk fails", async () => {
-    await retire();
+    await adoptOwnRemoval();
     node.store.fail("erase");
     await expect(node.replica.reformat()).rejects.toThrow("the disk fails at erase");
     expect(fatalEvents()).toHaveLength(1);
@@ -261,7 +265,7 @@ describe("R12: Replica.reformat", () => {
   });
 
   it("does not restart the replica if it is closed during the erase", async () => {
-    await retire();
+    await adoptOwnRemoval();
     const release = node.store.block("erase");
     const reformatting = node.replica.reformat().catch((error: unknown) => error);
     const closing = node.replica.close();

@@ -6,7 +6,7 @@ import { type MemoryDisk, createMemoryDisk } from "./memory/index.ts";
 import {
   type Scripted,
   type ScriptedMember,
-  startScripted,
+  startScriptedReplica,
   startScriptedMember,
 } from "./test-support/scripted.test-support.ts";
 
@@ -21,7 +21,7 @@ beforeEach(async () => {
   const disk = createMemoryDisk();
   first = await startScriptedMember({}, disk);
   await first.replica.close();
-  node = await startScripted({}, disk);
+  node = await startScriptedReplica({}, disk);
   await completeRestartCheck();
   rolledBack = disk.clone();
   await writeBatches(5);
@@ -35,7 +35,7 @@ const fatalEvents = () => node.events.filter(({ kind }) => kind === "fatal");
 
 async function reopenRolledBack(): Promise<void> {
   await node.replica.close();
-  node = await startScripted({}, rolledBack);
+  node = await startScriptedReplica({}, rolledBack);
 }
 
 /** Responds from both peers to the restart check of a member that was just opened. */
@@ -122,16 +122,16 @@ describe("R19: a store that lost durable writes which only an unreachable member
 });
 
 describe("R19: the record of process starts", () => {
-  const startRecords = () => node.store.batches.flatMap(({ meta }) => meta.filter(([name]) => name === "opening"));
+  const listStartRecords = () => node.store.batches.flatMap(({ meta }) => meta.filter(([name]) => name === "opening"));
 
   it("is durable before any frame is sent, and deleted once all other members have responded", async () => {
     await reopenRolledBack();
     await node.take("read");
-    expect(startRecords()).toMatchObject([["opening", expect.any(Uint8Array)]]);
+    expect(listStartRecords()).toMatchObject([["opening", expect.any(Uint8Array)]]);
     await reopenRolledBack();
     await completeRestartCheck();
     await writeBatches(2);
-    expect(startRecords().slice(1)).toEqual([["opening", undefined]]);
+    expect(listStartRecords().slice(1)).toEqual([["opening", undefined]]);
   });
 
   it("is kept if one member does not respond to the data-loss check after a restart", async () => {
@@ -140,6 +140,6 @@ describe("R19: the record of process starts", () => {
     node.respond(toB, observed);
     await timeOutRestartCheck();
     await writeBatches(2);
-    expect(startRecords()).toHaveLength(1);
+    expect(listStartRecords()).toHaveLength(1);
   });
 });

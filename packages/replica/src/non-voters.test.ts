@@ -16,7 +16,7 @@ async function suspendB({ a, b, w, isolate, untilLayout }: WitnessCluster): Prom
 const everything = { from: "", end: undefined, entriesMax: 100, bytesMax: 1_000_000 };
 
 /** Starts every kind of range operation, and resolves with the errors. */
-function errorsOf({ now }: WitnessCluster, { replica }: TestNode): Promise<readonly unknown[]> {
+function collectErrors({ now }: WitnessCluster, { replica }: TestNode): Promise<readonly unknown[]> {
   const deadline = now() + 30_000;
   const operations = [
     () => replica.list(everything, deadline),
@@ -28,8 +28,12 @@ function errorsOf({ now }: WitnessCluster, { replica }: TestNode): Promise<reado
       while ((await watch.next()) !== undefined);
     },
   ];
-  const errorOf = ({ reason, outcome, metadata }: OperationError) => ({ reason, outcome, role: metadata["role"] });
-  return Promise.all(operations.map((start) => start().then(() => "succeeded", errorOf)));
+  const summarizeError = ({ reason, outcome, metadata }: OperationError) => ({
+    reason,
+    outcome,
+    role: metadata["role"],
+  });
+  return Promise.all(operations.map((start) => start().then(() => "succeeded", summarizeError)));
 }
 
 function expectedErrors(role: string): readonly unknown[] {
@@ -40,7 +44,7 @@ describe("lists, snapshots, backups and watches in a cluster with a witness", ()
   it("are rejected by a witness", async () => {
     const cluster = await startPair();
     const { w } = cluster;
-    expect(await errorsOf(cluster, w)).toEqual(expectedErrors("witness"));
+    expect(await collectErrors(cluster, w)).toEqual(expectedErrors("witness"));
   });
 
   it("fail on a voter once it learns that it is suspended", async () => {
@@ -50,13 +54,13 @@ describe("lists, snapshots, backups and watches in a cluster with a witness", ()
     await suspendB(cluster);
     await cluster.put(a, "k", "new");
     expect(b.replica.status().role).toBe("voter");
-    const running = errorsOf(cluster, b);
+    const running = collectErrors(cluster, b);
     await cluster.pause(1_000);
     // The witness notifies b of the failover, but b cannot rejoin because it cannot reach a.
     cluster.network.heal();
     cluster.network.cut(a.address, b.address);
     expect(await running).toEqual(expectedErrors("suspended"));
-    expect(await errorsOf(cluster, b)).toEqual(expectedErrors("suspended"));
+    expect(await collectErrors(cluster, b)).toEqual(expectedErrors("suspended"));
   });
 
   it("continue on the surviving voter after a failover", async () => {

@@ -9,7 +9,7 @@ import {
   membersOf,
   storesIn,
 } from "@quorate/membership";
-import { type Bounded, boundChange, unwrapResult, valueLimitOf } from "./operations/bounded-change.ts";
+import { type Bounded, enforceLimits, unwrapResult, valueLimitOf } from "./operations/bounded-change.ts";
 import { LockedBy } from "./operations/operation.ts";
 import {
   dryRunTimeoutError,
@@ -26,12 +26,12 @@ import type { PeerChannel } from "./api/peer-channel.ts";
 import type { BackupSnapshot } from "./api/backup-snapshot.ts";
 import { reportSlowOperation } from "./api/delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
-import { type Core, type OpenedStore, createCore, currentProgress, readStore } from "./core.ts";
+import { type Core, type OpenedStore, createCore, currentProgress, loadStoreState } from "./core.ts";
 import { stageOf } from "./encoding/durable-state.ts";
 import { type OperationError, notAppliedError } from "./api/error.ts";
 import { Bootstrap } from "./bootstrap.ts";
-import { checkQuery, describePage, readPage } from "./inspection.ts";
-import { forwardingCodecOf } from "./operations/key-queue.ts";
+import { checkQuery, toRegisterPage, readPage } from "./inspection.ts";
+import { createForwardingCodec } from "./operations/key-queue.ts";
 import { checkKey, compareKeys } from "./encoding/keys.ts";
 import type { OnKey } from "./transactions/lock-resolver.ts";
 import { transformToChange, unwrapTransformed } from "./transactions/single-key.ts";
@@ -46,7 +46,7 @@ import type {
 } from "./api/replica.ts";
 import type { Contents, Transform } from "./api/transaction.ts";
 import type { Watch, WatchQuery } from "./api/watching.ts";
-import { checkServing, notReady } from "./serving.ts";
+import { checkServing, notReadyError } from "./serving.ts";
 import { PendingDecision } from "./api/pending-decision.ts";
 import { dispatchFrame } from "./frame-dispatch.ts";
 
@@ -62,7 +62,7 @@ export async function openReplica(options: ReplicaOptions): Promise<Replica> {
   const head = await store.open();
   try {
     await options.beforeVoting?.();
-    return new OpenReplica(options, await readStore(options, head));
+    return new OpenReplica(options, await loadStoreState(options, head));
   } catch (error) {
     // Close the store, because a retry opens another one on the same disk.
     await store.close().catch(() => undefined);
@@ -96,7 +96,7 @@ class OpenReplica implements Replica {
   }
 
   #createCore(opened: OpenedStore): Core {
-    const core = createCore(this.#options, opened, (error) => this.#fail(error));
+    const core = createCore(this.#options, opened, (error) => this.#stopOnFatalError(error));
     let { role } = core.currentConfiguration;
     core.currentConfiguration.onAdopted(() => {
       if (core.currentConfiguration.role === role) return;
@@ -154,10 +154,10 @@ class OpenReplica implements Replica {
     const page = await readPage(this.#options.store, bounded, pageBytesMax).catch((error: unknown) => {
       this.#checkRunning();
       // A corrupt record is never skipped, regardless of which operation found it (R19).
-      this.#fail(toError(error));
+      this.#stopOnFatalError(toError(error));
       throw error;
     });
-    return describePage(page, this.#core.collection);
+    return toRegisterPage(page, this.#core.collection);
   }
 
   async change<Output>(
@@ -172,10 +172,10 @@ class OpenReplica implements Replica {
     const payloadBytesMax = valueLimitOf(bounds, key);
     const startedAt = this.#options.clock.now();
     try {
-      const bounded = boundChange(runReconfigure, bounds, payloadBytesMax);
+      const bounded = enforceLimits(runReconfigure, bounds, payloadBytesMax);
       const noOp = bounds.hasSpace() ? undefined : await this.#tryAsRead(key, bounded, deadline);
       if (noOp !== undefined) return unwrapResult(noOp, payloadBytesMax);
-      const codec = command && forwardingCodecOf(command);
+      const codec = command && createForwardingCodec(command);
       for (;;) {
         const applied = await proposer.change(key, bounded, deadline, codec);
         const { output } = applied;
@@ -221,7 +221,7 @@ class OpenReplica implements Replica {
 
   async readTogether(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
     this.#checkServing(keys);
-    return await this.#core.snapshots.keys(keys, bytesMax, deadline);
+    return await this.#core.snapshots.readKeys(keys, bytesMax, deadline);
   }
 
   async readWithoutLocks(
@@ -276,7 +276,7 @@ class OpenReplica implements Replica {
   async cut(deadline: number, isWanted = (): boolean => true): Promise<BackupSnapshot> {
     this.#checkServing();
     this.#checkDeadline(deadline, "the backup snapshot");
-    return await this.#core.snapshotCoordinator.take(deadline, () => !this.#stopped && isWanted());
+    return await this.#core.snapshotCoordinator.takeSnapshot(deadline, () => !this.#stopped && isWanted());
   }
 
   time(): number | undefined {
@@ -357,12 +357,12 @@ class OpenReplica implements Replica {
     try {
       await store.erase();
       const head = { sequence: 0, registers: 0, counter: 0, meta: new Map<string, Uint8Array>() };
-      const opened = await readStore(this.#options, head);
+      const opened = await loadStoreState(this.#options, head);
       this.#checkRunning();
       this.#core = this.#createCore(opened);
     } catch (error) {
       // A partly erased store must not serve anything (R18).
-      this.#fail(toError(error));
+      this.#stopOnFatalError(toError(error));
       throw error;
     } finally {
       this.#reformatting = false;
@@ -402,7 +402,7 @@ class OpenReplica implements Replica {
     this.#checkRunning();
     const { adopted } = currentConfiguration;
     const progress = currentProgress(this.#core);
-    if (adopted === undefined) throw notReady("this node has not joined a cluster yet");
+    if (adopted === undefined) throw notReadyError("this node has not joined a cluster yet");
     if (progress !== undefined || adopted.configuration.kind === "joint") {
       const { configuration } = adopted;
       const members = configuration.kind === "joint" ? configuration.new : configuration.members;
@@ -446,7 +446,7 @@ class OpenReplica implements Replica {
   }
 
   #checkRunning(): void {
-    if (this.#stopped) throw notReady("this node is stopping");
+    if (this.#stopped) throw notReadyError("this node is stopping");
   }
 
   /** Throws unless this node serves clients, and `keys` are valid. */
@@ -457,7 +457,7 @@ class OpenReplica implements Replica {
     if (keys !== undefined) for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
   }
 
-  #fail(error: Error): void {
+  #stopOnFatalError(error: Error): void {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#core.stop();

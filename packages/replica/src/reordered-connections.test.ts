@@ -28,14 +28,14 @@ async function startCluster(clock: ManualClock, random: Random): Promise<TestClu
 /** Runs clients that change the same few keys through every node in turn, and resolves with the failures. */
 async function runLoad({ nodes }: TestCluster, clock: ManualClock, random: Random): Promise<readonly string[]> {
   const failures: string[] = [];
-  const client = async (index: number): Promise<void> => {
+  const runClient = async (index: number): Promise<void> => {
     for (let turn = 0; turn < turns; turn++) {
       const node = nodes[(index + turn) % nodes.length]?.replica;
       const change = node?.change(`k${random.uint32() % keys}`, increment, clock.now() + 5_000, incrementCommand);
       await change?.catch((error: unknown) => failures.push(String(error)));
     }
   };
-  await Promise.all(Array.from({ length: clients }, (_, index) => client(index)));
+  await Promise.all(Array.from({ length: clients }, (_, index) => runClient(index)));
   return failures;
 }
 

@@ -5,7 +5,7 @@ import {
   put,
   reconfigure,
   seededRandom,
-  soon,
+  deadlineIn,
   startTestCluster,
   until,
 } from "./test-support/cluster.test-support.ts";
@@ -39,10 +39,10 @@ describe("a replicated register", () => {
     const perNode = 50;
     await Promise.all(
       cluster.nodes.flatMap((node) =>
-        Array.from({ length: perNode }, () => node.replica.change("counter", increment, soon(20_000))),
+        Array.from({ length: perNode }, () => node.replica.change("counter", increment, deadlineIn(20_000))),
       ),
     );
-    const { output } = await cluster.node("a").replica.change("counter", increment, soon());
+    const { output } = await cluster.node("a").replica.change("counter", increment, deadlineIn());
     expect(output).toBe(3 * perNode + 1);
   });
 
@@ -50,16 +50,16 @@ describe("a replicated register", () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const { replica } = cluster.node("a");
     const payload = Uint8Array.of(1, 2, 3);
-    await replica.change("k", () => ({ kind: "write", payload, output: undefined }), soon());
+    await replica.change("k", () => ({ kind: "write", payload, output: undefined }), deadlineIn());
     payload.fill(9);
     // The first change gets the content that the last round left in memory, the second the stored one.
     const seen = await replica.change(
       "k",
       (current) => ({ kind: "keep", output: [...(current?.payload ?? [])] }),
-      soon(),
+      deadlineIn(),
     );
     expect(seen.output).toEqual([1, 2, 3]);
-    expect((await replica.read("k", soon()))?.payload).toEqual(Uint8Array.of(1, 2, 3));
+    expect((await replica.read("k", deadlineIn()))?.payload).toEqual(Uint8Array.of(1, 2, 3));
   });
 
   it("batches 500 queued changes into fewer than ten rounds", async () => {
@@ -70,7 +70,7 @@ describe("a replicated register", () => {
       return "deliver";
     });
     const node = cluster.node("a");
-    const changes = Array.from({ length: 500 }, () => node.replica.change("counter", increment, soon(20_000)));
+    const changes = Array.from({ length: 500 }, () => node.replica.change("counter", increment, deadlineIn(20_000)));
     expect((await Promise.all(changes)).at(-1)?.output).toBe(500);
     expect(ballots.size).toBeLessThan(10);
   });
@@ -91,13 +91,13 @@ describe("a replicated register", () => {
     cluster.node("b").crash();
     const failed = await cluster
       .node("a")
-      .replica.change("k", () => ({ kind: "delete", output: undefined }), soon(500))
+      .replica.change("k", () => ({ kind: "delete", output: undefined }), deadlineIn(500))
       .catch((error: unknown) => error);
     expect(failed).toBeInstanceOf(OperationError);
     expect(failed).toMatchObject({ outcome: "unknown", reason: "OUTCOME_UNKNOWN" });
     const unsent = await cluster
       .node("a")
-      .replica.change("other", increment, soon(500))
+      .replica.change("other", increment, deadlineIn(500))
       .catch((error: unknown) => error);
     expect(unsent).toMatchObject({ outcome: "not-applied", reason: "NO_QUORUM" });
   });
@@ -122,7 +122,9 @@ describe("membership changes", () => {
         const serving = cluster.nodes.filter(({ replica }) => replica.status().stage.kind === "member");
         const node = serving[random.uint32() % serving.length];
         if (node === undefined) continue;
-        const result = await node.replica.change("counter", increment, soon(10_000)).catch((error: unknown) => error);
+        const result = await node.replica
+          .change("counter", increment, deadlineIn(10_000))
+          .catch((error: unknown) => error);
         if (result instanceof OperationError) expect(result.outcome).toBe("not-applied");
         else acknowledged++;
       }
@@ -138,7 +140,7 @@ describe("membership changes", () => {
     await Promise.all(writers);
     for (const node of [a, b, c]) node.crash();
     for (let index = 0; index < 250; index++) expect(await get(f, `k${index}`)).toBe(`v${index}`);
-    const { output } = await d.replica.change("counter", increment, soon());
+    const { output } = await d.replica.change("counter", increment, deadlineIn());
     expect(output).toBe(acknowledged + 1);
     expect(acknowledged).toBeGreaterThan(100);
   });

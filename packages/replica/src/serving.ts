@@ -5,7 +5,7 @@ import { type OperationError, notAppliedError } from "./api/error.ts";
 import type { CurrentConfiguration } from "./membership/current-configuration.ts";
 
 /** Returns the error of a node that is not serving yet, or has stopped. The operation was not applied. */
-export function notReady(detail: string): OperationError {
+export function notReadyError(detail: string): OperationError {
   return notAppliedError("NOT_READY", detail);
 }
 
@@ -20,8 +20,9 @@ export function checkServing({ host, currentConfiguration }: ServingState): void
   const stage = stageOf(host.state);
   const { configuration } = currentConfiguration;
   // No configuration is active until the cluster's bootstrap is durable.
-  if (stage.kind === "blank" || configuration === undefined) throw notReady("this node has not joined a cluster yet");
-  if (stage.kind === "forming") throw notReady("the cluster bootstrap has not finished yet");
+  if (stage.kind === "blank" || configuration === undefined)
+    throw notReadyError("this node has not joined a cluster yet");
+  if (stage.kind === "forming") throw notReadyError("the cluster bootstrap has not finished yet");
   const { role } = currentConfiguration;
   if (stage.kind !== "retired" && role === "voter") return;
   const members = votersOf(configuration).map(({ address }) => address);

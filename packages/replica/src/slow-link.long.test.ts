@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from "vitest";
-import { type TestNode, targets } from "./test-support/cluster.test-support.ts";
-import { slowLinkTo } from "./test-support/slow-link.test-support.ts";
+import { type TestNode, toTargets } from "./test-support/cluster.test-support.ts";
+import { createSlowLink } from "./test-support/slow-link.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
@@ -27,7 +27,7 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 it.each([3, 1])("a new member behind a %d MB/s link catches up, and most values are sent only once", async (rate) => {
-  const link = slowLinkTo("memory://b", rate * 1_000_000);
+  const link = createSlowLink("memory://b", rate * 1_000_000);
   cluster = await startVirtualCluster(["a"], seed, { limits, transport: link.transport });
   const [a] = cluster.nodes as [TestNode];
   const payload = new Uint8Array(mebibyte / 4);
@@ -35,7 +35,7 @@ it.each([3, 1])("a new member behind a %d MB/s link catches up, and most values 
   for (const key of keys) await cluster.change(a, key, () => ({ kind: "write", payload, output: undefined }));
   const b = await cluster.add("b");
   // A majority of two members needs both, so the change cannot complete without the new member.
-  const request = { target: targets([a, b]), replace: [], expectedEpoch: undefined, dryRun: false };
+  const request = { target: toTargets([a, b]), replace: [], expectedEpoch: undefined, dryRun: false };
   const bytes = keys.length * payload.length;
   const timeoutMs = (4_000 * bytes) / (rate * 1_000_000);
   const { configuration } = await a.replica.reconfigure(request, () => {}, cluster.now() + timeoutMs);

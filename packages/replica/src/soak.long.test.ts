@@ -52,7 +52,7 @@ class Run {
     return `${outcomes}, ${this.#changes} changes of membership, ${this.#collected} tombstones collected`;
   }
 
-  async play(): Promise<void> {
+  async runInVirtualTime(): Promise<void> {
     let isOver = false;
     const played = this.#runScenario().finally(() => (isOver = true));
     while (!isOver && this.clock.now() < virtualMsMax) await this.clock.advance(5);
@@ -105,7 +105,7 @@ class Run {
   }
 
   async #append(node: TestNode, key: string, expected: Parameters<typeof appendTag>[1] = "anything"): Promise<void> {
-    const [tag, since] = [`t${++this.#tags}`, this.ledger.newest(key)];
+    const [tag, since] = [`t${++this.#tags}`, this.ledger.newestRevision(key)];
     const result = await node.replica.change(key, appendTag(tag, expected), this.#deadline()).catch(outcomeOf);
     if (typeof result === "string") return this.ledger.recordAppend(key, tag, result);
     if (result.output.kind === "mismatch") return this.ledger.recordAppend(key, tag, "not-applied");
@@ -121,12 +121,12 @@ class Run {
   async #delete(node: TestNode, key: string): Promise<void> {
     this.ledger.beginDelete(key);
     const result = await node.replica.change(key, deleteKey, this.#deadline()).catch(outcomeOf);
-    if (typeof result !== "string") this.ledger.deleted(key, result.output);
-    else if (result === "unknown") this.ledger.deleted(key, "unknown");
+    if (typeof result !== "string") this.ledger.recordDelete(key, result.output);
+    else if (result === "unknown") this.ledger.recordDelete(key, "unknown");
   }
 
   async #read(node: TestNode, key: string) {
-    const since = this.ledger.newest(key);
+    const since = this.ledger.newestRevision(key);
     const current = await node.replica.read(key, this.#deadline()).catch(outcomeOf);
     if (typeof current !== "string") this.ledger.recordRead(key, current, since);
     return current;
@@ -205,7 +205,7 @@ class Run {
       if (new Set(contents.map((content) => content?.revision)).size > 1) {
         this.ledger.problems.push(`${key}: the members disagree at the end`);
       }
-      this.ledger.recordRead(key, contents[0], this.ledger.newest(key));
+      this.ledger.recordRead(key, contents[0], this.ledger.newestRevision(key));
       this.ledger.recordFinal(key, contents[0]);
       if (contents[0] !== undefined) present++;
     }
@@ -216,10 +216,10 @@ class Run {
   /** Checks that deleted keys and unused promises are garbage-collected (R14). */
   async #checkCollected(membersSeenBy: readonly TestNode[], present: number): Promise<void> {
     const endMs = this.clock.now() + 30_000;
-    const registers = () => membersSeenBy.map(({ replica }) => replica.status().registers);
+    const registerCounts = () => membersSeenBy.map(({ replica }) => replica.status().registers);
     // The configuration has a register too.
-    while (registers().some((count) => count !== present + 1)) {
-      const problem = `the stores hold ${registers().join(", ")} registers; ${present} keys are there`;
+    while (registerCounts().some((count) => count !== present + 1)) {
+      const problem = `the stores hold ${registerCounts().join(", ")} registers; ${present} keys are there`;
       if (this.clock.now() > endMs) return void this.ledger.problems.push(problem);
       await this.#sleep(50);
     }
@@ -288,7 +288,7 @@ describe("a cluster under network faults, crashes and membership changes", () =>
       let seed = firstSeed;
       do {
         run = new Run(seed);
-        await run.play().catch((error: unknown) => {
+        await run.runInVirtualTime().catch((error: unknown) => {
           throw new Error(`SEED=${seed}: the run failed`, { cause: error });
         });
         expect(run.ledger.problems, `SEED=${seed}`).toEqual([]);

@@ -70,14 +70,14 @@ export class Administrator {
       const coordinator = this.#pickRunningVoter();
       const configuration = coordinator?.replica?.status().configuration;
       if (coordinator === undefined || configuration?.kind !== "stable") continue;
-      if (plan.upgrades > 0 && upgrades.chance(plan.upgrades)) await this.#upgrade(coordinator, configuration);
-      const target = await this.#pickTarget(configuration, roles);
+      if (plan.upgrades > 0 && upgrades.chance(plan.upgrades)) await this.#raiseFormatLevel(coordinator, configuration);
+      const target = await this.#pickNewMembers(configuration, roles);
       if (target !== undefined && coordinator.isUp) await this.#requestChange(coordinator, target, configuration.epoch);
     }
   }
 
   /** Raises the format level. If it is already raised, the request only consults a majority. */
-  async #upgrade(coordinator: SimNode, configuration: Configuration): Promise<void> {
+  async #raiseFormatLevel(coordinator: SimNode, configuration: Configuration): Promise<void> {
     const { cluster, trace, watch, name } = this.#options;
     const target = membersOf(configuration);
     trace.note("ask-change", name, target.length, () => `${coordinator.name}: to the newest format level`);
@@ -136,7 +136,7 @@ export class Administrator {
   }
 
   /** Picks a target member set that excludes every member whose disk was lost. */
-  async #pickTarget(configuration: Stable, roles: Stream): Promise<MembershipTarget | undefined> {
+  async #pickNewMembers(configuration: Stable, roles: Stream): Promise<MembershipTarget | undefined> {
     const { cluster, stream, plan } = this.#options;
     const present = membersOf(configuration).map((member) => ({ ...member, node: cluster.node(member.node) }));
     const witness = present.find(({ role }) => role === "witness")?.node;
@@ -148,19 +148,19 @@ export class Administrator {
       return { target: [...healthy, ...repaired], replace: repaired, witness };
     const shuffledVoters = stream.shuffled(healthy.filter((node) => node !== witness));
     const healthyWitness = healthy.find((node) => node === witness);
-    if (roles.chance(plan.witnessChanges)) return this.#pickTargetWithWitness(shuffledVoters, healthyWitness, roles);
+    if (roles.chance(plan.witnessChanges)) return this.#pickWitnessMembers(shuffledVoters, healthyWitness, roles);
     const vacancies = present.length - shuffledVoters.length;
     if (lost.length > 0 || (vacancies > 0 && roles.chance(0.7))) {
-      return { target: [...shuffledVoters, ...(await this.#nodesToAdd(vacancies))], replace: [] };
+      return { target: [...shuffledVoters, ...(await this.#prepareJoiningNodes(vacancies))], replace: [] };
     }
     const size = shuffledVoters.length;
     const kind = stream.pick(changeKinds.filter(({ applies }) => applies(size)));
-    const target = await this.#targetForKind(kind, shuffledVoters);
+    const target = await this.#membersAfterChange(kind, shuffledVoters);
     return target.length === 0 ? undefined : { target, replace: [] };
   }
 
   /** Picks a target with a witness. `voters` may include a suspended voter, which the change then restores. */
-  async #pickTargetWithWitness(
+  async #pickWitnessMembers(
     voters: readonly SimNode[],
     present: SimNode | undefined,
     roles: Stream,
@@ -169,19 +169,19 @@ export class Administrator {
     const staying = voters.slice(0, kept);
     const keptWitness = roles.chance(0.6) ? present : undefined;
     const count = kept - staying.length + added + (keptWitness === undefined ? 1 : 0);
-    const newcomers = await this.#nodesToAdd(count);
+    const newcomers = await this.#prepareJoiningNodes(count);
     if (newcomers.length < count) return undefined;
     const target = [...staying, ...newcomers, ...(keptWitness === undefined ? [] : [keptWitness])];
     return { target, replace: [], witness: target.at(-1) };
   }
 
-  async #targetForKind({ keep, added }: ChangeKind, members: readonly SimNode[]): Promise<readonly SimNode[]> {
-    if (added === "as many") return this.#nodesToAdd(members.length);
-    return added === 0 ? keep(members) : [...keep(members), ...(await this.#nodesToAdd(added))];
+  async #membersAfterChange({ keep, added }: ChangeKind, members: readonly SimNode[]): Promise<readonly SimNode[]> {
+    if (added === "as many") return this.#prepareJoiningNodes(members.length);
+    return added === 0 ? keep(members) : [...keep(members), ...(await this.#prepareJoiningNodes(added))];
   }
 
   /** Nodes that may join: new ones, or removed ones with a reformatted store. */
-  async #nodesToAdd(count: number): Promise<readonly SimNode[]> {
+  async #prepareJoiningNodes(count: number): Promise<readonly SimNode[]> {
     const { cluster, stream, watch, time } = this.#options;
     const stageOf = (node: SimNode) => node.replica?.status().stage.kind;
     // An operator would not add a node whose disk is known to be faulty.

@@ -200,7 +200,7 @@ async function runBankOperation(
   }
   const wrote = input.kind === "sum" ? [] : indexes;
   const tags = new Map(keys.map((key) => [key, name]));
-  const resolve = (contents: Contents): Resolution<Contents> => {
+  const computeUpdates = (contents: Contents): Resolution<Contents> => {
     const next = balancesAfter(
       accounts.map((key) => amountOf(contents.get(key))),
       input,
@@ -211,7 +211,8 @@ async function runBankOperation(
     });
     return { writes: new Map(writes), tags, output: contents };
   };
-  const transform = delay === undefined ? resolve : (contents: Contents) => delay().then(() => resolve(contents));
+  const transform =
+    delay === undefined ? computeUpdates : (contents: Contents) => delay().then(() => computeUpdates(contents));
   // Delayed sums take locks, so that group commits also include read-only transactions.
   const isLockFree = input.kind === "sum" && delay === undefined;
   const contents =

@@ -113,7 +113,7 @@ export class Cluster {
     node.process = undefined;
     node.openedAt = node.disk.image.sequence;
     trace.note("start", node.name, node.starts, () => owner.name);
-    const replica = this.#open(node, owner);
+    const replica = this.#openReplicaOn(node, owner);
     replica.then(
       (opened) => {
         time.stir();
@@ -203,7 +203,7 @@ export class Cluster {
     });
   }
 
-  async #open(node: SimNode, owner: Owner): Promise<Replica> {
+  async #openReplicaOn(node: SimNode, owner: Owner): Promise<Replica> {
     const { plan, time, stream, watch, guestOf } = this.#options;
     const store = new DiskStore({
       disk: node.disk,
@@ -303,7 +303,7 @@ export function createRun(plan: CompletePlan, stream: Stream, settings: RunSetti
 }
 
 /** Returns the options of an actor. Its name selects its random stream, so renaming it changes every trace. */
-export function actorOf(run: ActorOptions, name: string): ActorOptions & { readonly name: string } {
+export function actorOptionsFor(run: ActorOptions, name: string): ActorOptions & { readonly name: string } {
   const { plan, time, trace, watch, cluster } = run;
   return { plan, time, trace, watch, cluster, name, stream: run.stream.fork(name) };
 }

@@ -63,14 +63,14 @@ export class FailoverDrill {
     const { stream, watch } = this.#options;
     await this.#injectAndExpectRecovery(stream.pick(failures), stream.pick(members), members);
     const suspended = members.find((node) => this.#isSuspended(node));
-    this.#heal(members);
+    this.#healFailure(members);
     if (suspended !== undefined && stream.chance(0.5)) {
       // While a suspended voter rejoins, writes need its vote. If it fails again, the change that restores it must be
       // aborted (W9).
       await this.#waitUntil(() => members.some((node) => node.replica?.status().configuration?.kind === "joint"));
       await this.#injectAndExpectRecovery(stream.pick(["crash", "isolation"] as const), suspended, members);
       watch.reach("a voter failed again during its return");
-      this.#heal(members);
+      this.#healFailure(members);
     }
     await waitForStableCluster(this.#options);
   }
@@ -82,7 +82,7 @@ export class FailoverDrill {
     if (survivor === undefined || peer === undefined) return;
     await this.#injectAndExpectRecovery("crash", peer, members);
     survivor.disk.snapshot = copyImage(survivor.disk.image);
-    this.#heal(members);
+    this.#healFailure(members);
     await waitForStableCluster(this.#options);
     await this.#write(survivor);
     cluster.lose(survivor, "older");
@@ -92,7 +92,7 @@ export class FailoverDrill {
     await time.sleep(4 * plan.roundMs);
     await this.#expectWritesToResume("restored disk", survivor, members);
     watch.reach("a sole voter's disk was restored");
-    this.#heal(members);
+    this.#healFailure(members);
   }
 
   async #injectAndExpectRecovery(failure: Failure, victim: SimNode, members: readonly SimNode[]): Promise<void> {
@@ -119,18 +119,18 @@ export class FailoverDrill {
       writer = up[results.indexOf(true)];
       await time.sleep(pollMs);
     }
-    const read = (node: SimNode) => workload.operate(client, node, this.#key, { kind: "read" }, 2 * plan.roundMs);
+    const read = (node: SimNode) => workload.runAndRecord(client, node, this.#key, { kind: "read" }, 2 * plan.roundMs);
     await Promise.all(members.filter((node) => node.isUp).map(read));
     if (stream.chance(0.5)) return;
     // The tombstone must outlast the suspension, or the old value would return with the suspended voter (W6).
-    await workload.operate(client, writer, this.#key, { kind: "delete" }, 2 * plan.roundMs);
+    await workload.runAndRecord(client, writer, this.#key, { kind: "delete" }, 2 * plan.roundMs);
     await time.sleep(3 * plan.settleMs);
   }
 
   async #write(node: SimNode): Promise<boolean> {
     const { workload, plan } = this.#options;
     const input = { kind: "write", tag: `d${++this.#writes}` } as const;
-    return (await workload.operate(client, node, this.#key, input, 2 * plan.roundMs)) !== undefined;
+    return (await workload.runAndRecord(client, node, this.#key, input, 2 * plan.roundMs)) !== undefined;
   }
 
   /** The key that the drill writes: the workload's last key, which holds a counter only if all keys do. */
@@ -153,7 +153,7 @@ export class FailoverDrill {
     }
   }
 
-  #heal(members: readonly SimNode[]): void {
+  #healFailure(members: readonly SimNode[]): void {
     const { cluster, trace } = this.#options;
     trace.note("fault", "network", 0, () => "drill: healed");
     cluster.network.heal();

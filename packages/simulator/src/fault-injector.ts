@@ -65,14 +65,14 @@ export class FaultInjector {
       case undefined:
         return;
       case "crash":
-        return this.#crash(node);
+        return this.#injectCrash(node);
       case "pause":
         watch.fault(kind, node.name);
         return cluster.pause(node, stream.between(20, 1500));
       case "cut":
         return this.#injectLinkFault(node, kind, ({ address }) => cluster.network.cut(node.address, address));
       case "partition":
-        return this.#partition();
+        return this.#injectPartition();
       case "slowLink":
         return this.#injectLinkFault(node, "slow-link", ({ address }) =>
           cluster.network.slow(node.address, address, stream.between(20, 300)),
@@ -101,7 +101,7 @@ export class FaultInjector {
     act(stream.pick(others));
   }
 
-  #crash(node: SimNode): void {
+  #injectCrash(node: SimNode): void {
     const { cluster, stream, time, watch } = this.#options;
     if (!node.owner.alive) return;
     watch.fault("crash", node.name);
@@ -114,7 +114,7 @@ export class FaultInjector {
     });
   }
 
-  #partition(): void {
+  #injectPartition(): void {
     const { cluster, stream, watch } = this.#options;
     watch.fault("partition", "network");
     const shuffled = stream.shuffled(cluster.nodes);

@@ -50,7 +50,7 @@ export class Isolation {
     cluster.onSend = (frame, sender) => {
       if (this.#isOver || time.nowMs < fromMs) return;
       const isSelective = time.nowMs < fromMs + selectiveMs;
-      const accept = acceptsIn(frame).find(({ value }) => !isSelective || valueKindOf(value) === wanted);
+      const accept = findAcceptRequests(frame).find(({ value }) => !isSelective || valueKindOf(value) === wanted);
       if (accept === undefined) return;
       cluster.onSend = undefined;
       this.#ended = this.#isolate(sender, accept).then(() => this.start());
@@ -74,7 +74,7 @@ export class Isolation {
     const sides = [minority, ...others.map((node) => [node])];
     const reconnects = sides.map((side) => cluster.network.isolate(side.map(({ address }) => address)));
     await time.sleep(forMs);
-    await this.#atNextRound(sender, accept.key, () => {
+    await this.#runAtNextRound(sender, accept.key, () => {
       if (forMs >= recoveryMs && this.#hasUnchosenValue(sender, accept)) {
         watch.reach(`a node returned from a long isolation with an unchosen ${valueKindOf(accept.value)}`);
       }
@@ -86,7 +86,7 @@ export class Isolation {
    * Calls `act` when a node starts a round on a key other than `key`, so that this round runs before the node has
    * learned the outcome for `key`. Calls it anyway after two round timeouts.
    */
-  #atNextRound(node: SimNode, key: string, act: () => void): Promise<void> {
+  #runAtNextRound(node: SimNode, key: string, act: () => void): Promise<void> {
     const { plan, time, cluster } = this.#options;
     return new Promise((resolve) => {
       const end = (): void => {
@@ -117,7 +117,7 @@ export class Isolation {
   }
 }
 
-function acceptsIn({ messages }: Frame): readonly Accept[] {
+function findAcceptRequests({ messages }: Frame): readonly Accept[] {
   return messages.flatMap(({ body }) => (body.kind === "accept" && !isReserved(body.key) ? [body] : []));
 }
 

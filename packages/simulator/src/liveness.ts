@@ -14,7 +14,7 @@ import { firstProblem } from "./collections.ts";
 
 export interface LivenessOptions extends ActorOptions {
   readonly workload: Workload;
-  readonly watchCheckers: readonly Pick<WatchChecker, "differenceTo">[];
+  readonly watchCheckers: readonly Pick<WatchChecker, "findDifference">[];
   readonly bank: Bank;
   readonly large: LargeTransactions;
 }
@@ -156,7 +156,7 @@ async function waitForWatchDelivery(options: LivenessOptions): Promise<void> {
     const members = await waitForStableCluster(options);
     const [member] = members;
     if (member === undefined || members.every(({ isEarlier }) => isEarlier)) return;
-    const difference = firstProblem(watchCheckers, (checker) => checker.differenceTo(member));
+    const difference = firstProblem(watchCheckers, (checker) => checker.findDifference(member));
     if (difference === undefined) return;
     if (time.nowMs <= untilMs) {
       await time.sleep(pollMs);

@@ -1,6 +1,6 @@
 import { defineMachine, transitionChange } from "@quorate/machine";
 import type { Change, Command, Current, Decision, Replica } from "@quorate/replica";
-import { type Content, type Input, type Output, applyOperation, isCount } from "./watching/model.ts";
+import { type Content, type Input, type Output, applyOperation, isIncrementable } from "./watching/model.ts";
 import { bytesOf, textOf } from "./text.ts";
 
 /** The state of a key that an operation returned. */
@@ -67,7 +67,7 @@ function commandOf(input: Input, revision: string | undefined): Command<Output> 
 /** Applies the counter's transition to its stored content. */
 function applyIncrement(current: Current | undefined): Decision<Output> {
   const content = current && textOf(current.payload);
-  if (!isCount(content)) return { kind: "keep", output: { done: false, content } };
+  if (!isIncrementable(content)) return { kind: "keep", output: { done: false, content } };
   const { output, ...decision } = increment(current);
   const done = output.kind === "applied";
   return { ...decision, output: { done, content: done ? JSON.stringify(output.output) : output.message } };

@@ -251,7 +251,7 @@ export function withWitness(plan: CompletePlan, stream: Stream): CompletePlan {
 }
 
 /** Adds isolations, a slow network or transactions at the size limit to a fraction of the plans. */
-export function withExtremes(plan: CompletePlan, stream: Stream): CompletePlan {
+export function addExtremeConditions(plan: CompletePlan, stream: Stream): CompletePlan {
   const roll = stream.below(100);
   if (roll < 30) return withIsolation(plan, stream);
   if (roll < 38) return withSlowNetwork(plan, stream.pick([60, 150, 300]));

@@ -35,9 +35,9 @@ class SfcGenerator implements Stream {
   constructor(low: number, high: number) {
     this.#low = low;
     this.#high = high;
-    this.#a = scramble(low ^ 0x9e3779b9);
-    this.#b = scramble(high ^ 0x7f4a7c15);
-    this.#c = scramble(low + 0x632be5ab);
+    this.#a = mixBits(low ^ 0x9e3779b9);
+    this.#b = mixBits(high ^ 0x7f4a7c15);
+    this.#c = mixBits(low + 0x632be5ab);
     for (let round = 0; round < 12; round++) this.uint32();
   }
 
@@ -83,11 +83,11 @@ class SfcGenerator implements Stream {
       low = Math.imul(low ^ name.charCodeAt(index), 0x01000193);
       high = Math.imul(high ^ low, 0xc2b2ae35);
     }
-    return new SfcGenerator(scramble(low), scramble(high));
+    return new SfcGenerator(mixBits(low), mixBits(high));
   }
 }
 
-function scramble(value: number): number {
+function mixBits(value: number): number {
   let mixed = value >>> 0;
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x21f0aaad);
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);

@@ -23,7 +23,7 @@ function planWithOnlyFault(seed: number, part: "faults" | "storm", kind: string,
   return planWith(quiet, { [part]: { [kind]: strength } });
 }
 
-const byCodeUnits = (a: string, b: string) => (a < b ? -1 : 1);
+const compareCodeUnits = (a: string, b: string) => (a < b ? -1 : 1);
 
 function describeViolations(results: readonly SeedResult[]): readonly string[] {
   return results.flatMap(({ seed, violation }) =>
@@ -46,9 +46,9 @@ describe("runSeed", () => {
   });
 
   it("produces the same trace when microtasks are drained with setImmediate", long, async () => {
-    const settle = () => new Promise<void>((resolve) => void setImmediate(resolve));
+    const drainMicrotasks = () => new Promise<void>((resolve) => void setImmediate(resolve));
     for (const seed of seeds.slice(0, 10)) {
-      const [pure, host] = [await runSeed(seed), await runSeed(seed, { settle })];
+      const [pure, host] = [await runSeed(seed), await runSeed(seed, { settle: drainMicrotasks })];
       expect(host.hash, `SEED=${seed}`).toBe(pure.hash);
     }
   });
@@ -57,9 +57,9 @@ describe("runSeed", () => {
     // Lists and watches are disabled because each is traced as one line, however many reads it represents.
     const plan = planWith(planOfSeed(firstSeed), { lists: 0, watches: 0 });
     const { trace } = await runSeed(firstSeed, { plan, traceEvents: 100_000 });
-    const textsOf = (wanted: string) => trace.flatMap(({ kind, detail }) => (kind === wanted ? [detail] : []));
-    const calls = textsOf("call").map((text) => /^#(\d+) n\d+ \S+: /.exec(text)?.[1]);
-    const returns = textsOf("return").map((text) => /^#(\d+)(?: to #(\d+))? \S+: \w+/.exec(text));
+    const traceDetailsOf = (wanted: string) => trace.flatMap(({ kind, detail }) => (kind === wanted ? [detail] : []));
+    const calls = traceDetailsOf("call").map((text) => /^#(\d+) n\d+ \S+: /.exec(text)?.[1]);
+    const returns = traceDetailsOf("return").map((text) => /^#(\d+)(?: to #(\d+))? \S+: \w+/.exec(text));
     expect(new Set(returns.map((match) => match?.[1]))).toEqual(new Set(calls));
     // Every timestamp appears on exactly one line.
     const numbers = [...calls, ...returns.flatMap((match) => match?.[2] ?? [])].map(Number);
@@ -154,7 +154,7 @@ describe("fault injection", () => {
         for (const [name, count] of Object.entries(result.faults)) counts[name] = (counts[name] ?? 0) + count;
         if (expected.every((name) => (counts[name] ?? 0) > 0)) break;
       }
-      expect(Object.keys(counts).toSorted(byCodeUnits)).toEqual([...expected].toSorted(byCodeUnits));
+      expect(Object.keys(counts).toSorted(compareCodeUnits)).toEqual([...expected].toSorted(compareCodeUnits));
     },
   );
 
@@ -168,7 +168,7 @@ describe("fault injection", () => {
         results.push(await runSeed(seed, { plan: planWith(planOfSeed(seed), { ...calm, isolation: true }) }));
       }
       expect(describeViolations(results)).toEqual([]);
-      expect(Object.keys(results.find(isStranded)?.faults ?? {}).toSorted(byCodeUnits)).toEqual([
+      expect(Object.keys(results.find(isStranded)?.faults ?? {}).toSorted(compareCodeUnits)).toEqual([
         "cut-frame",
         "isolation",
       ]);

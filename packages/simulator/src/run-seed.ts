@@ -4,7 +4,7 @@ import { Administrator } from "./administrator.ts";
 import { BackupChecker } from "./backup-checker.ts";
 import { Bank } from "./bank.ts";
 import { bootstrapCluster, bootstrapMsMax } from "./bootstrap.ts";
-import { type ActorOptions, actorOf, createRun } from "./cluster.ts";
+import { type ActorOptions, actorOptionsFor, createRun } from "./cluster.ts";
 import { FailoverDrill } from "./failover-drill.ts";
 import { Isolation } from "./isolation.ts";
 import { LargeTransactions } from "./large-transactions.ts";
@@ -12,7 +12,7 @@ import { checkKeyHistory, checkAgainstModel } from "./watching/history-check.ts"
 import { checkLiveness } from "./liveness.ts";
 import { runPhase } from "./phase.ts";
 import { validatePlan } from "./plan-with.ts";
-import { type Plan, type CompletePlan, generatePlan, withExtremes, withWitness } from "./plan.ts";
+import { type Plan, type CompletePlan, generatePlan, addExtremeConditions, withWitness } from "./plan.ts";
 import { streamOf } from "./random.ts";
 import type { Situation } from "./watching/situations.ts";
 import { WatchChecker } from "./watch-checker.ts";
@@ -61,7 +61,10 @@ const recoveryMsMax = 30_000;
 export function planOfSeed(seed: number): CompletePlan {
   const plan = votersOnlyPlanOf(seed);
   const stream = streamOf(seed);
-  return withExtremes(seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan, stream.fork("extremes"));
+  return addExtremeConditions(
+    seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan,
+    stream.fork("extremes"),
+  );
 }
 
 /**
@@ -102,23 +105,23 @@ class SeedRun {
     this.#keepsTrace = traceEvents > 0;
     const run = createRun(plan, streamOf(plan.seed).fork(`run ${plan.variant}`), { settle, traceEvents });
     this.#options = run;
-    const workload = new Workload(actorOf(run, "clients"));
+    const workload = new Workload(actorOptionsFor(run, "clients"));
     this.#workload = workload;
-    this.#bank = new Bank(actorOf(run, "bank"));
-    this.#backupChecker = new BackupChecker({ ...actorOf(run, "archivist"), workload, bank: this.#bank });
+    this.#bank = new Bank(actorOptionsFor(run, "bank"));
+    this.#backupChecker = new BackupChecker({ ...actorOptionsFor(run, "archivist"), workload, bank: this.#bank });
     this.#administrators = Array.from(
       { length: plan.administrators },
-      (_, index) => new Administrator(actorOf(run, `administrator ${index}`)),
+      (_, index) => new Administrator(actorOptionsFor(run, `administrator ${index}`)),
     );
     this.#watchCheckers = Array.from(
       { length: plan.watches },
-      (_, index) => new WatchChecker({ ...actorOf(run, `spectator ${index}`), workload }),
+      (_, index) => new WatchChecker({ ...actorOptionsFor(run, `spectator ${index}`), workload }),
     );
     const asked = () => this.#administrators.flatMap((each) => each.requestedTargets);
-    this.#faultInjector = new FaultInjector({ ...actorOf(run, "storm"), asked });
-    this.#isolation = new Isolation(actorOf(run, "isolation"));
-    this.#large = new LargeTransactions(actorOf(run, "large transactions"));
-    this.#drill = new FailoverDrill({ ...actorOf(run, "drill"), workload });
+    this.#faultInjector = new FaultInjector({ ...actorOptionsFor(run, "storm"), asked });
+    this.#isolation = new Isolation(actorOptionsFor(run, "isolation"));
+    this.#large = new LargeTransactions(actorOptionsFor(run, "large transactions"));
+    this.#drill = new FailoverDrill({ ...actorOptionsFor(run, "drill"), workload });
   }
 
   async execute(): Promise<SeedResult> {
@@ -127,7 +130,7 @@ class SeedRun {
     const limitMs = recoveryMsMax * timeScale;
     const isDone =
       (await runPhase(options, "birth", bootstrapMsMax * timeScale, () =>
-        bootstrapCluster(actorOf(options, "birth")),
+        bootstrapCluster(actorOptionsFor(options, "birth")),
       )) &&
       (await runPhase(options, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
       (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills())));

@@ -52,11 +52,11 @@ export function summaryOf(result: SeedResult): Summary {
     faults: result.faults,
     ...reconfigurations,
     situations: Object.fromEntries(result.situations.map((situation) => [situation, 1])),
-    findings: violation === undefined ? [] : [findingOf(seed, violation)],
+    findings: violation === undefined ? [] : [toFinding(seed, violation)],
   };
 }
 
-function findingOf(seed: number, { invariant, rule, detail }: Violation): Finding {
+function toFinding(seed: number, { invariant, rule, detail }: Violation): Finding {
   return { seed, invariant, rule, detail };
 }
 

@@ -35,10 +35,10 @@ export class Trace {
 
   note(kind: string, where: string, number: number, detail: () => string, data?: () => unknown): void {
     const atMs = this.#now();
-    this.#mix(atMs);
-    this.#mix(this.#hashOfText(kind));
-    this.#mix(this.#hashOfText(where));
-    this.#mix(number);
+    this.#mixIntoHash(atMs);
+    this.#mixIntoHash(this.#hashOfText(kind));
+    this.#mixIntoHash(this.#hashOfText(where));
+    this.#mixIntoHash(number);
     if (this.#eventsMax === 0) return;
     this.events.push({ atMs, kind, where, detail: detail(), ...(data && { data: data() }) });
     // Dropping half of the buffered events at a time amortizes the cost.
@@ -50,7 +50,7 @@ export class Trace {
     return [this.#high, this.#low].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
   }
 
-  #mix(value: number): void {
+  #mixIntoHash(value: number): void {
     this.#low = Math.imul(this.#low ^ value, 0x01000193);
     this.#high = Math.imul(this.#high ^ this.#low ^ (value >>> 16), 0x85ebca6b) + 0x9e3779b9;
   }

@@ -38,13 +38,13 @@ export class WatchChecker {
     const { stream, time } = this.#options;
     for (let turn = 0; ; turn++) {
       const node = this.#pickNode(stream);
-      if (node !== undefined) await this.#watchAt(node, stream.fork(`turn ${turn}`));
+      if (node !== undefined) await this.#watchOnNode(node, stream.fork(`turn ${turn}`));
       await time.sleep(pauseMs);
     }
   }
 
   /** Describes how the watched state differs from the registers on a disk, or returns undefined if they match. */
-  differenceTo({ disk }: SimNode): string | undefined {
+  findDifference({ disk }: SimNode): string | undefined {
     const keys = new Set([...this.#state.keys(), ...disk.image.registers.keys()]);
     for (const key of keys) {
       if (key.startsWith("\u0000")) continue;
@@ -63,16 +63,16 @@ export class WatchChecker {
     return eligible.length === 0 ? undefined : stream.pick(eligible);
   }
 
-  async #watchAt(node: SimNode, stream: Stream): Promise<void> {
+  async #watchOnNode(node: SimNode, stream: Stream): Promise<void> {
     const { cluster, workload } = this.#options;
     if (stream.chance(0.2)) this.#position = undefined;
     const after = this.#position;
     if (after === undefined) this.#state.clear();
     this.#completeRead = workload.beginReadOfAllKeys(this.#options.name);
     try {
-      const open = (replica: Replica) =>
+      const openWatch = (replica: Replica) =>
         Promise.resolve().then(() => replica.watch({ from: "", end: undefined, after }));
-      const watch = await cluster.call(node, open);
+      const watch = await cluster.call(node, openWatch);
       for (let remaining = stream.between(1, 60); remaining > 0; remaining--) {
         const events = await cluster.call(node, () => watch.next());
         if (events === undefined) return;

@@ -69,7 +69,7 @@ export class Workload {
 
   /** Reads a key through a node, and adds the read to the history. Resolves with undefined if it fails. */
   async read(client: string, node: SimNode, key: string): Promise<KeyState | undefined> {
-    return this.operate(client, node, key, { kind: "read" }, 10_000 * this.#options.plan.timeScale);
+    return this.runAndRecord(client, node, key, { kind: "read" }, 10_000 * this.#options.plan.timeScale);
   }
 
   async #runClient(index: number, stream: Stream): Promise<void> {
@@ -87,7 +87,7 @@ export class Workload {
       const node = await this.#pickNode(stream, key);
       const known = this.#known.get(`${client} ${key}`);
       const input = this.#randomOperation(stream, key, known);
-      const result = await this.operate(client, node, key, input, plan.deadlineMs, known?.revision);
+      const result = await this.runAndRecord(client, node, key, input, plan.deadlineMs, known?.revision);
       if (result !== undefined) this.#known.set(`${client} ${key}`, result);
       await time.sleep(stream.between(1, 2 * plan.thinkMs));
     }
@@ -166,7 +166,7 @@ export class Workload {
    * Runs an operation through a node, and adds it to the history. Resolves with undefined if it fails. `revision` is
    * the one that a compare-and-set expects.
    */
-  async operate(
+  async runAndRecord(
     client: string,
     node: SimNode,
     key: string,

@@ -85,12 +85,12 @@ describe("openStoreCopy", () => {
     const registers = ["a", "b"].map((key) => [key, registerAt(1, 100)] as const);
     await store.write(batchOf(registers, 2));
     await store.close();
-    const damage = (key: Buffer) =>
+    const corruptRecord = (key: Buffer) =>
       withDatabase(directory, async (database) => {
         const record = requireDefined(await database.get(key));
         await database.put(key, record.fill(9, 8, 10));
       });
-    await damage(textKey(kinds.register, "a"));
+    await corruptRecord(textKey(kinds.register, "a"));
     const copy = await openStoreCopy(directory, `${directory}-scratch`);
     expect(copy.damage).toMatchObject({ code: "CORRUPT", item: 'register "a"' });
     const { entries } = await copy.list(undefined, 10, 1_000);
@@ -99,7 +99,7 @@ describe("openStoreCopy", () => {
       ["a", undefined],
       ["b", 100],
     ]);
-    await damage(formatKey);
+    await corruptRecord(formatKey);
     const error = await storeErrorOf(openStoreCopy(directory, `${directory}-scratch`));
     expect(error).toMatchObject({ code: "CORRUPT", item: "the format record" });
   });

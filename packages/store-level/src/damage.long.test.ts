@@ -82,7 +82,7 @@ describe.each(targets)(`corrupting the files of %s (seed ${seed})`, (name, kinds
         const copy = `${scratch}/copy ${index}`;
         await copyStore(fixture.directory, copy, file);
         await applyDamage(join(copy, file), damage);
-        await expectSafe(copy, fixture, { seed, file, size, damage });
+        await expectNoWrongData(copy, fixture, { seed, file, size, damage });
         await rm(copy, { recursive: true });
       }
     },
@@ -124,7 +124,7 @@ async function applyDamage(path: string, damage: Damage): Promise<void> {
  * reports. Only damage to the end of the newest log may lose batches: that is indistinguishable from a crash before
  * they were acknowledged, and peers that saw higher numbers detect it.
  */
-async function expectSafe(
+async function expectNoWrongData(
   directory: string,
   fixture: Fixture,
   context: Readonly<Record<"seed" | "size", number>> & { readonly file: string; readonly damage: Damage },

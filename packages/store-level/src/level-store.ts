@@ -311,10 +311,10 @@ class LevelStore implements AcceptorStore {
 
   #reclaimInBackground({ lock, engine, reserve, reclaimer }: OpenState): void {
     if (reserve.spaceState !== "low") return;
-    const isWanted = (): boolean => this.#isRunning && reserve.spaceState === "low";
+    const shouldCompact = (): boolean => this.#isRunning && reserve.spaceState === "low";
     // Errors are ignored here, because the next write batch reports them.
     reclaimer
-      .run(engine.database, isWanted)
+      .run(engine.database, shouldCompact)
       .then(() => reclaimer.deleteObsoleteTables(engine.database, lock.path))
       .catch(() => undefined);
   }
@@ -337,7 +337,7 @@ class LevelStore implements AcceptorStore {
   async #read<Result>(task: (opened: OpenState) => Promise<Result>): Promise<Result> {
     const opened = this.#requireOpen();
     await this.#readable;
-    return await this.#guard(async () => {
+    return await this.#runOrFailStore(async () => {
       for (;;) {
         const { engine } = opened;
         try {
@@ -353,12 +353,12 @@ class LevelStore implements AcceptorStore {
 
   /** Runs modifications in submission order, which LevelDB's worker threads would not preserve. */
   #enqueueChange<Result>(task: () => Promise<Result>): Promise<Result> {
-    const result = this.#changes.then(() => this.#guard(task));
+    const result = this.#changes.then(() => this.#runOrFailStore(task));
     this.#changes = result.catch(() => undefined);
     return result;
   }
 
-  async #guard<Result>(task: () => Promise<Result>): Promise<Result> {
+  async #runOrFailStore<Result>(task: () => Promise<Result>): Promise<Result> {
     this.#assertNotFailed();
     let result: Result;
     try {

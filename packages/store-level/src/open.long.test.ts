@@ -16,7 +16,7 @@ import {
   createTestStore,
   withDatabase,
 } from "./level-store.test-support.ts";
-import { encodeFormat, formatKey, kinds, ringKey, textKey } from "./records/record.ts";
+import { encodeFormat, formatKey, kinds, batchRecordKey, textKey } from "./records/record.ts";
 
 /** A closed store with this many batches, each of which wrote one register of its own and a meta record. */
 async function createStore(batches: number): Promise<string> {
@@ -139,7 +139,7 @@ describe("store metadata on open", () => {
     [200, 199],
   ])("detects a lost batch: %i written, number %i missing", async (batches, dropped) => {
     const directory = await createStore(batches);
-    await withDatabase(directory, (database) => database.del(ringKey(dropped)));
+    await withDatabase(directory, (database) => database.del(batchRecordKey(dropped)));
     const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.message]).toEqual(["CORRUPT", expect.stringContaining(`batch ${dropped} is missing`)]);
   });
@@ -148,19 +148,19 @@ describe("store metadata on open", () => {
     const directory = await createStore(100);
     const old: Buffer[] = [];
     await withDatabase(directory, async (database) => {
-      old.push(requireDefined(await database.get(ringKey(90))));
+      old.push(requireDefined(await database.get(batchRecordKey(90))));
     });
     const longer = openLevelStore({ directory });
     await longer.open();
     for (let number = 101; number <= 170; number++) await longer.write(batchOf([], 100));
     await longer.close();
-    await withDatabase(directory, (database) => database.put(ringKey(90), requireDefined(old[0])));
+    await withDatabase(directory, (database) => database.put(batchRecordKey(90), requireDefined(old[0])));
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("batch 154 is missing");
   });
 
   it.each([
     ["the format record", "INCOMPLETE", formatKey],
-    ["the only ring record", "INCOMPLETE", ringKey(1)],
+    ["the only ring record", "INCOMPLETE", batchRecordKey(1)],
   ])("is reported as incomplete if %s is missing", async (_what, code, key) => {
     const directory = await createStore(1);
     await withDatabase(directory, (database) => database.del(key));
@@ -169,7 +169,7 @@ describe("store metadata on open", () => {
 
   it.each([
     ["format", formatKey],
-    ["ring", ringKey(2)],
+    ["ring", batchRecordKey(2)],
     ["meta", textKey(kinds.meta, "identity")],
   ])("is reported as corrupt if the %s record is damaged", async (_what, key) => {
     const directory = await createStore(3);
@@ -181,17 +181,17 @@ describe("store metadata on open", () => {
 
   it("preserves the format level, and rejects a level that this release does not support", async () => {
     const directory = await createStore(1);
-    const writeLevel = async (level: number): Promise<void> => {
+    const writeFormatLevel = async (level: number): Promise<void> => {
       const store = createTestStore(directory);
       const { counter, registers: registersTotal } = await store.open();
       await store.write({ registers: [], meta: [], counter, registersTotal, level });
       await store.close();
     };
-    await writeLevel(newestLevel);
+    await writeFormatLevel(newestLevel);
     const store = createTestStore(directory);
     expect(await store.open()).toMatchObject({ level: newestLevel, registers: 1 });
     await store.close();
-    await writeLevel(newestLevel + 1);
+    await writeFormatLevel(newestLevel + 1);
     const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.message]).toEqual([
       "UNSUPPORTED",

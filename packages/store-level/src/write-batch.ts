@@ -2,7 +2,7 @@ import type { StoreBatch } from "@quorate/replica";
 import type { Change } from "./engine.ts";
 import type { SpaceReclaimer } from "./disk-space/reclaim.ts";
 import { assertCount } from "./records/assert-count.ts";
-import { type RecordCodec, encodeFormat, formatKey, kinds, ringKey, textKey } from "./records/record.ts";
+import { type RecordCodec, encodeFormat, formatKey, kinds, batchRecordKey, textKey } from "./records/record.ts";
 import type { DiskReserve } from "./disk-space/reserve.ts";
 
 export interface EncodedBatch {
@@ -40,7 +40,7 @@ export function encodeBatch(
     assertCount("level", format.level, 1);
     changes.push([formatKey, encodeFormat(format)]);
   }
-  const ring = ringKey(sequence);
-  changes.push([ring, codec.encodeRing({ sequence, registers: registersTotal, counter })]);
+  const ring = batchRecordKey(sequence);
+  changes.push([ring, codec.encodeBatchRecord({ sequence, registers: registersTotal, counter })]);
   return { changes, bytes: changes.reduce((sum, [key, record]) => sum + key.length + (record?.length ?? 0), 0) };
 }

@@ -26,7 +26,7 @@ const p = "p" as ProposerId;
 const q = "q" as ProposerId;
 
 /** Parses a ballot such as `1.5` or `1.5.q`. */
-function b(text: string): Ballot {
+function parseBallot(text: string): Ballot {
   const [epoch, counter, proposer = "p"] = text.split(".");
   return { epoch: Number(epoch), counter: Number(counter), proposer: proposer as ProposerId };
 }
@@ -37,8 +37,8 @@ function bytes(text: string): Uint8Array {
 
 /** Builds a register whose value is derived from its accepted ballot. */
 function register(promised: string, accepted?: string): Register {
-  if (accepted === undefined) return { promised: b(promised), accepted: zeroBallot, value: undefined };
-  return { promised: b(promised), accepted: b(accepted), value: bytes(accepted) };
+  if (accepted === undefined) return { promised: parseBallot(promised), accepted: zeroBallot, value: undefined };
+  return { promised: parseBallot(promised), accepted: parseBallot(accepted), value: bytes(accepted) };
 }
 
 describe("R1: ballots", () => {
@@ -51,10 +51,10 @@ describe("R1: ballots", () => {
     ["10.1", "9.1", 1],
     ["1.1.P", "1.1.p", -1],
   ])("compares %s with %s by epoch, then counter, then proposer", (left, right, sign) => {
-    expect(Math.sign(compareBallots(b(left), b(right)))).toBe(sign);
-    expect(Math.sign(compareBallots(b(right), b(left)))).toBe(-sign + 0);
-    expect(sameBallot(b(left), b(right))).toBe(sign === 0);
-    expect(maxBallot(b(left), b(right))).toEqual(sign < 0 ? b(right) : b(left));
+    expect(Math.sign(compareBallots(parseBallot(left), parseBallot(right)))).toBe(sign);
+    expect(Math.sign(compareBallots(parseBallot(right), parseBallot(left)))).toBe(-sign + 0);
+    expect(sameBallot(parseBallot(left), parseBallot(right))).toBe(sign === 0);
+    expect(maxBallot(parseBallot(left), parseBallot(right))).toEqual(sign < 0 ? parseBallot(right) : parseBallot(left));
   });
 
   it(`orders ballots totally (seed ${seed})`, () => {
@@ -72,18 +72,18 @@ describe("R1: ballots", () => {
 
   it("orders the zero ballot below every generated ballot", () => {
     expect(isZeroBallot(zeroBallot)).toBe(true);
-    expect(isZeroBallot(b("0.0"))).toBe(false);
+    expect(isZeroBallot(parseBallot("0.0"))).toBe(false);
     const [, drawn] = drawBallot({ proposer: p, counter: 0 }, 1);
     expect(compareBallots(drawn, zeroBallot)).toBeGreaterThan(0);
   });
 
   it("formats a ballot as epoch.counter.proposer", () => {
-    expect(formatBallot(b("3.14.p"))).toBe("3.14.p");
+    expect(formatBallot(parseBallot("3.14.p"))).toBe("3.14.p");
   });
 
   it("ballotBefore decrements the counter, and throws at zero", () => {
-    expect(ballotBefore(b("3.14"))).toEqual(b("3.13"));
-    expect(() => ballotBefore(b("3.0"))).toThrow("must be positive");
+    expect(ballotBefore(parseBallot("3.14"))).toEqual(parseBallot("3.13"));
+    expect(() => ballotBefore(parseBallot("3.0"))).toThrow("must be positive");
   });
 });
 
@@ -110,15 +110,19 @@ describe("the acceptor's prepare rule", () => {
   ];
 
   it.each(cases)("%s", (_, before, floor, ballot, promises) => {
-    const { register: after, changed, reply } = prepare({ register: before, floor: b(floor) }, b(ballot));
+    const {
+      register: after,
+      changed,
+      reply,
+    } = prepare({ register: before, floor: parseBallot(floor) }, parseBallot(ballot));
     expect(changed).toBe(promises);
     if (promises) {
       const accepted = before?.accepted ?? zeroBallot;
-      expect(after).toEqual({ promised: b(ballot), accepted, value: before?.value });
-      expect(reply).toEqual({ kind: "promised", accepted, value: before?.value, floor: b(floor) });
+      expect(after).toEqual({ promised: parseBallot(ballot), accepted, value: before?.value });
+      expect(reply).toEqual({ kind: "promised", accepted, value: before?.value, floor: parseBallot(floor) });
     } else {
       expect(after).toBe(before);
-      expect(reply).toEqual({ kind: "conflict", highest: before?.promised ?? b(floor) });
+      expect(reply).toEqual({ kind: "conflict", highest: before?.promised ?? parseBallot(floor) });
     }
   });
 });
@@ -140,28 +144,32 @@ describe("the acceptor's accept rule", () => {
 
   it.each(cases)("%s", (_, before, floor, ballot, accepts) => {
     const step = accept(
-      { register: before, floor: b(floor) },
-      { ballot: b(ballot), value: bytes(ballot), next: undefined },
+      { register: before, floor: parseBallot(floor) },
+      { ballot: parseBallot(ballot), value: bytes(ballot), next: undefined },
     );
     if (!accepts) {
       expect(step).toEqual({
         register: before,
         changed: false,
-        reply: { kind: "conflict", highest: before?.promised ?? b(floor) },
+        reply: { kind: "conflict", highest: before?.promised ?? parseBallot(floor) },
       });
       return;
     }
     expect(step.reply).toEqual({ kind: "accepted", nextPromised: false });
-    expect(step.register?.accepted).toEqual(b(ballot));
+    expect(step.register?.accepted).toEqual(parseBallot(ballot));
     expect(step.register?.value).toEqual(bytes(ballot));
-    expect(step.register?.promised).toEqual(maxBallot(before?.promised ?? zeroBallot, b(ballot)));
-    expect(step.changed).toBe(before === undefined || !sameBallot(before.accepted, b(ballot)));
+    expect(step.register?.promised).toEqual(maxBallot(before?.promised ?? zeroBallot, parseBallot(ballot)));
+    expect(step.changed).toBe(before === undefined || !sameBallot(before.accepted, parseBallot(ballot)));
   });
 
   it("rejects a different value at the accepted ballot (R15)", () => {
     const slot = { register: register("1.5", "1.5"), floor: zeroBallot };
-    expect(accept(slot, { ballot: b("1.5"), value: bytes("other"), next: undefined }).reply.kind).toBe("conflict");
-    expect(accept(slot, { ballot: b("1.5"), value: bytes("1.55"), next: undefined }).reply.kind).toBe("conflict");
+    expect(accept(slot, { ballot: parseBallot("1.5"), value: bytes("other"), next: undefined }).reply.kind).toBe(
+      "conflict",
+    );
+    expect(accept(slot, { ballot: parseBallot("1.5"), value: bytes("1.55"), next: undefined }).reply.kind).toBe(
+      "conflict",
+    );
   });
 
   const piggybacks: readonly (readonly [string, Register | undefined, string, string, boolean, string])[] = [
@@ -190,11 +198,13 @@ describe("the acceptor's accept rule", () => {
   it.each(piggybacks)("%s", (_, before, ballot, next, nextPromised, promised) => {
     const step = accept(
       { register: before, floor: zeroBallot },
-      { ballot: b(ballot), value: bytes(ballot), next: b(next) },
+      { ballot: parseBallot(ballot), value: bytes(ballot), next: parseBallot(next) },
     );
     expect(step.reply).toEqual({ kind: "accepted", nextPromised });
-    expect(step.register?.promised).toEqual(b(promised));
-    expect(step.changed).toBe(before === undefined || !sameBallot(before.promised, b(promised)) || isAbsent(before));
+    expect(step.register?.promised).toEqual(parseBallot(promised));
+    expect(step.changed).toBe(
+      before === undefined || !sameBallot(before.promised, parseBallot(promised)) || isAbsent(before),
+    );
   });
 });
 
@@ -239,22 +249,26 @@ describe("R3: storing a value that is known to be chosen (installChosen)", () =>
   const value = bytes("chosen");
 
   it("writes a chosen value regardless of promises, and lowers none of them", () => {
-    expect(installChosen({ register: register("1.9", "1.5"), floor: zeroBallot }, { ballot: b("1.7"), value })).toEqual(
-      { register: { promised: b("1.9"), accepted: b("1.7"), value }, changed: true },
-    );
-    expect(installChosen({ register: undefined, floor: b("1.4") }, { ballot: b("1.7"), value })).toEqual({
-      register: { promised: b("1.7"), accepted: b("1.7"), value },
+    expect(
+      installChosen({ register: register("1.9", "1.5"), floor: zeroBallot }, { ballot: parseBallot("1.7"), value }),
+    ).toEqual({ register: { promised: parseBallot("1.9"), accepted: parseBallot("1.7"), value }, changed: true });
+    expect(
+      installChosen({ register: undefined, floor: parseBallot("1.4") }, { ballot: parseBallot("1.7"), value }),
+    ).toEqual({
+      register: { promised: parseBallot("1.7"), accepted: parseBallot("1.7"), value },
       changed: true,
     });
-    expect(installChosen({ register: undefined, floor: b("1.9") }, { ballot: b("1.7"), value })).toEqual({
-      register: { promised: b("1.9"), accepted: b("1.7"), value },
+    expect(
+      installChosen({ register: undefined, floor: parseBallot("1.9") }, { ballot: parseBallot("1.7"), value }),
+    ).toEqual({
+      register: { promised: parseBallot("1.9"), accepted: parseBallot("1.7"), value },
       changed: true,
     });
   });
 
   it.each(["1.7", "1.8"])("does not overwrite the equal or higher accepted ballot %s", (accepted) => {
     const before = register("1.9", accepted);
-    const after = installChosen({ register: before, floor: zeroBallot }, { ballot: b("1.7"), value });
+    const after = installChosen({ register: before, floor: zeroBallot }, { ballot: parseBallot("1.7"), value });
     expect(after).toEqual({ register: before, changed: false });
   });
 });
@@ -262,10 +276,10 @@ describe("R3: storing a value that is known to be chosen (installChosen)", () =>
 describe("R15: the ballot generator", () => {
   it("generates each ballot above every counter it has generated or observed", () => {
     const [second, first] = drawBallot({ proposer: p, counter: 4 }, 7);
-    expect(first).toEqual(b("7.5"));
+    expect(first).toEqual(parseBallot("7.5"));
     const [third, higher] = drawBallot(observeCounter(second, 40), 7);
-    expect(higher).toEqual(b("7.41"));
-    expect(drawBallot(observeCounter(third, 3), 6)[1]).toEqual(b("6.42"));
+    expect(higher).toEqual(parseBallot("7.41"));
+    expect(drawBallot(observeCounter(third, 3), 6)[1]).toEqual(parseBallot("6.42"));
   });
 
   it(`never generates a ballot twice, whatever counters it observes (seed ${seed})`, () => {

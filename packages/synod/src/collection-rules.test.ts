@@ -62,8 +62,8 @@ describe("R14: garbage collection of a tombstone (step b)", () => {
   });
 
   it("replies `collected` to a duplicate request, and changes nothing", () => {
-    const after = collect(slotOf(5, 5), ballot(5));
-    expect(collect(after, ballot(5))).toEqual({ ...after, removed: false });
+    const applyStep = collect(slotOf(5, 5), ballot(5));
+    expect(collect(applyStep, ballot(5))).toEqual({ ...applyStep, removed: false });
   });
 
   it("replies `kept` for an absent register if the promise floor is below the requested ballot", () => {
@@ -77,10 +77,10 @@ describe("R14: garbage collection of a tombstone (step b)", () => {
   });
 
   it("rejects delayed prepares and accepts up to the collected ballot", () => {
-    const after = collect(slotOf(5, 5), ballot(5));
-    expect(accept(after, { ballot: ballot(5), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
-    expect(accept(after, { ballot: ballot(4), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
-    expect(prepare(after, ballot(5)).reply).toEqual({ kind: "conflict", highest: ballot(5) });
+    const applyStep = collect(slotOf(5, 5), ballot(5));
+    expect(accept(applyStep, { ballot: ballot(5), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
+    expect(accept(applyStep, { ballot: ballot(4), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
+    expect(prepare(applyStep, ballot(5)).reply).toEqual({ kind: "conflict", highest: ballot(5) });
   });
 });
 
@@ -115,7 +115,7 @@ describe("R14: a store under any sequence of requests", () => {
     piggyback: fc.boolean(),
   });
 
-  function after(slot: Slot, { kind, ballot: asked, piggyback }: Step): Slot {
+  function applyStep(slot: Slot, { kind, ballot: asked, piggyback }: Step): Slot {
     const { floor } = slot;
     const next = piggyback ? { ...asked, counter: asked.counter + 1 } : undefined;
     switch (kind) {
@@ -140,7 +140,7 @@ describe("R14: a store under any sequence of requests", () => {
         let accepted: Ballot = zeroBallot;
         for (const each of steps) {
           const before: Slot = slot;
-          slot = after(before, each);
+          slot = applyStep(before, each);
           expect(compareBallots(slot.floor, before.floor)).toBeGreaterThanOrEqual(0);
           expect(compareBallots(promiseOf(slot), promiseOf(before))).toBeGreaterThanOrEqual(0);
           const register: Register | undefined = slot.register;

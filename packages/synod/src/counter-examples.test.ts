@@ -75,7 +75,7 @@ function storeIds(names: string): readonly StoreId[] {
 }
 
 /** Runs phase one on these stores, with a quorum that needs a majority of each group. */
-function prepareAt(asked: Named, ballotAsked: Ballot, ...groups: readonly string[]): Found {
+function runPrepare(asked: Named, ballotAsked: Ballot, ...groups: readonly string[]): Found {
   const answers = Object.entries(asked).map(([name, store]) => ({
     from: name as StoreId,
     reply: store.prepare(ballotAsked),
@@ -85,7 +85,7 @@ function prepareAt(asked: Named, ballotAsked: Ballot, ...groups: readonly string
   return verdict.found;
 }
 
-function readAt(asked: Named, epoch: number, ...groups: readonly string[]): ReadVerdict {
+function runQuorumRead(asked: Named, epoch: number, ...groups: readonly string[]): ReadVerdict {
   const answers = Object.entries(asked).map(([name, store]) => {
     const { accepted, value } = store.held;
     return { from: name as StoreId, reply: { kind: "observed", accepted, value } as const };
@@ -101,7 +101,7 @@ function bytes(value: string): Uint8Array {
   return Uint8Array.from(value, (character) => character.charCodeAt(0));
 }
 
-function text({ value }: { readonly value: Uint8Array | undefined }): string {
+function valueText({ value }: { readonly value: Uint8Array | undefined }): string {
   return String.fromCharCode(...(value ?? []));
 }
 
@@ -114,54 +114,54 @@ describe("C1: replacing one of three members while a remaining one holds an unch
    * Returns what a reader finds after `old+Z` was acknowledged. `epoch` maps the epoch of a round to that of its
    * ballots.
    */
-  function replaceOne(epoch: (of: number) => number): string {
+  function replaceMember(epoch: (of: number) => number): string {
     const { a, b, c, d } = createStores("abc");
     // Proposer Y crashes after one accept, so its client does not learn the outcome.
     const y = ballot(epoch(1), 9, "y");
-    prepareAt({ a, c }, y, "abc");
+    runPrepare({ a, c }, y, "abc");
     c.accept(y, "old+Y");
     // The catch-up of {b, c, d} merges what a and b hold, and reaches b and d.
     const merged = newerRegister(a.held, b.held);
     for (const store of [b, d]) store.copy(merged);
     const z = ballot(epoch(3), 6, "z");
-    const found = prepareAt({ b, d }, z, "bcd");
-    expect([b, d].map((store) => store.accept(z, `${text(found)}+Z`))).toEqual([true, true]);
-    return text(prepareAt({ c, d }, ballot(epoch(3), 12, "r"), "bcd"));
+    const found = runPrepare({ b, d }, z, "bcd");
+    expect([b, d].map((store) => store.accept(z, `${valueText(found)}+Z`))).toEqual([true, true]);
+    return valueText(runPrepare({ c, d }, ballot(epoch(3), 12, "r"), "bcd"));
   }
 
   it("loses an acknowledged write if ballots do not include the epoch", () => {
-    expect(replaceOne(() => 1)).toBe("old+Y");
+    expect(replaceMember(() => 1)).toBe("old+Y");
   });
 
   it("keeps the write with R1, because every ballot of a later epoch outranks the unchosen value", () => {
-    expect(replaceOne((of) => of)).toBe("old+Z");
+    expect(replaceMember((of) => of)).toBe("old+Z");
   });
 });
 
 describe("C3: a quorum holds a value that was copied but never chosen", () => {
   /** Returns the verdict of a read of {d, e} in epoch `judgedAt`, and the value that the next round finds. */
-  function readCopied(judgedAt: number): readonly [read: ReadVerdict, next: string] {
+  function readCopiedValue(judgedAt: number): readonly [read: ReadVerdict, next: string] {
     const { a, b, c, d, e } = createStores("abc");
     const w = ballot(1, 5, "w");
-    prepareAt({ a, b }, w, "abc");
+    runPrepare({ a, b }, w, "abc");
     a.accept(w, "old+W");
     const y = ballot(1, 9, "y");
-    prepareAt({ b, c }, y, "abc");
+    runPrepare({ b, c }, y, "abc");
     c.accept(y, "old+Y");
     const merged = newerRegister(a.held, b.held);
     for (const store of [d, e]) store.fill(merged, 2);
-    const read = readAt({ d, e }, judgedAt, "cde");
-    return [read, text(prepareAt({ c, d }, ballot(3, 1, "r"), "cde"))];
+    const read = runQuorumRead({ d, e }, judgedAt, "cde");
+    return [read, valueText(runPrepare({ c, d }, ballot(3, 1, "r"), "cde"))];
   }
 
   it("returns a value that the next round loses if the read ignores the value's epoch", () => {
-    const [read, next] = readCopied(1);
-    expect(read.kind === "value" && text(read)).toBe("old+W");
+    const [read, next] = readCopiedValue(1);
+    expect(read.kind === "value" && valueText(read)).toBe("old+W");
     expect(next).toBe("old+Y");
   });
 
   it("requires a full Paxos round with R8, because the value is from an older epoch", () => {
-    expect(readCopied(3)[0]).toEqual({ kind: "unsettled" });
+    expect(readCopiedValue(3)[0]).toEqual({ kind: "unsettled" });
   });
 });
 
@@ -172,9 +172,9 @@ describe("C4: a tombstone is removed while a later promise is outstanding", () =
     const tombstone = ballot(1, 5, "g");
     for (const store of [a, b, c]) store.accept(tombstone, "");
     const p1 = ballot(1, 7, "p1");
-    expect(text(prepareAt({ a, c }, p1, "abc"))).toBe("");
+    expect(valueText(runPrepare({ a, c }, p1, "abc"))).toBe("");
     const p2 = ballot(1, 8, "p2");
-    expect(text(prepareAt({ a, b }, p2, "abc"))).toBe("");
+    expect(valueText(runPrepare({ a, b }, p2, "abc"))).toBe("");
     for (const store of [a, b, c]) store.slot = collect(store.slot, tombstone);
     const first = [a, c].map((store) => store.accept(p1, "P1"));
     const second = [a, b].map((store) => store.accept(p2, "P2"));
@@ -211,16 +211,16 @@ describe("C6: catch-up copies a value of the joint epoch to a store that has pro
   function copyInJoint(copy: Copy): readonly [copied: readonly boolean[], read: ReadVerdict, next: string] {
     const { a, b, c, d, e } = createStores("abc");
     const y = ballot(2, 3, "y");
-    prepareAt({ a, b, d, e }, y, "abc", "bde");
+    runPrepare({ a, b, d, e }, y, "abc", "bde");
     a.accept(y, "old+Y");
     // Z never saw Y, and does not reach a quorum either.
     const z = ballot(2, 7, "z");
-    prepareAt({ b, c, d }, z, "abc", "bde");
+    runPrepare({ b, c, d }, z, "abc", "bde");
     for (const store of [c, e]) store.accept(z, "old+Z");
     const merged = newerRegister(a.held, b.held);
     const copied = [b, d].map((store) => copy(store, merged));
-    const read = readAt({ a, b, d }, 2, "abc", "bde");
-    return [copied, read, text(prepareAt({ b, c, d }, ballot(2, 9, "r"), "abc", "bde"))];
+    const read = runQuorumRead({ a, b, d }, 2, "abc", "bde");
+    return [copied, read, valueText(runPrepare({ b, c, d }, ballot(2, 9, "r"), "abc", "bde"))];
   }
 
   it("returns a value that the next round loses if the copy bypasses the promise", () => {
@@ -228,7 +228,7 @@ describe("C6: catch-up copies a value of the joint epoch to a store that has pro
       store.copy(from);
       return true;
     });
-    expect(read.kind === "value" && text(read)).toBe("old+Y");
+    expect(read.kind === "value" && valueText(read)).toBe("old+Y");
     expect(next).toBe("old+Z");
   });
 
@@ -243,14 +243,14 @@ describe("a proposer that reuses the ballot of a failed round", () => {
   it("can leave two different values at one ballot, which is why R15 forbids the reuse", () => {
     const { a, b, c } = createStores("");
     const reused = ballot(1, 5, "p1");
-    prepareAt({ a, b, c }, reused, "abc");
+    runPrepare({ a, b, c }, reused, "abc");
     expect(a.accept(reused, "one")).toBe(true);
     expect([a, b, c].map((store) => store.accept(reused, "two"))).toEqual([false, true, true]);
     // With two values at one ballot, the value that the next round finds depends on its quorum.
     const found = [
       { a, b },
       { b, c },
-    ].map((asked, index) => text(prepareAt(asked, ballot(1, 6 + index, "p2"), "abc")));
+    ].map((asked, index) => valueText(runPrepare(asked, ballot(1, 6 + index, "p2"), "abc")));
     expect(found).toEqual(["one", "two"]);
   });
 });

@@ -23,7 +23,7 @@ import {
 const p = "p" as ProposerId;
 
 /** Parses a ballot such as `1.5` or `1.5.q`. */
-function b(text: string): Ballot {
+function parseBallot(text: string): Ballot {
   const [epoch, counter, proposer = "p"] = text.split(".");
   return { epoch: Number(epoch), counter: Number(counter), proposer: proposer as ProposerId };
 }
@@ -40,49 +40,57 @@ function replyFrom<Reply>(name: string, reply: Reply): { from: StoreId; reply: R
   return { from: name as StoreId, reply };
 }
 
-function promised(accepted?: string, floor = zeroBallot): Promised {
+function promiseReply(accepted?: string, floor = zeroBallot): Promised {
   if (accepted === undefined) return { kind: "promised", accepted: zeroBallot, value: undefined, floor };
-  return { kind: "promised", accepted: b(accepted), value: bytes(accepted), floor };
+  return { kind: "promised", accepted: parseBallot(accepted), value: bytes(accepted), floor };
 }
 
-const conflict = (highest: string): { kind: "conflict"; highest: Ballot } => ({
+const conflictReply = (highest: string): { kind: "conflict"; highest: Ballot } => ({
   kind: "conflict",
-  highest: b(highest),
+  highest: parseBallot(highest),
 });
 const refused = { kind: "refused" } as const;
 
 describe("R16: the result of a prepare phase", () => {
   it("is pending until a quorum has promised", () => {
     expect(prepareVerdict(three, [])).toEqual({ kind: "pending" });
-    expect(prepareVerdict(three, [replyFrom("a", promised()), replyFrom("b", conflict("1.9"))])).toEqual({
+    expect(prepareVerdict(three, [replyFrom("a", promiseReply()), replyFrom("b", conflictReply("1.9"))])).toEqual({
       kind: "pending",
     });
     expect(
-      prepareVerdict(three, [replyFrom("a", promised()), replyFrom("d", promised()), replyFrom("e", promised())]).kind,
+      prepareVerdict(three, [
+        replyFrom("a", promiseReply()),
+        replyFrom("d", promiseReply()),
+        replyFrom("e", promiseReply()),
+      ]).kind,
     ).toBe("pending");
   });
 
   it("contains the value with the highest accepted ballot, and the highest promise floor", () => {
     const answers = [
-      replyFrom("a", promised("1.3", b("1.2"))),
-      replyFrom("b", promised("1.7")),
-      replyFrom("c", promised(undefined, b("1.1"))),
+      replyFrom("a", promiseReply("1.3", parseBallot("1.2"))),
+      replyFrom("b", promiseReply("1.7")),
+      replyFrom("c", promiseReply(undefined, parseBallot("1.1"))),
     ];
-    const found = { accepted: b("1.7"), value: bytes("1.7"), floor: b("1.2") };
+    const found = { accepted: parseBallot("1.7"), value: bytes("1.7"), floor: parseBallot("1.2") };
     expect(prepareVerdict(three, answers)).toEqual({ kind: "won", found });
   });
 
   it("contains no value if no promise has one", () => {
     const found = { accepted: zeroBallot, value: undefined, floor: zeroBallot };
-    expect(prepareVerdict(three, [replyFrom("a", promised()), replyFrom("c", promised())])).toEqual({
+    expect(prepareVerdict(three, [replyFrom("a", promiseReply()), replyFrom("c", promiseReply())])).toEqual({
       kind: "won",
       found,
     });
   });
 
   it("is lost if no quorum can form, and reports the highest conflicting ballot", () => {
-    const answers = [replyFrom("a", conflict("1.7")), replyFrom("b", promised("1.9")), replyFrom("c", conflict("1.8"))];
-    expect(prepareVerdict(three, answers)).toEqual({ kind: "lost", highest: b("1.8") });
+    const answers = [
+      replyFrom("a", conflictReply("1.7")),
+      replyFrom("b", promiseReply("1.9")),
+      replyFrom("c", conflictReply("1.8")),
+    ];
+    expect(prepareVerdict(three, answers)).toEqual({ kind: "lost", highest: parseBallot("1.8") });
     expect(prepareVerdict(three, [replyFrom("a", refused), replyFrom("b", refused)])).toEqual({
       kind: "lost",
       highest: zeroBallot,
@@ -90,11 +98,13 @@ describe("R16: the result of a prepare phase", () => {
   });
 
   it("needs both majorities of a joint quorum", () => {
-    const old = [replyFrom("a", promised("1.1")), replyFrom("b", promised())];
+    const old = [replyFrom("a", promiseReply("1.1")), replyFrom("b", promiseReply())];
     expect(prepareVerdict(joint, old).kind).toBe("pending");
-    expect(prepareVerdict(joint, [...old, replyFrom("d", promised()), replyFrom("e", promised("1.2"))])).toMatchObject({
+    expect(
+      prepareVerdict(joint, [...old, replyFrom("d", promiseReply()), replyFrom("e", promiseReply("1.2"))]),
+    ).toMatchObject({
       kind: "won",
-      found: { accepted: b("1.2") },
+      found: { accepted: parseBallot("1.2") },
     });
     expect(prepareVerdict(joint, [...old, replyFrom("d", refused), replyFrom("e", refused)]).kind).toBe("lost");
   });
@@ -107,7 +117,7 @@ describe("R16: the result of an accept phase", () => {
   });
 
   it("is pending until a quorum has accepted", () => {
-    expect(acceptVerdict(three, [replyFrom("a", acceptedReply(true)), replyFrom("b", conflict("1.9"))])).toEqual({
+    expect(acceptVerdict(three, [replyFrom("a", acceptedReply(true)), replyFrom("b", conflictReply("1.9"))])).toEqual({
       kind: "pending",
     });
   });
@@ -123,8 +133,12 @@ describe("R16: the result of an accept phase", () => {
   });
 
   it("is lost if no quorum can form, and reports the highest conflicting ballot", () => {
-    const answers = [replyFrom("a", acceptedReply(true)), replyFrom("b", conflict("1.9")), replyFrom("c", refused)];
-    expect(acceptVerdict(three, answers)).toEqual({ kind: "lost", highest: b("1.9") });
+    const answers = [
+      replyFrom("a", acceptedReply(true)),
+      replyFrom("b", conflictReply("1.9")),
+      replyFrom("c", refused),
+    ];
+    expect(acceptVerdict(three, answers)).toEqual({ kind: "lost", highest: parseBallot("1.9") });
   });
 });
 
@@ -148,7 +162,7 @@ describe("R20: ballot counter limits", () => {
   });
 
   it.each([
-    [b("1.1"), true],
+    [parseBallot("1.1"), true],
     [zeroBallot, true],
     [{ epoch: 1, counter: counterLimit, proposer: p }, true],
     [{ epoch: 1, counter: counterLimit + 1, proposer: p }, false],
@@ -163,36 +177,36 @@ describe("R20: ballot counter limits", () => {
 });
 
 describe("R8: a quorum read at epoch 2", () => {
-  function observed(accepted?: string): Observed {
+  function readReply(accepted?: string): Observed {
     if (accepted === undefined) return { kind: "observed", accepted: zeroBallot, value: undefined };
-    return { kind: "observed", accepted: b(accepted), value: bytes(accepted) };
+    return { kind: "observed", accepted: parseBallot(accepted), value: bytes(accepted) };
   }
-  const none = observed();
-  const now = observed("2.5");
-  const value = { kind: "value", accepted: b("2.5"), value: bytes("2.5") };
+  const none = readReply();
+  const now = readReply("2.5");
+  const value = { kind: "value", accepted: parseBallot("2.5"), value: bytes("2.5") };
 
   const cases: readonly (readonly [string, readonly (Observed | typeof refused)[], unknown])[] = [
     ["waits for a quorum", [now], { kind: "pending" }],
     ["does not count a rejection towards the quorum", [now, refused], { kind: "pending" }],
     ["returns the value that a quorum holds", [now, now], value],
-    ["returns the value that a quorum holds even if another store lags", [now, observed("2.4"), now], value],
+    ["returns the value that a quorum holds even if another store lags", [now, readReply("2.4"), now], value],
     ["returns the value that a quorum holds even if another store has none", [none, now, now], value],
     ["does not return a value that only a minority holds", [now, none], { kind: "unsettled" }],
     [
       "does not return a value if any store reports a higher ballot",
-      [now, now, observed("2.6")],
+      [now, now, readReply("2.6")],
       { kind: "unsettled" },
     ],
     [
       "does not return a value from an older epoch, even if all stores agree",
-      [observed("1.9"), observed("1.9"), observed("1.9")],
+      [readReply("1.9"), readReply("1.9"), readReply("1.9")],
       { kind: "unsettled" },
     ],
-    ["does not return a value from a later epoch", [observed("3.1"), observed("3.1")], { kind: "unsettled" }],
+    ["does not return a value from a later epoch", [readReply("3.1"), readReply("3.1")], { kind: "unsettled" }],
     ["reports the key as absent if a quorum has no value", [none, none], { kind: "absent" }],
     [
       "does not report the key as absent if any store has a value",
-      [none, none, observed("1.1")],
+      [none, none, readReply("1.1")],
       { kind: "unsettled" },
     ],
     ["is inconclusive if no quorum can respond", [refused, refused], { kind: "unsettled" }],

@@ -36,7 +36,7 @@ function hasMajorities(groups: readonly number[], yes: number): boolean {
   return groups.every((group) => 2 * countBits(group & yes) > countBits(group));
 }
 
-function quorum(groups: readonly number[]): Quorum {
+function quorumFromMasks(groups: readonly number[]): Quorum {
   return quorumOf(...groups.map(storesIn));
 }
 
@@ -70,7 +70,7 @@ describe("a quorum", () => {
 
   it("matches the reference model for every set of up to five stores and every pair of sets", () => {
     for (const groups of groupings) {
-      const system = quorum(groups);
+      const system = quorumFromMasks(groups);
       for (let yes = 0; yes <= all; yes++) {
         if (isQuorum(system, storesIn(yes)) !== hasMajorities(groups, yes))
           expect.fail(`groups ${groups.join()} yes ${yes}`);
@@ -80,7 +80,7 @@ describe("a quorum", () => {
 
   it("intersects every other quorum of the same system, in every group", () => {
     for (const groups of groupings) {
-      const winning = masks.filter((yes) => isQuorum(quorum(groups), storesIn(yes)));
+      const winning = masks.filter((yes) => isQuorum(quorumFromMasks(groups), storesIn(yes)));
       for (const one of winning) {
         for (const other of winning) {
           if (groups.some((group) => (one & other & group) === 0))
@@ -93,9 +93,9 @@ describe("a quorum", () => {
   it("of a joint configuration intersects every quorum of the old and of the new member set", () => {
     for (const [old, next] of groupings) {
       if (old === undefined || next === undefined) continue;
-      const joint = masks.filter((yes) => isQuorum(quorum([old, next]), storesIn(yes)));
+      const joint = masks.filter((yes) => isQuorum(quorumFromMasks([old, next]), storesIn(yes)));
       for (const side of [old, next]) {
-        const alone = masks.filter((yes) => isQuorum(quorum([side]), storesIn(yes)));
+        const alone = masks.filter((yes) => isQuorum(quorumFromMasks([side]), storesIn(yes)));
         if (joint.some((one) => alone.some((other) => (one & other & side) === 0))) expect.fail(`joint ${old} ${next}`);
       }
     }
@@ -105,9 +105,10 @@ describe("a quorum", () => {
     for (const [old, next] of groupings) {
       if (old === undefined || next === undefined) continue;
       for (let yes = 0; yes <= all; yes++) {
-        const wins = isQuorum(quorum([old, next]), storesIn(yes));
-        if (wins !== isQuorum(quorum([next, old]), storesIn(yes))) expect.fail(`order of ${old} ${next}`);
-        if (old === next && wins !== isQuorum(quorum([old]), storesIn(yes))) expect.fail(`self-join of ${old}`);
+        const wins = isQuorum(quorumFromMasks([old, next]), storesIn(yes));
+        if (wins !== isQuorum(quorumFromMasks([next, old]), storesIn(yes))) expect.fail(`order of ${old} ${next}`);
+        if (old === next && wins !== isQuorum(quorumFromMasks([old]), storesIn(yes)))
+          expect.fail(`self-join of ${old}`);
       }
     }
   });
@@ -129,7 +130,7 @@ describe("the result of counting votes", () => {
   it("is won, lost or pending exactly as the outstanding votes allow", () => {
     let seen = 0;
     for (const groups of groupings) {
-      const system = quorum(groups);
+      const system = quorumFromMasks(groups);
       for (const [yes, no] of allVotes()) {
         const expected: Tally = hasMajorities(groups, yes)
           ? "won"
@@ -147,7 +148,7 @@ describe("the result of counting votes", () => {
 
   it("never changes a won or lost result when more votes arrive", () => {
     const groups = [0b00111, 0b11110];
-    const system = quorum(groups);
+    const system = quorumFromMasks(groups);
     for (const [yes, no] of allVotes()) {
       const now = tally(system, storesIn(yes), storesIn(no));
       if (now === "pending") continue;

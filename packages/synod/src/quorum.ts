@@ -18,7 +18,7 @@ export function quorumOf(...groups: readonly (readonly StoreId[])[]): Quorum {
   assert(groups.length > 0, "a quorum must have at least one group");
   for (const group of groups) {
     assert(group.length > 0, "a quorum group must not be empty");
-    assert(!hasRepeated(group), "a quorum group must not contain a store twice");
+    assert(!hasDuplicates(group), "a quorum group must not contain a store twice");
   }
   return { groups };
 }
@@ -68,7 +68,7 @@ export function storesOf(quorum: Quorum): readonly StoreId[] {
 }
 
 /** Groups are small, so a quadratic scan is cheaper than a Set. */
-function hasRepeated(group: readonly StoreId[]): boolean {
+function hasDuplicates(group: readonly StoreId[]): boolean {
   return group.some((store, index) => group.indexOf(store) !== index);
 }
 

@@ -137,11 +137,11 @@ function isAgreed<Reply>(
   answers: readonly Answer<Reply>[],
   agrees: (reply: Reply) => boolean,
 ): boolean {
-  const opinion = (store: StoreId): boolean => {
+  const voteOf = (store: StoreId): boolean => {
     for (const { from, reply } of answers) if (from === store && agrees(reply)) return true;
     return false;
   };
-  return tallyOf(quorum, opinion) === "won";
+  return tallyOf(quorum, voteOf) === "won";
 }
 
 function highestConflict(answers: readonly Answer<Kinded | Conflict>[]): Ballot {

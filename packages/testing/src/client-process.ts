@@ -23,7 +23,7 @@ export class ClientProcess extends Owner {
 
   constructor(name: string, { time, stream, urls, transportOf }: ClientHost) {
     super(name);
-    const platform = platformOf(time, this, stream.fork(name));
+    const platform = createPlatform(time, this, stream.fork(name));
     const connection = connectWith({ ...transportOf(this), platform }, { endpoints: urls, timeoutMs });
     this.client = connection.client;
     this.renewedLeases = connection.renewedLeases;
@@ -42,10 +42,10 @@ class VirtualTimer implements Timer {
   }
 }
 
-function platformOf(time: Timeline, owner: Owner, stream: Stream): Platform {
-  const schedule = (timer: VirtualTimer, callback: () => void, delayMs: number, repeats: boolean): Timer => {
+function createPlatform(time: Timeline, owner: Owner, stream: Stream): Platform {
+  const scheduleTimer = (timer: VirtualTimer, callback: () => void, delayMs: number, repeats: boolean): Timer => {
     const fire = (): void => {
-      if (repeats) schedule(timer, callback, delayMs, true);
+      if (repeats) scheduleTimer(timer, callback, delayMs, true);
       callback();
     };
     // Like Node.js, which uses 1 ms for a delay that is out of range.
@@ -59,8 +59,8 @@ function platformOf(time: Timeline, owner: Owner, stream: Stream): Platform {
     wall: () => startMs + time.nowMs,
     random: () => stream.uint32() / 2 ** 32,
     uuid: () => randomUuid(stream),
-    setTimeout: (callback, delayMs) => schedule(new VirtualTimer(), callback, delayMs, false),
-    setInterval: (callback, delayMs) => schedule(new VirtualTimer(), callback, delayMs, true),
+    setTimeout: (callback, delayMs) => scheduleTimer(new VirtualTimer(), callback, delayMs, false),
+    setInterval: (callback, delayMs) => scheduleTimer(new VirtualTimer(), callback, delayMs, true),
     clear: (timer) => (timer as VirtualTimer | undefined)?.cancel(),
     defer: (callback) => time.defer(callback, owner),
   };

@@ -38,7 +38,7 @@ async function start(options: Partial<TestClusterOptions> = {}): Promise<TestClu
 
 const startTimer = ({ client }: TestCluster, everyMs: number, times = 1, id = "a") =>
   client.machine(timer, id).execute("start", { everyMs, times });
-const firedAt = async ({ client }: TestCluster, id = "a") => (await client.machine(timer, id).get()).state.firedAt;
+const getFireTimes = async ({ client }: TestCluster, id = "a") => (await client.machine(timer, id).get()).state.firedAt;
 
 afterEach(() => void vi.useRealTimers());
 
@@ -48,9 +48,9 @@ describe("testCluster: virtual time", () => {
     expect(cluster.now).toBe(Date.parse("2031-05-05"));
     await startTimer(cluster, 30 * minute);
     await cluster.advance("29m 59s");
-    expect(await firedAt(cluster)).toEqual([]);
+    expect(await getFireTimes(cluster)).toEqual([]);
     await cluster.advance("1s");
-    expect(await firedAt(cluster)).toHaveLength(1);
+    expect(await getFireTimes(cluster)).toHaveLength(1);
   });
 
   it("skips 30 days and fires each daily alarm on time", async () => {
@@ -58,7 +58,7 @@ describe("testCluster: virtual time", () => {
     const began = cluster.now;
     await startTimer(cluster, day, 29);
     await cluster.advance("30d");
-    const times = await firedAt(cluster);
+    const times = await getFireTimes(cluster);
     const delays = times.map((at, index) => at - (times[index - 1] ?? began) - day);
     expect(delays).toHaveLength(29);
     expect(delays.filter((ms) => ms < 0 || ms > 1_000)).toEqual([]);
@@ -97,7 +97,7 @@ describe("testCluster: virtual time", () => {
     );
     cluster.restart("n1");
     await cluster.settle();
-    expect(await firedAt(cluster)).toHaveLength(1);
+    expect(await getFireTimes(cluster)).toHaveLength(1);
   });
 
   it("follows real time while the test waits for something else", async () => {
@@ -121,7 +121,7 @@ describe("testCluster: virtual time", () => {
     const [a, b] = await Promise.all([start(), start()]);
     await Promise.all([startTimer(a, day), startTimer(b, day)]);
     await Promise.all([a.advance("2d"), b.advance("1h")]);
-    expect([(await firedAt(a)).length, (await firedAt(b)).length]).toEqual([1, 0]);
+    expect([(await getFireTimes(a)).length, (await getFireTimes(b)).length]).toEqual([1, 0]);
     expect(captureGlobals()).toEqual(before);
   });
 
@@ -130,7 +130,7 @@ describe("testCluster: virtual time", () => {
     const cluster = await start();
     await startTimer(cluster, day);
     await cluster.advance("1d");
-    expect(await firedAt(cluster)).toHaveLength(1);
+    expect(await getFireTimes(cluster)).toHaveLength(1);
     expect(vi.getTimerCount()).toBe(0);
   });
 });
@@ -141,7 +141,7 @@ describe("testCluster: faults", () => {
     await startTimer(cluster, minute);
     for (const node of cluster.nodes) cluster.restart(node);
     await cluster.advance("1m");
-    expect(await firedAt(cluster)).toHaveLength(1);
+    expect(await getFireTimes(cluster)).toHaveLength(1);
   });
 
   it.each(["crash", "partition"] as const)("serves the next call after the %s of any one node", async (fault) => {
@@ -151,7 +151,7 @@ describe("testCluster: faults", () => {
       cluster[fault](node);
       await cluster.client.put("key", node);
       await cluster.advance("1m");
-      expect(await firedAt(cluster, node)).toHaveLength(1);
+      expect(await getFireTimes(cluster, node)).toHaveLength(1);
       if (fault === "crash") cluster.restart(node);
       else cluster.heal();
       await cluster.advance("10s");

@@ -3,7 +3,14 @@ import type { AnyMachine } from "@quorate/machine";
 import { inlineMachines } from "@quorate/services";
 import { type Duration, millisecondsOf } from "./duration.ts";
 import type { Target } from "./networks.ts";
-import { type ClusterOptions, check, checkMachines, checkNames, clusterOptionsOf, isSeed } from "./options.ts";
+import {
+  type ClusterOptions,
+  checkOption,
+  checkMachines,
+  checkOptionNames,
+  resolveClusterOptions,
+  isSeed,
+} from "./options.ts";
 import { World } from "./world.ts";
 
 /** The options of {@link testCluster}. */
@@ -57,9 +64,9 @@ const dueWorkMsMax = 5_000;
  * test waits for a call, `advance` or `settle`, and otherwise no faster than real time. No global is replaced.
  */
 export async function testCluster(options: TestClusterOptions): Promise<TestCluster> {
-  const shared = clusterOptionsOf(options, ["seed"]);
+  const shared = resolveClusterOptions(options, ["seed"]);
   const { seed = 1 } = options;
-  check(isSeed(seed), "seed must be a non-negative integer", seed);
+  checkOption(isSeed(seed), "seed must be a non-negative integer", seed);
   return await startCluster(new World({ ...shared, seed, latencyMs: 0, isDeterministic: false }));
 }
 
@@ -70,12 +77,12 @@ export async function startCluster(world: World): Promise<TestCluster> {
     throw error;
   });
   const nodes = world.nodes.map(({ name }) => name);
-  const find = (participant: Participant): Target => {
+  const findParticipant = (participant: Participant): Target => {
     world.checkOpen();
     const found =
       world.nodes.find(({ name }) => name === participant) ??
       world.workers.find(({ handle }) => handle === participant);
-    check(found !== undefined, `expected a node (${nodes.join(", ")}) or a worker of this cluster`, participant);
+    checkOption(found !== undefined, `expected a node (${nodes.join(", ")}) or a worker of this cluster`, participant);
     return found;
   };
   return {
@@ -89,7 +96,7 @@ export async function startCluster(world: World): Promise<TestCluster> {
       await world.finishWork(dueWorkMsMax, false);
     },
     async settle(options = {}) {
-      checkNames(options, ["timeout"]);
+      checkOptionNames(options, ["timeout"]);
       const { timeout = "1h" } = options;
       const pending = await world.finishWork(millisecondsOf("timeout", timeout), true);
       if (pending === undefined) return;
@@ -97,23 +104,23 @@ export async function startCluster(world: World): Promise<TestCluster> {
       throw new Error(`the cluster did not settle within ${limit} of virtual time: ${pending}`);
     },
     sleep: async (duration) => world.sleep(millisecondsOf("duration", duration), !world.driver.realIo.isInside),
-    crash: (participant) => void world.crash(find(participant)),
+    crash: (participant) => void world.crash(findParticipant(participant)),
     restart(participant) {
-      const start = world.crash(find(participant));
+      const start = world.crash(findParticipant(participant));
       start();
     },
     deploy(machines, ...names) {
       world.checkOpen();
       checkMachines(machines);
-      for (const name of names) check(nodes.includes(name), `expected a node (${nodes.join(", ")})`, name);
+      for (const name of names) checkOption(nodes.includes(name), `expected a node (${nodes.join(", ")})`, name);
       for (const node of world.nodes.filter(({ name }) => names.length === 0 || names.includes(name))) {
         node.machines = inlineMachines(machines);
         world.crash(node)();
       }
     },
     partition(...participants) {
-      check(participants.length > 0, "partition needs at least one node or worker", participants);
-      world.partition(participants.map(find));
+      checkOption(participants.length > 0, "partition needs at least one node or worker", participants);
+      world.partition(participants.map(findParticipant));
     },
     heal: () => world.heal(),
     close: () => world.close(),

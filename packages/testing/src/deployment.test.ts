@@ -41,14 +41,17 @@ function ledgerMachine(version: number, inputVersion = version): AnyMachine {
 }
 
 function orderMachine(version: number, receiver: AnyMachine | string): AnyMachine {
-  const send = (id: string, line: unknown): Message[] => [message(receiver, id, "book", line)];
+  const bookingMessages = (id: string, line: unknown): Message[] => [message(receiver, id, "book", line)];
   return defineMachine({
     name: "order",
     initial: 0,
     version,
     migrate: (state) => state,
     transitions: {
-      pay: { input: z.unknown(), apply: (state, line, { id }) => ({ state: state + 1, send: send(id, line) }) },
+      pay: {
+        input: z.unknown(),
+        apply: (state, line, { id }) => ({ state: state + 1, send: bookingMessages(id, line) }),
+      },
     },
   });
 }

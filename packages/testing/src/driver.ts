@@ -49,7 +49,7 @@ export class Driver {
   }
 
   /** Lets time pass at full speed until the promise settles. */
-  drive<Result>(promise: Promise<Result>): Promise<Result> {
+  fastForwardUntil<Result>(promise: Promise<Result>): Promise<Result> {
     this.#demands++;
     this.#wake();
     return promise.finally(() => this.#demands--);

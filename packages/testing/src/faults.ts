@@ -61,7 +61,7 @@ export class FaultInjector {
     this.#rate = this.#stream.pick([0.01, 0.05, 0.2]);
     this.#workerRate = this.#stream.pick([0.05, 0.3, 0.9, 0.9]);
     world.onActivity = () => this.#onActivity();
-    world.intercept = (...args) => this.#intercept(...args);
+    world.intercept = (...args) => this.#injectWorkerFault(...args);
   }
 
   /** Injects no more faults, and waits until the current ones have ended. */
@@ -72,7 +72,7 @@ export class FaultInjector {
 
   #onActivity(): void {
     if (this.#isStopped || this.#isFaultActive || !this.#stream.chance(this.#rate)) return;
-    const kind = this.#pick(["node-crash", "partition", "delay", "lost-response"]);
+    const kind = this.#pickEnabledFault(["node-crash", "partition", "delay", "lost-response"]);
     if (kind === undefined) return;
     this.#isFaultActive = true;
     this.#scheduleFaultStep(this.#stream.between(0, 10), () => {
@@ -94,22 +94,22 @@ export class FaultInjector {
       const { latency } = world.networks;
       const normal = { ...latency };
       Object.assign(latency, { delayMs: this.#stream.pick([20, 100]), lateResponses: 0.1 });
-      this.#record(kind, `messages take up to ${latency.delayMs} ms for ${forMs} ms`);
+      this.#recordFault(kind, `messages take up to ${latency.delayMs} ms for ${forMs} ms`);
       return () => Object.assign(latency, normal);
     }
     if (kind === "lost-response") {
       if (!world.nodes.some((node) => world.isServingClient(node))) return undefined;
       for (const connection of world.clientConnections()) connection.drop();
-      this.#record(kind, "the client loses its connections during a call");
+      this.#recordFault(kind, "the client loses its connections during a call");
       return () => {};
     }
     const node = this.#pickNode();
     if (node === undefined) return undefined;
     if (kind === "partition") {
-      this.#record(kind, `${node.name} is cut off for ${forMs} ms`);
+      this.#recordFault(kind, `${node.name} is cut off for ${forMs} ms`);
       return world.partition([node]);
     }
-    this.#record(kind, `${node.name} crashes, and restarts after ${forMs} ms`);
+    this.#recordFault(kind, `${node.name} crashes, and restarts after ${forMs} ms`);
     return world.crash(node);
   }
 
@@ -126,10 +126,10 @@ export class FaultInjector {
     return nodes.length === 0 ? undefined : this.#stream.pick(nodes);
   }
 
-  async #intercept(...[worker, { effectId, attempt, signal }, run]: Parameters<Intercept>): Promise<unknown> {
+  async #injectWorkerFault(...[worker, { effectId, attempt, signal }, run]: Parameters<Intercept>): Promise<unknown> {
     const stream = this.#stream;
     const isSpared = this.#isStopped || this.#workerFaults >= workerFaultsMax || !stream.chance(this.#workerRate);
-    const kind = isSpared ? undefined : this.#pick(["worker-crash", "lost-completion"]);
+    const kind = isSpared ? undefined : this.#pickEnabledFault(["worker-crash", "lost-completion"]);
     const effect = `attempt ${attempt} of effect ${effectId}`;
     if (kind !== undefined) this.#workerFaults++;
     const isEarly = kind === "worker-crash" && stream.chance(0.25);
@@ -147,7 +147,7 @@ export class FaultInjector {
 
   /** Rejects when the attempt times out. A worker that is only cut off would deliver the result later. */
   async #loseResult(effect: string, signal: AbortSignal): Promise<never> {
-    this.#record("lost-completion", `the result of ${effect} is lost`);
+    this.#recordFault("lost-completion", `the result of ${effect} is lost`);
     await new Promise<void>((resolve) => {
       signal.addEventListener("abort", () => resolve());
       this.#world.time.after(cutOffMsMax, resolve);
@@ -157,7 +157,7 @@ export class FaultInjector {
 
   #crashWorker(worker: WorkerProcess, when: string): void {
     if (worker.process === undefined || worker.isRecovering || this.#isStopped) return;
-    this.#record("worker-crash", `${worker.name} crashes ${when}`);
+    this.#recordFault("worker-crash", `${worker.name} crashes ${when}`);
     const restart = this.#world.crash(worker);
     this.#scheduleRecovery(worker, this.#stream.between(1, outageMsMax), restart);
   }
@@ -165,7 +165,7 @@ export class FaultInjector {
   #isolateWorker(worker: WorkerProcess, when: string): void {
     if (!worker.isConnected || this.#isStopped) return;
     const forMs = this.#stream.between(1, this.#stream.pick([outageMsMax, cutOffMsMax]));
-    this.#record("lost-completion", `${worker.name} is cut off for ${forMs} ms ${when}`);
+    this.#recordFault("lost-completion", `${worker.name} is cut off for ${forMs} ms ${when}`);
     this.#scheduleRecovery(worker, forMs, this.#world.partition([worker]));
   }
 
@@ -185,12 +185,12 @@ export class FaultInjector {
     });
   }
 
-  #pick(candidates: readonly Fault[]): Fault | undefined {
+  #pickEnabledFault(candidates: readonly Fault[]): Fault | undefined {
     const enabled = candidates.filter((kind) => this.#kinds.includes(kind));
     return enabled.length === 0 ? undefined : this.#stream.pick(enabled);
   }
 
-  #record(kind: Fault, description: string): void {
+  #recordFault(kind: Fault, description: string): void {
     this.injected.push({ kind, atMs: this.#world.time.elapsedMs - this.#beganAtMs, description });
   }
 }

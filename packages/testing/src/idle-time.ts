@@ -34,7 +34,7 @@ export class IdleTime {
 
   constructor(host: IdleHost) {
     this.#host = host;
-    host.time.after(checkMs, () => this.#check());
+    host.time.after(checkMs, () => this.#skipIfIdle());
   }
 
   /** The time since the last activity. */
@@ -51,7 +51,7 @@ export class IdleTime {
   }
 
   /** Records a write, a client call or a fault. */
-  touch(): void {
+  recordActivity(): void {
     this.#activeAtMs = this.#host.time.elapsedMs;
   }
 
@@ -59,16 +59,16 @@ export class IdleTime {
    * Skips ahead if the cluster is idle. `events` is the event count at the previous check; any event since may be a
    * request in flight, which a skip would time out.
    */
-  #check(events = 0): void {
+  #skipIfIdle(events = 0): void {
     const { time, maySkip, latencyMs } = this.#host;
     const scheduleCheck = (delayMs: number): void => {
       const seen = time.events;
-      time.after(delayMs, () => this.#check(seen));
+      time.after(delayMs, () => this.#skipIfIdle(seen));
     };
     if (this.quietMs < quietMs || !maySkip()) return scheduleCheck(checkMs);
     if (time.events !== events + 1) return scheduleCheck(0);
     if ((time.nextAtMs ?? Number.POSITIVE_INFINITY) <= time.nowMs + latencyMs) return scheduleCheck(latencyMs + 1);
-    this.#skip();
+    this.#skipIdlePeriod();
     scheduleCheck(checkMs);
   }
 
@@ -79,7 +79,7 @@ export class IdleTime {
   #skippableMs(renewedRegisters: readonly string[] | undefined, retryMs: (overdueMs: number) => number): number {
     if (renewedRegisters === undefined) return 0;
     let skipMs = this.#host.time.untilUnownedMs;
-    for (const leftMs of this.#timesLeft(new Set(renewedRegisters))) {
+    for (const leftMs of this.#timesUntilDue(new Set(renewedRegisters))) {
       // Work that cannot proceed, such as an effect without a worker, is retried at doubling intervals.
       if (leftMs <= 0 && this.quietMs < overdueQuietMs) return 0;
       skipMs = Math.min(skipMs, leftMs > 0 ? leftMs : retryMs(-leftMs));
@@ -87,7 +87,7 @@ export class IdleTime {
     return skipMs;
   }
 
-  #skip(): void {
+  #skipIdlePeriod(): void {
     const { time, nodes } = this.#host;
     const renewedRegisters = this.#renewedRegisters();
     const skipMs = this.#skippableMs(renewedRegisters, () => this.quietMs);
@@ -102,7 +102,7 @@ export class IdleTime {
     }
   }
 
-  *#timesLeft(renewedRegisters: ReadonlySet<string>): Generator<number> {
+  *#timesUntilDue(renewedRegisters: ReadonlySet<string>): Generator<number> {
     const { time, nodes } = this.#host;
     for (const node of nodes) {
       if (node.running === undefined) continue;

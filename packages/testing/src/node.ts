@@ -78,7 +78,7 @@ export class TestNode {
     const leases = new Map<string, Current>();
     const revisions = new Map<string, string>();
     const { attention } = services.replicaOptions;
-    const stored: typeof attention.stored = (register, current, isOwn) => {
+    const onStored: typeof attention.stored = (register, current, isOwn) => {
       const isRenewal = current !== undefined && leases.has(register);
       // Storing a Paxos promise is not a change: a node without a quorum stores new ones indefinitely.
       const isChange = revisions.get(register) !== current?.revision;
@@ -90,7 +90,7 @@ export class TestNode {
     };
     const replica = await openReplica({
       ...services.replicaOptions,
-      attention: { ...attention, stored },
+      attention: { ...attention, stored: onStored },
       node: this.name as NodeId,
       address: this.url,
       clock,

@@ -15,7 +15,7 @@ const unbounded = new Set(["lock", "campaign"]);
  * Returns a client that passes each of its calls, and those of its handles and lists, through `observe`. Virtual time
  * waits for real I/O in the function of a transaction or an update.
  */
-export function observedClient(client: Client, observe: Observe, realIo: RealIo): Client {
+export function wrapClient(client: Client, observe: Observe, realIo: RealIo): Client {
   // Returns the same promise, because the function of a transaction need not await or catch its operations.
   const waitFor: Observe = (operation) => {
     const endWait = realIo.beginWait();

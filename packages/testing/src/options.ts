@@ -24,13 +24,13 @@ const errorsOnly: Logger = {
 };
 
 /** Throws a TypeError that names the option and its value, unless `isValid`. */
-export function check(isValid: boolean, requirement: string, value: unknown): asserts isValid {
+export function checkOption(isValid: boolean, requirement: string, value: unknown): asserts isValid {
   if (!isValid) throw new TypeError(`${requirement}, got ${inspect(value, { depth: 0, breakLength: Infinity })}`);
 }
 
 /** Throws a TypeError unless `options` is an object with only the known properties. */
-export function checkNames(options: unknown, known: readonly string[]): void {
-  check(
+export function checkOptionNames(options: unknown, known: readonly string[]): void {
+  checkOption(
     typeof options === "object" && options !== null && !Array.isArray(options),
     "options must be an object",
     options,
@@ -44,36 +44,36 @@ export function isSeed(seed: unknown): seed is number {
 }
 
 /** Validates the shared options and applies their defaults. `others` names the caller's own options. */
-export function clusterOptionsOf(
+export function resolveClusterOptions(
   options: ClusterOptions,
   others: readonly string[],
 ): Pick<WorldOptions, "machines" | "nodes" | "startMs" | "log"> {
-  checkNames(options, ["machines", "nodes", "now", "log", ...others]);
+  checkOptionNames(options, ["machines", "nodes", "now", "log", ...others]);
   const { machines, nodes = 3, now = Date.UTC(2030, 0), log = errorsOnly } = options;
   checkMachines(machines);
-  check(Number.isInteger(nodes) && nodes >= 1 && nodes <= 7, "nodes must be an integer between 1 and 7", nodes);
+  checkOption(Number.isInteger(nodes) && nodes >= 1 && nodes <= 7, "nodes must be an integer between 1 and 7", nodes);
   const startMs = now instanceof Date ? now.getTime() : now;
-  check(
+  checkOption(
     Number.isSafeInteger(startMs) && startMs >= Date.UTC(1971, 0),
     "now must be a Date or Unix time in milliseconds, in 1971 or later",
     now,
   );
   const isLogger = (["debug", "info", "warn", "error"] as const).every((level) => typeof log?.[level] === "function");
-  check(isLogger, "log must have the methods debug, info, warn and error", log);
+  checkOption(isLogger, "log must have the methods debug, info, warn and error", log);
   return { machines, nodes, startMs, log };
 }
 
 /** Throws a TypeError unless these are machine definitions with distinct names. */
 export function checkMachines(machines: readonly AnyMachine[]): void {
   const given: unknown = machines;
-  check(Array.isArray(given), "machines must be an array of machine definitions", machines);
+  checkOption(Array.isArray(given), "machines must be an array of machine definitions", machines);
   const named = new Map<string, AnyMachine>();
   for (const [index, machine] of machines.entries()) {
     if ("__xstatenode" in Object(machine)) {
       throw new TypeError(`machines[${index}] is an XState machine; wrap it with fromXState from @quorate/xstate`);
     }
-    check(isMachineDefinition(machine), `machines[${index}] must be a result of defineMachine`, machine);
-    check((named.get(machine.name) ?? machine) === machine, "machines must have distinct names", machine.name);
+    checkOption(isMachineDefinition(machine), `machines[${index}] must be a result of defineMachine`, machine);
+    checkOption((named.get(machine.name) ?? machine) === machine, "machines must have distinct names", machine.name);
     named.set(machine.name, machine);
   }
 }

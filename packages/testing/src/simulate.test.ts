@@ -20,7 +20,7 @@ async function scenario(cluster: SimulatedCluster, io: () => Promise<unknown> = 
   return runs;
 }
 
-function failureOf<Result>(options: Omit<SimulateOptions<Result>, "machines">): Promise<SimulationError> {
+function expectFailure<Result>(options: Omit<SimulateOptions<Result>, "machines">): Promise<SimulationError> {
   return simulate({ machines: [job], ...options }).then(
     () => expect.unreachable("the simulation passed"),
     (error: unknown) => (error instanceof SimulationError ? error : Promise.reject(error as Error)),
@@ -37,12 +37,12 @@ it.each(["worker-crash", "lost-completion"] as const)(
       scenario,
       invariant: (_: unknown, runs: string[]) => runs.length === 3,
     };
-    const { seed, message, faults } = await failureOf(options);
+    const { seed, message, faults } = await expectFailure(options);
     expect(message).toContain(`seed ${seed} failed in the invariant: the invariant returned false`);
     expect(message).toContain(`QUORATE_SEED=${seed}`);
     expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set([fault]));
     vi.stubEnv("QUORATE_SEED", String(seed));
-    expect((await failureOf({ ...options, seeds: [1_000] })).message).toBe(message);
+    expect((await expectFailure({ ...options, seeds: [1_000] })).message).toBe(message);
   },
 );
 
@@ -60,11 +60,11 @@ it("simulate produces the same run for the same seed, regardless of how long rea
 
 it("simulate reports a scenario that throws, or that never ends", async () => {
   const [cause, invariant] = [new Error("broken"), () => {}];
-  expect(await failureOf({ seeds: [5], scenario: () => Promise.reject(cause), invariant })).toMatchObject({
+  expect(await expectFailure({ seeds: [5], scenario: () => Promise.reject(cause), invariant })).toMatchObject({
     seed: 5,
     cause,
   });
-  const { message } = await failureOf({ scenario: () => new Promise(() => {}), invariant });
+  const { message } = await expectFailure({ scenario: () => new Promise(() => {}), invariant });
   expect(message).toContain("seed 1 failed in the scenario: it did not finish");
 });
 

@@ -3,7 +3,7 @@ import { messageOf } from "@quorate/primitives";
 import { brandError } from "@quorate/replica";
 import { type TestCluster, startCluster } from "./cluster.ts";
 import { type Fault, FaultInjector, type InjectedFault, allFaults, defaultFaults } from "./faults.ts";
-import { type ClusterOptions, check, clusterOptionsOf, isSeed } from "./options.ts";
+import { type ClusterOptions, checkOption, resolveClusterOptions, isSeed } from "./options.ts";
 import { World } from "./world.ts";
 
 /** The cluster of one seed. */
@@ -60,12 +60,12 @@ const phaseMsMax = 3_650 * 86_400_000;
  * provided that the scenario and its handlers are deterministic.
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulationSummary> {
-  const shared = clusterOptionsOf(options, ["seeds", "faults", "scenario", "invariant"]);
+  const shared = resolveClusterOptions(options, ["seeds", "faults", "scenario", "invariant"]);
   const { faults = defaultFaults, scenario, invariant } = options;
-  check(typeof scenario === "function", "scenario must be a function", scenario);
-  check(typeof invariant === "function", "invariant must be a function", invariant);
+  checkOption(typeof scenario === "function", "scenario must be a function", scenario);
+  checkOption(typeof invariant === "function", "invariant must be a function", invariant);
   const areKnown = Array.isArray(faults) && faults.every((fault: Fault) => allFaults.includes(fault));
-  check(areKnown, `faults must be an array of ${allFaults.join(", ")}`, faults);
+  checkOption(areKnown, `faults must be an array of ${allFaults.join(", ")}`, faults);
   const summary = { seeds: 0, faults: {} as Partial<Record<Fault, number>> };
   for (const seed of seedsOf(options.seeds)) {
     const world = new World({ ...shared, seed, latencyMs: 2, isDeterministic: true });
@@ -78,9 +78,9 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
 
 function* seedsOf(seeds: number | readonly number[] = 100): Generator<number> {
   const isValid = Array.isArray(seeds) ? seeds.length > 0 && seeds.every(isSeed) : isSeed(seeds) && seeds > 0;
-  check(isValid, "seeds must be a positive count or a non-empty array of non-negative integers", seeds);
+  checkOption(isValid, "seeds must be a positive count or a non-empty array of non-negative integers", seeds);
   const replayed = process.env["QUORATE_SEED"] ?? "";
-  check(/^\d{0,15}$/.test(replayed), "QUORATE_SEED must be a non-negative integer", replayed);
+  checkOption(/^\d{0,15}$/.test(replayed), "QUORATE_SEED must be a non-negative integer", replayed);
   if (replayed !== "") yield Number(replayed);
   else if (typeof seeds !== "number") yield* seeds;
   else for (let seed = 1; seed <= seeds; seed++) yield seed;

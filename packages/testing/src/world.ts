@@ -9,7 +9,7 @@ import { Driver } from "./driver.ts";
 import { IdleTime } from "./idle-time.ts";
 import { Networks, type Target } from "./networks.ts";
 import { TestNode } from "./node.ts";
-import { observedClient } from "./observed-client.ts";
+import { wrapClient } from "./observed-client.ts";
 import { isCommitting, findPendingWork } from "./pending-work.ts";
 import { Timeline } from "./timeline.ts";
 import { type Intercept, type Work, WorkerProcess } from "./worker.ts";
@@ -65,7 +65,7 @@ export class World {
     this.#options = options;
     this.time = time;
     this.stream = stream;
-    this.driver = new Driver(time, { isDeterministic, onFailure, isNeeded: () => this.#isNeeded() });
+    this.driver = new Driver(time, { isDeterministic, onFailure, isNeeded: () => this.#hasPendingCalls() });
     this.networks = new Networks(time, stream, latencyMs, () => this.nodes);
     const { peers } = this.networks;
     const machines = inlineMachines(options.machines);
@@ -81,7 +81,7 @@ export class World {
         this.workers.every(({ running }) => running.size === 0),
       renewedLeases: () => this.#renewedLeases(),
     });
-    this.#main = this.#spawn("client");
+    this.#main = this.#spawnClient("client");
     this.client = this.#wrapClient(this.#main.client);
   }
 
@@ -91,7 +91,7 @@ export class World {
     await this.sleep(1);
     const members = this.nodes.map(({ name, url }) => ({ node: name as NodeId, address: url }));
     const forming = this.nodes[0]?.running?.services.replica().formWith({ members, token: "test" });
-    await Promise.all([forming && this.driver.drive(forming), this.sleep(bootMs - 1)]);
+    await Promise.all([forming && this.driver.fastForwardUntil(forming), this.sleep(bootMs - 1)]);
     if (!this.isFullyAvailable) {
       throw new Error(`internal error: the test cluster did not form within ${bootMs} ms of virtual time`);
     }
@@ -108,41 +108,41 @@ export class World {
         resolve();
       });
     });
-    return (drives ? this.driver.drive(sleeping) : sleeping).finally(endWait);
+    return (drives ? this.driver.fastForwardUntil(sleeping) : sleeping).finally(endWait);
   }
 
   /** Waits for due alarms, messages and effects. Resolves with a description of work that is pending after `limitMs`. */
   async finishWork(limitMs: number, includesRetries: boolean): Promise<string | undefined> {
     const endWait = this.driver.realIo.beginWait();
-    return await this.driver.drive(this.#finishWork(limitMs, includesRetries)).finally(endWait);
+    return await this.driver.fastForwardUntil(this.#finishWork(limitMs, includesRetries)).finally(endWait);
   }
 
   /** Crashes a node or worker. The returned function restarts it, unless it has been crashed again since. */
   crash(target: Target): () => void {
-    this.#idle.touch();
+    this.#idle.recordActivity();
     const count = (this.#crashes.get(target) ?? 0) + 1;
     this.#crashes.set(target, count);
     target.crash();
     this.networks.drop(({ server }) => !server.process.alive);
     return () => {
-      this.#idle.touch();
+      this.#idle.recordActivity();
       if (this.#crashes.get(target) === count) target.start();
     };
   }
 
   /** Cuts nodes and workers off from all others. See {@link Networks.partition}. */
   partition(targets: readonly Target[]): () => void {
-    this.#idle.touch();
+    this.#idle.recordActivity();
     const end = this.networks.partition(targets);
     return () => {
-      this.#idle.touch();
+      this.#idle.recordActivity();
       end();
     };
   }
 
   /** Ends all partitions. */
   heal(): void {
-    this.#idle.touch();
+    this.#idle.recordActivity();
     this.networks.heal();
   }
 
@@ -208,9 +208,9 @@ export class World {
         {
           log: this.#options.log,
           realIo: this.driver.realIo,
-          spawn: (name) => this.#spawn(name),
+          spawn: (name) => this.#spawnClient(name),
           isCutOff: (each) => this.networks.isCutOff(each),
-          kill: (process) => this.#kill(process),
+          kill: (process) => this.#killClient(process),
           drive: (closing) => this.#trackCall(closing, true),
           intercept: (...args) => this.intercept(...args),
         },
@@ -227,7 +227,7 @@ export class World {
       work: { value: work, configurable: true },
       close: { value: close, configurable: true },
     }) as Client;
-    return observedClient(extended, (call, isBounded) => this.#trackCall(call, isBounded), this.driver.realIo);
+    return wrapClient(extended, (call, isBounded) => this.#trackCall(call, isBounded), this.driver.realIo);
   }
 
   #trackCall<Result>(call: Promise<Result>, isBounded: boolean): Promise<Result> {
@@ -238,7 +238,7 @@ export class World {
       this.#fail(new Error("a call of lock or campaign has waited for 1h of virtual time"));
     const hasLimit = !isBounded && this.#options.isDeterministic;
     const cancelLimit = hasLimit ? this.time.after(lockWaitMsMax, onDeadlock) : undefined;
-    return (isBounded ? this.driver.drive(call) : call).finally(() => {
+    return (isBounded ? this.driver.fastForwardUntil(call) : call).finally(() => {
       cancelLimit?.();
       this.#calls--;
       endWait();
@@ -246,7 +246,7 @@ export class World {
   }
 
   #recordActivity(): void {
-    this.#idle.touch();
+    this.#idle.recordActivity();
     this.onActivity();
   }
 
@@ -259,17 +259,17 @@ export class World {
     return !this.networks.isCutOff(node) && node.running?.services.health.isServing === true;
   }
 
-  #isNeeded(): boolean {
+  #hasPendingCalls(): boolean {
     return this.#calls + this.#sleepers.size > 0 || this.networks.connections.some(({ isBusy }) => isBusy);
   }
 
-  #spawn(name: string): ClientProcess {
+  #spawnClient(name: string): ClientProcess {
     const urls = this.stream.fork(`endpoints ${name}`).shuffled(this.nodes.map(({ url }) => url));
     const transportOf = (process: ClientProcess) => this.networks.transportOf(process);
     return new ClientProcess(name, { time: this.time, stream: this.stream, urls, transportOf });
   }
 
-  #kill(process: ClientProcess): void {
+  #killClient(process: ClientProcess): void {
     process.alive = false;
     process.client.close();
     this.networks.drop(({ client }) => client === process);
@@ -284,7 +284,7 @@ export class World {
     if (this.#ended !== undefined) return;
     this.#ended = error;
     for (const worker of this.workers) worker.crash();
-    this.#kill(this.#main);
+    this.#killClient(this.#main);
     for (const node of this.nodes) node.crash();
     for (const reject of this.#sleepers) reject(error);
   }

@@ -84,7 +84,7 @@ function timeToConnect(
       onDialingChanged: () => undefined,
     },
   );
-  dialer.begin(probeFirst);
+  dialer.startDialing(probeFirst);
   while (reachedAtMs === undefined) {
     const next = [...timers].toSorted((one, other) => one.atMs - other.atMs)[0];
     if (next === undefined || next.atMs > longestMs) return Number.POSITIVE_INFINITY;

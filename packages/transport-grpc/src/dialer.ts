@@ -104,20 +104,20 @@ export class Dialer {
   /**
    * Starts dialing, unless it is already under way. With `probeFirst`, the address is probed before a stream is opened.
    */
-  begin(probeFirst: boolean = this.#failures > 0): void {
+  startDialing(probeFirst: boolean = this.#failures > 0): void {
     if (this.#isRetryPending) return;
     this.#setDialing(true);
     const pauseMs = this.#quietUntilMs - this.#options.clock.now();
-    if (pauseMs > 0) this.#after(pauseMs, () => this.#probe());
+    if (pauseMs > 0) this.#scheduleRetry(pauseMs, () => this.#probe());
     else if (probeFirst || this.#attempts.length > 0) this.#probe();
-    else this.#open();
+    else this.#startAttempt();
   }
 
   /** Resets the backoff and retries now, because the peer is known to be up. */
   retryNow(): void {
     this.#failures = 0;
     this.#quietUntilMs = 0;
-    if (this.#isRetryPending) this.#tryAgain(0);
+    if (this.#isRetryPending) this.#onProbeConnected(0);
   }
 
   /** Stops dialing, and ends all attempts. */
@@ -151,7 +151,7 @@ export class Dialer {
     this.#stopProbing = undefined;
   }
 
-  #after(delayMs: number, task: () => void): void {
+  #scheduleRetry(delayMs: number, task: () => void): void {
     this.#cancelPause = this.#options.clock.after(delayMs, () => {
       this.#cancelPause = undefined;
       task();
@@ -163,7 +163,7 @@ export class Dialer {
     try {
       this.#stopProbing = this.#endpoint.probe({
         shouldContinue: () => this.#shouldContinue(),
-        onConnected: (tookMs) => this.#tryAgain(tookMs),
+        onConnected: (tookMs) => this.#onProbeConnected(tookMs),
       });
     } catch (error) {
       this.#failOnInvalidAddress(error);
@@ -179,7 +179,7 @@ export class Dialer {
   }
 
   /** Called when the address accepts connections. `tookMs` is the latest connect latency. */
-  #tryAgain(tookMs: number): void {
+  #onProbeConnected(tookMs: number): void {
     const nowMs = this.#options.clock.now();
     if (nowMs < this.#quietUntilMs || !this.#shouldContinue()) return;
     const [oldest, other] = this.#attempts;
@@ -190,7 +190,7 @@ export class Dialer {
       if (last.hasConnected && ageMs < timeoutMs) {
         // The network path works. Until the last attempt is overdue, more connections would only load the peer.
         this.#cancelRetry();
-        return this.#after(timeoutMs - ageMs, () => this.#probe());
+        return this.#scheduleRetry(timeoutMs - ageMs, () => this.#probe());
       }
       // An unconnected attempt is overdue once a probe that started after it has connected.
       if (!last.hasConnected && ageMs <= tookMs) return;
@@ -199,10 +199,10 @@ export class Dialer {
       this.#attempts = [oldest];
       other.end({ kind: "peer-down", reason: "the connection attempt was replaced by a new one" });
     }
-    this.#open();
+    this.#startAttempt();
   }
 
-  #open(): void {
+  #startAttempt(): void {
     const hooks = this.#hooks;
     const timeoutMs = backoffMs(this.#options.limits.handshakeMs, Math.min(this.#timeouts, doublingsMax));
     try {
@@ -224,7 +224,7 @@ export class Dialer {
         },
       });
       this.#attempts = [...this.#attempts, attempt];
-      if (!this.#isRetryPending) this.#after(probeDelayMs, () => this.#probe());
+      if (!this.#isRetryPending) this.#scheduleRetry(probeDelayMs, () => this.#probe());
     } catch (error) {
       this.#failOnInvalidAddress(error);
     }
@@ -241,7 +241,7 @@ export class Dialer {
     this.#hooks.onAttemptFailed(end);
     if (!this.#shouldContinue() || this.#stopProbing !== undefined) return;
     this.#cancelPause?.();
-    this.#after(this.#quietUntilMs - clock.now(), () => this.#probe());
+    this.#scheduleRetry(this.#quietUntilMs - clock.now(), () => this.#probe());
   }
 
   /** Stops dialing because the address is invalid. */

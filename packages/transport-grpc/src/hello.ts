@@ -28,11 +28,11 @@ const helloKey = "quorate-hello-bin";
  * Builds this node's handshake. Release 0.1.0 rejects any other base version, so the highest one is sent separately.
  */
 export function handshakeMetadataOf(identity: PeerIdentity): Metadata {
-  return helloMetadata({ ...identity, protocol: leastPeerProtocol, speaks: peerProtocol });
+  return encodeHandshake({ ...identity, protocol: leastPeerProtocol, speaks: peerProtocol });
 }
 
 /** Encodes the handshake metadata, which both ends send. */
-export function helloMetadata({ cluster, speaks, ...hello }: Hello): Metadata {
+export function encodeHandshake({ cluster, speaks, ...hello }: Hello): Metadata {
   const metadata = new Metadata();
   const bytes = helloType.serialize({
     ...hello,

@@ -58,9 +58,9 @@ export class OutgoingLink implements PeerConnection {
     const onDropped = (frames: number): void =>
       this.#reportDropped(frames, "the peer is unreachable or reads too slowly");
     this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, resendsUnanswered: true });
-    this.#stallDetector = new StallDetector(clock, () => this.#suspectStall());
+    this.#stallDetector = new StallDetector(clock, () => this.#onPossibleStall());
     this.#dialer = new Dialer(createEndpoint(address, options), options, {
-      isWanted: () => this.#isWanted(),
+      isWanted: () => this.#needsNewStream(),
       onHandshake: (stream, hello) => this.#onHandshake(stream, hello),
       onReceived: (stream, bytes) => this.#onReceived(stream, bytes),
       onEnded: (stream, end) => this.#onStreamEnded(stream, end),
@@ -79,7 +79,7 @@ export class OutgoingLink implements PeerConnection {
       if (this.#stream !== undefined && frame.messages.some(expectsResponse))
         this.#stallDetector.recordRequest(bytes.length);
     }
-    if (this.#stream === undefined && !this.#queue.isEmpty) this.#dialer.begin();
+    if (this.#stream === undefined && !this.#queue.isEmpty) this.#dialer.startDialing();
   }
 
   /** Whether the link has no streams and no queued frames, and so can be evicted. */
@@ -93,13 +93,13 @@ export class OutgoingLink implements PeerConnection {
     if (this.#isClosed || !isSame) return;
     if (this.#stream === undefined) this.#dialer.retryNow();
     // The process at the other end of the stream has exited.
-    else if (hello.process !== this.#peer?.process) this.#suspectStall();
+    else if (hello.process !== this.#peer?.process) this.#onPossibleStall();
   }
 
   /** Ends the streams that were opened with an earlier credential. A new one opens if there is something to send. */
   reopen(): void {
     if (this.#isClosed) return;
-    this.#clearSuspicion();
+    this.#cancelStallRecovery();
     this.#dialer.retryNow();
     for (const stream of [...this.#replaced, this.#stream]) stream?.end(credentialsChanged);
   }
@@ -107,7 +107,7 @@ export class OutgoingLink implements PeerConnection {
   /** Ends the stream and resolves when the peer has ended it too. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#clearSuspicion();
+    this.#cancelStallRecovery();
     for (const stream of this.#replaced) stream.end(noLongerNeeded);
     const stream = this.#stream;
     if (stream === undefined) return this.#dialer.stop(noLongerNeeded.reason);
@@ -120,7 +120,7 @@ export class OutgoingLink implements PeerConnection {
   /** Closes all streams immediately, without sending queued frames. */
   abort(reason: string): void {
     this.#isClosed = true;
-    this.#clearSuspicion();
+    this.#cancelStallRecovery();
     for (const stream of [...this.#replaced, this.#stream]) stream?.end({ kind: "peer-down", reason });
     this.#dialer.stop(reason);
   }
@@ -129,7 +129,7 @@ export class OutgoingLink implements PeerConnection {
     return this.#stream !== undefined || this.#dialer.isDialing || this.#replaced.size > 0;
   }
 
-  #isWanted(): boolean {
+  #needsNewStream(): boolean {
     if (this.#isClosed) return false;
     if (this.#stream !== undefined) return this.#cancelStallTimeout !== undefined;
     this.#dropStaleFrames();
@@ -138,7 +138,7 @@ export class OutgoingLink implements PeerConnection {
 
   /** Drops stale frames. The first frames wait for the first connection attempt, however long it takes. */
   #dropStaleFrames(): void {
-    if (this.#reported !== undefined) this.#queue.expire();
+    if (this.#reported !== undefined) this.#queue.dropExpired();
   }
 
   #onHandshake(stream: PeerStream, hello: Hello): void {
@@ -171,7 +171,7 @@ export class OutgoingLink implements PeerConnection {
     if (replacement === undefined) return;
     this.#replacement = undefined;
     replacement.cancel();
-    this.#clearSuspicion();
+    this.#cancelStallRecovery();
     this.#stallDetector.stop();
     if (old !== undefined) {
       this.#replaced.add(old);
@@ -184,13 +184,13 @@ export class OutgoingLink implements PeerConnection {
     if (stream === this.#stream) {
       this.#stallDetector.recordResponse();
       this.#queue.clearUnanswered();
-      if (this.#cancelStallTimeout !== undefined) this.#clearSuspicion();
+      if (this.#cancelStallTimeout !== undefined) this.#cancelStallRecovery();
     }
     this.#hooks.receive(bytes, this);
   }
 
   /** Called when the stream may have stalled. Sends a health check and starts dialing a replacement. */
-  #suspectStall(): void {
+  #onPossibleStall(): void {
     const stream = this.#stream;
     if (stream === undefined || this.#cancelStallTimeout !== undefined || this.#isClosed) return;
     const { clock, limits } = this.#options;
@@ -200,13 +200,13 @@ export class OutgoingLink implements PeerConnection {
     stream.sendHealthCheck(() => {
       if (stream !== this.#stream || this.#cancelStallTimeout === undefined) return;
       this.#stallDetector.recordResponse();
-      this.#clearSuspicion();
+      this.#cancelStallRecovery();
     });
-    this.#dialer.begin(true);
+    this.#dialer.startDialing(true);
   }
 
   /** Stops treating the stream as stalled, because it responded or was closed. */
-  #clearSuspicion(): void {
+  #cancelStallRecovery(): void {
     this.#cancelStallTimeout?.();
     this.#cancelStallTimeout = undefined;
     const replacement = this.#replacement;
@@ -229,7 +229,7 @@ export class OutgoingLink implements PeerConnection {
       this.#queue.detach();
       if (this.#replacement !== undefined) return this.#switchToReplacement();
       this.#reportEnd(end);
-      if (this.#isWanted()) this.#dialer.begin(true);
+      if (this.#needsNewStream()) this.#dialer.startDialing(true);
     } else this.#replaced.delete(stream);
     this.#notifyIfIdle();
   }

@@ -5,7 +5,7 @@ import { exchangeMethod, overBytes } from "@quorate/protos/contract";
 import { type Frame, type Message, type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
 import { GrpcTestbed, type GrpcPeer, listen } from "./testbed.test-support.ts";
-import { type Hello, helloMetadata } from "./hello.ts";
+import { type Hello, encodeHandshake } from "./hello.ts";
 
 export const hello: Hello = {
   protocol: leastPeerProtocol,
@@ -80,7 +80,7 @@ export function isKind(kind: EventKind): (event: { readonly kind: EventKind }) =
 }
 
 export function waitForPeerUp(peer: GrpcPeer, direction: "incoming" | "outgoing"): Promise<unknown> {
-  return peer.event((event) => event.kind === "peer-up" && event.direction === direction);
+  return peer.waitForEvent((event) => event.kind === "peer-up" && event.direction === direction);
 }
 
 /** Repeats `act` until `done` returns true. Throws after 5 seconds. */
@@ -185,7 +185,7 @@ export async function openFakePeer(
   cleanups.push(() => server.forceShutdown());
   const Exchange = (call: ServerDuplexStream<Buffer, Buffer>): void => {
     call.on("error", () => undefined);
-    const sendHello = (): void => call.sendMetadata(helloMetadata(peerHello));
+    const sendHello = (): void => call.sendMetadata(encodeHandshake(peerHello));
     if (handshakeDelayMs === 0) sendHello();
     else setTimeout(sendHello, handshakeDelayMs);
     serve(call);

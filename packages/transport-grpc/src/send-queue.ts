@@ -50,7 +50,7 @@ export class SendQueue {
   push(frame: Buffer): void {
     const { bytesMax, clock, onDropped } = this.#options;
     this.#waiting.push({ frame, atMs: clock.now() });
-    this.#waitingBytes += weightOf(frame);
+    this.#waitingBytes += memorySizeOf(frame);
     let dropped = 0;
     while (this.#waitingBytes + this.#inFlightBytes > bytesMax && this.#shift() !== undefined) dropped++;
     if (dropped > 0) onDropped(dropped);
@@ -81,11 +81,11 @@ export class SendQueue {
   }
 
   /** Drops frames whose senders have timed out. */
-  expire(): void {
+  dropExpired(): void {
     const freshMs = this.#options.clock.now() - staleMs;
     const fresh = this.#waiting.findIndex(({ atMs }) => atMs > freshMs);
     const stale = this.#waiting.splice(0, fresh < 0 ? this.#waiting.length : fresh);
-    for (const { frame } of stale) this.#waitingBytes -= weightOf(frame);
+    for (const { frame } of stale) this.#waitingBytes -= memorySizeOf(frame);
     if (stale.length > 0) this.#options.onDropped(stale.length);
   }
 
@@ -108,7 +108,7 @@ export class SendQueue {
     while (this.#inFlightBytes < inFlightBytesMax) {
       const entry = this.#shift();
       if (entry === undefined) return;
-      const weight = weightOf(entry.frame);
+      const weight = memorySizeOf(entry.frame);
       this.#inFlightBytes += weight;
       if (this.#options.resendsUnanswered) this.#trackUnanswered(entry, weight);
       sink.write(entry.frame, () => {
@@ -130,11 +130,11 @@ export class SendQueue {
 
   #shift(): Entry | undefined {
     const entry = this.#waiting.shift();
-    if (entry !== undefined) this.#waitingBytes -= weightOf(entry.frame);
+    if (entry !== undefined) this.#waitingBytes -= memorySizeOf(entry.frame);
     return entry;
   }
 }
 
-function weightOf(frame: Buffer): number {
+function memorySizeOf(frame: Buffer): number {
   return frame.length + overheadBytes;
 }

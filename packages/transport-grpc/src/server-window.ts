@@ -10,18 +10,18 @@ const created = "http2.server.stream.created";
  * stream notifications. Returns a function that stops this for new streams.
  */
 export function widenServerWindows(path: string): () => void {
-  const onCreated = (message: unknown): void => {
+  const onStreamCreated = (message: unknown): void => {
     const { stream, headers } = message as {
       readonly stream: ServerHttp2Stream;
       readonly headers: IncomingHttpHeaders;
     };
-    if (headers[":path"] === path) widen(stream);
+    if (headers[":path"] === path) raiseWindowSize(stream);
   };
-  subscribe(created, onCreated);
-  return () => void unsubscribe(created, onCreated);
+  subscribe(created, onStreamCreated);
+  return () => void unsubscribe(created, onStreamCreated);
 }
 
-function widen({ session }: ServerHttp2Stream): void {
+function raiseWindowSize({ session }: ServerHttp2Stream): void {
   if (session === undefined || session.destroyed) return;
   // Only once per connection: too many unacknowledged SETTINGS frames would close it.
   if (session.state.effectiveLocalWindowSize === flowControlWindowBytes) return;

@@ -21,7 +21,7 @@ export interface GrpcPeer {
   readonly transport: GrpcTransport;
   readonly events: TransportEvent[];
   /** Resolves with the first past or future event that matches the predicate. Rejects after a timeout. */
-  event(test: (event: TransportEvent) => boolean): Promise<TransportEvent>;
+  waitForEvent(test: (waitForEvent: TransportEvent) => boolean): Promise<TransportEvent>;
   stop(): Promise<void>;
 }
 
@@ -52,7 +52,7 @@ export class GrpcTestbed {
 async function startPeer(options: PeerOptions): Promise<GrpcPeer> {
   const { receive, address, node = "n1", process = `process-${node}`, limits: own } = options;
   const all = { ...limits, ...own };
-  const { events, event, onEvent } = createEventRecorder();
+  const { events, event: waitForEvent, onEvent } = createEventRecorder();
   const transport = createGrpcTransport({
     identity: () => ({
       cluster: "c1",
@@ -75,7 +75,7 @@ async function startPeer(options: PeerOptions): Promise<GrpcPeer> {
     await transport.close();
     server.forceShutdown();
   };
-  return { address: `http://127.0.0.1:${port}`, transport, events, event, stop: () => (stopped ??= stop()) };
+  return { address: `http://127.0.0.1:${port}`, transport, events, waitForEvent, stop: () => (stopped ??= stop()) };
 }
 
 export function listen(server: Server, host: string): Promise<number> {
@@ -89,12 +89,12 @@ export function listen(server: Server, host: string): Promise<number> {
 
 function createEventRecorder() {
   const events: TransportEvent[] = [];
-  const waiting = new Set<(event: TransportEvent) => void>();
-  const onEvent = (event: TransportEvent): void => {
-    events.push(event);
-    for (const onNextEvent of waiting) onNextEvent(event);
+  const waiting = new Set<(waitForEvent: TransportEvent) => void>();
+  const onEvent = (waitForEvent: TransportEvent): void => {
+    events.push(waitForEvent);
+    for (const onNextEvent of waiting) onNextEvent(waitForEvent);
   };
-  const event = (test: (event: TransportEvent) => boolean): Promise<TransportEvent> => {
+  const waitForEvent = (test: (waitForEvent: TransportEvent) => boolean): Promise<TransportEvent> => {
     const known = events.find(test);
     if (known !== undefined) return Promise.resolve(known);
     return new Promise((resolve, reject) => {
@@ -108,5 +108,5 @@ function createEventRecorder() {
       waiting.add(onNextEvent);
     });
   };
-  return { events, event, onEvent };
+  return { events, event: waitForEvent, onEvent };
 }

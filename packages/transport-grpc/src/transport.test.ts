@@ -6,7 +6,7 @@ import { frameWith, transportSuite } from "@quorate/replica/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { GrpcTestbed } from "./testbed.test-support.ts";
 import { encodeFrame } from "./codec/encode.ts";
-import { helloMetadata } from "./hello.ts";
+import { encodeHandshake } from "./hello.ts";
 import {
   cleanUp,
   hello,
@@ -56,7 +56,7 @@ describe("the handshake", () => {
     const testbed = openTestbed();
     const [a, b] = [await testbed.start({ node: "a" }), await testbed.start({ node: "b" })];
     a.transport.connect(b.address).send(requestFrame(1));
-    const [atA, atB] = await Promise.all([a.event(isKind("peer-up")), b.event(isKind("peer-up"))]);
+    const [atA, atB] = await Promise.all([a.waitForEvent(isKind("peer-up")), b.waitForEvent(isKind("peer-up"))]);
     const common = { protocol: leastPeerProtocol, cluster: "c1" };
     expect(atA).toMatchObject({ direction: "outgoing", hello: { ...common, node: "b", store: "store-b" } });
     expect(atB).toMatchObject({ direction: "incoming", hello: { ...common, node: "a", process: "process-a" } });
@@ -75,7 +75,7 @@ describe("the handshake", () => {
     await vi.waitFor(() => expect(links.map(({ protocol }) => protocol)).toEqual([peerProtocol]));
     await waitForPeerUp(a, "outgoing");
     expect(link.protocol).toBe(peerProtocol);
-    openRawStream(b, helloMetadata(hello)).write(encodeFrame(requestFrame(1)));
+    openRawStream(b, encodeHandshake(hello)).write(encodeFrame(requestFrame(1)));
     await vi.waitFor(() => expect(links.map(({ protocol }) => protocol)).toEqual([peerProtocol, 3]));
     const old = a.transport.connect(await openFakePeer(hello, () => undefined));
     old.send(requestFrame(1));
@@ -85,7 +85,7 @@ describe("the handshake", () => {
 
   it("rejects a peer with a different base protocol version, and reports the reason to it", async () => {
     const peer = await openTestbed().start({ node: "a" });
-    const stream = openRawStream(peer, helloMetadata({ ...hello, protocol: 99 }));
+    const stream = openRawStream(peer, encodeHandshake({ ...hello, protocol: 99 }));
     const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
     expect(error.code).toBe(status.FAILED_PRECONDITION);
     expect(error.details).toContain("raw uses version 99");
@@ -129,7 +129,7 @@ describe("malformed frames", () => {
   it("are dropped and reported without ending the stream", async () => {
     const inbox = openInbox();
     const peer = await openTestbed().start({ receive: inbox.receive });
-    const stream = openRawStream(peer, helloMetadata(hello));
+    const stream = openRawStream(peer, encodeHandshake(hello));
     stream.write(Buffer.of(0xff, 0xff, 0xff));
     stream.write(encodeFrame(requestFrame(1)).subarray(0, -3));
     stream.write(encodeFrame(requestFrame(2)));
@@ -141,11 +141,11 @@ describe("malformed frames", () => {
   it("end only their own stream if they exceed the size limit", async () => {
     const inbox = openInbox();
     const peer = await openTestbed().start({ receive: inbox.receive, limits: { frameBytesMax: 1_000 } });
-    const large = openRawStream(peer, helloMetadata(hello));
+    const large = openRawStream(peer, encodeHandshake(hello));
     large.write(encodeFrame(requestFrame(1, new Uint8Array(100_000))));
     const error = await new Promise<ServiceError>((resolve) => large.on("error", resolve));
     expect(error.code).toBe(status.RESOURCE_EXHAUSTED);
-    openRawStream(peer, helloMetadata(hello)).write(encodeFrame(requestFrame(2)));
+    openRawStream(peer, encodeHandshake(hello)).write(encodeFrame(requestFrame(2)));
     await inbox.until((frames) => frames.length > 0);
     expect(inbox.frames).toEqual([requestFrame(2)]);
   });
@@ -196,7 +196,7 @@ describe("closing the transport", () => {
     expect(a.events.filter(isKind("peer-down"))).toHaveLength(2);
     await Promise.all(
       (["incoming", "outgoing"] as const).map((direction) =>
-        b.event((event) => event.kind === "peer-down" && event.direction === direction),
+        b.waitForEvent((event) => event.kind === "peer-down" && event.direction === direction),
       ),
     );
   });
@@ -207,7 +207,7 @@ describe("closing the transport", () => {
     const b = await testbed.start();
     const proxy = await openTcpProxy(b.address);
     a.transport.connect(proxy.address).send(requestFrame(1));
-    await a.event(isKind("peer-up"));
+    await a.waitForEvent(isKind("peer-up"));
     proxy.freeze();
     const started = performance.now();
     await a.transport.close();
@@ -217,7 +217,7 @@ describe("closing the transport", () => {
   it("makes it reject new streams with UNAVAILABLE", async () => {
     const peer = await openTestbed().start();
     await peer.transport.close();
-    const stream = openRawStream(peer, helloMetadata(hello));
+    const stream = openRawStream(peer, encodeHandshake(hello));
     const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
     expect(error.code).toBe(status.UNAVAILABLE);
   });

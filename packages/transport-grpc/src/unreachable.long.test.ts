@@ -28,7 +28,7 @@ describe("transport with a slow or unreachable peer", () => {
     const stuck: ServerDuplexStream<Buffer, Buffer>[] = [];
     const link = a.transport.connect(await openFakePeer(hello, (call) => stuck.push(call)));
     link.send(requestFrame(0));
-    await a.event(isKind("peer-up"));
+    await a.waitForEvent(isKind("peer-up"));
     const frames = 2_000;
     const value = new Uint8Array(10_000);
     for (let number = 1; number <= frames; number++) {
@@ -64,7 +64,7 @@ describe("transport with a slow or unreachable peer", () => {
     const a = await openTestbed().start({ limits: { handshakeMs: 50 } });
     const silent = await openSilentServer();
     a.transport.connect(silent.address).send(requestFrame(1));
-    const down = await a.event(isKind("peer-down"));
+    const down = await a.waitForEvent(isKind("peer-down"));
     expect(down).toMatchObject({ address: silent.address, reason: "no answer within 50 ms" });
     await silent.untilClosed(1);
   });
@@ -75,10 +75,10 @@ describe("transport with a slow or unreachable peer", () => {
     const b = await testbed.start();
     const proxy = await openTcpProxy(b.address);
     a.transport.connect(proxy.address).send(requestFrame(1));
-    await a.event(isKind("peer-up"));
+    await a.waitForEvent(isKind("peer-up"));
     proxy.freeze();
     const started = performance.now();
-    expect(await a.event(isKind("peer-down"))).toMatchObject({ direction: "outgoing", address: proxy.address });
+    expect(await a.waitForEvent(isKind("peer-down"))).toMatchObject({ direction: "outgoing", address: proxy.address });
     expect(performance.now() - started).toBeLessThan(3_000);
   });
 
@@ -166,9 +166,9 @@ describe("transport with a slow or unreachable peer", () => {
     const b = await testbed.start({ limits: { keepaliveMs: 100, keepaliveTimeoutMs: 100 } });
     const proxy = await openTcpProxy(b.address);
     a.transport.connect(proxy.address).send(requestFrame(1));
-    await b.event(isKind("peer-up"));
+    await b.waitForEvent(isKind("peer-up"));
     proxy.freeze();
-    expect(await b.event(isKind("peer-down"))).toMatchObject({ direction: "incoming" });
+    expect(await b.waitForEvent(isKind("peer-down"))).toMatchObject({ direction: "incoming" });
   });
 
   it("reports peer-down once despite repeated attempts, and peer-up when the peer returns", async () => {
@@ -177,9 +177,9 @@ describe("transport with a slow or unreachable peer", () => {
     const b = await testbed.start();
     const link = a.transport.connect(b.address);
     link.send(requestFrame(1));
-    await a.event(isKind("peer-up"));
+    await a.waitForEvent(isKind("peer-up"));
     await b.stop();
-    await a.event(isKind("peer-down"));
+    await a.waitForEvent(isKind("peer-down"));
     await repeatUntil(
       () => link.send(requestFrame(2)),
       () => a.events.filter(isKind("dropped")).length >= 3,
@@ -202,7 +202,7 @@ describe("transport with a slow or unreachable peer", () => {
     await b.stop();
     const link = a.transport.connect(b.address);
     link.send(requestFrame(1));
-    await a.event(isKind("peer-down"));
+    await a.waitForEvent(isKind("peer-down"));
     await testbed.start({ address: b.address, receive: inbox.receive });
     link.send(requestFrame(2));
     await inbox.until((frames) => frames.length > 1);
@@ -214,7 +214,7 @@ describe("transport with a slow or unreachable peer", () => {
     const silent = await openSilentServer();
     a.transport.connect(silent.address);
     a.transport.connect(silent.address).send(requestFrame(1));
-    await a.event(isKind("dropped"));
+    await a.waitForEvent(isKind("dropped"));
     const tried = silent.connections();
     // Wait for several times the maximum backoff, so that any further connection attempt would be seen.
     await new Promise((resolve) => setTimeout(resolve, 500));
@@ -225,7 +225,7 @@ describe("transport with a slow or unreachable peer", () => {
     const a = await openTestbed().start();
     for (const address of ["", "nonsense", "ftp://127.0.0.1:1", "http://127.0.0.1:1/path"]) {
       a.transport.connect(address).send(requestFrame(1));
-      expect(await a.event((event) => event.kind === "peer-down" && event.address === address)).toMatchObject({
+      expect(await a.waitForEvent((event) => event.kind === "peer-down" && event.address === address)).toMatchObject({
         reason: expect.stringContaining("must be a URL"),
       });
     }

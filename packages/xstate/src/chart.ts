@@ -1,6 +1,6 @@
 import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from "xstate";
-import { type Reaction, hash, reactionOf, normalizeSource } from "./identity.ts";
-import { kindOf, unsupported } from "./unsupported.ts";
+import { type Reaction, hash, fingerprintTransitions, normalizeSource } from "./identity.ts";
+import { kindOf, unsupportedError } from "./unsupported.ts";
 
 /** A custom action's implementation. */
 export type ActionFunction = (args: object, params: unknown) => unknown;
@@ -70,12 +70,12 @@ export class Chart {
     this.#parent = parent;
     const { actors, actions } = machine.implementations;
     for (const [name, logic] of Object.entries(actors)) this.#addSource(name, name, logic as AnyActorLogic);
-    for (const [name, action] of Object.entries(actions)) if (isCustom(action)) this.#addAction(name, action);
+    for (const [name, action] of Object.entries(actions)) if (isCustomAction(action)) this.#addAction(name, action);
     for (const node of this.nodes) {
-      this.#addInvoked(node);
+      this.#addInvokedActors(node);
       for (const [place, listed] of actionLists(node)) {
         // Only inline functions are counted, so that adding any other kind of action does not change their names.
-        for (const [index, action] of listed.filter(isCustom).entries()) {
+        for (const [index, action] of listed.filter(isCustomAction).entries()) {
           this.#addAction(`${node.id}:${place}:${index}`, action, true);
         }
       }
@@ -90,8 +90,9 @@ export class Chart {
   /** This chart and those of all machines that it can start. */
   reachableCharts(found: Set<Chart> = new Set()): ReadonlySet<Chart> {
     found.add(this);
-    for (const source of this.sources)
-      if (source.kind === "machine" && !found.has(source.chart)) source.chart.reachableCharts(found);
+    for (const findActorLogic of this.sources)
+      if (findActorLogic.kind === "machine" && !found.has(findActorLogic.chart))
+        findActorLogic.chart.reachableCharts(found);
     return found;
   }
 
@@ -101,7 +102,7 @@ export class Chart {
   }
 
   /** Whether any state has a transition for this type of event, or one with a wildcard. */
-  handles(type: string): boolean {
+  handlesEvent(type: string): boolean {
     const matches = (key: string): boolean => key === type || (key.endsWith("*") && type.startsWith(key.slice(0, -2)));
     return this.nodes.some(({ transitions }) => [...transitions.keys()].some(matches));
   }
@@ -122,8 +123,9 @@ export class Chart {
       const spawned = listed.map((action) => this.resolveAction(action)).filter(isSpawnChild);
       for (const { src } of [...node.invoke, ...spawned]) {
         try {
-          const source = this.source(src, node.id);
-          if (source.kind === "machine" && !checked.has(source.chart)) source.chart.checkSupported(undefined, checked);
+          const findActorLogic = this.findActorLogic(src, node.id);
+          if (findActorLogic.kind === "machine" && !checked.has(findActorLogic.chart))
+            findActorLogic.chart.checkSupported(undefined, checked);
         } catch (error) {
           if (problems === undefined) throw error;
           problems.push((error as Error).message);
@@ -134,16 +136,16 @@ export class Chart {
   }
 
   /** Finds logic by XState's name for it or by identity. Throws a TypeError, naming `where`, unless it is durable. */
-  source(src: unknown, where: string = this.machine.id): Source {
-    const source = this.sources.find(({ reference, logic }) => src === reference || src === logic);
-    if (source?.kind === "unsupported") throw unsupported(`${where} starts ${source.problem}`);
-    if (source !== undefined) return source;
+  findActorLogic(src: unknown, where: string = this.machine.id): Source {
+    const findActorLogic = this.sources.find(({ reference, logic }) => src === reference || src === logic);
+    if (findActorLogic?.kind === "unsupported") throw unsupportedError(`${where} starts ${findActorLogic.problem}`);
+    if (findActorLogic !== undefined) return findActorLogic;
     if (typeof src === "string") {
-      throw unsupported(`${where} starts the actor ${JSON.stringify(src)}, which has no implementation`);
+      throw unsupportedError(`${where} starts the actor ${JSON.stringify(src)}, which has no implementation`);
     }
     const kind = kindOf(src as AnyActorLogic);
-    if (typeof kind === "object") throw unsupported(`${where} starts ${kind.problem}`);
-    throw unsupported(
+    if (typeof kind === "object") throw unsupportedError(`${where} starts ${kind.problem}`);
+    throw unsupportedError(
       `${where} spawns inline logic, which cannot be found again after a restart; add it to setup({ actors }) or machine.provide({ actors })`,
     );
   }
@@ -161,24 +163,35 @@ export class Chart {
     return this.machine.implementations.actions[name];
   }
 
-  #addInvoked(node: AnyStateNode): void {
+  #addInvokedActors(node: AnyStateNode): void {
     const configs = [node.config.invoke ?? []].flat() as { readonly id?: string; readonly src: unknown }[];
     for (const [index, { id = index, src }] of configs.entries()) {
       if (typeof src === "string") continue;
       this.#addSource(`${node.id}:invoke:${id}`, node.invoke[index]?.src as string, src as AnyActorLogic);
     }
     const sources = node.invoke.map(({ src }) => this.sources.find(({ reference }) => reference === src));
-    const siblings = sources.flatMap((source) => source?.name ?? []);
+    const siblings = sources.flatMap((findActorLogic) => findActorLogic?.name ?? []);
     for (const [index, { id, systemId, input, onSnapshot }] of node.invoke.entries()) {
-      const source = sources[index];
-      if (source === undefined) continue;
+      const findActorLogic = sources[index];
+      if (findActorLogic === undefined) continue;
       const events = ["done.actor", "error.actor", "snapshot"].map((kind) => `xstate.${kind}.${id}`);
       const transitions = events.flatMap((type) => node.transitions.get(type) ?? []);
-      const machine = source.kind === "machine" ? source.chart.machine : undefined;
-      const reaction = reactionOf(transitions, [input, Object.keys(machine?.states ?? {})]);
+      const machine = findActorLogic.kind === "machine" ? findActorLogic.chart.machine : undefined;
+      const reaction = fingerprintTransitions(transitions, [input, Object.keys(machine?.states ?? {})]);
       const code =
-        source.name === source.reference ? undefined : hash(machine?.id ?? normalizeSource(source.logic.config));
-      this.#invoked.push({ node, id, source, siblings, code, systemId, syncSnapshot: !!onSnapshot, ...reaction });
+        findActorLogic.name === findActorLogic.reference
+          ? undefined
+          : hash(machine?.id ?? normalizeSource(findActorLogic.logic.config));
+      this.#invoked.push({
+        node,
+        id,
+        source: findActorLogic,
+        siblings,
+        code,
+        systemId,
+        syncSnapshot: !!onSnapshot,
+        ...reaction,
+      });
     }
   }
 
@@ -226,7 +239,7 @@ export class Chart {
 }
 
 /** XState's built-in actions, such as `assign`, are functions with a `resolve` property. */
-export function isCustom(action: unknown): action is ActionFunction {
+export function isCustomAction(action: unknown): action is ActionFunction {
   return typeof action === "function" && !("resolve" in action);
 }
 
@@ -242,7 +255,7 @@ function delaysOf(node: AnyStateNode): Delay[] {
   return Object.keys(node.config.after ?? {}).map((key) => {
     const delay = Number.isNaN(Number(key)) ? key : String(Number(key));
     const type = `xstate.after.${delay}.${node.id}`;
-    return { node, delay, type, ...reactionOf(node.transitions.get(type) ?? []) };
+    return { node, delay, type, ...fingerprintTransitions(node.transitions.get(type) ?? []) };
   });
 }
 

@@ -20,7 +20,7 @@ import { HostedInstance } from "./hosted.test-support.ts";
 import { TestEnvironment, expectSameWithWorker } from "./world.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
-const oven = (world: TestEnvironment) =>
+const ovenMachine = (world: TestEnvironment) =>
   createMachine({
     id: "oven",
     context: ({ input }) => ({ dish: String(input) }),
@@ -34,8 +34,8 @@ const oven = (world: TestEnvironment) =>
     output: ({ context }) => `baked ${context["dish"]}`,
   });
 
-const kitchen = (world: TestEnvironment) =>
-  setup({ actors: { oven: oven(world) } }).createMachine({
+const kitchenMachine = (world: TestEnvironment) =>
+  setup({ actors: { oven: ovenMachine(world) } }).createMachine({
     id: "kitchen",
     context: { seen: [] as unknown[] },
     initial: "cooking",
@@ -67,19 +67,33 @@ const kitchen = (world: TestEnvironment) =>
 
 describe("a durable child machine behaves as under XState's createActor", () => {
   it("runs its own promises and delays, exchanges events with its parent and returns its output", async () => {
-    const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread" }, 500, { type: "OPEN" }, 500, 100]);
+    const { hosted } = await expectSameWithWorker(kitchenMachine, [
+      { settle: "heat bread" },
+      500,
+      { type: "OPEN" },
+      500,
+      100,
+    ]);
     expect(hosted.state).toMatchObject({ value: "serving", children: {} });
     expect(hosted.alarms.size).toBe(0);
   });
 
   it("cancels its alarms and effects when it is stopped", async () => {
     const [close, reopen] = [{ type: "CLOSE" }, { type: "REOPEN" }];
-    const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread" }, 100, close, reopen, close]);
+    const { hosted } = await expectSameWithWorker(kitchenMachine, [
+      { settle: "heat bread" },
+      100,
+      close,
+      reopen,
+      close,
+    ]);
     expect(hosted.alarms.size + hosted.effects.size).toBe(0);
   });
 
   it("passes an unhandled promise error to its parent", async () => {
-    const { hosted } = await expectSameWithWorker(kitchen, [{ settle: "heat bread", error: new Error("no power") }]);
+    const { hosted } = await expectSameWithWorker(kitchenMachine, [
+      { settle: "heat bread", error: new Error("no power") },
+    ]);
     expect(hosted.state.value).toBe("closed");
   });
 
@@ -104,7 +118,7 @@ describe("a durable child machine behaves as under XState's createActor", () => 
   });
 
   it("can use references to its parent and siblings in its context and in delayed events", async () => {
-    const library = (world: TestEnvironment) => {
+    const libraryMachine = (world: TestEnvironment) => {
       const desk = createMachine({
         on: {
           ASK: {
@@ -143,38 +157,42 @@ describe("a durable child machine behaves as under XState's createActor", () => 
       });
     };
     const want = { type: "WANT" };
-    const { world } = await expectSameWithWorker(library, [want, 30, 30, want, 30, { type: "NEVER_MIND" }, 100]);
+    const { world } = await expectSameWithWorker(libraryMachine, [want, 30, 30, want, 30, { type: "NEVER_MIND" }, 100]);
     expect(world.notes).toHaveLength(1);
   });
 
   it("can be spawned, kept in the parent's context and stopped", async () => {
-    const bakery = (world: TestEnvironment) =>
-      setup({ types: { context: {} as { ovens: AnyActorRef[] } }, actors: { oven: oven(world) } }).createMachine({
-        context: { ovens: [] },
-        on: {
-          ADD: {
-            actions: assign({
-              ovens: ({ context, event, spawn }) => [
-                ...context.ovens,
-                spawn("oven", { id: event["dish"], input: event["dish"] }),
-              ],
-            }),
+    const bakeryMachine = (world: TestEnvironment) =>
+      setup({ types: { context: {} as { ovens: AnyActorRef[] } }, actors: { oven: ovenMachine(world) } }).createMachine(
+        {
+          context: { ovens: [] },
+          on: {
+            ADD: {
+              actions: assign({
+                ovens: ({ context, event, spawn }) => [
+                  ...context.ovens,
+                  spawn("oven", { id: event["dish"], input: event["dish"] }),
+                ],
+              }),
+            },
+            LOAD: {
+              actions: sendTo(({ context, event }) => context.ovens[event["index"]] ?? "none", { type: "LOAD" }),
+            },
+            STOP: { actions: stopChild(({ context }) => context.ovens[0] ?? "none") },
+            "xstate.done.actor.*": { actions: world.recordingAction("done") },
           },
-          LOAD: { actions: sendTo(({ context, event }) => context.ovens[event["index"]] ?? "none", { type: "LOAD" }) },
-          STOP: { actions: stopChild(({ context }) => context.ovens[0] ?? "none") },
-          "xstate.done.actor.*": { actions: world.recordingAction("done") },
         },
-      });
+      );
     const adding = ["pie", "tart"].flatMap((dish) => [{ type: "ADD", dish }, { settle: `heat ${dish}` }]);
     const [stop, load] = [{ type: "STOP" }, (index: number) => ({ type: "LOAD", index })];
     const steps = [...adding, load(0), load(1), stop, stop, 600];
-    const { world } = await expectSameWithWorker(bakery, steps, { actions: "worker" });
+    const { world } = await expectSameWithWorker(bakeryMachine, steps, { actions: "worker" });
     expect(world.notes.at(-1)).toMatchObject({ event: { output: "baked tart" } });
   });
 
   it("can be a reducer created by fromTransition", async () => {
     const tally = fromTransition((sum: number, event: { type: string; by: number }) => sum + (event.by ?? 0), 0);
-    const till = () =>
+    const tillMachine = () =>
       createMachine({
         context: { sum: 0 },
         invoke: {
@@ -185,14 +203,14 @@ describe("a durable child machine behaves as under XState's createActor", () => 
         on: { ADD: { actions: forwardTo("tally") } },
       });
     const { hosted } = await expectSameWithWorker(
-      till,
+      tillMachine,
       [2, 3].map((by) => ({ type: "ADD", by })),
     );
     expect(hosted.state.context).toEqual({ sum: 5 });
   });
 
   it("can invoke itself recursively", async () => {
-    const countdown = (world: TestEnvironment) => {
+    const countdownMachine = (world: TestEnvironment) => {
       const actors: Record<string, AnyStateMachine> = {};
       const machine = createMachine(
         {
@@ -217,7 +235,7 @@ describe("a durable child machine behaves as under XState's createActor", () => 
       );
       return (actors["next"] = machine);
     };
-    const { hosted, world } = await expectSameWithWorker(countdown, [10, 10, 10], { input: 3 });
+    const { hosted, world } = await expectSameWithWorker(countdownMachine, [10, 10, 10], { input: 3 });
     expect([hosted.state.status, world.notes.length]).toEqual(["done", 4]);
   });
 });
@@ -275,7 +293,7 @@ describe("cleanup of child actors", () => {
     const fail = assign(() => {
       throw new Error("broken");
     });
-    const child = createMachine({ invoke: { src: oven(new TestEnvironment()) }, on: { GO: { actions: fail } } });
+    const child = createMachine({ invoke: { src: ovenMachine(new TestEnvironment()) }, on: { GO: { actions: fail } } });
     const machine = createMachine({
       invoke: { id: "c", src: child, onError: {} },
       on: { GO: { actions: forwardTo("c") } },

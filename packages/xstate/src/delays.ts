@@ -4,13 +4,13 @@ import {
   type Reaction,
   type StateName,
   haveSameTargets,
-  isNear,
+  sharesKeyOrParent,
   findState,
   nameFromId,
   stateNameOf,
   matchByCriteria,
 } from "./identity.ts";
-import { unsupported } from "./unsupported.ts";
+import { unsupportedError } from "./unsupported.ts";
 
 /** The timer of an `after` in an active state, described by the chart that last ran the instance. */
 export interface StoredDelay extends StateName, Reaction {
@@ -46,7 +46,7 @@ interface Entry {
 const prefix = "xstate.after.";
 
 /** Whether this is the type of the event of an `after`, which is also the id of its timer. */
-export function isDelay(type: string): boolean {
+export function isAfterEvent(type: string): boolean {
   return type.startsWith(prefix);
 }
 
@@ -123,20 +123,20 @@ export class Delays {
     if (entry !== undefined) return this.#markFired(entry, alarm);
     if (named.length > 0) return {};
     // A failed alarm of an earlier release is retried after its delay was restored.
-    return this.#unrecorded.some(({ type }) => type === alarm) ? { type: alarm } : this.#fireInherited(alarm);
+    return this.#unrecorded.some(({ type }) => type === alarm) ? { type: alarm } : this.#fireLegacyAlarm(alarm);
   }
 
   /**
    * Handles an alarm that an earlier release set for an earlier version of the chart. Only the alarm's name is known.
    */
-  #fireInherited(alarm: string): AlarmOutcome {
+  #fireLegacyAlarm(alarm: string): AlarmOutcome {
     const { delay, ...name } = parseDelayEventType(alarm, this.#chart.nodes);
     const { nodes } = this.#chart;
     const node = findState(nodes, name);
     const inherited = this.#entries.filter(({ stored }) => stored.inherited !== undefined);
     const sameState = inherited.filter(({ stored }) => node !== undefined && findState(nodes, stored) === node);
     const sameDelay = (node === undefined ? inherited : sameState).filter(({ stored }) => stored.delay === delay);
-    const near = sameDelay.filter((each) => each.node !== undefined && isNear(name, each.node));
+    const near = sameDelay.filter((each) => each.node !== undefined && sharesKeyOrParent(name, each.node));
     const candidates = [sameDelay, near].find(({ length }) => length === 1) ?? sameState;
     if (candidates.some(({ stored }) => stored.inherited === "exited")) return {};
     const open = candidates.filter(({ stored, current }) => !stored.hasFired && current !== undefined);
@@ -151,7 +151,7 @@ export class Delays {
     if (entry?.current === undefined) {
       const known = this.#liveEntries().flatMap(({ current }) => current?.type ?? []);
       const advice = known.length === 0 ? "" : `, or send the event that replaces it (${known.join(" or ")})`;
-      throw unsupported(
+      throw unsupportedError(
         `the timer ${alarm} matches no delay in the active states of ${this.#chart.machine.id}; restore the delay and retry${advice}, or discard it if it is obsolete`,
       );
     }
@@ -189,11 +189,11 @@ const criteria: readonly ((old: RestoredDelay, current: Delay) => boolean)[] = [
   (old, current) => old.node === current.node && haveSameTargets(old, current),
   (old, current) => old.node === current.node && old.delay === current.delay,
   (old, current) => old.node === current.node,
-  (old, current) => old.hash === current.hash && old.delay === current.delay && isNear(old, current.node),
+  (old, current) => old.hash === current.hash && old.delay === current.delay && sharesKeyOrParent(old, current.node),
   (old, current) => old.hash === current.hash && old.delay === current.delay,
   (old, current) => old.node === undefined && old.hash === current.hash,
   (old, current) => old.node === undefined && haveSameTargets(old, current),
-  (old, current) => old.node === undefined && old.delay === current.delay && isNear(old, current.node),
+  (old, current) => old.node === undefined && old.delay === current.delay && sharesKeyOrParent(old, current.node),
   (old, current) => old.node === undefined && old.delay === current.delay,
 ];
 

@@ -40,10 +40,10 @@ class Builder {
     this.#world = world;
   }
 
-  machine(depth: number): AnyStateMachine {
-    const actors = { promise: this.#world.promise(), ...(depth < 2 ? { child: this.machine(depth + 1) } : {}) };
+  generateMachine(depth: number): AnyStateMachine {
+    const actors = { promise: this.#world.promise(), ...(depth < 2 ? { child: this.generateMachine(depth + 1) } : {}) };
     const regions = ["left", "right"].slice(0, this.#pick([1, 1, 2])).map((region) => {
-      const states = Object.fromEntries(keys.map((key) => [key, this.#state(`${region}-${key}`, depth)]));
+      const states = Object.fromEntries(keys.map((key) => [key, this.#generateState(`${region}-${key}`, depth)]));
       return [region, { initial: "a", states: { ...states, end: { type: "final" } } }];
     });
     const config = {
@@ -65,44 +65,44 @@ class Builder {
     return Array.from({ length: this.#pick(counts) }, (_, index) => make(index));
   }
 
-  #state(id: string, depth: number): object {
-    const invoke = this.#generateList([0, 1, 1, 2], (index) => this.#invoke(`${id}-${index}`, depth));
-    const children = invoke.map((invoked) => invoked.id);
-    const transition = () => this.#transition(depth, children);
+  #generateState(id: string, depth: number): object {
+    const generateInvoke = this.#generateList([0, 1, 1, 2], (index) => this.#generateInvoke(`${id}-${index}`, depth));
+    const children = generateInvoke.map((invoked) => invoked.id);
+    const generateTransition = () => this.#generateTransition(depth, children);
     return {
-      invoke,
-      entry: this.#actions(depth, children),
-      exit: this.#actions(depth, []),
-      on: Object.fromEntries(this.#generateList([1, 2, 3], () => [this.#pick(events), transition()])),
-      after: Object.fromEntries(this.#generateList([0, 1], () => [this.#pick(delays), transition()])),
+      invoke: generateInvoke,
+      entry: this.#generateActions(depth, children),
+      exit: this.#generateActions(depth, []),
+      on: Object.fromEntries(this.#generateList([1, 2, 3], () => [this.#pick(events), generateTransition()])),
+      after: Object.fromEntries(this.#generateList([0, 1], () => [this.#pick(delays), generateTransition()])),
     };
   }
 
-  #invoke(id: string, depth: number) {
+  #generateInvoke(id: string, depth: number) {
     const kind = this.#pick(depth < 2 ? ["promise", "inline", "child", "child"] : ["promise", "inline"]);
     const isChild = kind === "child";
-    const snapshots = isChild && this.#pick([false, true]) ? { onSnapshot: this.#transition(depth, []) } : {};
+    const snapshots = isChild && this.#pick([false, true]) ? { onSnapshot: this.#generateTransition(depth, []) } : {};
     return {
       id,
       src: kind === "inline" ? this.#world.promise() : kind,
       input: inputOf(id, isChild),
-      onDone: this.#transition(depth, []),
-      onError: [this.#transition(depth, []), {}],
+      onDone: this.#generateTransition(depth, []),
+      onError: [this.#generateTransition(depth, []), {}],
       ...snapshots,
     };
   }
 
-  #transition(depth: number, children: readonly string[]): object {
+  #generateTransition(depth: number, children: readonly string[]): object {
     const target = this.#pick([...keys, undefined, undefined, ...(depth > 0 ? ["end"] : [])]);
     return {
       target,
       reenter: this.#pick([false, true]),
       guard: hasFuel,
-      actions: [spend, ...this.#actions(depth, target === undefined ? children : [])],
+      actions: [spend, ...this.#generateActions(depth, target === undefined ? children : [])],
     };
   }
 
-  #actions(depth: number, children: readonly string[]): readonly unknown[] {
+  #generateActions(depth: number, children: readonly string[]): readonly unknown[] {
     return this.#generateList([0, 1, 2], () => {
       const [event, id, delay] = [{ type: this.#pick(events) }, this.#pick(["x", "y"]), this.#pick(delays)];
       const options = this.#pick([undefined, undefined, { delay }, { delay, id }]);
@@ -168,7 +168,7 @@ it("randomly generated actor systems behave the same through the adapter as unde
   const reached = new Set<string>();
   await fc.assert(
     fc.asyncProperty(choices, fc.array(step, { minLength: 20, maxLength: 20 }), async (chosen, steps) => {
-      const build = (world: TestEnvironment) => new Builder(chosen, world).machine(0);
+      const build = (world: TestEnvironment) => new Builder(chosen, world).generateMachine(0);
       const { hosted, world } = await expectSameWithWorker(build, steps, {
         input: { name: "root" },
         actions: "worker",

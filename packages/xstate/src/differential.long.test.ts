@@ -30,7 +30,7 @@ class Builder {
   }
 
   build(): AnyStateMachine {
-    const root = this.#state("m", 0, this.#pick(["compound", "compound", "parallel"]));
+    const root = this.#generateState("m", 0, this.#pick(["compound", "compound", "parallel"]));
     for (const source of this.#sources) this.#addTransitions(source, source === root);
     const output = ({ context }: Args) => context.fuel;
     return createMachine({ ...root, context: { fuel: 12, seen: [] }, output } as never);
@@ -44,54 +44,65 @@ class Builder {
     return Array.from({ length: this.#pick(counts) }, make);
   }
 
-  #state(id: string, depth: number, type: string): Record<string, unknown> {
-    const state: Record<string, unknown> = { id, type, entry: this.#actions(), exit: this.#actions() };
+  #generateState(id: string, depth: number, type: string): Record<string, unknown> {
+    const generateState: Record<string, unknown> = {
+      id,
+      type,
+      entry: this.#generateActions(),
+      exit: this.#generateActions(),
+    };
     if (depth > 0) this.#ids.push(id);
-    if (type !== "final") this.#sources.push(state);
-    if (type === "atomic" || type === "final") return state;
+    if (type !== "final") this.#sources.push(generateState);
+    if (type === "atomic" || type === "final") return generateState;
     const states: Record<string, unknown> = {};
     for (const key of ["a", "b", "c"].slice(0, this.#pick([2, 3]))) {
       const nested = depth < 2 ? ["compound", "parallel"] : [];
       const final = type === "compound" && key !== "a" ? ["final"] : [];
-      states[key] = this.#state(id + key, depth + 1, this.#pick(["atomic", "atomic", ...nested, ...final]));
+      states[key] = this.#generateState(id + key, depth + 1, this.#pick(["atomic", "atomic", ...nested, ...final]));
     }
     const history = this.#pick([undefined, "shallow", "deep"]);
     if (history !== undefined && type === "compound" && depth > 0) {
       states["h"] = { id: `${id}h`, type: "history", history };
       this.#ids.push(`${id}h`);
     }
-    return Object.assign(state, { states }, type === "compound" ? { initial: "a" } : {});
+    return Object.assign(generateState, { states }, type === "compound" ? { initial: "a" } : {});
   }
 
-  #addTransitions(state: Record<string, unknown>, isRoot: boolean): void {
+  #addTransitions(generateState: Record<string, unknown>, isRoot: boolean): void {
     const fuelLimitedTransition = () => ({
-      target: this.#target(),
+      target: this.#pickTarget(),
       guard: hasFuel,
-      actions: [spend, ...this.#actions()],
+      actions: [spend, ...this.#generateActions()],
     });
-    state["on"] = Object.fromEntries(this.#generateList([1, 2, 3], () => [this.#pick(events), this.#transition()]));
+    generateState["on"] = Object.fromEntries(
+      this.#generateList([1, 2, 3], () => [this.#pick(events), this.#generateTransition()]),
+    );
     // A wildcard also matches the done events that its own transition may cause.
-    if (this.#pick([false, false, false, true])) Object.assign(state["on"] as object, { "*": fuelLimitedTransition() });
-    state["after"] = Object.fromEntries(this.#generateList([0, 0, 1], () => [this.#pick(delays), this.#transition()]));
-    if (state["type"] === "atomic") state["always"] = this.#generateList([0, 0, 0, 0, 0, 1], fuelLimitedTransition);
-    else if (!isRoot) state["onDone"] = this.#generateList([0, 1], fuelLimitedTransition);
+    if (this.#pick([false, false, false, true]))
+      Object.assign(generateState["on"] as object, { "*": fuelLimitedTransition() });
+    generateState["after"] = Object.fromEntries(
+      this.#generateList([0, 0, 1], () => [this.#pick(delays), this.#generateTransition()]),
+    );
+    if (generateState["type"] === "atomic")
+      generateState["always"] = this.#generateList([0, 0, 0, 0, 0, 1], fuelLimitedTransition);
+    else if (!isRoot) generateState["onDone"] = this.#generateList([0, 1], fuelLimitedTransition);
   }
 
-  #target(): string {
+  #pickTarget(): string {
     return `#${this.#pick(this.#ids)}`;
   }
 
-  #transition(): object {
+  #generateTransition(): object {
     const isEven = ({ context }: Args) => context.seen.length % 2 === 0;
     return {
-      target: this.#pick([this.#target(), this.#target(), undefined]),
-      guard: this.#pick([undefined, undefined, isEven, stateIn(this.#target())]),
+      target: this.#pick([this.#pickTarget(), this.#pickTarget(), undefined]),
+      guard: this.#pick([undefined, undefined, isEven, stateIn(this.#pickTarget())]),
       reenter: this.#pick([false, true]),
-      actions: this.#actions(),
+      actions: this.#generateActions(),
     };
   }
 
-  #actions(): readonly unknown[] {
+  #generateActions(): readonly unknown[] {
     return this.#generateList([0, 1, 2], () => {
       const [event, id, delay] = [{ type: this.#pick(events) }, this.#pick(["x", "y"]), this.#pick(delays)];
       const options = this.#pick([undefined, { delay }, { delay, id }, { delay, id }]);
@@ -114,7 +125,7 @@ class Builder {
 }
 
 /** Compares a machine with its actor, apart from the two differences that the README lists. */
-function compare(machine: AnyStateMachine, steps: readonly TestStep[]) {
+function compareWithActor(machine: AnyStateMachine, steps: readonly TestStep[]) {
   let isSetTwice = false;
   try {
     return expectSameAsActor(machine, steps, (actor) => {
@@ -151,7 +162,7 @@ it("random statecharts behave like their XState actors", { timeout: 60_000 }, ()
   const reached = { done: 0, history: 0, timers: 0 };
   fc.assert(
     fc.property(choices, fc.array(anyStep, { minLength: 20, maxLength: 20 }), (chosen, steps) => {
-      const { state } = compare(new Builder(chosen).build(), steps);
+      const { state } = compareWithActor(new Builder(chosen).build(), steps);
       if (state.status === "done") reached.done++;
       if (Object.keys(state.historyValue ?? {}).length > 0) reached.history++;
       if ("timers" in state) reached.timers++;

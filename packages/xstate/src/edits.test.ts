@@ -26,7 +26,7 @@ describe.each(["this release", "an earlier release"])(
     const isOld = release !== "this release";
     const startInstance = (states: object): HostedInstance => {
       const hosted = new HostedInstance(orderMachine(states)).run("start");
-      return isOld ? hosted.asEarlierRelease() : hosted;
+      return isOld ? hosted.stripNewerFields() : hosted;
     };
 
     it.each([
@@ -115,20 +115,20 @@ describe.each(["this release", "an earlier release"])(
       ["a named actor", () => "charge"],
       ["an inline actor", () => fromPromise(async () => "charged inline")],
     ])("delivers the result of %s after its state or the machine id was renamed", async (_, src) => {
-      const invoke = () => ({ invoke: { src: src(), onDone: "paid" } });
+      const invokingState = () => ({ invoke: { src: src(), onDone: "paid" } });
       for (const edited of [
-        orderMachine({ paying: invoke() }, { value: "paying" }),
-        orderMachine({ charging: invoke() }, { id: "b" }),
+        orderMachine({ paying: invokingState() }, { value: "paying" }),
+        orderMachine({ charging: invokingState() }, { id: "b" }),
       ]) {
-        const hosted = await startInstance({ charging: invoke() }).deploy(edited).runEffects();
+        const hosted = await startInstance({ charging: invokingState() }).deploy(edited).runEffects();
         expect([hosted.state.value, hosted.failures]).toEqual(["paid", []]);
       }
     });
 
     it("routes results to their own transitions after the invokes were reordered or given ids", async () => {
-      const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
-      for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
-        const hosted = await startInstance({ busy: { invoke } })
+      const invokingState = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
+      for (const edited of [invokingState.toReversed(), invokingState.map((each) => ({ ...each, id: each.src }))]) {
+        const hosted = await startInstance({ busy: { invoke: invokingState } })
           .deploy(orderMachine({ busy: { invoke: edited } }))
           .runEffects();
         expect(hosted.state.context).toEqual({ charge: "charged", quote: "quoted" });
@@ -155,7 +155,7 @@ describe.each(["this release", "an earlier release"])(
     });
 
     it("keeps the timer and promise of an inline child machine when it and its parent are edited", async () => {
-      const child = (id: string, ms: number) => {
+      const childMachine = (id: string, ms: number) => {
         const states = {
           a: { after: { [ms]: "b" } },
           b: { invoke: { src: fromPromise(async () => 1), onDone: "c" } },
@@ -163,9 +163,11 @@ describe.each(["this release", "an earlier release"])(
         };
         return { invoke: { src: createMachine({ id, initial: "a", states }), onDone: "paid" } };
       };
-      const hosted = startInstance({ shipping: child("parcel", 4000) });
-      hosted.deploy(orderMachine({ sending: child("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
-      await hosted.deploy(orderMachine({ sending: child("packet", 5000) }, { id: "b", value: "sending" })).runEffects();
+      const hosted = startInstance({ shipping: childMachine("parcel", 4000) });
+      hosted.deploy(orderMachine({ sending: childMachine("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
+      await hosted
+        .deploy(orderMachine({ sending: childMachine("packet", 5000) }, { id: "b", value: "sending" }))
+        .runEffects();
       expect(hosted.state.value).toBe("paid");
     });
   },
@@ -183,7 +185,7 @@ it("timers are matched by their transitions when an edit gives one timer the del
 it("an alarm set by an earlier release fails if it could match either of two delays", () => {
   const hosted = new HostedInstance(orderMachine(waitingState({ 4000: "reminded", 9000: "expired" })))
     .run("start")
-    .asEarlierRelease();
+    .stripNewerFields();
   hosted.deploy(orderMachine(waitingState({ 3000: "reminded", 9000: "expired" })));
   expect(() => hosted.advanceTime(4_000)).toThrow(
     "send the event that replaces it (xstate.after.3000.order.waiting or",
@@ -192,13 +194,15 @@ it("an alarm set by an earlier release fails if it could match either of two del
 });
 
 it("reordered invokes are matched by their inline source, or by their transitions if they use the same actor", async () => {
-  const invoke = [
+  const invokingState = [
     { src: fromPromise(async () => "a"), onDone: save("a") },
     { src: fromPromise(async () => "b"), onDone: save("b") },
     ...["c", "d"].map((input) => ({ src: "charge", input, onDone: save(input) })),
   ];
-  const hosted = new HostedInstance(orderMachine({ busy: { invoke } })).run("start");
-  hosted.deploy(orderMachine({ busy: { invoke: invoke.toReversed() } })).run("resolved", "c", { name: "x:3", id: "e" });
+  const hosted = new HostedInstance(orderMachine({ busy: { invoke: invokingState } })).run("start");
+  hosted
+    .deploy(orderMachine({ busy: { invoke: invokingState.toReversed() } }))
+    .run("resolved", "c", { name: "x:3", id: "e" });
   hosted.effects.delete("x:3");
   expect((await hosted.runEffects()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
 });

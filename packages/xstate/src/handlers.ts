@@ -34,9 +34,9 @@ export function effectOf(self: object): EffectContext | undefined {
 }
 
 /** Builds the worker's handlers for the promise actors and actions of a machine and its children. */
-export function handlersOf(root: Chart, policy: Policy, onEmit: EmitHandler<never> | undefined): AnyHandlers {
+export function buildHandlers(root: Chart, policy: Policy, onEmit: EmitHandler<never> | undefined): AnyHandlers {
   const handlers = new Map<string, EffectHandler>();
-  const add = (type: string, code: string, handler: EffectHandler): void => {
+  const addHandler = (type: string, code: string, handler: EffectHandler): void => {
     if (handlers.has(type)) throw new TypeError(`two actors or actions have the effect type ${JSON.stringify(type)}`);
     const { retryErrors = false } = policy.optionsOf(type);
     handlers.set(type, async (input, effect) => {
@@ -52,21 +52,25 @@ export function handlersOf(root: Chart, policy: Policy, onEmit: EmitHandler<neve
   for (const chart of root.reachableCharts()) {
     for (const source of chart.sources) {
       if (source.kind !== "promise") continue;
-      add(source.effectType, "PROMISE_REJECTED", promiseHandler(source.logic.config as (args: object) => unknown));
+      addHandler(
+        source.effectType,
+        "PROMISE_REJECTED",
+        promiseHandler(source.logic.config as (args: object) => unknown),
+      );
     }
     if (policy.runsActions)
-      for (const [type, action] of chart.actions) add(type, "ACTION_FAILED", actionHandler(action));
+      for (const [type, action] of chart.actions) addHandler(type, "ACTION_FAILED", actionHandler(action));
   }
   if (policy.runsActions) {
-    add("xstate.log", "ACTION_FAILED", (input) => {
-      const { label, value } = revive(input, (reference) => reference) as { label?: string; value: unknown };
+    addHandler("xstate.log", "ACTION_FAILED", (input) => {
+      const { label, value } = revive(input, (createActorRef) => createActorRef) as { label?: string; value: unknown };
       // oxlint-disable-next-line no-console -- the machine asked for it, and XState logs to the console too
       console.log(...(label ? [label, value] : [value]));
     });
   }
   if (onEmit !== undefined) {
-    add("xstate.emit", "ACTION_FAILED", async ({ event }, effect) => {
-      await onEmit(revive(event, (reference) => reference) as never, effect);
+    addHandler("xstate.emit", "ACTION_FAILED", async ({ event }, effect) => {
+      await onEmit(revive(event, (createActorRef) => createActorRef) as never, effect);
     });
   }
   if (handlers.size > 0) handlers.set(inlineType, inlineHandler(policy, handlers));
@@ -126,7 +130,7 @@ function promiseHandler(create: (args: object) => unknown): EffectHandler {
       getSnapshot: unsupportedStub("self.getSnapshot"),
     };
     return await create({
-      input: revive(input, (reference) => reference),
+      input: revive(input, (createActorRef) => createActorRef),
       signal: effect.signal,
       self,
       system: { get: unsupportedStub("system.get") },
@@ -140,7 +144,7 @@ function actionHandler(action: ActionFunction): EffectHandler {
   return async (input, effect) => {
     const send: SentEvent[] = [];
     let isFinished = false;
-    const reference = (to: SentEvent["to"]) => ({
+    const createActorRef = (to: SentEvent["to"]) => ({
       ...to,
       [effectKey]: effect,
       getSnapshot: unsupportedStub("getSnapshot"),
@@ -150,9 +154,9 @@ function actionHandler(action: ActionFunction): EffectHandler {
         console.error(`quorate: the event ${event.type} is lost, because its action has already returned`);
       },
     });
-    const { params, ...args } = revive(input, reference) as { readonly params: unknown };
+    const { params, ...args } = revive(input, createActorRef) as { readonly params: unknown };
     try {
-      await action({ ...args, system: { get: (systemId: string) => reference({ systemId }) } }, params);
+      await action({ ...args, system: { get: (systemId: string) => createActorRef({ systemId }) } }, params);
     } finally {
       isFinished = true;
     }
@@ -188,7 +192,7 @@ function safeString(thrown: unknown): string {
 }
 
 /** The encoded `event.error` for a failed effect: what the promise threw, or an Error if it never finished. */
-export function errorOf({ message, code, data }: EffectError): unknown {
+export function toErrorPayload({ message, code, data }: EffectError): unknown {
   // The worker of release 0.3.0 reports an output that cannot be stored as an error.
   if (code === "INVALID_OUTPUT" && data === undefined) throw new TypeError(message);
   const fields = (typeof data === "object" && !Array.isArray(data) ? data : undefined) as object | null | undefined;

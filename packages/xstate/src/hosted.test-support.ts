@@ -80,7 +80,7 @@ export class HostedInstance {
   }
 
   /** Removes the fields that releases before 0.4.0 did not store. */
-  asEarlierRelease(): this {
+  stripNewerFields(): this {
     const added = ["delays", "invoke"];
     this.#state = JSON.stringify(this.state, (key, value: unknown) => (added.includes(key) ? undefined : value));
     return this;
@@ -121,7 +121,7 @@ export class HostedInstance {
       const queues = new Set<string>();
       for (const [name, effect] of this.effects) {
         if (effect.queue !== undefined && queues.size === queues.add(effect.queue).size) continue;
-        if (!this.#running.has(name)) void this.#attempt(worker, name, effect);
+        if (!this.#running.has(name)) void this.#runEffectAttempt(worker, name, effect);
       }
       if (this.#finished.length === 0) await nextTurn();
       const apply = this.#finished.shift();
@@ -130,7 +130,7 @@ export class HostedInstance {
     }
   }
 
-  async #attempt({ handlers }: AnyMachine, name: string, { type, input, onDone, onError }: StartedEffect) {
+  async #runEffectAttempt({ handlers }: AnyMachine, name: string, { type, input, onDone, onError }: StartedEffect) {
     const controller = new AbortController();
     this.#running.set(name, controller);
     const finish = (transition: string | undefined, value: unknown) =>

@@ -33,13 +33,13 @@ export function findState(nodes: readonly AnyStateNode[], { state, path }: State
 }
 
 /** Whether a state has the same key or the same parent as the named one, as it does after a move or a rename. */
-export function isNear({ path }: StateName, node: AnyStateNode): boolean {
+export function sharesKeyOrParent({ path }: StateName, node: AnyStateNode): boolean {
   const keys = path?.split(".") ?? [];
   return keys.at(-1) === node.key || keys.slice(0, -1).join(".") === node.path.slice(0, -1).join(".");
 }
 
 /** Describes transitions. `other` is anything else that distinguishes them, such as the input of their actor. */
-export function reactionOf(transitions: readonly AnyTransitionDefinition[], other?: unknown): Reaction {
+export function fingerprintTransitions(transitions: readonly AnyTransitionDefinition[], other?: unknown): Reaction {
   const targets = transitions.flatMap(({ target = [] }) => target.map(({ key }) => key)).join();
   const code = transitions.map(({ guard, actions }) => fingerprintOf([guard, actions]));
   return { targets: targets || undefined, hash: hash([targets, ...code, fingerprintOf(other)].join("\n")) };

@@ -9,7 +9,7 @@ const ran: string[] = [];
 beforeEach(() => void ran.splice(0));
 const ship = () => ran.push("ship");
 const refund = () => ran.push("refund");
-const closure = (what: string) => () => ran.push(what);
+const recordingClosure = (what: string) => () => ran.push(what);
 
 function orderMachine(states: object, options: object = {}) {
   const chart = createMachine({ id: "order", initial: Object.keys(states)[0], states } as never);
@@ -31,8 +31,8 @@ describe.each([
     ["its state was renamed", [ship], { settled: stateOf([ship]), paid: stateOf([refund]) }],
     [
       "a closure with the same source was added elsewhere",
-      [closure("ship")],
-      { paid: stateOf([closure("ship")]), b: stateOf([closure("refund")]) },
+      [recordingClosure("ship")],
+      { paid: stateOf([recordingClosure("ship")]), b: stateOf([recordingClosure("refund")]) },
     ],
   ])("runs its own function after %s", async (_edit, before, after) => {
     await startInstance(before).runEffects(orderMachine(after));
@@ -47,7 +47,11 @@ describe.each([
   it.each([
     ["was replaced", [ship], [refund]],
     ["was removed", [ship], []],
-    ["cannot be distinguished from an inserted closure", [closure("ship")], [closure("refund"), closure("ship")]],
+    [
+      "cannot be distinguished from an inserted closure",
+      [recordingClosure("ship")],
+      [recordingClosure("refund"), recordingClosure("ship")],
+    ],
   ])("fails if its function %s", async (_edit, before, after) => {
     await expect(startInstance(before).runEffects(orderMachine({ paid: stateOf(after) }))).rejects.toThrow(
       "was changed or removed",
@@ -68,10 +72,10 @@ describe.each([
 it("an effect whose inline function is missing fails as retryable, except on the last attempt", async () => {
   const { effects } = new HostedInstance(orderMachine({ paid: { entry: ship } }, { effects: {} })).run("start");
   const handler = orderMachine({ paid: { entry: refund } }).handlers?.["xstate.inline"] as EffectHandler;
-  const attempt = async (number: number) =>
+  const runAttempt = async (number: number) =>
     await handler(JSON.parse([...effects.values()][0]?.input ?? ""), { attempt: number } as never);
-  await expect(attempt(4)).rejects.toMatchObject({ code: "CODE_CHANGED" });
-  expect(await attempt(5)).toMatchObject([{ "quorate.failure": { code: "CODE_CHANGED" } }]);
+  await expect(runAttempt(4)).rejects.toMatchObject({ code: "CODE_CHANGED" });
+  expect(await runAttempt(5)).toMatchObject([{ "quorate.failure": { code: "CODE_CHANGED" } }]);
 });
 
 it("the output of different compilers for one function is normalized to the same text", () => {

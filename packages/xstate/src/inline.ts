@@ -16,8 +16,8 @@ export interface InlineName {
   readonly twin?: string | undefined;
 }
 
-const probe = (notMinified: unknown): unknown => notMinified;
-const isMinified = !String(probe).includes("notMinified");
+const minificationProbe = (notMinified: unknown): unknown => notMinified;
+const isMinified = !String(minificationProbe).includes("notMinified");
 
 /** Names the inline promise actors and actions of a machine and its children by their source (R30). */
 export class InlineCode {

@@ -1,6 +1,6 @@
 import type { AnyStateNode } from "xstate";
 import type { Chart, Invoke } from "./chart.ts";
-import { haveSameTargets, isNear, findState, nameFromId, matchByCriteria } from "./identity.ts";
+import { haveSameTargets, sharesKeyOrParent, findState, nameFromId, matchByCriteria } from "./identity.ts";
 import type { StoredChild, StoredInvoke } from "./snapshots.ts";
 
 // Matches stored children to the `invoke` entries of the current chart (R30). XState names an invoked actor after its
@@ -44,9 +44,11 @@ export function rebindChildren(chart: Chart, stored: Children, active: readonly 
   }
   // The order of the children determines the order of their events.
   const order = new Map(Object.values(stored).map(({ sessionId }, index) => [sessionId, index]));
-  const rank = ([, { sessionId }]: readonly [string, StoredChild]): number => order.get(sessionId) ?? 0;
+  const storedPositionOf = ([, { sessionId }]: readonly [string, StoredChild]): number => order.get(sessionId) ?? 0;
   return {
-    children: Object.fromEntries([...children].toSorted((one, other) => rank(one) - rank(other))),
+    children: Object.fromEntries(
+      [...children].toSorted((one, other) => storedPositionOf(one) - storedPositionOf(other)),
+    ),
     detached: Object.fromEntries(detached),
   };
 }
@@ -108,7 +110,7 @@ function canRestoreSnapshot({ child: { snapshot } }: RestoredChild, { source }: 
 type Criterion = (old: RestoredChild, current: Invoke) => boolean;
 
 const isNearby: Criterion = (old, current) =>
-  old.path !== undefined && isNear({ state: "", path: old.path }, current.node);
+  old.path !== undefined && sharesKeyOrParent({ state: "", path: old.path }, current.node);
 
 const sameLogic: readonly Criterion[] = [
   (old, current) => old.id === current.id && old.hash === current.hash,
@@ -137,11 +139,11 @@ const otherLogic: readonly Criterion[] = [
   (old, current) => old.id === current.id && old.hash === undefined && !old.isDefined,
 ];
 
-function both(one: Criterion, other: Criterion): Criterion {
+function combineCriteria(one: Criterion, other: Criterion): Criterion {
   return (old, current) => one(old, current) && other(old, current);
 }
 
 const criteria: readonly Criterion[] = [
-  ...sameLogic.map((matches) => both(matches, hasSameLogic)),
-  ...otherLogic.map((matches) => both(matches, canRestoreSnapshot)),
+  ...sameLogic.map((matches) => combineCriteria(matches, hasSameLogic)),
+  ...otherLogic.map((matches) => combineCriteria(matches, canRestoreSnapshot)),
 ];

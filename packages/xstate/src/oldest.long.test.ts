@@ -17,8 +17,8 @@ await import("./differential.long.test.ts");
 await import("./differential-actors.long.test.ts");
 
 it("the oldest tested XState version is the lower bound of the peer dependency range", async () => {
-  const manifest = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
-  const { version } = manifest("../node_modules/xstate-oldest/package.json");
-  expect(manifest("../package.json").peerDependencies.xstate).toBe(`^${version}`);
+  const readManifest = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
+  const { version } = readManifest("../node_modules/xstate-oldest/package.json");
+  expect(readManifest("../package.json").peerDependencies.xstate).toBe(`^${version}`);
   expect((await import("xstate")).createActor).toBe((await import("xstate-oldest")).createActor);
 });

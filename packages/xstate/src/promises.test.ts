@@ -6,7 +6,7 @@ import { HostedInstance } from "./hosted.test-support.ts";
 import { type TestEnvironment, expectSameWithWorker } from "./world.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
-const quote = (world: TestEnvironment) =>
+const quoteMachine = (world: TestEnvironment) =>
   setup({
     types: { context: {} as { parcel: string; tries: number; price?: number; error?: unknown; reason?: string } },
     actors: { askCarrier: world.promise() },
@@ -41,7 +41,7 @@ const input = { parcel: "box" };
 
 describe("a durable promise actor behaves as under XState's createActor", () => {
   it.each([12, null, undefined])("takes onDone when it resolves with %s", async (output) => {
-    const { hosted } = await expectSameWithWorker(quote, [{ settle: "box#1", output }], { input });
+    const { hosted } = await expectSameWithWorker(quoteMachine, [{ settle: "box#1", output }], { input });
     expect(hosted.state).toMatchObject({ status: "done", value: "quoted" });
     expect(hosted.alarms.size + hosted.effects.size).toBe(0);
   });
@@ -57,19 +57,19 @@ describe("a durable promise actor behaves as under XState's createActor", () => 
     undefined,
   ])("takes onError and stores the error in the context when it rejects with %s", async (error) => {
     const steps = [{ settle: "box#1", error }, { type: "EXPLAIN" }, { type: "AGAIN" }, { settle: "box#2", output: 3 }];
-    const { hosted } = await expectSameWithWorker(quote, steps, { input });
+    const { hosted } = await expectSameWithWorker(quoteMachine, steps, { input });
     expect(hosted.state.context).toMatchObject({ reason: expect.any(String), price: 3 });
   });
 
   it("ignores a late result after its state was exited or re-entered", async () => {
     const steps = [{ type: "STAY" }, { type: "AGAIN" }, { settle: "box#1", output: 1 }, 5_000, { settle: "box#2" }];
-    const { hosted } = await expectSameWithWorker(quote, steps, { input });
+    const { hosted } = await expectSameWithWorker(quoteMachine, steps, { input });
     expect([hosted.state.value, hosted.effects.size]).toEqual(["failed", 0]);
   });
 
   it("runs alongside other inline promises in the same state and in parallel states", async () => {
     const tripMachine = (world: TestEnvironment) => {
-      const booking = (what: string) => ({
+      const bookingState = (what: string) => ({
         initial: "booking",
         states: {
           booking: { invoke: { src: world.promise(), input: what, onDone: "booked" } },
@@ -79,7 +79,11 @@ describe("a durable promise actor behaves as under XState's createActor", () => 
       return createMachine({
         initial: "planning",
         states: {
-          planning: { type: "parallel", states: { train: booking("train"), room: booking("room") }, onDone: "paying" },
+          planning: {
+            type: "parallel",
+            states: { train: bookingState("train"), room: bookingState("room") },
+            onDone: "paying",
+          },
           paying: {
             invoke: [
               { src: world.promise(), input: "card", onDone: "paid" },
@@ -96,9 +100,9 @@ describe("a durable promise actor behaves as under XState's createActor", () => 
   });
 
   it("ends the machine and cancels the other promises if its error is not handled", async () => {
-    const withoutOnError = (world: TestEnvironment) =>
+    const machineWithoutOnError = (world: TestEnvironment) =>
       createMachine({ invoke: ["a", "b"].map((name) => ({ src: world.promise(), input: name })) });
-    const { hosted } = await expectSameWithWorker(withoutOnError, [{ settle: "a", error: new Error("no") }]);
+    const { hosted } = await expectSameWithWorker(machineWithoutOnError, [{ settle: "a", error: new Error("no") }]);
     expect(hosted.state).toMatchObject({ status: "error", error: { name: "Error", message: "no" } });
     expect(hosted.effects.size).toBe(0);
   });
@@ -126,7 +130,7 @@ const effect = { effectId: "e", signal: new AbortController().signal, attempt: 1
 describe("the effect of a promise actor", () => {
   it("has the actor's name and input, so that any worker can run it", () => {
     const { effects } = new HostedInstance(
-      fromXState(quote({ promise: () => fromPromise(async () => 1) } as TestEnvironment)),
+      fromXState(quoteMachine({ promise: () => fromPromise(async () => 1) } as TestEnvironment)),
     ).run("start", input);
     expect([...effects.values()]).toMatchObject([{ type: "askCarrier", input: '"box#1"', attempts: 5 }]);
   });

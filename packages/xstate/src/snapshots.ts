@@ -2,7 +2,7 @@ import type { AnyActorRef, AnyActorScope, AnyMachineSnapshot, AnyStateMachine } 
 import type { Chart, Invoke, Source } from "./chart.ts";
 import { type Reaction, type StateName, findState, nameFromId, stateNameOf } from "./identity.ts";
 import type { StoredTimers, Timers } from "./timers.ts";
-import { unsupported } from "./unsupported.ts";
+import { unsupportedError } from "./unsupported.ts";
 import { copyOf } from "./values.ts";
 
 /** An actor of an instance, during one transition. */
@@ -151,7 +151,7 @@ export function toRestorableSnapshot(chart: Chart, persisted: Persisted): object
     // Release 0.2.0 stored such children without ever starting them.
     if (child.sessionId === undefined && (source === undefined || source.kind === "unsupported")) return [];
     if (source === undefined) {
-      throw unsupported(
+      throw unsupportedError(
         `the child ${JSON.stringify(key)} runs the actor ${JSON.stringify(child.src)}, which ${chart.machine.id} no longer defines; restore it, or change the child in migrate`,
       );
     }

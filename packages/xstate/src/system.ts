@@ -8,7 +8,7 @@ import {
   createActor,
 } from "xstate";
 import type { Chart, Source } from "./chart.ts";
-import { Delays, isDelay } from "./delays.ts";
+import { Delays, isAfterEvent } from "./delays.ts";
 import { rebindChildren } from "./invokes.ts";
 import {
   type ActorRecord,
@@ -22,7 +22,7 @@ import {
   toRestorableSnapshot,
 } from "./snapshots.ts";
 import { type DelayedEvent, type StoredTimers, Timers } from "./timers.ts";
-import { isUnsupported, unsupported } from "./unsupported.ts";
+import { isUnsupported, unsupportedError } from "./unsupported.ts";
 import { type Reference, copyOf, encode, revive } from "./values.ts";
 import type { ChosenAction, Work } from "./work.ts";
 
@@ -128,7 +128,7 @@ export class System {
     if (event === undefined) return;
     const sessionId = delayed["quorate.to"] ?? from.actor.sessionId;
     if (delayed["quorate.handled"] && handles(this.#actors.get(sessionId), event) === false) {
-      throw unsupported(
+      throw unsupportedError(
         `no state handles the delayed event ${JSON.stringify(event.type)} any more; restore its transition and retry, or discard it if it is obsolete`,
       );
     }
@@ -174,7 +174,7 @@ export class System {
   #requireRunningActor(sessionId: string, work: string): ActorRecord {
     const record = this.#actors.get(sessionId);
     if (record !== undefined && isRunning(record)) return record;
-    throw unsupported(
+    throw unsupportedError(
       `${work} belongs to the actor ${sessionId}, which no active state invokes any more; restore its invoke and retry, or discard it if it is obsolete`,
     );
   }
@@ -195,7 +195,7 @@ export class System {
   #recordOf(actor: unknown): ActorRecord {
     const record = this.#byActor.get(actor);
     if (record !== undefined) return record;
-    const error = unsupported(
+    const error = unsupportedError(
       `the actor ${JSON.stringify((actor as Reference | undefined)?.id)} was created outside this instance, so it cannot be stored or receive events; invoke or spawn it instead`,
     );
     this.#failTransition(error);
@@ -230,10 +230,11 @@ export class System {
     } else {
       const { chart } = parent.source as Source & { readonly kind: "machine" };
       source =
-        this.#findInertSource(chart, internals.src) ?? this.#runGuarded(parent, () => chart.source(internals.src));
+        this.#findUnstartableLogic(chart, internals.src) ??
+        this.#runGuarded(parent, () => chart.findActorLogic(internals.src));
     }
     const { systemId, syncSnapshot } = internals.options;
-    const timers = this.#timers({}, actor, source, []);
+    const createTimers = this.#createTimers({}, actor, source, []);
     const record: ActorRecord = {
       actor,
       source,
@@ -241,7 +242,7 @@ export class System {
       children: [],
       systemId,
       syncSnapshot,
-      timers,
+      timers: createTimers,
       detached: {},
       phase: "created",
       wasRunning: false,
@@ -256,14 +257,19 @@ export class System {
    * Returns unsupported logic that may be spawned but never starts, because release 0.2.0 let `spawn` create any named
    * actor without starting it.
    */
-  #findInertSource(chart: Chart, src: unknown): Source | undefined {
+  #findUnstartableLogic(chart: Chart, src: unknown): Source | undefined {
     const source = chart.sources.find(({ reference }) => reference === src);
     if (source?.kind !== "unsupported" || this.#onInert === undefined) return undefined;
     this.#onInert(`the spawned actor ${JSON.stringify(src)} never starts: it is ${source.problem}`);
     return source;
   }
 
-  #timers(stored: StoredTimers, { sessionId }: Reference, source: Source, active: readonly AnyStateNode[]): Timers {
+  #createTimers(
+    stored: StoredTimers,
+    { sessionId }: Reference,
+    source: Source,
+    active: readonly AnyStateNode[],
+  ): Timers {
     const delays = source.kind === "machine" ? new Delays(source.chart, stored.delays, active) : undefined;
     const child = sessionId === rootSessionId ? undefined : sessionId;
     return new Timers(stored, this.#alarms, this.#random, { child, delays });
@@ -285,7 +291,7 @@ export class System {
       schedule: (source: AnyActorRef, target: AnyActorRef, event: AnyEventObject, delay: number, id?: string) => {
         if (!this.#isStub(target)) this.#recordOf(target);
         const encoded = this.#runGuarded(undefined, () => this.#encode(event)) as DelayedEvent;
-        const isHandled = !isDelay(event.type) && handles(this.#byActor.get(target), event);
+        const isHandled = !isAfterEvent(event.type) && handles(this.#byActor.get(target), event);
         const routed = source === target ? encoded : { ...encoded, "quorate.to": target.sessionId };
         this.#recordOf(source).timers.set(isHandled ? { ...routed, "quorate.handled": true } : routed, delay, id);
       },
@@ -297,12 +303,12 @@ export class System {
   #wrapLogic(record: ActorRecord): AnyActorLogic {
     const { logic, kind } = record.source;
     let scoped: AnyActorScope | undefined;
-    const scope = (given: AnyActorScope) => (scoped ??= this.#scope(record, given));
+    const wrapActorScope = (given: AnyActorScope) => (scoped ??= this.#wrapActorScope(record, given));
     return {
       getPersistedSnapshot: (snapshot, options) => logic.getPersistedSnapshot(snapshot, options),
       getInitialSnapshot: (given, input) =>
         this.#runGuarded(record, () => {
-          const snapshot = initialSnapshot(record.source, scope(given), input);
+          const snapshot = initialSnapshot(record.source, wrapActorScope(given), input);
           // Recent versions of XState return the error instead of throwing it.
           if (snapshot.status === "error") this.#handleError(record, snapshot.error);
           // An entry action or a reducer may have stored a constant of the definition, which an event could mutate.
@@ -312,7 +318,7 @@ export class System {
         this.#runGuarded(undefined, () => this.#restore(record, stored as unknown as StoredChild, given)),
       start: (snapshot, given) => {
         record.phase = this.#isRestoring ? "restored" : "started";
-        if (kind === "machine") logic.start?.(snapshot, scope(given));
+        if (kind === "machine") logic.start?.(snapshot, wrapActorScope(given));
       },
       transition: (snapshot, event, given) => {
         if (++this.#events > eventsMax) {
@@ -321,14 +327,14 @@ export class System {
         if (this.#fatal !== undefined) return snapshot;
         if (event.type === "xstate.stop") record.phase = "stopped";
         if (kind === "unsupported") return snapshot;
-        const next = this.#runGuarded(record, () => logic.transition(snapshot, event, scope(given)));
+        const next = this.#runGuarded(record, () => logic.transition(snapshot, event, wrapActorScope(given)));
         if (record === this.#root && next.status === "error") this.#hasFailed = true;
         return next;
       },
     };
   }
 
-  #restore(record: ActorRecord, stored: StoredChild, scope: AnyActorScope): unknown {
+  #restore(record: ActorRecord, stored: StoredChild, wrapActorScope: AnyActorScope): unknown {
     const { actor, source } = record;
     const { sessionId = `x:${++this.#sequence}`, id = actor.id, snapshot } = stored;
     Object.assign(actor, { sessionId, id });
@@ -337,7 +343,7 @@ export class System {
     this.#actors.set(sessionId, record);
     record.wasRunning = snapshot.status === "active";
     const active = source.kind === "machine" && record.wasRunning ? source.chart.activeStatesOf(snapshot) : [];
-    record.timers = this.#timers(stored, actor, source, active);
+    record.timers = this.#createTimers(stored, actor, source, active);
     if (isBareError(snapshot)) return { ...snapshot };
     let restored: object = { ...snapshot };
     if (source.kind === "machine") {
@@ -345,10 +351,10 @@ export class System {
       record.detached = detached;
       restored = toRestorableSnapshot(source.chart, { ...snapshot, children });
     }
-    return source.logic.restoreSnapshot?.(restored as never, scope) ?? restored;
+    return source.logic.restoreSnapshot?.(restored as never, wrapActorScope) ?? restored;
   }
 
-  #scope(record: ActorRecord, given: AnyActorScope): AnyActorScope {
+  #wrapActorScope(record: ActorRecord, given: AnyActorScope): AnyActorScope {
     const { actor, source, parent } = record;
     const enqueue = (action: ChosenAction) => () => {
       if (source.kind !== "machine") return;
@@ -365,7 +371,7 @@ export class System {
         if (action.type === "xstate.spawnChild" && source.kind === "machine") {
           // Unlike `spawn`, `spawnChild` has failed for unsupported logic in every release, so it needs no
           // compatibility exception.
-          this.#runGuarded(record, () => source.chart.source((action.params as { src: unknown }).src));
+          this.#runGuarded(record, () => source.chart.findActorLogic((action.params as { src: unknown }).src));
         }
         if (systemActions.has(action.type)) return given.actionExecutor(action);
         const chosen = action as ChosenAction;
@@ -397,7 +403,7 @@ export class System {
 
 /** Whether the receiver's chart has a transition for an event; undefined unless the receiver is a machine. */
 function handles(receiver: ActorRecord | undefined, { type }: AnyEventObject): boolean | undefined {
-  return receiver?.source.kind === "machine" ? receiver.source.chart.handles(type) : undefined;
+  return receiver?.source.kind === "machine" ? receiver.source.chart.handlesEvent(type) : undefined;
 }
 
 function toStoredChild(stored: StoredSystem): StoredChild {

@@ -1,6 +1,6 @@
 import type { Alarm } from "@quorate/machine";
 import type { AnyEventObject, AnyStateNode } from "xstate";
-import { type Delays, type StoredDelay, isDelay } from "./delays.ts";
+import { type Delays, type StoredDelay, isAfterEvent } from "./delays.ts";
 
 /** Per id: how many delayed events are pending, and the name of the alarm that `cancel(id)` removes, if any. */
 export type PendingTimers = Readonly<Record<string, Timer>>;
@@ -75,39 +75,39 @@ export class Timers {
   }
 
   set(event: DelayedEvent, afterMs: number, id: string | undefined): void {
-    if (id === undefined) return this.#add(`xstate.raise.${this.#random()}`, afterMs, event);
-    if (this.#delays !== undefined && isDelay(id)) {
+    if (id === undefined) return this.#setAlarm(`xstate.raise.${this.#random()}`, afterMs, event);
+    if (this.#delays !== undefined && isAfterEvent(id)) {
       // XState may enter an active state again without exiting it.
       this.cancel(id);
       const type = this.#delays.start(id, this.#random);
-      return this.#add(type, afterMs, type === id ? event : { type });
+      return this.#setAlarm(type, afterMs, type === id ? event : { type });
     }
     const { count = 0 } = this.#pending.get(id) ?? {};
     const latest = count === 0 ? id : `${id}.${this.#random()}`;
     this.#pending.set(id, { count: count + 1, latest });
-    this.#add(latest, afterMs, { ...event, "quorate.timer": id });
+    this.#setAlarm(latest, afterMs, { ...event, "quorate.timer": id });
   }
 
   cancel(id: string): void {
-    if (this.#delays !== undefined && isDelay(id)) {
-      for (const alarm of this.#delays.cancel(id)) this.#remove(alarm);
+    if (this.#delays !== undefined && isAfterEvent(id)) {
+      for (const alarm of this.#delays.cancel(id)) this.#cancelAlarm(alarm);
       return;
     }
     const { latest } = this.#pending.get(id) ?? { latest: id };
     if (latest === undefined) return;
-    this.#remove(latest);
-    this.#release(id);
+    this.#cancelAlarm(latest);
+    this.#decrementPending(id);
   }
 
   /** Cancels the `after` timers of all states that are not in `active`. */
   retainActive(active: readonly AnyStateNode[]): void {
-    for (const alarm of this.#delays?.retainActive(active) ?? []) this.#remove(alarm);
+    for (const alarm of this.#delays?.retainActive(active) ?? []) this.#cancelAlarm(alarm);
   }
 
   /** Cancels the timers of an actor that has stopped. The root has no list of its alarms; it ignores those that fire. */
   cancelAll(): void {
-    for (const name of [...this.#names, ...(this.#delays?.clear() ?? [])]) this.#remove(name);
-    for (const { latest } of this.#pending.values()) if (latest !== undefined) this.#remove(latest);
+    for (const name of [...this.#names, ...(this.#delays?.clear() ?? [])]) this.#cancelAlarm(name);
+    for (const { latest } of this.#pending.values()) if (latest !== undefined) this.#cancelAlarm(latest);
     this.#pending.clear();
   }
 
@@ -116,15 +116,15 @@ export class Timers {
    */
   onAlarmFired(delayed: DelayedEvent): AnyEventObject | undefined {
     const { "quorate.timer": id, "quorate.from": from, "quorate.to": to, "quorate.handled": _, ...event } = delayed;
-    if (id !== undefined) this.#release(id);
+    if (id !== undefined) this.#decrementPending(id);
     if (from !== undefined) this.#names.delete(from.alarm);
-    if (this.#delays === undefined || !isDelay(event.type) || (id ?? to) !== undefined) return event;
+    if (this.#delays === undefined || !isAfterEvent(event.type) || (id ?? to) !== undefined) return event;
     const { type, remaining = [] } = this.#delays.fire(event.type);
-    for (const [alarm, afterMs] of remaining) this.#add(alarm, afterMs, { type: alarm });
+    for (const [alarm, afterMs] of remaining) this.#setAlarm(alarm, afterMs, { type: alarm });
     return type === undefined ? undefined : { type };
   }
 
-  #add(alarm: string, afterMs: number, event: DelayedEvent): void {
+  #setAlarm(alarm: string, afterMs: number, event: DelayedEvent): void {
     const sessionId = this.#child;
     if (sessionId !== undefined) this.#names.add(alarm);
     const input = sessionId === undefined ? event : { ...event, "quorate.from": { sessionId, alarm } };
@@ -133,7 +133,7 @@ export class Timers {
     this.#changes.set(this.#qualifiedName(alarm), { afterMs, transition: "delayed", input });
   }
 
-  #remove(alarm: string): void {
+  #cancelAlarm(alarm: string): void {
     this.#names.delete(alarm);
     this.#changes.set(this.#qualifiedName(alarm), null);
   }
@@ -142,7 +142,7 @@ export class Timers {
     return this.#child === undefined ? alarm : `${this.#child}/${alarm}`;
   }
 
-  #release(id: string): void {
+  #decrementPending(id: string): void {
     const { count = 0 } = this.#pending.get(id) ?? {};
     if (count > 1) this.#pending.set(id, { count: count - 1 });
     else this.#pending.delete(id);

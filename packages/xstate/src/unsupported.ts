@@ -6,7 +6,7 @@ export type LogicKind = "machine" | "promise" | "reducer";
 const raised = new WeakSet<object>();
 
 /** The error for a feature that cannot be made durable. A machine's `onError` must never receive it. */
-export function unsupported(message: string): TypeError {
+export function unsupportedError(message: string): TypeError {
   const error = new TypeError(message);
   raised.add(error);
   return error;

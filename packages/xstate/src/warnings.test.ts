@@ -3,27 +3,30 @@ import { assign, createMachine, enqueueActions, fromCallback, raise, sendTo, spa
 import { HostedInstance } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
-const never = (): never => {
+const failIfCalled = (): never => {
   throw new Error("this must not run");
 };
 let count = 0;
 
-function load(a: object, b: object = {}, options: object = {}) {
+function loadMachine(a: object, b: object = {}, options: object = {}) {
   const warnings: string[] = [];
   const warn = vi.spyOn(console, "warn").mockImplementation((text: string) => warnings.push(text));
   onTestFinished(() => warn.mockRestore());
   const config = { id: "m", context: {}, initial: "a", states: { a, b, c: { entry: "mail" } } };
-  const chart = createMachine(config as never, { actions: { mail: never }, actors: { ticker: fromCallback(never) } });
+  const chart = createMachine(config as never, {
+    actions: { mail: failIfCalled },
+    actors: { ticker: fromCallback(failIfCalled) },
+  });
   return { hosted: new HostedInstance(fromXState(chart, { name: `warned ${count++}`, ...options })), warnings };
 }
 const go = { type: "GO" };
 
 describe("a machine written for release 0.2.0", () => {
   it("returns its inline actions to the caller under their JavaScript function names, and logs one warning", () => {
-    const enqueued = enqueueActions(({ enqueue }) => enqueue(() => never()));
-    const { hosted, warnings } = load(
-      { exit: [() => never()], on: { GO: { target: "b", actions: () => never() } } },
-      { entry: () => never(), on: { GO: { actions: enqueued } } },
+    const enqueued = enqueueActions(({ enqueue }) => enqueue(() => failIfCalled()));
+    const { hosted, warnings } = loadMachine(
+      { exit: [() => failIfCalled()], on: { GO: { target: "b", actions: () => failIfCalled() } } },
+      { entry: () => failIfCalled(), on: { GO: { actions: enqueued } } },
     );
     const types = hosted
       .run("send", go)
@@ -34,14 +37,14 @@ describe("a machine written for release 0.2.0", () => {
   });
 
   it("loads despite an unsupported spawnChild, and fails only the event that triggers it", () => {
-    const { hosted, warnings } = load({ on: { GO: { actions: spawnChild("ticker") } } });
+    const { hosted, warnings } = loadMachine({ on: { GO: { actions: spawnChild("ticker") } } });
     expect(hosted.run("start").try("send", go)).toMatchObject({ isMistake: true });
     expect(warnings).toEqual([expect.stringContaining("m.a starts a fromCallback actor")]);
   });
 
   it("may spawn a callback actor, which never starts", () => {
     const spawning = assign(({ spawn }) => ({ ref: spawn("ticker" as never, { id: "t" } as never) }));
-    const { hosted, warnings } = load(
+    const { hosted, warnings } = loadMachine(
       { on: { GO: { target: "b", actions: spawning } } },
       { on: { GO: { target: "c", actions: sendTo("t", go) } } },
     );
@@ -59,20 +62,22 @@ describe("warning about an action that is neither run nor returned", () => {
     ["an eventless transition after it", { after: { 10: "b" } }, { always: "c" }],
     ["a delayed raise", { entry: raise(go, { delay: 10 }), on: { GO: "c" } }, {}],
   ])("is logged at load if the action is in %s", (_, a, b) => {
-    expect(load(a, b).warnings).toEqual([expect.stringMatching(/"mail" in m\..*\{ actions: "worker" \}/)]);
-    expect(load(a, b, { actions: "worker" }).warnings).toEqual([]);
+    expect(loadMachine(a, b).warnings).toEqual([expect.stringMatching(/"mail" in m\..*\{ actions: "worker" \}/)]);
+    expect(loadMachine(a, b, { actions: "worker" }).warnings).toEqual([]);
   });
 
   it("is logged at run time if the action is enqueued dynamically", () => {
-    const { hosted, warnings } = load({ after: { 10: { actions: enqueueActions(({ enqueue }) => enqueue("mail")) } } });
+    const { hosted, warnings } = loadMachine({
+      after: { 10: { actions: enqueueActions(({ enqueue }) => enqueue("mail")) } },
+    });
     expect(warnings).toEqual([]);
     hosted.run("start").advanceTime(10);
     expect(warnings).toEqual([expect.stringContaining('"mail" follow a delay')]);
   });
 
   it("is not logged for the actions of a client's event or for built-in actions", () => {
-    expect(load({ on: { GO: "c" }, after: { 10: { target: "b", actions: assign({ late: true }) } } }).warnings).toEqual(
-      [],
-    );
+    expect(
+      loadMachine({ on: { GO: "c" }, after: { 10: { target: "b", actions: assign({ late: true }) } } }).warnings,
+    ).toEqual([]);
   });
 });

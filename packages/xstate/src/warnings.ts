@@ -1,5 +1,5 @@
 import type { AnyStateNode, AnyTransitionDefinition } from "xstate";
-import { type Chart, actionLists, isCustom } from "./chart.ts";
+import { type Chart, actionLists, isCustomAction } from "./chart.ts";
 import type { Policy, SentAction } from "./work.ts";
 
 // Reports the parts of a machine that never run. Release 0.2.0 accepted them, so they are not errors.
@@ -28,7 +28,7 @@ export class Warnings {
     for (const chart of charts) {
       for (const node of policy.runsActions ? [] : chart.nodes) {
         for (const [place, actions] of actionLists(node)) {
-          if (actions.some((each) => isCustom(each) && placeholders.has(each.name)))
+          if (actions.some((each) => isCustomAction(each) && placeholders.has(each.name)))
             inline.add(`${node.id} (${place})`);
         }
       }
@@ -38,7 +38,7 @@ export class Warnings {
       }
     }
     const findings = [
-      ...(inline.size === 0 ? [] : [`the inline actions in ${listOf(inline)} are not run`]),
+      ...(inline.size === 0 ? [] : [`the inline actions in ${formatList(inline)} are not run`]),
       ...(lost.size === 0 ? [] : [describeLostActions(lost)]),
     ];
     const all = [
@@ -67,10 +67,10 @@ export class Warnings {
 }
 
 function describeLostActions(names: ReadonlySet<string>): string {
-  return `the actions ${listOf(names)} follow a delay or an actor's result, so they are neither run nor returned to a caller`;
+  return `the actions ${formatList(names)} follow a delay or an actor's result, so they are neither run nor returned to a caller`;
 }
 
-function listOf(names: ReadonlySet<string>): string {
+function formatList(names: ReadonlySet<string>): string {
   const rest = names.size > listedMax ? ` and ${names.size - listedMax} more` : "";
   return `${[...names].slice(0, listedMax).join(", ")}${rest}`;
 }
@@ -79,9 +79,9 @@ function listOf(names: ReadonlySet<string>): string {
 function returnedName(chart: Chart, action: unknown, { runsActions }: Policy): string | undefined {
   const code = chart.resolveAction(action);
   const isLog = (code as { readonly type?: unknown } | undefined)?.type === "xstate.log";
-  if (code !== undefined && (runsActions || !(isLog || isCustom(code)))) return undefined;
+  if (code !== undefined && (runsActions || !(isLog || isCustomAction(code)))) return undefined;
   if (typeof action === "string") return action;
-  if (!isCustom(action)) return (action as { readonly type: string }).type;
+  if (!isCustomAction(action)) return (action as { readonly type: string }).type;
   return placeholders.has(action.name) ? "(inline)" : action.name;
 }
 

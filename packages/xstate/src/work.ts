@@ -9,7 +9,7 @@ import {
 import { type AnyEventObject, isMachineSnapshot } from "xstate";
 import type { Chart } from "./chart.ts";
 import { type InlineCode, type InlineName, inlineType } from "./inline.ts";
-import { unsupported } from "./unsupported.ts";
+import { unsupportedError } from "./unsupported.ts";
 import { type Reference, encode } from "./values.ts";
 
 /** An action that is returned to the sender of the event, which is responsible for executing it. */
@@ -57,7 +57,7 @@ export interface ChosenAction {
 }
 
 /** Resolves the `effects` option of `fromXState`, once per effect type. Throws a TypeError if it is invalid. */
-export function effectOptions(
+export function resolveEffectOptions(
   given: XStateEffectOptions | ((effectType: string) => XStateEffectOptions | undefined) | undefined,
 ): Policy["optionsOf"] {
   if (typeof given !== "function") {
@@ -100,12 +100,12 @@ export class Work {
   /** The effect is named after the actor's session, so the result of a stopped actor cannot reach its successor. */
   startPromise({ id, sessionId }: Reference, type: string, given: unknown): void {
     const input = encode(given, () => {
-      throw unsupported(
+      throw unsupportedError(
         `the input of the promise actor ${JSON.stringify(id)} contains an actor reference, which a worker cannot use; return a result instead`,
       );
     });
     const copy = input === undefined ? input : copyAsJson(input, "input", `the promise actor ${JSON.stringify(id)}`);
-    this.#start(sessionId, { type, input: copy, onDone: "resolved", onError: "rejected" });
+    this.#startEffect(sessionId, { type, input: copy, onDone: "resolved", onError: "rejected" });
   }
 
   cancelPromise({ sessionId }: Reference): void {
@@ -126,17 +126,17 @@ export class Work {
     }
     const type = isBuiltIn ? name : chart.actionType(name, exec);
     if (type === undefined) {
-      throw unsupported(
+      throw unsupportedError(
         `${chart.machine.id} enqueues a function that is created at run time, which a worker cannot find; add it to setup({ actions }) and enqueue it by name`,
       );
     }
     const { context, event, self } = info;
     const args = isBuiltIn ? params : { context, event: withPlainSnapshot(event), params, self };
     const input = copyAsJson(system.encode(args), "args", `the action ${JSON.stringify(name)}`);
-    this.#start(system.name(), { type, input, queue: "actions", onDone: isBuiltIn ? undefined : "acted" });
+    this.#startEffect(system.name(), { type, input, queue: "actions", onDone: isBuiltIn ? undefined : "acted" });
   }
 
-  #start(name: string, effect: Effect): void {
+  #startEffect(name: string, effect: Effect): void {
     const { timeoutMs, retry } = this.#policy.optionsOf(effect.type);
     const code = this.#policy.matchesSource ? this.#policy.inline.nameOf(effect.type) : undefined;
     const { attempts } = checkEffectTiming({ retry }, "effects");

@@ -53,8 +53,11 @@ describe("fromXState", () => {
   });
 
   it("sets alarms on start, takes delayed transitions when they fire, and returns actions to the caller", () => {
-    const after = (ms: number, where: string) => ({ transition: "delayed", type: `xstate.after.${ms}.light.${where}` });
-    const [started, yellow, red] = run({ transition: "start" }, after(1_000, "green"), after(500, "yellow"));
+    const afterEvent = (ms: number, where: string) => ({
+      transition: "delayed",
+      type: `xstate.after.${ms}.light.${where}`,
+    });
+    const [started, yellow, red] = run({ transition: "start" }, afterEvent(1_000, "green"), afterEvent(500, "yellow"));
     expect(started).toMatchObject({
       state: { value: "green" },
       alarms: { "xstate.after.1000.light.green": { at: 11_000 } },
@@ -64,9 +67,9 @@ describe("fromXState", () => {
   });
 
   it("returns the output in a final state and ignores later events", () => {
-    const [, ended, after] = run({ type: "STOP" }, { type: "END" }, { type: "GO" });
+    const [, ended, afterEvent] = run({ type: "STOP" }, { type: "END" }, { type: "GO" });
     expect(ended?.output).toMatchObject({ status: "done", value: "off", output: 1 });
-    expect(after?.state).toEqual(ended?.state);
+    expect(afterEvent?.state).toEqual(ended?.state);
   });
 
   it("rejects an input that is not an event", () => {

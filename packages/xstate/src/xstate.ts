@@ -14,14 +14,14 @@ import {
 } from "@quorate/machine";
 import type { AnyEventObject, AnyStateMachine, EmittedFrom, EventFromLogic, InputFrom, SnapshotFrom } from "xstate";
 import { Chart } from "./chart.ts";
-import { isDelay } from "./delays.ts";
-import { type EmitHandler, type SentEvent, checkedOutput, errorOf, handlersOf } from "./handlers.ts";
+import { isAfterEvent } from "./delays.ts";
+import { type EmitHandler, type SentEvent, checkedOutput, toErrorPayload, buildHandlers } from "./handlers.ts";
 import { InlineCode } from "./inline.ts";
 import { type StoredSystem, System } from "./system.ts";
 import type { PendingTimers } from "./timers.ts";
 import { isMachine, isUnsupported } from "./unsupported.ts";
 import { Warnings } from "./warnings.ts";
-import { type Policy, type SentAction, Work, type XStateEffectOptions, effectOptions } from "./work.ts";
+import { type Policy, type SentAction, Work, type XStateEffectOptions, resolveEffectOptions } from "./work.ts";
 
 /** The stored state of an instance: an XState persisted snapshot, plus the adapter's bookkeeping. */
 export interface StoredSnapshot<Machine extends AnyStateMachine> {
@@ -139,25 +139,25 @@ export function fromXState<Machine extends AnyStateMachine>(
     throw new TypeError(`migrateEvent must be a function, got ${typeof migrateEvent}`);
   }
   const chart = new Chart(machine);
-  const policy = policyOf(chart, options as FromXStateOptions<AnyStateMachine>);
+  const policy = resolvePolicy(chart, options as FromXStateOptions<AnyStateMachine>);
   const warnings = new Warnings(name, policy);
   // Release 0.2.0 accepted any machine without `invoke`, so unsupported features in such a machine only cause warnings.
   const problems = chart.invokes || options.actions !== undefined ? undefined : [];
   warnings.check(chart.checkSupported(problems), policy, problems ?? []);
   const onInert = problems && ((problem: string) => warnings.warn(problem));
-  const handlers = handlersOf(chart, policy, onEmit);
+  const handlers = buildHandlers(chart, policy, onEmit);
   const step: Step = (state, context, act, input = options.input) => {
     // The context is copied because reading its `id` throws if the caller has none.
     const { id = name, random } = { ...context };
     const work = new Work(policy);
     // A machine that has finished or failed ignores all events.
-    if (state.isStarted && state.status !== "active") return resultOf(state, work, new Map());
+    if (state.isStarted && state.status !== "active") return toTransitionStep(state, work, new Map());
     const system = new System(chart, state.isStarted ? state : undefined, { id, input, random, work, onInert });
     act?.(system);
     const finished = system.finish();
-    return resultOf(finished.state, work, finished.alarms);
+    return toTransitionStep(finished.state, work, finished.alarms);
   };
-  const { initial, problem } = initialStateOf(machine, step, options.input !== undefined);
+  const { initial, problem } = computeInitialState(machine, step, options.input !== undefined);
   return defineMachine({
     ...(version === undefined ? {} : { version }),
     ...(migrate === undefined ? {} : { migrate: preserveBookkeeping(migrate) }),
@@ -165,7 +165,7 @@ export function fromXState<Machine extends AnyStateMachine>(
     name,
     migrateEffectInput,
     initial,
-    transitions: transitionsOf(step, { problem, warnings, migrateEvent, hasActors: chart.sources.length > 0 }),
+    transitions: createTransitions(step, { problem, warnings, migrateEvent, hasActors: chart.sources.length > 0 }),
   } as never) as FromXState<Machine>;
 }
 
@@ -199,14 +199,14 @@ type MigrateEvent = (event: AnyEventObject, version: number) => object;
  */
 function preserveRouting(migrateEvent: MigrateEvent): MigrateEvent {
   return (delayed, version) => {
-    if (isDelay(delayed.type)) return delayed;
+    if (isAfterEvent(delayed.type)) return delayed;
     const pickFields = (isRoute: boolean) =>
       Object.fromEntries(Object.entries(delayed).filter(([key]) => key.startsWith("quorate.") === isRoute));
     return { ...migrateEvent(pickFields(false) as AnyEventObject, version), ...pickFields(true) };
   };
 }
 
-function policyOf(chart: Chart, options: FromXStateOptions<AnyStateMachine>): Policy {
+function resolvePolicy(chart: Chart, options: FromXStateOptions<AnyStateMachine>): Policy {
   const { actions, effects, onEmit, matchInline = "source" } = options;
   if (matchInline !== "source" && matchInline !== "position") {
     throw new TypeError(`matchInline must be "source" or "position", got ${JSON.stringify(matchInline)}`);
@@ -222,13 +222,17 @@ function policyOf(chart: Chart, options: FromXStateOptions<AnyStateMachine>): Po
   return {
     runsActions,
     runsEmit: onEmit !== undefined,
-    optionsOf: effectOptions(effects),
+    optionsOf: resolveEffectOptions(effects),
     inline: new InlineCode(chart),
     matchesSource: matchInline === "source",
   };
 }
 
-function resultOf(state: StoredSystem, work: Work, alarms: ReadonlyMap<string, unknown>): TransitionStep<StoredSystem> {
+function toTransitionStep(
+  state: StoredSystem,
+  work: Work,
+  alarms: ReadonlyMap<string, unknown>,
+): TransitionStep<StoredSystem> {
   const { isStarted: _, timers: _timers, delays: _delays, sequence: _sequence, ...publicState } = state;
   return {
     state,
@@ -242,7 +246,7 @@ function resultOf(state: StoredSystem, work: Work, alarms: ReadonlyMap<string, u
  * The state that an instance shows before it starts. If the machine cannot start without input, that state has an empty
  * context, and `problem` says why.
  */
-function initialStateOf(
+function computeInitialState(
   machine: AnyStateMachine,
   step: Step,
   hasInput: boolean,
@@ -278,7 +282,7 @@ function readsInput({ config: { context } }: AnyStateMachine): boolean {
   return isRead;
 }
 
-function transitionsOf(
+function createTransitions(
   step: Step,
   given: {
     readonly problem: string | undefined;
@@ -304,7 +308,7 @@ function transitionsOf(
       reject("ALREADY_STARTED", undefined, "the instance has already started, so it takes no input");
     return step(state, context, undefined, input ?? undefined);
   };
-  const internal = <Input>(act: (system: System, input: Input, sessionId: string) => void) => {
+  const internalTransition = <Input>(act: (system: System, input: Input, sessionId: string) => void) => {
     const apply: Apply<Input> = (state, input, context) => {
       const result = step(state, context, (system) => act(system, input, context.effect?.name ?? ""));
       warnings.reportLostActions((result.output as XStateOutput<AnyStateMachine>).actions);
@@ -316,20 +320,20 @@ function transitionsOf(
     send: { input: typed("event"), apply: send, migrateInput: migrateEvent },
     start: { input: anyValue, apply: start },
     delayed: {
-      ...internal<AnyEventObject>((system, event) => system.sendDelayed(event)),
+      ...internalTransition<AnyEventObject>((system, event) => system.sendDelayed(event)),
       // Release 0.2.0 let clients call the `delayed` transition. It stays public for a machine without child actors,
       // where it allows no more than `send` does.
       internal: hasActors,
       input: typed("event"),
       migrateInput: migrateEvent && preserveRouting(migrateEvent),
     },
-    resolved: internal((system, data, sessionId) =>
+    resolved: internalTransition((system, data, sessionId) =>
       system.settlePromise(sessionId, { type: "xstate.promise.resolve", data: checkedOutput(data) }),
     ),
-    rejected: internal<EffectError>((system, error, sessionId) =>
-      system.settlePromise(sessionId, { type: "xstate.promise.reject", data: errorOf(error) }),
+    rejected: internalTransition<EffectError>((system, error, sessionId) =>
+      system.settlePromise(sessionId, { type: "xstate.promise.reject", data: toErrorPayload(error) }),
     ),
-    acted: internal<{ readonly send?: readonly SentEvent[] } | undefined>((system, output) => {
+    acted: internalTransition<{ readonly send?: readonly SentEvent[] } | undefined>((system, output) => {
       for (const { to, event } of checkedOutput(output)?.send ?? []) system.sendTo(to, event);
     }),
   };

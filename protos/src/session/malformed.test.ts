@@ -5,8 +5,8 @@ import { DecodeError, readRequests } from "../codecs.ts";
  * Builds a `SessionRequests` message in which a request with these bytes lies between two valid gets with ids 1 and 3.
  */
 function embedInBatch(...bytes: readonly number[]): Buffer {
-  const get = (id: number) => [0x0a, 0x07, 0x08, id, 0x1a, 0x03, 0x0a, 0x01, 0x61];
-  return Buffer.of(...get(1), 0x0a, bytes.length, ...bytes, ...get(3));
+  const encodeGet = (id: number) => [0x0a, 0x07, 0x08, id, 0x1a, 0x03, 0x0a, 0x01, 0x61];
+  return Buffer.of(...encodeGet(1), 0x0a, bytes.length, ...bytes, ...encodeGet(3));
 }
 
 const uint64Max = [...Array.from({ length: 9 }, () => 0xff), 0x01];

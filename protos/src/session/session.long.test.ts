@@ -150,7 +150,7 @@ const result: fc.Arbitrary<SessionResult> = fc.oneof(
 const responses = fc.array(fc.record({ id: safeInteger, result }), { maxLength: 20 });
 const header = fc.record({ clusterId: text, member: text, epoch: safeInteger });
 
-function requestBytes(
+function encodeRequests(
   all: readonly { id: number; timeoutMs: number; operation: SessionOperation; traceparent?: string }[],
 ): Buffer {
   const writer = new WireWriter();
@@ -160,7 +160,7 @@ function requestBytes(
   return writer.finish();
 }
 
-function responseBytes(all: readonly { id: number; result: SessionResult }[]): Buffer {
+function encodeResponses(all: readonly { id: number; result: SessionResult }[]): Buffer {
   const writer = new WireWriter();
   for (const { id, result } of all) writeResponse(writer, id, result);
   return writer.finish();
@@ -212,7 +212,7 @@ describe("the session codec", () => {
   it("round-trips requests, and agrees with the unary codec in both directions", () => {
     fc.assert(
       fc.property(requests, (all) => {
-        const mine = requestBytes(all);
+        const mine = encodeRequests(all);
         expect(readRequests(mine)).toEqual(all);
         const decoded = generated.requestDeserialize(mine);
         expect(toSessionRequests(decoded)).toMatchObject(all);
@@ -224,7 +224,7 @@ describe("the session codec", () => {
   it("round-trips responses, and agrees with the unary codec in both directions", () => {
     fc.assert(
       fc.property(responses, (all) => {
-        const mine = responseBytes(all);
+        const mine = encodeResponses(all);
         expect(readResponses(mine)).toEqual({ header: undefined, responses: all, draining: false });
         const decoded = generated.responseDeserialize(mine);
         expect(toSessionResponses(decoded)).toMatchObject(all);
@@ -247,7 +247,7 @@ describe("the session codec", () => {
     const part = { key: "", machine: "", id: "", result: "EQUAL", target: undefined } as const;
     const compare = Array.from({ length: 4_097 }, () => part);
     const operation: SessionOperation = { kind: "txn", compare, success: [], failure: [], preview: false };
-    expect(() => readRequests(requestBytes([{ id: 1, timeoutMs: 0, operation }]))).toThrow(DecodeError);
+    expect(() => readRequests(encodeRequests([{ id: 1, timeoutMs: 0, operation }]))).toThrow(DecodeError);
   });
 
   it("round-trips the header and the draining flag of a response message", () => {
@@ -286,7 +286,7 @@ describe("the session codec", () => {
 
   it("throws only DecodeError on corrupted messages", () => {
     const broken = fc
-      .tuple(fc.oneof(requests.map(requestBytes), responses.map(responseBytes)), fc.nat(), fc.nat(255), fc.nat(3))
+      .tuple(fc.oneof(requests.map(encodeRequests), responses.map(encodeResponses)), fc.nat(), fc.nat(255), fc.nat(3))
       .map(([message, at, byte, cut]) => {
         const copy = Buffer.from(message.subarray(0, Math.max(0, message.length - cut)));
         if (copy.length > 0) copy[at % copy.length] = byte;

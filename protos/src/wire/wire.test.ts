@@ -42,7 +42,7 @@ const { message } = fc.letrec<{ part: Part; message: readonly Part[] }>((tie) =>
   message: fc.array(tie("part"), { maxLength: 6 }),
 }));
 
-function write(writer: WireWriter, parts: readonly Part[]): void {
+function writeFields(writer: WireWriter, parts: readonly Part[]): void {
   for (const part of parts) {
     if (part.kind === "varint") writer.varint(part.field, part.value);
     else if (part.kind === "double") writer.double(part.field, part.value);
@@ -51,20 +51,20 @@ function write(writer: WireWriter, parts: readonly Part[]): void {
     else if (part.kind === "bytes") writer.bytes(part.field, part.value);
     else {
       writer.begin(part.field, part.guess);
-      write(writer, part.value);
+      writeFields(writer, part.value);
       writer.end();
     }
   }
 }
 
 /** Reads a message of this shape. If `skips` is set, it skips every second field. */
-function read(reader: WireReader, parts: readonly Part[], skips = false): unknown[] {
+function readFields(reader: WireReader, parts: readonly Part[], skips = false): unknown[] {
   const values = parts.map((part, index) => {
     expect(reader.next()).toBe(part.field);
     if (skips && index % 2 === 0) return reader.skip();
     if (part.kind !== "message") return reader[part.kind]();
     const outer = reader.enter();
-    const inner = read(reader, part.value, skips);
+    const inner = readFields(reader, part.value, skips);
     reader.leave(outer);
     return inner;
   });
@@ -92,9 +92,9 @@ describe("WireWriter and WireReader", () => {
       fc.property(message, message, (head, tail) => {
         writer.text(1, "earlier");
         const earlier = writer.finish();
-        write(writer, tail);
-        writer.prepend(encodeWith((other) => write(other, head)));
-        expect(writer.finish().equals(encodeWith((other) => write(other, [...head, ...tail])))).toBe(true);
+        writeFields(writer, tail);
+        writer.prepend(encodeWith((other) => writeFields(other, head)));
+        expect(writer.finish().equals(encodeWith((other) => writeFields(other, [...head, ...tail])))).toBe(true);
         expect(earlier).toEqual(encodeWith((other) => other.text(1, "earlier")));
       }),
     );
@@ -113,7 +113,7 @@ describe("WireWriter and WireReader", () => {
     fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: 4 }), (messages) => {
         const all = messages.map((parts) => {
-          write(writer, parts);
+          writeFields(writer, parts);
           const { length } = writer;
           const bytes = writer.finish();
           expect(bytes.length).toBe(length);
@@ -122,8 +122,8 @@ describe("WireWriter and WireReader", () => {
         // Read the messages only after all were written, to detect one that was overwritten.
         all.forEach((bytes, index) => {
           const parts = messages[index] ?? [];
-          expect(read(new WireReader(bytes), parts)).toEqual(valuesOf(parts));
-          read(new WireReader(bytes), parts, true);
+          expect(readFields(new WireReader(bytes), parts)).toEqual(valuesOf(parts));
+          readFields(new WireReader(bytes), parts, true);
         });
       }),
     );
@@ -153,7 +153,7 @@ describe("WireWriter and WireReader", () => {
       fc.property(message, (parts) => {
         const bytes = encodeWith((writer) => {
           writer.begin(1);
-          write(writer, parts);
+          writeFields(writer, parts);
           writer.end();
         });
         const cuts = [1, Math.floor(bytes.length / 2), bytes.length - 1].filter((cut) => cut > 0);

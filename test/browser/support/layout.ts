@@ -13,7 +13,7 @@ export interface Layout {
 /** Measures the page as it is currently scrolled. */
 export async function measureLayout(page: Page): Promise<Layout> {
   return await page.evaluate(() => {
-    const visibleShare = ({ left, top, right, bottom }: DOMRect): number =>
+    const viewportFraction = ({ left, top, right, bottom }: DOMRect): number =>
       (Math.max(0, Math.min(right, innerWidth) - Math.max(left, 0)) *
         Math.max(0, Math.min(bottom, innerHeight) - Math.max(top, 0))) /
       (innerWidth * innerHeight);
@@ -23,10 +23,11 @@ export async function measureLayout(page: Page): Promise<Layout> {
     const code = document.querySelector(".code-column");
     const controls = [...document.querySelectorAll("a[href], button, input, select, [contenteditable=true]")];
     return {
-      diagram: matrix === null ? 0 : visibleShare(new DOMRect(matrix.e, matrix.f, width * matrix.a, height * matrix.d)),
-      code: code === null ? 0 : visibleShare(code.getBoundingClientRect()),
+      diagram:
+        matrix === null ? 0 : viewportFraction(new DOMRect(matrix.e, matrix.f, width * matrix.a, height * matrix.d)),
+      code: code === null ? 0 : viewportFraction(code.getBoundingClientRect()),
       controls: controls
-        .filter((control) => visibleShare(control.getBoundingClientRect()) > 0)
+        .filter((control) => viewportFraction(control.getBoundingClientRect()) > 0)
         .map((control) => control.getAttribute("aria-label") ?? control.textContent),
     };
   });

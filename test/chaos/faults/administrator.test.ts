@@ -13,7 +13,7 @@ const DEADLINE = { timeout: 20_000, interval: 20 };
 it(`the administrator keeps a joining node running while the outcome of its membership change is unknown (seed ${seed})`, async () => {
   const requestEpochs: string[] = [];
   const nodes = await startSilentNodes((epoch) => requestEpochs.push(epoch));
-  const slots = ["n1", "n2", "n3", "n4"].map((name) => slotOf(name, nodes.port));
+  const slots = ["n1", "n2", "n3", "n4"].map((name) => createSlot(name, nodes.port));
   const newcomer = slots[3];
   const members = slots.slice(0, 3).map(({ name }) => ({ name, storeId: `store of ${name}` }));
   let epoch = 5;
@@ -21,17 +21,17 @@ it(`the administrator keeps a joining node running while the outcome of its memb
   const fleet = {
     slots,
     slot: (name: string) => slots.find((slot) => slot.name === name) as Slot,
-    views: async () =>
+    fetchViews: async () =>
       new Map(
         members.map(({ name, storeId }): [string, View] => [
           name,
           { stage: "member", storeId, epoch, joint: false, members, registers: 0 },
         ]),
       ),
-    enlist: async (slot: Slot) => {
+    startNode: async (slot: Slot) => {
       slot.enlisted = true;
     },
-    dismiss: async (slot: Slot) => {
+    retireNode: async (slot: Slot) => {
       if (slot === newcomer && slot.enlisted) dismissed++;
       slot.enlisted = false;
     },
@@ -84,7 +84,7 @@ async function startSilentNodes(
   return { port, close: () => server.forceShutdown() };
 }
 
-function slotOf(name: string, port: number): Slot {
+function createSlot(name: string, port: number): Slot {
   const noop = async (): Promise<void> => undefined;
   const disk = {
     directory: "",

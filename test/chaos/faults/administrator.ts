@@ -11,7 +11,7 @@ import { type ChangePlan, randomWitnessPlan } from "./witness-plans.ts";
 
 /** The options of an {@link Administrator}. */
 export interface AdministratorOptions {
-  readonly fleet: Pick<Fleet, "slots" | "slot" | "enlist" | "dismiss" | "views">;
+  readonly fleet: Pick<Fleet, "slots" | "slot" | "startNode" | "retireNode" | "fetchViews">;
   readonly random: Random;
   readonly tally: FaultLog;
   readonly stop: AbortSignal;
@@ -52,10 +52,10 @@ export class Administrator {
     const { fleet } = this.#options;
     const [first, ...others] = fleet.slots.slice(0, size);
     if (first === undefined) throw new RangeError("a cluster has at least one node");
-    await fleet.enlist(first, ["--form"], BOOTSTRAP_TIMEOUT_MS);
+    await fleet.startNode(first, ["--form"], BOOTSTRAP_TIMEOUT_MS);
     this.#members = [first.name];
     if (others.length > 0) {
-      await Promise.all(others.map((slot) => fleet.enlist(slot, ["--standby"], BOOTSTRAP_TIMEOUT_MS)));
+      await Promise.all(others.map((slot) => fleet.startNode(slot, ["--standby"], BOOTSTRAP_TIMEOUT_MS)));
       const members = this.#toMemberList([first, ...others]).map((member, index) =>
         this.#options.witness === true && index === size - 1 ? { ...member, role: "witness" as const } : member,
       );
@@ -74,11 +74,11 @@ export class Administrator {
       await sleepUnlessStopped(random.between(0, PAUSE_MAX_MS), stop);
       if (stop.aborted || (await this.waitForStableView(stop)) === undefined) continue;
       try {
-        await this.#dismissNonMembers();
+        await this.#stopNonMembers();
         const plan = this.#planWipedReplacement() ?? this.#randomPlan(random.fork());
         await this.#executePlan(plan, random.fork());
       } catch (error) {
-        tally.count("changes not begun");
+        tally.countFault("changes not begun");
         tally.recordFailure("no change", error);
       }
     }
@@ -91,7 +91,7 @@ export class Administrator {
   async waitForStableView(stop?: AbortSignal, withinMs: number = SETTLED_MS): Promise<View | undefined> {
     const until = performance.now() + withinMs;
     while (performance.now() < until && stop?.aborted !== true) {
-      const views = await this.#options.fleet.views();
+      const views = await this.#options.fleet.fetchViews();
       const latest = [...views.values()].toSorted((a, b) => b.epoch - a.epoch).at(0);
       if (latest !== undefined && !latest.joint && latest.epoch >= this.#epoch && latest.members.length > 0) {
         const agreeing = latest.members.filter(({ name, storeId }) => {
@@ -104,9 +104,9 @@ export class Administrator {
           this.#members = latest.members.map(({ name }) => name);
           this.#witness = latest.members.find(({ role }) => role === "witness")?.name;
           if (latest.epoch > epochBefore && latest.members.some(({ role }) => role === "suspended")) {
-            this.#options.tally.count("epochs seen with a suspended voter");
+            this.#options.tally.countFault("epochs seen with a suspended voter");
           }
-          this.#clearReplacedStores(latest, views);
+          this.#markStoresReplaced(latest, views);
           return latest;
         }
       }
@@ -123,7 +123,7 @@ export class Administrator {
     const until = performance.now() + withinMs;
     for (;;) {
       const view = await this.waitForStableView(undefined, Math.max(0, until - performance.now()));
-      const views = await this.#options.fleet.views();
+      const views = await this.#options.fleet.fetchViews();
       // A node whose store differs from the one in the configuration is not a member: it is waiting to be replaced.
       const behind = (view?.members ?? []).filter(({ name, storeId, role }) => {
         const own = views.get(name);
@@ -143,7 +143,7 @@ export class Administrator {
   }
 
   /** Clears `lost` for a node once its store is the one in the configuration, or once it is no longer a member. */
-  #clearReplacedStores({ members }: View, views: ReadonlyMap<string, View>): void {
+  #markStoresReplaced({ members }: View, views: ReadonlyMap<string, View>): void {
     for (const slot of this.#options.fleet.slots) {
       const member = members.find(({ name }) => name === slot.name);
       if (member === undefined || views.get(slot.name)?.storeId === member.storeId) slot.lost = false;
@@ -154,7 +154,7 @@ export class Administrator {
    * Stops and wipes running nodes that are not members and cannot become members. A change of unknown outcome may still
    * proceed while its epoch appears current, and its new set may include the joining nodes' stores.
    */
-  async #dismissNonMembers(): Promise<void> {
+  async #stopNonMembers(): Promise<void> {
     const { fleet, tally } = this.#options;
     const view = await this.waitForStableView(this.#options.stop, 0.5 * SETTLED_MS);
     if (view === undefined) throw new Error("the members do not agree");
@@ -166,7 +166,7 @@ export class Administrator {
       }
       if (view.epoch === this.#inDoubt.epoch && this.#inDoubt.names.has(slot.name)) continue;
       if (slot.enlisted || slot.condition !== "off") tally.record(`${slot.name} is no member and is dismissed`);
-      await fleet.dismiss(slot);
+      await fleet.retireNode(slot);
     }
   }
 
@@ -221,24 +221,24 @@ export class Administrator {
   async #executePlan({ kind, newcomers, wiped, request }: ChangePlan, random: Random): Promise<void> {
     const { fleet, tally } = this.#options;
     const before = await this.waitForStableView(this.#options.stop);
-    for (const slot of wiped) await this.#wipe(slot);
-    await Promise.all(newcomers.filter(({ enlisted }) => !enlisted).map((slot) => fleet.enlist(slot)));
+    for (const slot of wiped) await this.#wipeMember(slot);
+    await Promise.all(newcomers.filter(({ enlisted }) => !enlisted).map((slot) => fleet.startNode(slot)));
     const requestEpoch = this.#epoch;
     const aborts = random.chance(0.15);
     tally.record(`change: ${kind} from ${this.#members.join()}${aborts ? ", to be aborted" : ""}`);
     const targets = fleet.slots.filter(({ name, lost }) => this.#members.includes(name) && !lost);
-    const aborted = aborts ? this.#abort(random.between(0, 400), random.fork()) : undefined;
-    const end = await describeOutcome(random.shuffled(targets), request);
+    const aborted = aborts ? this.#abortChange(random.between(0, 400), random.fork()) : undefined;
+    const end = await sendAndDescribe(random.shuffled(targets), request);
     await aborted;
     tally.record(`change: ${end.summary}`);
     if (end.isUnknown) this.#markInDoubt(requestEpoch, newcomers);
     const after = await this.waitForStableView(this.#options.stop);
     // Count the actual outcome, regardless of the response that the caller received.
-    if (before === undefined || after === undefined) tally.count("changes of unknown end");
+    if (before === undefined || after === undefined) tally.countFault("changes of unknown end");
     else if (storeIdsOf(before) !== storeIdsOf(after)) {
-      tally.count("changes completed");
-      tally.count(`completed: ${kind}`);
-    } else tally.count(after.epoch > before.epoch ? "changes aborted" : "changes refused");
+      tally.countFault("changes completed");
+      tally.countFault(`completed: ${kind}`);
+    } else tally.countFault(after.epoch > before.epoch ? "changes aborted" : "changes refused");
   }
 
   #markInDoubt(epoch: number, newcomers: readonly Slot[]): void {
@@ -247,14 +247,14 @@ export class Administrator {
   }
 
   /** Wipes a member's disk and restarts it empty, ready to replace itself. */
-  async #wipe(slot: Slot): Promise<void> {
+  async #wipeMember(slot: Slot): Promise<void> {
     slot.held = true;
     try {
-      if (this.#witness !== undefined && this.#witness !== slot.name) await this.#suspend(slot);
-      this.#options.tally.count("disks wiped");
+      if (this.#witness !== undefined && this.#witness !== slot.name) await this.#suspendVoter(slot);
+      this.#options.tally.countFault("disks wiped");
       slot.lost = true;
-      await this.#options.fleet.dismiss(slot);
-      await this.#options.fleet.enlist(slot);
+      await this.#options.fleet.retireNode(slot);
+      await this.#options.fleet.startNode(slot);
     } finally {
       slot.enlisted = true;
       slot.held = false;
@@ -265,10 +265,10 @@ export class Administrator {
    * Kills one of two voters, and resolves once the other reports that it is the only voter. Until then the killed voter
    * may have the only current copy, and wiping it would lose data by design.
    */
-  async #suspend(slot: Slot): Promise<void> {
+  async #suspendVoter(slot: Slot): Promise<void> {
     await slot.kill();
     for (const until = performance.now() + SUSPENDED_MS; performance.now() < until; ) {
-      for (const [name, { joint, members }] of await this.#options.fleet.views()) {
+      for (const [name, { joint, members }] of await this.#options.fleet.fetchViews()) {
         const roleOf = (node: string) => members.find((member) => member.name === node)?.role;
         if (!joint && roleOf(name) === "voter" && roleOf(slot.name) === "suspended") return;
       }
@@ -277,10 +277,10 @@ export class Administrator {
     throw new Error(`${slot.name} was not suspended within ${SUSPENDED_MS} ms, so it keeps its disk`);
   }
 
-  async #abort(afterMs: number, random: Random): Promise<void> {
+  async #abortChange(afterMs: number, random: Random): Promise<void> {
     await sleepUnlessStopped(afterMs, this.#options.stop);
     const slots = random.shuffled(this.#members.map((name) => this.#options.fleet.slot(name)));
-    const { summary } = await describeOutcome(slots, (client) => client.abortReconfiguration({ timeoutMs: CHANGE_MS }));
+    const { summary } = await sendAndDescribe(slots, (client) => client.abortReconfiguration({ timeoutMs: CHANGE_MS }));
     this.#options.tally.record(`abort: ${summary}`);
   }
 
@@ -302,7 +302,7 @@ function storeIdsOf({ members }: View): string {
 }
 
 /** Sends a request. Resolves with `done`, or with the failure reason and whether the change may still take effect. */
-async function describeOutcome(
+async function sendAndDescribe(
   slots: readonly Slot[],
   request: (client: Client) => Promise<unknown>,
 ): Promise<{ readonly summary: string; readonly isUnknown: boolean }> {

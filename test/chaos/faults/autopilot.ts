@@ -41,7 +41,9 @@ export class AutopilotOperator {
       slot.restartFlags = ["--join", seeds.join(","), "--role", "standby", "--zone", `zone${index % voters}`];
     }
     await Promise.all(
-      this.#slots.slice(voters).map((slot) => this.#options.fleet.enlist(slot, slot.restartFlags, bootstrapTimeoutMs)),
+      this.#slots
+        .slice(voters)
+        .map((slot) => this.#options.fleet.startNode(slot, slot.restartFlags, bootstrapTimeoutMs)),
     );
     await this.#withClient((client) => client.autopilot.set({ voters, replaceAfterMs }));
   }
@@ -58,9 +60,9 @@ export class AutopilotOperator {
       if (slot.held || !slot.isServing) continue;
       const isDestroyed = random.chance(0.5);
       tally.record(`${name} ${isDestroyed ? "loses its disk" : "stops"} until it is replaced`);
-      tally.count(isDestroyed ? "disks wiped" : "long outages");
+      tally.countFault(isDestroyed ? "disks wiped" : "long outages");
       slot.restartAt = Number.POSITIVE_INFINITY;
-      await (isDestroyed ? fleet.dismiss(slot) : slot.kill());
+      await (isDestroyed ? fleet.retireNode(slot) : slot.kill());
       // Mark the stopped node as one that should be running. The other fault injectors then count it as down, and leave
       // the remaining majority running.
       slot.enlisted = true;
@@ -94,7 +96,7 @@ export class AutopilotOperator {
     const until = performance.now() + withinMs;
     while (performance.now() < until && !stop.aborted) {
       const view = await this.#waitForStableView();
-      if (view?.members.every(({ storeId }) => storeId !== store)) return tally.count("changes completed");
+      if (view?.members.every(({ storeId }) => storeId !== store)) return tally.countFault("changes completed");
       await sleepUnlessStopped(pollMs, stop);
     }
   }

@@ -3,7 +3,7 @@ const programmingErrorTypes = [TypeError, RangeError, ReferenceError, SyntaxErro
 /** Counts the injected faults by kind and records a timestamped log of them. */
 export class FaultLog {
   readonly #counts = new Map<string, number>();
-  readonly #schedule: string[] = [];
+  readonly #formatSchedule: string[] = [];
   readonly #injectorBugs: string[] = [];
   readonly #startedAt = performance.now();
   readonly #echo: (line: string) => void;
@@ -12,7 +12,7 @@ export class FaultLog {
     this.#echo = echo;
   }
 
-  count(kind: string): void {
+  countFault(kind: string): void {
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
   }
 
@@ -27,7 +27,7 @@ export class FaultLog {
   /** Adds a timestamped line to the log. */
   record(what: string): void {
     const line = `${((performance.now() - this.#startedAt) / 1_000).toFixed(3)} ${what}`;
-    this.#schedule.push(line);
+    this.#formatSchedule.push(line);
     this.#echo(line);
   }
 
@@ -46,7 +46,7 @@ export class FaultLog {
     return this.#injectorBugs;
   }
 
-  schedule(): readonly string[] {
-    return this.#schedule;
+  formatSchedule(): readonly string[] {
+    return this.#formatSchedule;
   }
 }

@@ -20,7 +20,7 @@ export async function injectNetworkFaults(options: FaultOptions): Promise<void> 
     if (faulty >= FAULTY_MAX || members.length < 2) continue;
     faulty++;
     const failing = random.chance(0.15)
-      ? isolate(options, members, random.fork())
+      ? isolateNode(options, members, random.fork())
       : injectLinkFault(options, members, random.fork());
     void failing
       .catch((error: unknown) => options.tally.recordFailure("no fault of a link", error))
@@ -44,7 +44,7 @@ async function injectLinkFault(
   const link = fleet.network.link(source, to);
   if (link.fault !== undefined) return;
   const fault = randomFault(random);
-  tally.count(`links: ${kindOf(fault)}`);
+  tally.countFault(`links: ${kindOf(fault)}`);
   tally.record(`${source} to ${to}: ${formatFault(fault)}`);
   link.set(fault);
   await sleepUnlessStopped(random.between(FAULT_LEAST_MS, FAULT_MOST_MS), stop);
@@ -53,7 +53,7 @@ async function injectLinkFault(
 }
 
 /** Isolates one node from all others, in one or both directions. */
-async function isolate(
+async function isolateNode(
   { fleet, tally, stop }: FaultOptions,
   members: readonly string[],
   random: Random,
@@ -67,7 +67,7 @@ async function isolate(
     [false, true],
   ] as const);
   const [inwards, outwards] = [canReceive ? noImpairment : cut, canSend ? noImpairment : cut];
-  tally.count(canReceive || canSend ? "nodes isolated one way" : "nodes isolated");
+  tally.countFault(canReceive || canSend ? "nodes isolated one way" : "nodes isolated");
   tally.record(
     `${isolated} is isolated: ${canReceive ? "hears" : "hears nothing"}, ${canSend ? "speaks" : "is not heard"}`,
   );

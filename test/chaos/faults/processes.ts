@@ -29,7 +29,7 @@ export async function injectProcessFaults(options: FaultOptions): Promise<void> 
     const members = options.members();
     if (random.chance(BLACKOUT_CHANCE)) {
       const most = random.shuffled(members).slice(0, Math.floor(members.length / 2) + 1);
-      options.tally.count("times without a quorum");
+      options.tally.countFault("times without a quorum");
       await Promise.all(
         most.map((name) => injectProcessFault(options, fleet.slot(name), random.fork(), BLACKOUT_LEAST_MS)),
       );
@@ -59,18 +59,18 @@ async function injectProcessFault(
   const choice = random.unit();
   const forMs = leastMs + random.between(0, DOWN_MOST_MS) * random.unit();
   if (choice < 0.5) {
-    tally.count("kills");
+    tally.countFault("kills");
     tally.record(`${slot.name} is killed, for ${Math.round(forMs)} ms`);
     slot.restartAt = performance.now() + forMs;
     await slot.kill();
   } else if (choice < 0.92) {
-    tally.count("pauses");
+    tally.countFault("pauses");
     tally.record(`${slot.name} is paused for ${Math.round(forMs)} ms`);
     slot.pause();
     await sleepUnlessStopped(forMs, stop);
     slot.resume();
   } else if (slot.pid !== undefined && !slot.diskIsFull) {
-    tally.count(`full disks (${slot.disk.kind})`);
+    tally.countFault(`full disks (${slot.disk.kind})`);
     tally.record(`the disk of ${slot.name} is full (${slot.disk.kind})`);
     slot.diskIsFull = true;
     slot.restartAt = performance.now() + FULL_MS;

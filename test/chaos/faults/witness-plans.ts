@@ -26,18 +26,18 @@ export function randomWitnessPlan(
   random: Random,
   options: ChangeOptions,
 ): ChangePlan {
-  const replace = (kind: string, old: Slot, role?: "voter" | "witness"): ChangePlan => ({
+  const planReplacement = (kind: string, old: Slot, role?: "voter" | "witness"): ChangePlan => ({
     kind,
     newcomers: [fresh],
     wiped: [],
     request: (client) => client.replaceMember(old.name, fresh.name, fresh.url, { ...options, role }),
   });
   const member = random.pick(members);
-  if (witness === undefined) return replace("convert to a witness", member, "witness");
+  if (witness === undefined) return planReplacement("convert to a witness", member, "witness");
   const choice = random.unit();
-  if (choice < 0.2) return replace("convert to three voters", witness, "voter");
+  if (choice < 0.2) return planReplacement("convert to three voters", witness, "voter");
   const role = member === witness ? "the witness" : "a voter";
-  if (choice < 0.7) return replace(`replace ${role}`, member);
+  if (choice < 0.7) return planReplacement(`replace ${role}`, member);
   const request = (client: Client) => client.replaceMember(member.name, member.name, member.url, options);
   return { kind: `replace ${role} after wipe`, newcomers: [], wiped: [member], request };
 }

@@ -94,7 +94,7 @@ export class Fleet {
    * Starts a standby node on its existing data, and resolves when it is ready. Until then it is not restarted
    * automatically.
    */
-  async enlist(
+  async startNode(
     slot: Slot,
     bootstrapFlags: readonly string[] = ["--standby"],
     withinMs: number = START_MS,
@@ -108,7 +108,7 @@ export class Fleet {
   }
 
   /** Stops a node permanently and wipes its disk. */
-  async dismiss(slot: Slot): Promise<void> {
+  async retireNode(slot: Slot): Promise<void> {
     slot.enlisted = false;
     await slot.kill();
     await slot.disk.free();
@@ -141,7 +141,7 @@ export class Fleet {
   }
 
   /** The cluster view of each node that responds. */
-  async views(): Promise<ReadonlyMap<string, View>> {
+  async fetchViews(): Promise<ReadonlyMap<string, View>> {
     const requests = this.runningSlots().map(
       async ({ name, directUrl }) => [name, await fetchView(directUrl)] as const,
     );

@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos";
 import { withTimeout } from "@quorate/demo";
-import { rawNode } from "../../cluster/support/raw.ts";
+import { connectRawNode } from "../../cluster/support/raw.ts";
 
 /** A member as a node knows it. */
 export interface ViewedMember {
@@ -24,7 +24,7 @@ const REQUEST_TIMEOUT_MS = 1_500;
 
 /** Fetches one node's view; undefined if the request times out. */
 export async function fetchView(url: string): Promise<View | undefined> {
-  const node = rawNode(url);
+  const node = connectRawNode(url);
   try {
     const responses = Promise.all([
       node.call(services.Maintenance.Status, {}),

@@ -5,7 +5,7 @@ import { services } from "@quorate/protos";
 import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
 import { mapConcurrently } from "@quorate/primitives";
 import { eventually } from "../../cluster/support/cluster-fixture.ts";
-import { rawNode } from "../../cluster/support/raw.ts";
+import { connectRawNode } from "../../cluster/support/raw.ts";
 import type { Random } from "../random.ts";
 import { applyDamage, damageKinds, randomDamage } from "./damage.ts";
 import { copyDataDirectory, type Images, fileKind } from "./image.ts";
@@ -26,7 +26,7 @@ type NodeBehaviour =
  * Starts a node on a damaged directory next to a healthy node, `cases` times. The two form a quorum, so their responses
  * are the cluster's responses. Resolves with the violations.
  */
-export async function damageNodes(
+export async function testDamagedNodes(
   images: Images,
   cases: number,
   random: Random,
@@ -72,7 +72,7 @@ async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehav
   const never = new Promise<never>(() => undefined);
   const info: ReadyInfo = await node.ready.catch(() => never);
   const wrong: string[] = [];
-  const client = rawNode(info.grpcUrl);
+  const client = connectRawNode(info.grpcUrl);
   try {
     const until = performance.now() + ANSWER_MS;
     await mapConcurrently(images.acknowledged, READERS, async ([key, value]) => {

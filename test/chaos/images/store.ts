@@ -21,7 +21,7 @@ interface Content {
  * batches, and the sequence number must then show the loss. Records the outcomes in the results and resolves with the
  * violations.
  */
-export async function damageStores(
+export async function testDamagedStores(
   images: Images,
   name: string,
   each: number,

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { services } from "@quorate/protos";
 import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
 import { eventually } from "../../cluster/support/cluster-fixture.ts";
-import { type RawNode, rawNode } from "../../cluster/support/raw.ts";
+import { type RawNode, connectRawNode } from "../../cluster/support/raw.ts";
 import { copyDataDirectory, type Images, newestLog } from "./image.ts";
 
 /** The outcome for a node whose newest log was truncated. */
@@ -56,7 +56,7 @@ export async function truncateLogTail(
   const [n1, n2, n3] = [start("n1"), start("n2"), start("n3")];
   const clients: RawNode[] = [];
   const connectTo = ({ grpcUrl }: ReadyInfo): RawNode => {
-    const node = rawNode(grpcUrl);
+    const node = connectRawNode(grpcUrl);
     clients.push(node);
     return node;
   };

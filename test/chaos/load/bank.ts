@@ -39,7 +39,7 @@ export class Bank {
     const openAccounts = this.#openAccounts();
     for (let worker = 0; worker < options.workers; worker++) {
       const random = options.random.fork();
-      this.#working.push(openAccounts.then(() => this.#work(random)));
+      this.#working.push(openAccounts.then(() => this.#runClient(random)));
     }
   }
 
@@ -66,7 +66,7 @@ export class Bank {
     });
   }
 
-  async #work(random: Random): Promise<void> {
+  async #runClient(random: Random): Promise<void> {
     while (!this.#isStopped) {
       await withClient(randomNodeOptions(this.#options, random), async (client) => {
         for (const until = performance.now() + clientMs; !this.#isStopped && performance.now() < until; ) {

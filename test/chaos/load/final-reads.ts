@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
-import { type RawMethod, type RawNode, rawNode } from "../../cluster/support/raw.ts";
+import { type RawMethod, type RawNode, connectRawNode } from "../../cluster/support/raw.ts";
 import type { CounterState } from "../../../apps/demo/src/machines/counter.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { Load } from "./load.ts";
-import { nameOf } from "./operations.ts";
+import { parseValueName } from "./operations.ts";
 
 const READERS = 64;
 const READ_MS = 30_000;
@@ -17,7 +17,7 @@ const READ_MS = 30_000;
 export async function readFinalState(load: Load, members: readonly Slot[]): Promise<readonly string[]> {
   if (members.length === 0) throw new Error("there is no member to read through");
   const problems: string[] = [];
-  const nodes = members.map(({ name, directUrl }) => ({ name, node: rawNode(directUrl) }));
+  const nodes = members.map(({ name, directUrl }) => ({ name, node: connectRawNode(directUrl) }));
   const readsOf = (keys: readonly string[]) =>
     keys.flatMap((key, index) =>
       key.startsWith("many/") ? [{ key, at: nodes.at(index % nodes.length)! }] : nodes.map((at) => ({ key, at })),
@@ -26,7 +26,10 @@ export async function readFinalState(load: Load, members: readonly Slot[]): Prom
     await mapConcurrently(readsOf(load.keys.keys()), READERS, async ({ key, at }) => {
       const returned = load.keys.recordCall(`reader via ${at.name}`, key, { kind: "get" });
       const { value } = await callWithRetry(`reading ${key} through ${at.name}`, at.node, services.KV.Get, { key });
-      returned({ outcome: "applied", output: { kind: "found", value: value === undefined ? null : nameOf(value) } });
+      returned({
+        outcome: "applied",
+        output: { kind: "found", value: value === undefined ? null : parseValueName(value) },
+      });
     });
     await mapConcurrently(readsOf(load.counters.keys()), READERS, async ({ key, at }) => {
       const returned = load.counters.recordCall(`reader via ${at.name}`, key, { kind: "look" });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { CounterClient, Revisions } from "./operations.ts";
-import { counterHistories, type KeyHistories, keyHistories } from "./history.ts";
+import { createCounterHistories, type KeyHistories, createKeyHistories } from "./history.ts";
 import type { KeyInput, KeyOutput } from "./models.ts";
 
 /** Records a complete operation that overlaps no other. */
@@ -15,7 +15,7 @@ const remove: KeyInput = { kind: "delete", expected: undefined };
 
 describe("linearizability check of a key's history", () => {
   it("accepts a valid sequence of puts, compare-and-sets, deletes and re-creations", () => {
-    const histories = keyHistories();
+    const histories = createKeyHistories();
     recordApplied(histories, get, foundOutput(null));
     recordApplied(histories, put("a"), { kind: "put", created: true });
     recordApplied(histories, { kind: "compare-and-set", expected: "a", value: "b" }, { kind: "set" });
@@ -56,7 +56,7 @@ describe("linearizability check of a key's history", () => {
     ],
   ];
   it.each(broken)("reports a violation for %s", (_, play) => {
-    const histories = keyHistories();
+    const histories = createKeyHistories();
     recordApplied(histories, put("a"), { kind: "put", created: true });
     recordApplied(histories, put("b"), { kind: "put", created: false });
     play(histories);
@@ -69,7 +69,7 @@ describe("linearizability check of a key's history", () => {
       [["b"], undefined],
       [["b", "c", "b"], "violation"],
     ] as const) {
-      const histories = keyHistories();
+      const histories = createKeyHistories();
       recordApplied(histories, put("a"), { kind: "put", created: true });
       histories.recordCall("d", "k", put("b"))({ outcome: "unknown", reason: "DEADLINE" });
       for (const value of reads) {
@@ -81,7 +81,7 @@ describe("linearizability check of a key's history", () => {
   });
 
   it("counts a not-applied operation but leaves it out of the history", () => {
-    const histories = keyHistories();
+    const histories = createKeyHistories();
     histories.recordCall("c", "k", put("a"))({ outcome: "not-applied", reason: "NO_QUORUM" });
     recordApplied(histories, get, foundOutput(null));
     expect(histories.check("k")).toBeUndefined();
@@ -92,7 +92,7 @@ describe("linearizability check of a key's history", () => {
   });
 
   it("throws while an operation is pending", () => {
-    const histories = keyHistories();
+    const histories = createKeyHistories();
     histories.recordCall("c", "k", put("a"));
     expect(() => histories.check("k")).toThrow("1 operations on k are pending");
   });
@@ -111,7 +111,7 @@ describe("the revision and counter consistency checks", () => {
   });
 
   it("detect a lost increment and an increment that was never sent", async () => {
-    const client = new CounterClient("c", counterHistories());
+    const client = new CounterClient("c", createCounterHistories());
     const machine = { execute: () => Promise.resolve({ output: { value: 1 } }) };
     await client.increment({ machine: () => machine } as never, "k");
     const state = { value: 1, doubled: 0, doubledFirst: [] };

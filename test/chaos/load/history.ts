@@ -79,21 +79,21 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
   }
 
   /** How many operations of a key took effect or may have. */
-  operations(key: string): number {
+  operationCount(key: string): number {
     return this.#objectHistories.get(key)?.operations.length ?? 0;
   }
 
-  unknown(key: string): number {
+  unknownCount(key: string): number {
     return this.#objectHistories.get(key)?.unknown ?? 0;
   }
 
-  pending(key: string): number {
+  pendingCount(key: string): number {
     return this.#objectHistories.get(key)?.pending ?? 0;
   }
 
   /** Checks the full history of a key; undefined if it is linearizable. The key must have no pending operations. */
   check(key: string): Finding | undefined {
-    if (this.pending(key) > 0) throw new Error(`${this.pending(key)} operations on ${key} are pending`);
+    if (this.pendingCount(key) > 0) throw new Error(`${this.pendingCount(key)} operations on ${key} are pending`);
     const verdict = checkHistory(this.#model, this.history(key), { statesMax: STATES_MAX });
     return verdict.kind === "linearizable" ? undefined : { key, verdict: verdict as Finding["verdict"] };
   }
@@ -103,7 +103,7 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
   }
 
   forget(key: string): void {
-    this.#total -= this.operations(key);
+    this.#total -= this.operationCount(key);
     this.#objectHistories.delete(key);
   }
 
@@ -121,10 +121,10 @@ export type KeyHistories = Histories<string | null, KeyInput, KeyOutput>;
 /** The histories of counters. */
 export type CounterHistories = Histories<number, CounterInput, number>;
 
-export function keyHistories(): KeyHistories {
+export function createKeyHistories(): KeyHistories {
   return new Histories(keyModel);
 }
 
-export function counterHistories(): CounterHistories {
+export function createCounterHistories(): CounterHistories {
   return new Histories(counterModel);
 }

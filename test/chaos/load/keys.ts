@@ -2,8 +2,8 @@ import type { Random } from "../random.ts";
 
 /** The operation counts of one key's or counter's history so far. */
 export interface HistorySize {
-  operations(key: string): number;
-  unknown(key: string): number;
+  operationCount(key: string): number;
+  unknownCount(key: string): number;
 }
 
 /**
@@ -34,7 +34,7 @@ export class ObjectPool {
   pick(random: Random): string {
     const at = random.below(this.#current.length);
     const key = this.#current[at] ?? "";
-    if (this.#count.unknown(key) < UNKNOWN_MAX && this.#count.operations(key) < OPERATIONS_MAX) return key;
+    if (this.#count.unknownCount(key) < UNKNOWN_MAX && this.#count.operationCount(key) < OPERATIONS_MAX) return key;
     this.#retired.push(key);
     const made = this.#nextName();
     this.#current[at] = made;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@quorate/client";
 import type { Random } from "../random.ts";
-import { type Finding, type OperationResult, counterHistories, keyHistories } from "./history.ts";
+import { type Finding, type OperationResult, createCounterHistories, createKeyHistories } from "./history.ts";
 import { ObjectPool } from "./keys.ts";
 import { CounterClient, KeyClient, Revisions, paddedValue } from "./operations.ts";
 import { withClient } from "../../cluster/support/cluster-fixture.ts";
@@ -31,8 +31,8 @@ export interface Stall {
 
 /** Clients that get, put, compare-and-set, delete, recreate and increment until stopped. */
 export class Load {
-  readonly keys = keyHistories();
-  readonly counters = counterHistories();
+  readonly keys = createKeyHistories();
+  readonly counters = createCounterHistories();
   readonly revisions: Revisions = new Revisions();
   readonly counterClients: CounterClient[] = [];
   readonly #hot: ObjectPool = new ObjectPool("hot", CONTENDED_KEYS, this.keys);
@@ -50,7 +50,7 @@ export class Load {
   constructor(options: LoadOptions) {
     this.#options = options;
     for (let index = 0; index < options.workers; index++) {
-      const working = this.#work(`c${index}`, options.random.fork());
+      const working = this.#runClient(`c${index}`, options.random.fork());
       // Avoid an unhandled rejection if the caller never stops the load.
       working.catch(() => undefined);
       this.#working.push(working);
@@ -74,7 +74,9 @@ export class Load {
       ...takeRetired(this.#many, this.keys),
       ...takeRetired(this.#counted, this.counters),
     );
-    const due = this.#complete.filter(({ histories, key }) => histories.pending(key) === 0).slice(0, CHECK_BATCH_SIZE);
+    const due = this.#complete
+      .filter(({ histories, key }) => histories.pendingCount(key) === 0)
+      .slice(0, CHECK_BATCH_SIZE);
     this.#complete = this.#complete.filter((one) => !due.includes(one));
     const findings = due.flatMap(({ histories, key }) => histories.check(key) ?? []);
     this.#checked.push(...due);
@@ -92,7 +94,7 @@ export class Load {
     const findings: Finding[] = [];
     for (const histories of [this.keys, this.counters]) {
       for (const key of histories.keys()) {
-        if (histories.pending(key) > 0) continue;
+        if (histories.pendingCount(key) > 0) continue;
         const finding = histories.check(key);
         if (finding !== undefined) findings.push(finding);
         // Yield to the event loop between histories, so that node traffic and timers are served.
@@ -109,7 +111,7 @@ export class Load {
     this.#endStall();
   }
 
-  async #work(name: string, random: Random): Promise<void> {
+  async #runClient(name: string, random: Random): Promise<void> {
     const keys = new KeyClient(name, this.keys, this.revisions);
     const counters = new CounterClient(name, this.counters);
     this.counterClients.push(counters);

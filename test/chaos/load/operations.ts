@@ -45,7 +45,7 @@ export function paddedValue(name: string, random: Random): string {
 }
 
 /** The name of a value that was read. */
-export function nameOf(value: Uint8Array): string {
+export function parseValueName(value: Uint8Array): string {
   const text = Buffer.from(value).toString();
   return text.slice(0, text.indexOf(" "));
 }
@@ -69,15 +69,15 @@ export class KeyClient {
   }
 
   async get(client: Client, key: string, timeoutMs: number = OPERATION_MS): Promise<OperationResult<KeyOutput>> {
-    return await this.#run(key, { kind: "get" }, async () => {
+    return await this.#runAndRecord(key, { kind: "get" }, async () => {
       const entry = await client.get(key, { timeoutMs });
       if (entry === undefined) return this.#recordObserved(key, null, undefined);
-      return this.#recordObserved(key, nameOf(entry.value), entry.revision);
+      return this.#recordObserved(key, parseValueName(entry.value), entry.revision);
     });
   }
 
   async put(client: Client, key: string, name: string, value: string): Promise<OperationResult<KeyOutput>> {
-    return await this.#run(key, { kind: "put", value: name }, async () => {
+    return await this.#runAndRecord(key, { kind: "put", value: name }, async () => {
       const { revision, created } = await client.put(key, value, { timeoutMs: OPERATION_MS });
       this.#recordObserved(key, name, revision);
       return { kind: "put", created };
@@ -87,7 +87,7 @@ export class KeyClient {
   /** Compares against the state that this client last observed, if any. */
   async compareAndSet(client: Client, key: string, name: string, value: string): Promise<OperationResult<KeyOutput>> {
     const { value: expected, revision } = this.#lastObserved.get(key) ?? { value: null, revision: undefined };
-    return await this.#run(key, { kind: "compare-and-set", expected, value: name }, async () => {
+    return await this.#runAndRecord(key, { kind: "compare-and-set", expected, value: name }, async () => {
       const condition = revision === undefined ? ({ absent: true } as const) : { revision };
       const written = await client.compareAndSet(key, condition, value, { timeoutMs: OPERATION_MS });
       this.#recordObserved(key, name, written.revision);
@@ -97,7 +97,7 @@ export class KeyClient {
 
   async delete(client: Client, key: string, conditional: boolean): Promise<OperationResult<KeyOutput>> {
     const lastObserved = conditional ? this.#lastObserved.get(key) : undefined;
-    return await this.#run(key, { kind: "delete", expected: lastObserved?.value ?? undefined }, async () => {
+    return await this.#runAndRecord(key, { kind: "delete", expected: lastObserved?.value ?? undefined }, async () => {
       const { deleted } = await client.delete(key, { timeoutMs: OPERATION_MS, ifRevision: lastObserved?.revision });
       this.#recordObserved(key, null, undefined);
       return { kind: "deleted", count: deleted };
@@ -110,7 +110,11 @@ export class KeyClient {
     return { kind: "found", value };
   }
 
-  async #run(key: string, input: KeyInput, act: () => Promise<KeyOutput>): Promise<OperationResult<KeyOutput>> {
+  async #runAndRecord(
+    key: string,
+    input: KeyInput,
+    act: () => Promise<KeyOutput>,
+  ): Promise<OperationResult<KeyOutput>> {
     const returned = this.#histories.recordCall(this.#name, key, input);
     const end = await classifyResult(act);
     returned(end);

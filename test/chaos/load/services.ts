@@ -37,13 +37,13 @@ export class ServiceLoad {
   constructor(options: ClientOptions) {
     this.#options = options;
     this.#working = Promise.all([
-      this.#repeat("lock", 100, (client) => this.#lock(client)),
-      this.#repeat("lock", 100, (client) => this.#lock(client)),
+      this.#repeat("lock", 100, (client) => this.#checkLockTokens(client)),
+      this.#repeat("lock", 100, (client) => this.#checkLockTokens(client)),
       this.#repeat("ttl", 200, (client) => this.#putWithTtl(client)),
       this.#repeat("alarm", 200, (client) => this.#setAlarm(client)),
-      this.#repeat("watch", 100, (client) => this.#watch(client)),
-      this.#repeat("snapshot", 1_000, (client) => this.#snapshot(client)),
-      this.#repeat("backup", 6_000, (client) => this.#backup(client)),
+      this.#repeat("watch", 100, (client) => this.#checkWatch(client)),
+      this.#repeat("snapshot", 1_000, (client) => this.#checkSnapshot(client)),
+      this.#repeat("backup", 6_000, (client) => this.#checkBackup(client)),
     ]);
     // Avoid an unhandled rejection. `stop` reports the failure.
     this.#working.catch(() => undefined);
@@ -73,15 +73,15 @@ export class ServiceLoad {
     });
   }
 
-  async #lock(client: Client): Promise<void> {
+  async #checkLockTokens(client: Client): Promise<void> {
     const highestBefore = this.#highestToken;
-    const lock = await client.lock("chaos", { ttlMs: 2 * ttlMs, timeoutMs });
-    if (lock.fence <= highestBefore || this.#tokens.has(lock.fence)) {
-      this.problems.push(`fencing token ${lock.fence} was reused, or granted after token ${highestBefore}`);
+    const checkLockTokens = await client.lock("chaos", { ttlMs: 2 * ttlMs, timeoutMs });
+    if (checkLockTokens.fence <= highestBefore || this.#tokens.has(checkLockTokens.fence)) {
+      this.problems.push(`fencing token ${checkLockTokens.fence} was reused, or granted after token ${highestBefore}`);
     }
-    this.#tokens.add(lock.fence);
-    this.#highestToken = Math.max(this.#highestToken, lock.fence);
-    await lock.release();
+    this.#tokens.add(checkLockTokens.fence);
+    this.#highestToken = Math.max(this.#highestToken, checkLockTokens.fence);
+    await checkLockTokens.release();
   }
 
   async #putWithTtl(client: Client): Promise<void> {
@@ -99,7 +99,7 @@ export class ServiceLoad {
     this.#reminders.push(id);
   }
 
-  async #watch(client: Client): Promise<void> {
+  async #checkWatch(client: Client): Promise<void> {
     const accounts = client.follow({ prefix: bankPrefix });
     const values = (): Uint8Array[] => [...accounts.values()].map(({ value }) => value);
     accounts.on("change", () => this.#checkBank("a watch", values()));
@@ -108,12 +108,12 @@ export class ServiceLoad {
     await accounts.ready;
   }
 
-  async #snapshot(client: Client): Promise<void> {
+  async #checkSnapshot(client: Client): Promise<void> {
     const values = await collect(client.list({ prefix: bankPrefix, snapshot: true }), ({ value }) => value);
     this.#checkBank("a snapshot", values);
   }
 
-  async #backup(client: Client): Promise<void> {
+  async #checkBackup(client: Client): Promise<void> {
     const values: Uint8Array[] = [];
     for await (const entries of (await client.backup({ signal: this.#stop.signal })).entries) {
       for (const { key, value } of entries) if (key.startsWith(`kv/${bankPrefix}`)) values.push(value);

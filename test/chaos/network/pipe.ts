@@ -30,7 +30,7 @@ export class Pipe {
     this.#random = random;
     from.on("data", (bytes) => this.#onData(bytes));
     from.on("end", () => this.#push(undefined));
-    to.on("drain", () => this.#pump());
+    to.on("drain", () => this.#forwardQueued());
   }
 
   /** Whether bytes were dropped, which corrupts the stream permanently. */
@@ -40,7 +40,7 @@ export class Pipe {
 
   impair(impairment: Impairment): void {
     this.#impairment = impairment;
-    this.#pump();
+    this.#forwardQueued();
   }
 
   /** Calls `reset` after `bytes` more bytes have been forwarded. */
@@ -81,7 +81,7 @@ export class Pipe {
     this.#waiting.push({ bytes, dueAt });
     this.#waitingBytes += bytes?.length ?? 0;
     if (this.#waitingBytes > WAITING_BYTES_MAX) this.#from.pause();
-    this.#pump();
+    this.#forwardQueued();
   }
 
   #delayMs(length: number): number {
@@ -97,14 +97,14 @@ export class Pipe {
     }
   }
 
-  #pump(): void {
+  #forwardQueued(): void {
     clearTimeout(this.#timer);
     while (this.#impairment.kind !== "hold" && !this.#to.writableNeedDrain) {
       const [next] = this.#waiting;
       if (next === undefined) break;
       const earlyMs = this.#impairment.kind === "none" ? 0 : next.dueAt - performance.now();
       if (earlyMs > 0) {
-        this.#timer = setTimeout(() => this.#pump(), earlyMs);
+        this.#timer = setTimeout(() => this.#forwardQueued(), earlyMs);
         return;
       }
       this.#waiting.shift();

@@ -76,7 +76,7 @@ export class Operator {
       const commands = host.process.logs().flatMap((line) => /^ {2}quorate (.*)/.exec(line)?.[1] ?? []);
       const [start, replaceCommand] = commands;
       if (start === undefined || replaceCommand === undefined) continue;
-      const follow = async (): Promise<void> => {
+      const followAdvice = async (): Promise<void> => {
         // The harness passes the name and the directory itself.
         await this.#site.start(
           host,
@@ -84,7 +84,7 @@ export class Operator {
         );
         this.#replacements.set(host.name, replaceCommand);
       };
-      return { advice: start, follow };
+      return { advice: start, follow: followAdvice };
     }
     return undefined;
   }
@@ -117,26 +117,26 @@ export class Operator {
     const isWaiting = this.#replacements.has(name);
     // A running node either repairs itself, or waits for the `member replace` command.
     if (host.process?.running() === true && !(isWaiting && isAtSameUrl)) return undefined;
-    const follow = async (): Promise<void> => {
-      if (isWaiting) await this.#run(this.#replacements.get(name) ?? command);
+    const followAdvice = async (): Promise<void> => {
+      if (isWaiting) await this.#runAdvisedCommand(this.#replacements.get(name) ?? command);
       else {
         const successor = await site.provision(name);
         await site.start(successor, flags.split(" "));
-        await this.#run(command.replace("NEW", name).replace("URL", successor.url));
+        await this.#runAdvisedCommand(command.replace("NEW", name).replace("URL", successor.url));
       }
       host.fault = undefined;
     };
-    return { advice, follow };
+    return { advice, follow: followAdvice };
   };
 
   readonly #unregisterStep = (advice: string): Step | undefined => {
     const [, command, name = ""] = /unregister it with `quorate (member remove (\S+))`/.exec(advice) ?? [];
     if (command === undefined || this.#site.host(name).fault !== "dead") return undefined;
-    const follow = async (): Promise<void> => {
-      await this.#run(command);
+    const followAdvice = async (): Promise<void> => {
+      await this.#runAdvisedCommand(command);
       this.#site.hosts.delete(name);
     };
-    return { advice, follow };
+    return { advice, follow: followAdvice };
   };
 
   /** Restores a rescued or an earlier backup into a new cluster. */
@@ -144,24 +144,25 @@ export class Operator {
     const site = this.#site;
     const [, down] = /restart ([\w, ]+); if the data there is permanently lost/.exec(advice) ?? [];
     if (down === undefined || !down.split(", ").every((name) => hasLostData(site.host(name)))) return undefined;
-    const follow = async (): Promise<void> => {
+    const followAdvice = async (): Promise<void> => {
       const [, save] = /`quorate (export FILE)`/.exec(advice) ?? [];
-      if (save !== undefined) await this.#run(save.replace("FILE", site.file("keys.jsonl")));
+      if (save !== undefined) await this.#runAdvisedCommand(save.replace("FILE", site.file("keys.jsonl")));
       await Promise.all([...site.hosts.values()].map((host) => site.kill(host)));
       const [, rescue, survivors = ""] =
         /`quorate (rescue .*?)` on the data directories of (\w\d(?:, \w\d)*)/.exec(advice) ?? [];
       const file = rescue === undefined ? this.#backup : site.file("rescued.backup");
-      const directories = (): string =>
+      const survivorDirectories = (): string =>
         survivors.replaceAll(/(\w+),?/g, (_, name: string) => site.host(name).directory);
-      if (rescue !== undefined) await this.#run(rescue.replace("DIR...", directories()).replace("FILE", file));
+      if (rescue !== undefined)
+        await this.#runAdvisedCommand(rescue.replace("DIR...", survivorDirectories()).replace("FILE", file));
       const [, restore = ""] = /`quorate start (.*?)`/.exec(advice) ?? [];
       for (const name of site.hosts.keys()) await site.provision(name);
-      await site.form(restore.replace("FILE", file).split(" "));
+      await site.formCluster(restore.replace("FILE", file).split(" "));
     };
-    return { advice, follow };
+    return { advice, follow: followAdvice };
   };
 
-  async #run(command: string): Promise<void> {
+  async #runAdvisedCommand(command: string): Promise<void> {
     const { code, stderr } = await this.#site.cli(command.split(" "));
     // A suspended voter may be returning at this moment.
     if (stderr.includes("wait for the current membership change (`quorate reconfig status`)")) {
@@ -169,7 +170,7 @@ export class Operator {
         const { stdout } = await this.#site.cli(["reconfig", "status"]);
         return stdout === "no change is running\n" || undefined;
       });
-      return await this.#run(command);
+      return await this.#runAdvisedCommand(command);
     }
     if (code !== 0) throw new Error(`the advised command "quorate ${command}" exited with ${code}: ${stderr}`);
   }

@@ -82,12 +82,12 @@ export class Site {
   }
 
   /** The flags in the host's service configuration. */
-  serviceFlags({ name, url }: Host): readonly string[] {
+  configuredFlags({ name, url }: Host): readonly string[] {
     return ["--join", this.urls.filter((other) => other !== url).join(), ...roleFlags(name)];
   }
 
   /** Forms a cluster from all hosts. The first must be a voter, and starts with `flags`. */
-  async form(flags: readonly string[]): Promise<void> {
+  async formCluster(flags: readonly string[]): Promise<void> {
     const hosts = [...this.hosts.values()];
     const members = hosts.filter(({ name }) => !name.startsWith("s"));
     await Promise.all(
@@ -100,11 +100,11 @@ export class Site {
       eventually("the cluster to form", withinMs, () => client.reconfigure(target)),
     );
     const standbys = hosts.filter((host) => !members.includes(host));
-    await Promise.all(standbys.map((host) => this.start(host, this.serviceFlags(host))));
+    await Promise.all(standbys.map((host) => this.start(host, this.configuredFlags(host))));
   }
 
   /** Takes the disk snapshot to which a host is rolled back. */
-  async snapshot({ name, directory, process }: Host): Promise<void> {
+  async snapshotDisk({ name, directory, process }: Host): Promise<void> {
     await eventually(`a snapshot of ${name}`, withinMs, () => {
       rmSync(this.file(`${name}.snapshot`), { recursive: true, force: true });
       process?.pause();
@@ -130,7 +130,7 @@ export class Site {
       else rmSync(host.directory, { recursive: true });
       if (host.fault === "rolled back") cpSync(this.file(`${host.name}.snapshot`), host.directory, { recursive: true });
       if (host.fault === "dead") delete host.process;
-      else if (host.process?.running() !== true) this.spawn(host, this.serviceFlags(host));
+      else if (host.process?.running() !== true) this.spawn(host, this.configuredFlags(host));
     }
   }
 

@@ -59,19 +59,19 @@ const layouts: readonly Layout[] = [
 
 const sampledPairs = 4;
 
-function createState(layout: Layout, broken: State["broken"]): State {
+function createScenario(layout: Layout, broken: State["broken"]): State {
   const described = Object.entries(broken).map((entry) => entry.join(" "));
   return { title: `${layout.title}: ${described.join(", ")}`, layout, broken };
 }
 
 const singles = layouts.flatMap((layout) =>
-  layout.singles.flatMap((name) => faults.map((fault) => createState(layout, { [name]: fault }))),
+  layout.singles.flatMap((name) => faults.map((fault) => createScenario(layout, { [name]: fault }))),
 );
 const pairs = layouts.flatMap((layout) =>
   layout.pairs.flatMap(([one, other]) => {
     const areAlike = layout.suspended === undefined && one[0] === other[0];
     return faults.flatMap((first, index) =>
-      faults.slice(areAlike ? index : 0).map((second) => createState(layout, { [one]: first, [other]: second })),
+      faults.slice(areAlike ? index : 0).map((second) => createScenario(layout, { [one]: first, [other]: second })),
     );
   }),
 );
@@ -90,7 +90,7 @@ it.concurrent.for(states.map((state) => [state.title, state] as const))(
 
 it.concurrent("the commands that a failed backup prints recover the data of the only remaining voter", async () => {
   await withSite(async (site) => {
-    await prepare(site, createState(degraded, {}));
+    await prepareCluster(site, createScenario(degraded, {}));
     await site.injectFaults({ n2: "dead", w1: "dead" });
     const { code, stderr } = await site.cli(["backup", "save", site.file("never.backup"), "--timeout", "2s"]);
     expect([code, stderr]).toEqual([7, expect.stringMatching(/`quorate export FILE`.*`quorate rescue DIR /)]);
@@ -115,12 +115,12 @@ function withSite(body: (site: Site) => Promise<void>): Promise<void> {
 
 async function breakAndRepair(site: Site, state: State): Promise<void> {
   const { layout, broken } = state;
-  await prepare(site, state);
+  await prepareCluster(site, state);
   await site.injectFaults(broken);
   // Restart the suspended voter if it is intact, because it can return as soon as it is running.
   if (layout.suspended !== undefined && !(layout.suspended in broken)) {
     const host = site.host(layout.suspended);
-    site.spawn(host, site.serviceFlags(host));
+    site.spawn(host, site.configuredFlags(host));
   }
   const operator = new Operator(site, site.file(backupName));
   await operator.repair().catch((error: unknown) => {
@@ -145,12 +145,12 @@ function keepsData(name: string, { broken }: State): boolean {
  * Forms the cluster and writes two groups of keys. The "early" keys are in every disk snapshot and in the backup. The
  * "late" keys are only on the current voters.
  */
-async function prepare(site: Site, state: State): Promise<void> {
+async function prepareCluster(site: Site, state: State): Promise<void> {
   const { layout, broken } = state;
   for (const name of new Set([...layout.members, ...Object.keys(broken)])) {
     await site.provision(name, { isSmall: broken[name] === "full" });
   }
-  await site.form(["--form"]);
+  await site.formCluster(["--form"]);
   await site.withClient(site.urls.slice(0, 1), async (client) => {
     await write(client, "early");
     if (!votersOf(layout).some((name) => keepsData(name, state))) {
@@ -158,7 +158,7 @@ async function prepare(site: Site, state: State): Promise<void> {
     }
     await waitUntilSettled(site, client, layout.members);
     for (const [name, fault] of Object.entries(broken)) {
-      if (fault === "rolled back") await site.snapshot(site.host(name));
+      if (fault === "rolled back") await site.snapshotDisk(site.host(name));
     }
     if (layout.suspended !== undefined) await site.kill(site.host(layout.suspended));
     await write(client, "late");

@@ -22,27 +22,27 @@ const execute = (client: Client, transition: string, idempotencyKey?: string) =>
 
 it("a request delayed in a frozen node is not applied after its retry was rejected, and a timeout there has an unknown outcome", async () => {
   await withCluster({ names, flags }, async (cluster) => {
-    const signal = (name: string, which: NodeJS.Signals) => process.kill(cluster.node(name).pid as number, which);
+    const signalNode = (name: string, which: NodeJS.Signals) => process.kill(cluster.node(name).pid as number, which);
     const [client, stranded] = [clientOf(cluster, "n2"), clientOf(cluster, "n1", "n2")];
     await stranded.put("k", "before");
 
-    signal("n1", "SIGSTOP");
+    signalNode("n1", "SIGSTOP");
     const url = `${cluster.node("n1").info.httpUrl}/v1/machines/stock/a/execute`;
     const delayed = request(url, { method: "POST", headers: { "idempotency-key": "take" } });
     await once(delayed.end('{"transition":"take"}'), "finish");
     const rejection = { reason: "REJECTED_BY_TRANSITION", outcome: "not-applied", refusal: { code: "SOLD_OUT" } };
     await expect(execute(client, "take", "take")).rejects.toMatchObject(rejection);
     await execute(client, "add");
-    signal("n1", "SIGCONT");
+    signalNode("n1", "SIGCONT");
     const [response] = (await once(delayed, "response")) as [IncomingMessage];
     expect(response.resume().statusCode).toBe(422);
     expect((await client.machine("stock", "a").get()).state).toBe(1);
 
     await cluster.node("n1").stop();
     await stranded.put("k", "through n2");
-    signal("n2", "SIGSTOP");
+    signalNode("n2", "SIGSTOP");
     const put = stranded.put("k", "after", { idempotencyKey: "put", timeoutMs: 1_000 });
-    await expect(put.finally(() => signal("n2", "SIGCONT"))).rejects.toMatchObject({ outcome: "unknown" });
+    await expect(put.finally(() => signalNode("n2", "SIGCONT"))).rejects.toMatchObject({ outcome: "unknown" });
   });
 });
 

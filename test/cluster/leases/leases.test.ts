@@ -17,7 +17,7 @@ const { LOCKS_FOR_MS: forMs = "6000", LOCKS_CLIENTS: clients = "24", LOCKS_NAMES
 const turnsPerReplacement = 10;
 
 /** Replaces a killed member with a new, empty node. */
-async function replace(cluster: Cluster, dead: string, name: string, url: string): Promise<void> {
+async function replaceMember(cluster: Cluster, dead: string, name: string, url: string): Promise<void> {
   await cluster.start(name, ["--standby", "--listen-url", url]);
   const client = connect({ endpoints: cluster.endpoints() });
   try {
@@ -50,7 +50,7 @@ it(
           // Wait longer than the lease TTL, so that other clients acquire the locks.
           await sleep(2.5 * ttlMs);
           frozen.kill("SIGCONT");
-          if (isLost) await replace(cluster, name, (members[index] = `n${turn}`), node.info.grpcUrl);
+          if (isLost) await replaceMember(cluster, name, (members[index] = `n${turn}`), node.info.grpcUrl);
           else if (turn % 2 === 0) await cluster.start(name, ["--listen-url", node.info.grpcUrl]);
           else process.kill(node.pid as number, "SIGCONT");
         }

@@ -45,7 +45,7 @@ function sendRequest(request: Omit<GuardRequest, "id">): Promise<Values> {
   });
 }
 
-async function work(index: number): Promise<void> {
+async function runLockClient(index: number): Promise<void> {
   const urls = endpoints.split(",");
   const client = connect({ endpoints: [...urls.slice(index % urls.length), ...urls.slice(0, index % urls.length)] });
   while (!isStopped) {
@@ -66,5 +66,5 @@ async function work(index: number): Promise<void> {
   client.close();
 }
 
-await Promise.all(Array.from({ length: Number(clients) }, (_, index) => work(index)));
+await Promise.all(Array.from({ length: Number(clients) }, (_, index) => runLockClient(index)));
 process.disconnect();

@@ -11,17 +11,17 @@ it("a worker runs an XState machine's promises and actions while a node and anot
     const client = connect({ endpoints: cluster.endpoints("n2") });
     const doomed = connect({ endpoints: cluster.endpoints("n2") });
     try {
-      const rental = (rider: string) => client.machine(rentalMachine, rider);
+      const rentalOf = (rider: string) => client.machine(rentalMachine, rider);
       const riders = ["ada", "broke", "guest"];
       // This worker never finishes a charge.
       const stuck = new Map<string, EffectContext>();
       const charge = (_input: unknown, effect: EffectContext) =>
         new Promise<never>(() => void stuck.set(effect.id, effect));
       doomed.work(rentalMachine, { charge }, { ttlMs: 5_000, onError: () => undefined });
-      for (const rider of riders) await rental(rider).execute("start", { rider });
+      for (const rider of riders) await rentalOf(rider).execute("start", { rider });
       await expect.poll(() => [stuck.size, journal.length]).toEqual([3, 6]);
 
-      await rental("guest").execute("send", { type: "WAIVE" });
+      await rentalOf("guest").execute("send", { type: "WAIVE" });
       await expect.poll(() => stuck.get("guest")?.signal.aborted).toBe(true);
       await expect.poll(async () => (await client.pending(rentalMachine, "guest")).effects).toEqual([]);
       const forged = client.machine("rental", "ada").execute("resolved");
@@ -30,7 +30,7 @@ it("a worker runs an XState machine's promises and actions while a node and anot
       doomed.close();
       process.kill(cluster.node("n1").pid as number, "SIGKILL");
       await using _worker = client.work(rentalMachine, {}, { onError: () => undefined });
-      const readStates = () => Promise.all(riders.map(async (rider) => (await rental(rider).get()).state.value));
+      const readStates = () => Promise.all(riders.map(async (rider) => (await rentalOf(rider).get()).state.value));
       await expect.poll(readStates).toEqual(["closed", "unpaid", "closed"]);
       await expect
         .poll(() => journal.filter((line) => line.startsWith("ada")))
@@ -39,7 +39,7 @@ it("a worker runs an XState machine's promises and actions while a node and anot
       // The lost attempts were retried under their effect ids, and the rejected promise was not.
       const expected = ["ada", "broke"].map((rider) => ({ rider, effectId: stuck.get(rider)?.effectId }));
       expect(charges.toSorted((a, b) => (a.rider < b.rider ? -1 : 1))).toEqual(expected);
-      const { context } = (await rental("broke").get()).state;
+      const { context } = (await rentalOf("broke").get()).state;
       expect(context.error).toMatchObject({ name: "RangeError", message: "card declined", code: 402 });
       const failures = [];
       for await (const failure of client.failures.list()) failures.push(failure);

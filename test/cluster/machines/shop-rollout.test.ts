@@ -43,13 +43,13 @@ class Shop {
   }
 
   /** Keeps up to 24 purchases in progress until `close`. */
-  buy(): void {
+  startBuying(): void {
     for (; this.#isOpen && this.#running < 24; this.#running++) {
       void this.#purchase()
         .catch((error: unknown) => this.#errors.push(error))
         .finally(() => {
           this.#running--;
-          if (this.#errors.length === 0) this.buy();
+          if (this.#errors.length === 0) this.startBuying();
         });
     }
   }
@@ -101,7 +101,7 @@ it("the shop loses no order while a member is added and a new version is rolled 
     try {
       await client.machine(first.article, "tea").execute("supply", { count: stock, priceCents: 450 });
       const oldWorker = shop.startWorker(first.order);
-      shop.buy();
+      shop.startBuying();
       await shop.waitForProgress();
       await cluster.start("n4", [...oldCode, "--join", cluster.node("n1").info.grpcUrl]);
       expect((await client.members()).members).toHaveLength(4);

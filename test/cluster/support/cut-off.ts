@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type NodeProcess, spawnNode } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { eventually } from "./cluster-fixture.ts";
-import { type RawNode, rawNode } from "./raw.ts";
+import { type RawNode, connectRawNode } from "./raw.ts";
 
 /**
  * Measures how soon two nodes in separate network namespaces, both needed for every read, respond again after a fault
@@ -46,7 +46,7 @@ function createNode(name: string, peerHost: string, ownHost: string, by: readonl
     return spawnNode({ name, directory: join(folder, name), flags, by });
   };
   const url = `http://${ownHost}:${port}`;
-  return { start, url, node: rawNode(url) };
+  return { start, url, node: connectRawNode(url) };
 }
 
 async function measureTimeToResponse({ node }: TestNode): Promise<number> {
@@ -114,7 +114,7 @@ async function injectFault(
     const again = other.start([]);
     await again.ready;
     other.node.close();
-    other.node = rawNode(other.url);
+    other.node = connectRawNode(other.url);
     return again;
   }
   run(...(drops[fault] ?? []));

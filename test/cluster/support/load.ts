@@ -135,7 +135,7 @@ export function withDelay(write: Write): Write {
 const PACE_MS = 10;
 
 /** Writes through the client library, which fails over automatically. */
-export function clientWrite(client: Client): Write {
+export function createClientWriter(client: Client): Write {
   return async (key, value) => {
     try {
       await client.put(key, value);
@@ -152,7 +152,7 @@ export function clientWrite(client: Client): Write {
  * Writes through one node over plain gRPC, using compare-and-set on the previous revision for every second write. A
  * node that refuses connections after it has served is considered gone.
  */
-export function rawWrite(node: RawNode, revisions: Map<string, string> = new Map()): Write {
+export function createGrpcWriter(node: RawNode, revisions: Map<string, string> = new Map()): Write {
   let served = false;
   let turn = 0;
   return async (key, value) => {
@@ -181,7 +181,7 @@ export function rawWrite(node: RawNode, revisions: Map<string, string> = new Map
 export type Read = (key: string) => Promise<string | undefined>;
 
 /** Reads through the client library. */
-export function clientRead(client: Client): Read {
+export function createClientReader(client: Client): Read {
   return async (key) => {
     const entry = await client.get(key);
     return entry === undefined ? undefined : Buffer.from(entry.value).toString();
@@ -189,7 +189,7 @@ export function clientRead(client: Client): Read {
 }
 
 /** Reads through one node over plain gRPC. Rejects if the node does not respond. */
-export function rawRead(node: RawNode): Read {
+export function createGrpcReader(node: RawNode): Read {
   return async (key) => {
     const result = await node.call(services.KV.Get, { key });
     if (result.kind !== "answered") throw new Error(`reading ${key}: ${JSON.stringify(result)}`);

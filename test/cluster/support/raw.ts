@@ -45,7 +45,7 @@ export function createGrpcClient(url: string): Client {
 }
 
 /** Creates a connection to a node, which is opened on first use. */
-export function rawNode(url: string): RawNode {
+export function connectRawNode(url: string): RawNode {
   const client = createGrpcClient(url);
   const callOptions = () => ({ deadline: Date.now() + CALL_MS });
   const target = client.getChannel().getTarget();
@@ -99,7 +99,7 @@ export interface View {
 
 /** Fetches one node's view of the cluster. Rejects if the node does not respond. */
 export async function fetchView(url: string): Promise<View> {
-  const node = rawNode(url);
+  const node = connectRawNode(url);
   try {
     const list = await node.call(services.Cluster.MemberList, {});
     const status = await node.call(services.Maintenance.Status, {});

@@ -1,6 +1,14 @@
 import { connect } from "@quorate/client";
 import { runCli } from "../../../apps/node/src/cli/fake-cluster.test-support.ts";
-import { type Call, type Calls, type Driver, type Result, type Target, callFor, stepResult } from "../request.ts";
+import {
+  type Call,
+  type Calls,
+  type Driver,
+  type Result,
+  type Target,
+  selectCall,
+  normalizeStepResult,
+} from "../request.ts";
 
 type Output = Result & Readonly<Record<"entries" | "machines" | "members" | "results", readonly Result[]>>;
 
@@ -35,26 +43,26 @@ function cliCall(
   };
 }
 
-const asPrinted = (output: Output): Result => output;
+const outputAsResult = (output: Output): Result => output;
 const parseTtl = ({ ttlMs }: Output): Result => ({ ttlMs });
 
 const calls: Calls<Target> = {
   put: ({ key, value, ttlMs, ...options }) =>
-    cliCall(["put", key, value, ...toFlags({ ttl: ttlMs && `${ttlMs}ms`, ...options })], asPrinted, {
+    cliCall(["put", key, value, ...toFlags({ ttl: ttlMs && `${ttlMs}ms`, ...options })], outputAsResult, {
       omits: ["created"],
     }),
-  delete: ({ key, ...options }) => cliCall(["del", key, ...toFlags(options)], asPrinted),
+  delete: ({ key, ...options }) => cliCall(["del", key, ...toFlags(options)], outputAsResult),
   execute: ({ machine, id, transition, input, ...options }) =>
     cliCall(
       ["execute", machine, id, transition, ...(input === undefined ? [] : [String(input)]), ...toFlags(options)],
-      asPrinted,
+      outputAsResult,
     ),
   deleteState: ({ machine, id, ...options }) =>
-    cliCall(["state", machine, id, "--delete", ...toFlags(options)], asPrinted),
+    cliCall(["state", machine, id, "--delete", ...toFlags(options)], outputAsResult),
   txn: ({ idempotencyKey, ...txn }) =>
     cliCall(
       ["txn", "-", ...toFlags({ idempotencyKey })],
-      ({ succeeded, results }) => ({ succeeded, results: results.map(stepResult) }),
+      ({ succeeded, results }) => ({ succeeded, results: results.map(normalizeStepResult) }),
       {
         stdin: JSON.stringify(txn),
       },
@@ -64,7 +72,7 @@ const calls: Calls<Target> = {
     cliCall(["get", ...toFlags({ ...options, order: reverse && "descend" })], ({ entries }) => ({
       entries: entries.map(({ key, value, version }) => ({ key, value, version })),
     })),
-  readState: ({ machine, id }) => cliCall(["state", machine, id], asPrinted),
+  readState: ({ machine, id }) => cliCall(["state", machine, id], outputAsResult),
   listStates: ({ machine, prefix }) =>
     cliCall(["state", machine, "--prefix", prefix], ({ machines }) => ({
       states: machines.map(({ id, state }) => ({ id, state })),
@@ -86,5 +94,5 @@ export const cliDriver: Driver<Target> = {
   name: "CLI",
   connect: (target) => target,
   close() {},
-  prepare: (request) => callFor(calls, request),
+  prepare: (request) => selectCall(calls, request),
 };

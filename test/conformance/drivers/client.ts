@@ -1,5 +1,5 @@
 import { type Client, QuorateError, connect } from "@quorate/client";
-import { type Call, type Calls, type Driver, type Result, callFor, stepResult } from "../request.ts";
+import { type Call, type Calls, type Driver, type Result, selectCall, normalizeStepResult } from "../request.ts";
 import { collect } from "../../support/collect.ts";
 
 type Api = Omit<Client, "close" | "status" | "health">;
@@ -25,7 +25,7 @@ const calls: Calls<Api> = {
   txn: ({ idempotencyKey, ...txn }) =>
     call(async (client) => {
       const { succeeded, results } = await client.txn(txn, { idempotencyKey });
-      return { succeeded, results: results.map((result) => stepResult({ ...result })) };
+      return { succeeded, results: results.map((result) => normalizeStepResult({ ...result })) };
     }),
   get: ({ key }) =>
     call(async (client) => {
@@ -80,7 +80,7 @@ export const clientDriver: Driver<Api> = {
       tls: ca === undefined ? undefined : { ca },
     }),
   close: (client) => (client as Client).close(),
-  prepare: (request) => callFor(calls, request),
+  prepare: (request) => selectCall(calls, request),
 };
 
 /** The node that `open()` returns. */
@@ -89,5 +89,5 @@ export const embeddedDriver: Driver<Api> = {
   withoutUsers: "embedded calls have no user and all permissions",
   connect: (_, embedded) => embedded as Api,
   close() {},
-  prepare: (request) => callFor(calls, request),
+  prepare: (request) => selectCall(calls, request),
 };

@@ -9,7 +9,7 @@ import {
   type Step,
   type Transition,
   type Txn,
-  callFor,
+  selectCall,
 } from "../request.ts";
 
 interface Connection {
@@ -53,7 +53,7 @@ function parseFailure(error: ServiceError): Result {
   return { reason, outcome };
 }
 
-function rpc(
+function rpcCall(
   method: Method,
   request: object,
   read: (response: Response) => Result,
@@ -73,7 +73,7 @@ const parseRevision = ({ revision, version }: Response): Result => ({ revision, 
 const parseWriteResult = (response: Response): Result => ({ ...parseRevision(response), created: response["created"] });
 const parseDeleteResult = (response: Response): Result => ({ deleted: Number(response["deleted"]) });
 const parseTtl = (response: Response): Result => ({ ttlMs: Number(response["ttlMs"]) });
-const executeRequest = ({ input, ...rest }: Transition): object => ({
+const toExecuteRequest = ({ input, ...rest }: Transition): object => ({
   ...rest,
   inputJson: JSON.stringify(input) ?? "",
 });
@@ -87,16 +87,16 @@ function encodeStep(step: Step): object {
     const hasExpiry = (step.put.ttlMs ?? step.put.lease) !== undefined;
     return { [hasExpiry ? "expiringPut" : "put"]: { ...step.put, value: Buffer.from(step.put.value) } };
   }
-  if ("execute" in step) return { execute: executeRequest(step.execute) };
+  if ("execute" in step) return { execute: toExecuteRequest(step.execute) };
   return "delete" in step && "machine" in step.delete ? { deleteState: step.delete } : step;
 }
 
-function txnRequest(txn: Txn): object {
+function toTxnRequest(txn: Txn): object {
   const compare = txn.compare.map((one) => ("absent" in one ? Object.assign({}, one, { absent: {} }) : one));
   return { compare, success: txn.then.map(encodeStep), failure: txn.else.map(encodeStep) };
 }
 
-function txnResult({ succeeded, results }: Response): Result {
+function parseTxnResult({ succeeded, results }: Response): Result {
   return {
     succeeded,
     results: results.map(({ get, put, execute, delete: key, deleteState }) => {
@@ -109,45 +109,49 @@ function txnResult({ succeeded, results }: Response): Result {
   };
 }
 
-function putRequest({ value, ifAbsent, ifRevision, ...rest }: Inputs["put"]): object {
+function toPutRequest({ value, ifAbsent, ifRevision, ...rest }: Inputs["put"]): object {
   return { ...rest, value: Buffer.from(value), revision: ifRevision, absent: ifAbsent && {} };
 }
 
 const calls: Calls<Connection> = {
-  put: (input) => (hasTwoExpiries(input) ? oneExpiry : rpc(KV.Write, putRequest(input), parseWriteResult)),
+  put: (input) => (hasTwoExpiries(input) ? oneExpiry : rpcCall(KV.Write, toPutRequest(input), parseWriteResult)),
   delete: (input) =>
-    input.idempotencyKey === undefined ? rpc(KV.Delete, input, parseDeleteResult) : onlyInTransaction,
+    input.idempotencyKey === undefined ? rpcCall(KV.Delete, input, parseDeleteResult) : onlyInTransaction,
   deleteState: (input) =>
-    input.idempotencyKey === undefined ? rpc(Machine.Delete, input, parseDeleteResult) : onlyInTransaction,
+    input.idempotencyKey === undefined ? rpcCall(Machine.Delete, input, parseDeleteResult) : onlyInTransaction,
   execute: (input) =>
     (input.idempotencyKey ?? input.ifRevision) === undefined
-      ? rpc(Machine.Execute, executeRequest(input), (response) => ({
+      ? rpcCall(Machine.Execute, toExecuteRequest(input), (response) => ({
           ...parseRevision(response),
           output: parseJson(response["outputJson"]),
         }))
       : onlyInTransaction,
   txn({ idempotencyKey, ...txn }) {
     if (txn.then.some((step) => "put" in step && hasTwoExpiries(step.put))) return oneExpiry;
-    if (idempotencyKey === undefined) return rpc(KV.Txn, txnRequest(txn), txnResult);
-    return rpc(KV.TxnOnce, { idempotencyKey, txn: txnRequest(txn) }, txnResult);
+    if (idempotencyKey === undefined) return rpcCall(KV.Txn, toTxnRequest(txn), parseTxnResult);
+    return rpcCall(KV.TxnOnce, { idempotencyKey, txn: toTxnRequest(txn) }, parseTxnResult);
   },
-  get: (input) => rpc(KV.Get, input, (response) => ({ ...parseRevision(response), value: toText(response["value"]) })),
+  get: (input) =>
+    rpcCall(KV.Get, input, (response) => ({ ...parseRevision(response), value: toText(response["value"]) })),
   list: (input) =>
-    rpc(KV.List, input, ({ entries }) => ({
+    rpcCall(KV.List, input, ({ entries }) => ({
       entries: entries.map(({ key, value, version }) => ({ key, value: toText(value), version: Number(version) })),
     })),
   readState: (input) =>
-    rpc(Machine.Get, input, (response) => ({ ...parseRevision(response), state: parseJson(response["stateJson"]) })),
+    rpcCall(Machine.Get, input, (response) => ({
+      ...parseRevision(response),
+      state: parseJson(response["stateJson"]),
+    })),
   listStates: (input) =>
-    rpc(Machine.List, input, ({ states }) => ({
+    rpcCall(Machine.List, input, ({ states }) => ({
       states: states.map(({ id, stateJson }) => ({ id, state: parseJson(stateJson) })),
     })),
-  alarms: (input) => rpc(Machine.Alarms, input, ({ alarms }) => ({ alarms })),
-  grantLease: (input) => rpc(Lease.Grant, input, parseTtl),
-  keepAlive: ({ lease: id }) => rpc(Lease.KeepAlive, { id }, parseTtl),
-  revokeLease: ({ lease: id }) => rpc(Lease.Revoke, { id }, ({ revoked }) => ({ revoked })),
+  alarms: (input) => rpcCall(Machine.Alarms, input, ({ alarms }) => ({ alarms })),
+  grantLease: (input) => rpcCall(Lease.Grant, input, parseTtl),
+  keepAlive: ({ lease: id }) => rpcCall(Lease.KeepAlive, { id }, parseTtl),
+  revokeLease: ({ lease: id }) => rpcCall(Lease.Revoke, { id }, ({ revoked }) => ({ revoked })),
   showLease: ({ lease: id }) =>
-    rpc(Lease.TimeToLive, { id }, (response) => ({ ...parseTtl(response), keys: response["keys"] })),
+    rpcCall(Lease.TimeToLive, { id }, (response) => ({ ...parseTtl(response), keys: response["keys"] })),
   listLeases: ({ lease }) => ({
     endpoints: [Lease.List.path],
     async send(connection) {
@@ -170,7 +174,7 @@ const calls: Calls<Connection> = {
       }, parseFailure),
   }),
   members: () =>
-    rpc(Cluster.MemberList, {}, ({ members }) => ({ hasFirst: members.some(({ name }) => name === "n1") })),
+    rpcCall(Cluster.MemberList, {}, ({ members }) => ({ hasFirst: members.some(({ name }) => name === "n1") })),
 };
 
 /** Unary RPCs, as a generated client in another language calls them. */
@@ -186,7 +190,7 @@ export const grpcDriver: Driver<Connection> = {
     };
   },
   close: ({ client }) => client.close(),
-  prepare: (request) => callFor(calls, request),
+  prepare: (request) => selectCall(calls, request),
 };
 
 /** The driver for the write RPCs that predate `KV.Write`. Each supports only some of the write options. */
@@ -197,15 +201,17 @@ export const grpcAliasDriver: Driver<Connection> = {
     if (request.kind !== "put") return "only puts have alias RPCs";
     if (hasTwoExpiries(request)) return oneExpiry;
     const { idempotencyKey } = request;
-    const put = putRequest(request);
+    const put = toPutRequest(request);
     const hasExpiry = (request.ttlMs ?? request.lease) !== undefined;
     const hasCondition = (request.ifAbsent ?? request.ifRevision) !== undefined;
     if (hasExpiry && !hasCondition) {
       return idempotencyKey === undefined
-        ? rpc(Lease.Put, put, parseWriteResult)
-        : rpc(Lease.PutOnce, { idempotencyKey, put }, parseWriteResult);
+        ? rpcCall(Lease.Put, put, parseWriteResult)
+        : rpcCall(Lease.PutOnce, { idempotencyKey, put }, parseWriteResult);
     }
     if (hasExpiry || idempotencyKey !== undefined) return "only KV.Write combines these options";
-    return hasCondition ? rpc(KV.CompareAndSet, put, parseRevision, ["created"]) : rpc(KV.Put, put, parseWriteResult);
+    return hasCondition
+      ? rpcCall(KV.CompareAndSet, put, parseRevision, ["created"])
+      : rpcCall(KV.Put, put, parseWriteResult);
   },
 };

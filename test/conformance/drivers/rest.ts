@@ -8,8 +8,8 @@ import {
   type Instance,
   type Result,
   type Target,
-  callFor,
-  stepResult,
+  selectCall,
+  normalizeStepResult,
 } from "../request.ts";
 
 interface Connection extends Target {
@@ -74,7 +74,7 @@ async function sendRequest({ httpUrl, token, agent }: Connection, route: string,
 const parseFailure = ({ json: { reason, outcome } }: Response): Result => ({ reason, outcome });
 
 /** Describes a call of a REST route. `missing` is the result to report if the route returns 404 KEY_NOT_FOUND. */
-function call(
+function restCall(
   route: string,
   message: Message,
   read: (response: Response) => Result,
@@ -97,49 +97,50 @@ const lockRoutes = ["POST /v1/locks/:name/acquire", "GET /v1/locks/:name", "POST
 
 const calls: Calls<Connection> = {
   put: ({ key, value, ttlMs, lease, ...options }) =>
-    call(
+    restCall(
       "PUT /v1/kv/*",
       { params: [key], query: { ttl: ttlMs && `${ttlMs}ms`, lease }, body: value, options },
       ({ status, revision }) => ({ created: status === 201, revision }),
       { omits: ["version"] },
     ),
   delete: ({ key, ...options }) =>
-    call("DELETE /v1/kv/*", { params: [key], options }, () => ({ deleted: 1 }), { missing: { deleted: 0 } }),
+    restCall("DELETE /v1/kv/*", { params: [key], options }, () => ({ deleted: 1 }), { missing: { deleted: 0 } }),
   deleteState: (input) =>
-    call("DELETE /v1/machines/:machine/:id", { ...instanceParams(input), options: input }, () => ({ deleted: 1 }), {
+    restCall("DELETE /v1/machines/:machine/:id", { ...instanceParams(input), options: input }, () => ({ deleted: 1 }), {
       missing: { deleted: 0 },
     }),
   execute: ({ transition, input, ...options }) =>
-    call(
+    restCall(
       "POST /v1/machines/:machine/:id/execute",
       { ...instanceParams(options), body: { transition, input }, options },
       asJson,
     ),
   txn: ({ idempotencyKey, ...body }) =>
-    call("POST /v1/txn", { body, options: { idempotencyKey } }, ({ json }) => ({
+    restCall("POST /v1/txn", { body, options: { idempotencyKey } }, ({ json }) => ({
       succeeded: json["succeeded"],
-      results: json.results.map(stepResult),
+      results: json.results.map(normalizeStepResult),
     })),
   get: ({ key }) =>
-    call("GET /v1/kv/*", { params: [key] }, ({ body, revision }) => ({ value: body, revision }), {
+    restCall("GET /v1/kv/*", { params: [key] }, ({ body, revision }) => ({ value: body, revision }), {
       omits: ["version"],
       missing: { revision: "" },
     }),
   list: (query) =>
-    call("GET /v1/kv", { query }, ({ json }) => ({
+    restCall("GET /v1/kv", { query }, ({ json }) => ({
       entries: json.entries.map(({ key, value, version }) => ({ key, value, version })),
     })),
-  readState: (input) => call("GET /v1/machines/:machine/:id", instanceParams(input), asJson),
+  readState: (input) => restCall("GET /v1/machines/:machine/:id", instanceParams(input), asJson),
   listStates: ({ machine, prefix }) =>
-    call("GET /v1/machines/:machine", { params: [machine], query: { prefix } }, ({ json }) => ({
+    restCall("GET /v1/machines/:machine", { params: [machine], query: { prefix } }, ({ json }) => ({
       states: json.machines.map(({ id, state }) => ({ id, state })),
     })),
-  alarms: (input) => call("GET /v1/machines/:machine/:id/alarms", instanceParams(input), asJson),
-  grantLease: (body) => call("POST /v1/leases", { body }, ({ json }) => ({ ttlMs: json["ttlMs"] })),
-  keepAlive: ({ lease }) => call("POST /v1/leases/:name/keep-alive", { params: [lease] }, asJson),
-  revokeLease: ({ lease }) => call("DELETE /v1/leases/:name", { params: [lease] }, () => ({}), { omits: ["revoked"] }),
+  alarms: (input) => restCall("GET /v1/machines/:machine/:id/alarms", instanceParams(input), asJson),
+  grantLease: (body) => restCall("POST /v1/leases", { body }, ({ json }) => ({ ttlMs: json["ttlMs"] })),
+  keepAlive: ({ lease }) => restCall("POST /v1/leases/:name/keep-alive", { params: [lease] }, asJson),
+  revokeLease: ({ lease }) =>
+    restCall("DELETE /v1/leases/:name", { params: [lease] }, () => ({}), { omits: ["revoked"] }),
   showLease: ({ lease }) =>
-    call("GET /v1/leases/:name", { params: [lease] }, ({ json: { ttlMs, keys } }) => ({ ttlMs, keys })),
+    restCall("GET /v1/leases/:name", { params: [lease] }, ({ json: { ttlMs, keys } }) => ({ ttlMs, keys })),
   listLeases: ({ lease }) => ({
     endpoints: ["GET /v1/leases"],
     async send(connection) {
@@ -163,7 +164,7 @@ const calls: Calls<Connection> = {
     },
   }),
   members: () =>
-    call("GET /v1/members", {}, ({ json }) => ({ hasFirst: json.members.some(({ name }) => name === "n1") })),
+    restCall("GET /v1/members", {}, ({ json }) => ({ hasFirst: json.members.some(({ name }) => name === "n1") })),
 };
 
 /** The HTTP API. */
@@ -178,5 +179,5 @@ export const restDriver: Driver<Connection> = {
         : new https.Agent({ keepAlive: true, ca: target.ca }),
   }),
   close: ({ agent }) => agent.destroy(),
-  prepare: (request) => callFor(calls, request),
+  prepare: (request) => selectCall(calls, request),
 };

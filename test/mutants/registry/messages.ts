@@ -19,7 +19,7 @@ export const messages: readonly Mutant[] = [
     rule: "R33",
     breaks: "a message is applied before an earlier one that the node did not know of",
     rewrites: [{ file: pathOf("apply"), from: "open.delete(delivery.receiver)", to: "open.has(delivery.receiver)" }],
-    killer: byTest(applyTest, "overtake one that was not prepared"),
+    killer: byTest(applyTest, "overtake an earlier one that was not validated"),
   },
   {
     name: "message-overtakes-rejected",
@@ -40,7 +40,7 @@ export const messages: readonly Mutant[] = [
     rule: "R33",
     breaks: "the result of a delivery hides a message that was sent after it",
     rewrites: [{ file: pathOf("routes"), from: "route.storedAt > startedAt &&", to: "route.storedAt < 0 &&" }],
-    killer: byTest(pathOf("routes.test"), "with a newer message"),
+    killer: byTest(pathOf("routes.test"), "reported a newer message"),
   },
   {
     name: "message-not-taken-over",

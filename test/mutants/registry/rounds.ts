@@ -90,7 +90,7 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/promise-cache.ts",
-        from: "    // This key stays unsettled: it may get ballots above that counter.\n    this.#unsettled.set(key, awaited);\n",
+        from: "    // Keep this key marked as unrecoverable, because it may get ballots above `#forgottenCounter`.\n    this.#unsettled.set(key, awaited);\n",
         to: "",
       },
       {

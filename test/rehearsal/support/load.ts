@@ -1,6 +1,13 @@
 import { connect } from "@quorate/client";
 import { existsSync } from "node:fs";
-import { clientRead, clientWrite, Ledger, withDelay, readBack, startWriter } from "../../cluster/support/load.ts";
+import {
+  createClientReader,
+  createClientWriter,
+  Ledger,
+  withDelay,
+  readBack,
+  startWriter,
+} from "../../cluster/support/load.ts";
 import { eventually } from "../../cluster/support/cluster-fixture.ts";
 
 // Writes to a cluster until FILE exists, then prints the results as JSON. Usage: load.ts FILE URL,URL,… OPTIONS
@@ -12,11 +19,11 @@ const clients = endpoints.map((_, first) =>
   connect({ ...JSON.parse(options), endpoints: [...endpoints.slice(first), ...endpoints.slice(0, first)] }),
 );
 const writers = clients.map((client, index) =>
-  startWriter(`w${index}`, (turn) => `w${index}/${turn % 50}`, ledger, withDelay(clientWrite(client))),
+  startWriter(`w${index}`, (turn) => `w${index}/${turn % 50}`, ledger, withDelay(createClientWriter(client))),
 );
 await eventually("the end of the load", 900_000, () => existsSync(file) || undefined);
 const reports = await Promise.all(writers.map((writer) => writer.stop()));
 const [reader = connect({ endpoints })] = clients;
-const wrong = await readBack(clientRead(reader), ledger, ledger.keys());
+const wrong = await readBack(createClientReader(reader), ledger, ledger.keys());
 for (const client of clients) client.close();
 console.log(JSON.stringify({ reports, wrong }));

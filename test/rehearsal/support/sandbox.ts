@@ -6,7 +6,7 @@ import { eventually } from "../../cluster/support/cluster-fixture.ts";
 const startMs = 10_000;
 
 /** Lists the cgroups of containers. They belong to the host, and outlive the sandbox. */
-function containerGroups(): ReadonlySet<string> {
+function listContainerCgroups(): ReadonlySet<string> {
   return new Set(globSync("/sys/fs/cgroup/{,*/}{docker,kubepods}"));
 }
 
@@ -26,7 +26,7 @@ export class Sandbox {
 
   /** Starts the sandbox with a Bash script, which must keep running for as long as the sandbox is needed. */
   static async start(script: string, args: readonly string[]): Promise<Sandbox> {
-    const before = containerGroups();
+    const before = listContainerCgroups();
     const own = ["--net", "--mount", "--pid", "--uts", "--fork", "--kill-child", "--mount-proc"];
     const outer = spawn("unshare", [...own, "bash", script, ...args], { stdio: ["ignore", "pipe", "pipe"] });
     const logs: string[] = [];
@@ -62,7 +62,7 @@ export class Sandbox {
       // The sandbox process has already exited.
     }
     await ended;
-    const left = [...containerGroups()].filter((group) => !this.#groupsBefore.has(group));
+    const left = [...listContainerCgroups()].filter((group) => !this.#groupsBefore.has(group));
     if (left.length > 0) await run("find", [...left, "-depth", "-type", "d", "-delete"], { deadlineMs: startMs });
   }
 }

@@ -94,13 +94,13 @@ export async function writeFeatures(target: Target): Promise<StoredFeatures> {
     fence = Number(acquired["fence"]);
     await post(target, "locks/free/release", { lease: acquired["lease"], fence });
   }
-  await addOnce(target);
+  await addIdempotently(target);
   await post(target, "machines/order/o1/execute", { transition: "add" });
-  return { lease, fence, observed: await observeFeatures(target, lease) };
+  return { lease, fence, observed: await readFeatures(target, lease) };
 }
 
 /** Reads what `writeFeatures` left, without changing it. */
-export async function observeFeatures(target: Target, lease: string): Promise<StoredFeatures["observed"]> {
+export async function readFeatures(target: Target, lease: string): Promise<StoredFeatures["observed"]> {
   const get = async (path: string): Promise<RestResponse["body"]> => (await callRest(target, "GET", path)).body;
   const statusFor = async (headers: Readonly<Record<string, string>>, key: string): Promise<number> =>
     (await callRest(target, "GET", `kv/${key}`, undefined, headers)).status;
@@ -108,7 +108,7 @@ export async function observeFeatures(target: Target, lease: string): Promise<St
   const { ttlMs, keys } = await get(`leases/${lease}`);
   const holder = await get("locks/held");
   return {
-    repeatedExecute: (await addOnce(target)).body["output"],
+    repeatedExecute: (await addIdempotently(target)).body["output"],
     order: (await get("machines/order/o1"))["state"],
     alarms: (await get("machines/order/o1/alarms"))["alarms"],
     values: [await get("kv/expiring"), await get("kv/leased")],
@@ -122,6 +122,6 @@ export async function observeFeatures(target: Target, lease: string): Promise<St
   };
 }
 
-function addOnce(target: Target): Promise<RestResponse> {
+function addIdempotently(target: Target): Promise<RestResponse> {
   return callRest(target, "POST", "machines/order/o1/execute", { transition: "add" }, { "idempotency-key": "first" });
 }

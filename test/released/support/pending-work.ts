@@ -15,13 +15,13 @@ export async function writePendingWork(target: Target): Promise<PendingWork> {
   await post(target, "machines/desk/full/execute", { transition: "fill" });
   await post(target, "machines/desk/sender/execute", { transition: "start" });
   return await eventually("the failure", 30_000, async () => {
-    const work = await observePendingWork(target);
+    const work = await readPendingWork(target);
     return work.failures.length === 1 && work.messages.length === 2 ? work : undefined;
   });
 }
 
 /** Reads what `writePendingWork` left, without changing it. */
-export async function observePendingWork(target: Target): Promise<PendingWork> {
+export async function readPendingWork(target: Target): Promise<PendingWork> {
   const { messages, effects } = (await callRest(target, "GET", "machines/desk/sender/pending")).body;
   const { failures } = (await callRest(target, "GET", "failures")).body;
   return {
@@ -39,7 +39,7 @@ export async function finishPendingWork(target: Target): Promise<readonly unknow
   await eventually(
     "the delivery",
     30_000,
-    async () => (await observePendingWork(target)).messages.length === 0 || undefined,
+    async () => (await readPendingWork(target)).messages.length === 0 || undefined,
   );
   const stateOf = async (id: string) => (await callRest(target, "GET", `machines/desk/${id}`)).body["state"];
   return [await stateOf("full"), await stateOf("sender")];

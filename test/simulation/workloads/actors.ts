@@ -4,7 +4,7 @@ import { Audit, type Observed } from "../../actors/audit.ts";
 import { type EffectRun, createHandlers } from "../../actors/handlers.ts";
 import { order } from "../../actors/machines.ts";
 import { randomPlacement, retryFailures } from "../../actors/operations.ts";
-import { type ClientProcess, type Context, takeBackup, randomCallOptions, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, takeBackup, randomCallOptions, classifyFailure } from "../context.ts";
 import { sleep } from "../globals.ts";
 import type { Workload } from "./workload.ts";
 
@@ -20,7 +20,7 @@ export interface ShopBackup {
 const ordersMax = 16;
 
 /** One seed in eleven runs the shop beside its other workloads, and so does every seed from 1,000,000 to 1,999,999. */
-export function runsShop(seed: number): boolean {
+export function hasShopWorkload(seed: number): boolean {
   return seed % 11 === 7 || Math.floor(seed / 1_000_000) === 1;
 }
 
@@ -102,7 +102,7 @@ export class ActorWorkload implements Workload {
           this.#placed.push(id);
           break;
         } catch (error) {
-          if (outcomeOf(context, error) === "not-applied" && key === undefined) this.#notPlaced.push(id);
+          if (classifyFailure(context, error) === "not-applied" && key === undefined) this.#notPlaced.push(id);
         }
       }
       await sleep(stream.between(1, 200));
@@ -197,7 +197,7 @@ export class ActorWorkload implements Workload {
         this.#discards.set(id, "discarded");
         count("discarded message");
       },
-    }).catch((error: unknown) => outcomeOf(this.#context, error));
+    }).catch((error: unknown) => classifyFailure(this.#context, error));
   }
 
   #audit(entries: readonly BackupEntry[], observed: Observed): Audit {

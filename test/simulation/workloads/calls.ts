@@ -17,7 +17,7 @@ import {
   type Result,
   type Step,
   absent,
-  accountText,
+  formatAccount,
   done,
 } from "../model.ts";
 
@@ -78,13 +78,13 @@ export const sendStep: Send = async (client, { id, conditions: [condition], succ
       break;
     case "read": {
       const { state, revision } = await instance.get(options);
-      return ["ok", recordSeen(accountText(state), revision)];
+      return ["ok", recordSeen(formatAccount(state), revision)];
     }
     case "deposit":
     case "raise":
     case "take": {
       const { output, revision } = await instance.execute(step.kind, { id, amount: step.amount }, options);
-      return ["ok", recordSeen(accountText(output), revision)];
+      return ["ok", recordSeen(formatAccount(output), revision)];
     }
     case "reset":
       await instance.delete({ ...options, ifRevision: condition?.revision });
@@ -107,11 +107,11 @@ export const sendStep: Send = async (client, { id, conditions: [condition], succ
  */
 export function sendTxn(accounts: readonly string[]): Send {
   const subjectOf = (name: string) => (accounts.includes(name) ? { machine: account.name, id: name } : { key: name });
-  const comparisonOf = ({ subject, revision }: Condition): TxnComparison => ({
+  const toComparison = ({ subject, revision }: Condition): TxnComparison => ({
     ...subjectOf(subject),
     ...(revision === undefined ? { absent: true } : { revision }),
   });
-  const operationOf = (id: number, step: Step): TxnOperation => {
+  const toOperation = (id: number, step: Step): TxnOperation => {
     if (step.kind === "put") return { put: { key: step.subject, value: String(id), ...expiryOf(step) } };
     if (step.kind === "get" || step.kind === "read") return { get: subjectOf(step.subject) };
     if (!("amount" in step)) return { delete: subjectOf(step.subject) };
@@ -120,20 +120,20 @@ export function sendTxn(accounts: readonly string[]): Send {
   };
   const resultOf = (result: TxnResult): string => {
     const state = result.state ?? result.output;
-    if (state !== undefined) return accountText(state as unknown as Account);
+    if (state !== undefined) return formatAccount(state as unknown as Account);
     return result.key === undefined ? done : textOf(result);
   };
   return async (client, { id, conditions, success, failure }, options) => {
-    const [then, otherwise] = [success, failure].map((steps) => steps.map((step) => operationOf(id, step)));
+    const [then, otherwise] = [success, failure].map((steps) => steps.map((step) => toOperation(id, step)));
     // oxlint-disable-next-line unicorn/no-thenable -- the name of the field in the client API
-    const txn = { compare: conditions.map(comparisonOf), then, else: otherwise };
+    const txn = { compare: conditions.map(toComparison), then, else: otherwise };
     const { succeeded, results } = await client.txn(txn, options);
     return [succeeded ? "ok" : "failed", ...results.map(resultOf)];
   };
 }
 
 /** Runs the steps of a request in a transaction function. */
-export const sendFunction: Send = (client, { id, success }, options) =>
+export const sendAsTxnFunction: Send = (client, { id, success }, options) =>
   client.transaction(async (transaction) => {
     const results = ["ok"];
     for (const step of success) results.push(await runStep(transaction, id, step));
@@ -153,14 +153,14 @@ async function runStep(transaction: Transaction, id: number, step: Step): Promis
     case "delete":
       return transaction.delete(subject).then(() => done);
     case "read":
-      return accountText((await instance.get()).state);
+      return formatAccount((await instance.get()).state);
     case "deposit":
     case "raise":
     case "take":
-      return accountText((await instance.execute(step.kind, { id, amount: step.amount })).output);
+      return formatAccount((await instance.execute(step.kind, { id, amount: step.amount })).output);
     case "drain": {
       const { state } = await instance.get();
-      return accountText((await instance.execute("take", { id, amount: state.balance })).output);
+      return formatAccount((await instance.execute("take", { id, amount: state.balance })).output);
     }
     default:
       throw new TypeError(`a transaction function cannot ${step.kind}`);

@@ -1,7 +1,7 @@
 import type { BackupEntry } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, takeBackup, randomCallOptions, outcomeOf } from "../context.ts";
-import { type Deployment, slowdownOf } from "../dimensions.ts";
+import { type ClientProcess, type Context, takeBackup, randomCallOptions, classifyFailure } from "../context.ts";
+import { type Deployment, slowdownFactor } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import type { Nodes } from "../nodes.ts";
 import {
@@ -10,8 +10,8 @@ import {
   type Version,
   labelOf,
   describeMisreading,
-  paymentCode,
-  sumOf,
+  paymentMachines,
+  readSum,
   workKinds,
 } from "../payments.ts";
 import type { Workload } from "./workload.ts";
@@ -52,7 +52,7 @@ export class DeploymentWorkload implements Workload {
   async run(processes: readonly ClientProcess[]): Promise<void> {
     this.#processes = processes;
     for (const name of workerNames) this.#startWorker(name, 1);
-    const units = this.#shuffledUnits();
+    const units = this.#shuffledProcesses();
     const isAborted = this.#stream.chance(this.#deployment.aborts);
     const upgraded = units.slice(0, isAborted ? this.#stream.between(1, units.length) : undefined);
     await this.#rollOut(2, upgraded);
@@ -61,7 +61,7 @@ export class DeploymentWorkload implements Workload {
     await auditor.spawn(() => this.findUnfinishedWork(auditor));
     // A migration cannot be undone, so only version 2 can finish all the work.
     this.#nodes.deploy(undefined, 2);
-    for (const unit of this.#shuffledUnits()) await this.#restart(unit, 2);
+    for (const unit of this.#shuffledProcesses()) await this.#restart(unit, 2);
     await Promise.all(this.#calls);
   }
 
@@ -75,7 +75,7 @@ export class DeploymentWorkload implements Workload {
     await Promise.all([...this.#workers.values()].map((close) => close()));
   }
 
-  #shuffledUnits(): readonly string[] {
+  #shuffledProcesses(): readonly string[] {
     return this.#stream.shuffled([...this.#context.simulation.cluster.nodes.map(({ name }) => name), ...workerNames]);
   }
 
@@ -86,7 +86,7 @@ export class DeploymentWorkload implements Workload {
   async #rollOut(version: Version, units: readonly string[]): Promise<void> {
     const { plan, simulation, count } = this.#context;
     for (const unit of units) {
-      await simulation.time.sleep(this.#stream.between(0, this.#deployment.stepMs * slowdownOf(plan)));
+      await simulation.time.sleep(this.#stream.between(0, this.#deployment.stepMs * slowdownFactor(plan)));
       const burst = Array.from({ length: this.#stream.between(1, 3) }, () => this.#pay());
       this.#calls.push(...burst);
       await Promise.race(burst);
@@ -118,7 +118,7 @@ export class DeploymentWorkload implements Workload {
         .execute("pay", input, randomCallOptions(context, stream, process))
         .then(
           () => this.#acknowledged.push(number),
-          (error: unknown) => outcomeOf(context, error),
+          (error: unknown) => classifyFailure(context, error),
         ),
     );
   }
@@ -128,9 +128,9 @@ export class DeploymentWorkload implements Workload {
     const closing = this.#workers.get(name)?.();
     if (closing !== undefined) this.#calls.push(closing);
     const process = this.#createProcess(name);
-    const { payer, payerVersion } = paymentCode(this.#context.plan, deployed);
+    const { payer, payerVersion } = paymentMachines(this.#context.plan, deployed);
     const charge = async (money: Money): Promise<Money> => {
-      this.#checkReading(money.reference, sumOf(payerVersion, money));
+      this.#checkDecodedSum(money.reference, readSum(payerVersion, money));
       await sleep(this.#stream.between(0, this.#deployment.stepMs));
       return money;
     };
@@ -138,7 +138,7 @@ export class DeploymentWorkload implements Workload {
     this.#workers.set(name, () => process.spawn(() => worker.close().finally(() => process.client.close())));
   }
 
-  #checkReading(reference: string, sum: string): void {
+  #checkDecodedSum(reference: string, sum: string): void {
     const detail = describeMisreading(reference, sum);
     if (detail !== undefined) this.#reportViolation("work is read as the code that created it meant it", detail);
   }
@@ -154,7 +154,7 @@ export class DeploymentWorkload implements Workload {
       ...instances.map(({ tag = "" }) => ["pending", tag] as const),
       ...entries.filter(({ key }) => key.startsWith("failure/")).map((entry) => ["failed", textOf(entry)] as const),
     ];
-    for (const { reference, sum } of booked) this.#checkReading(reference, sum);
+    for (const { reference, sum } of booked) this.#checkDecodedSum(reference, sum);
     const lost = acknowledged.find((number) => !started.includes(number));
     if (lost !== undefined) this.#reportViolation("no acknowledged payment is lost", `payment ${lost}`);
     let unfinished: string | undefined;

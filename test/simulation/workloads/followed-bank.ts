@@ -1,6 +1,6 @@
 import type { Entry, Transaction } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, classifyFailure } from "../context.ts";
 import { sleep } from "../globals.ts";
 
 const prefix = "bank/";
@@ -33,7 +33,7 @@ export class FollowedBankWorkload {
   }
 
   /** Transfers money until the workload ends. An empty account is deleted. */
-  async work(process: ClientProcess): Promise<void> {
+  async runTransfers(process: ClientProcess): Promise<void> {
     const stream = this.#stream;
     while (!this.#context.isOver()) {
       const shuffled = stream.shuffled(this.#accounts);
@@ -49,14 +49,14 @@ export class FollowedBankWorkload {
         this.#isOpen = true;
         this.#context.count("bank transaction");
       } catch (error) {
-        outcomeOf(this.#context, error);
+        classifyFailure(this.#context, error);
       }
       await sleep(stream.between(1, 10));
     }
   }
 
   /** Follows the bank until {@link stop} is called, and starts again whenever the map is closed. */
-  async follow(process: ClientProcess): Promise<void> {
+  async followAccounts(process: ClientProcess): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
       await sleep(this.#stream.between(20, 400));
@@ -64,17 +64,17 @@ export class FollowedBankWorkload {
       this.#followed = bank;
       bank.on("change", () => this.#checkTotal("follow", bank));
       const error = await bank.closed;
-      if (error !== undefined) outcomeOf(this.#context, error);
+      if (error !== undefined) classifyFailure(this.#context, error);
     }
   }
 
   /** Takes snapshots of the bank until the workload ends. */
-  async audit(process: ClientProcess): Promise<void> {
+  async auditSnapshots(process: ClientProcess): Promise<void> {
     while (!this.#context.isOver()) {
       await sleep(this.#stream.between(20, 200));
       await this.#snapshot(process).then(
         (accounts) => this.#checkTotal("snapshot", accounts),
-        (error: unknown) => outcomeOf(this.#context, error),
+        (error: unknown) => classifyFailure(this.#context, error),
       );
     }
   }
@@ -96,13 +96,13 @@ export class FollowedBankWorkload {
   }
 
   async #transfer(tx: Transaction, { from, to, kind }: { from: string; to: string; kind: string }): Promise<void> {
-    const [audit, source, target] = await Promise.all([
+    const [auditSnapshots, source, target] = await Promise.all([
       kind === "audited" ? tx.get(auditKey) : undefined,
       tx.get(from),
       tx.get(to),
     ]);
     // The first audited transaction opens the bank.
-    const balance = kind === "audited" && audit === undefined ? total : amountOf(source);
+    const balance = kind === "audited" && auditSnapshots === undefined ? total : amountOf(source);
     if (balance === 0) return;
     const amount = kind === "all" ? balance : Math.ceil(balance / 2);
     if (kind === "audited") await tx.put(auditKey, `${from} ${to}`);

@@ -1,7 +1,7 @@
 import { type Lease, QuorateError } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, outcomeOf } from "../context.ts";
-import { type Sizes, padKey, slowdownOf } from "../dimensions.ts";
+import { type ClientProcess, type Context, classifyFailure } from "../context.ts";
+import { type Sizes, padKey, slowdownFactor } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import { postLock } from "./rest-lock.ts";
 import type { Workload } from "./workload.ts";
@@ -29,7 +29,7 @@ export class LargeLeaseWorkload implements Workload {
     this.#sizes = sizes;
     this.#stream = context.simulation.stream.fork("large lease workload");
     this.#holder = holder;
-    this.#ttlMs = 2_000 * slowdownOf(context.plan);
+    this.#ttlMs = 2_000 * slowdownFactor(context.plan);
   }
 
   async run(processes: readonly ClientProcess[]): Promise<void> {
@@ -37,12 +37,12 @@ export class LargeLeaseWorkload implements Workload {
     await holder.spawn(async () => {
       const lease = await this.#withRetries(() => holder.client.lease({ ttlMs: this.#ttlMs }));
       if (lease !== undefined) {
-        if (await this.#lock(lease)) void waiter.spawn(() => this.#takeOverLock(waiter));
-        await this.#attach(lease);
+        if (await this.#acquireLock(lease)) void waiter.spawn(() => this.#takeOverLock(waiter));
+        await this.#attachKeys(lease);
         const ending = this.#stream.pick(["revoked", "abandoned"] as const);
         this.#context.count(`large lease ${ending}`);
         if (ending === "abandoned") return void (holder.alive = false);
-        await lease.end().catch((error: unknown) => outcomeOf(this.#context, error));
+        await lease.end().catch((error: unknown) => classifyFailure(this.#context, error));
       }
       holder.client.close();
     });
@@ -55,7 +55,7 @@ export class LargeLeaseWorkload implements Workload {
   async stop(): Promise<void> {}
 
   /** Only a REST caller can take a lock with a lease that also has keys. */
-  async #lock(lease: Lease): Promise<boolean> {
+  async #acquireLock(lease: Lease): Promise<boolean> {
     const holder = this.#holder;
     const request = { name: lockName, lease: lease.id, waitMs: 0 };
     for (let left = attemptsMax; left > 0; left--) {
@@ -69,7 +69,7 @@ export class LargeLeaseWorkload implements Workload {
    * Attaches the keys in transactions that are as large as possible. Each also rewrites the lease's list of keys, which must
    * fit into one value, so the lease may be full before it has all of them.
    */
-  async #attach(lease: Lease): Promise<void> {
+  async #attachKeys(lease: Lease): Promise<void> {
     const { plan, count } = this.#context;
     const keys = Array.from({ length: this.#sizes.keysPerLease }, (_, index) => padKey(plan, `${prefix}${index}/`));
     for (let batch = 128; keys.length > 0; ) {
@@ -92,17 +92,17 @@ export class LargeLeaseWorkload implements Workload {
     const { report, count } = this.#context;
     for (this.#isWaiting = true; this.#isWaiting; await sleep(50)) {
       try {
-        const lock = await process.client.lock(lockName, { ttlMs: this.#ttlMs });
+        const acquireLock = await process.client.lock(lockName, { ttlMs: this.#ttlMs });
         try {
           const leftover = await this.#findLeftoverKey(process);
           if (leftover !== undefined) report("a lock outlasts the keys of its lease", "R24", leftover);
         } finally {
-          await lock.release();
+          await acquireLock.release();
         }
         count("large lease succeeded");
         this.#isWaiting = false;
       } catch (error) {
-        outcomeOf(this.#context, error);
+        classifyFailure(this.#context, error);
       }
     }
   }
@@ -117,7 +117,7 @@ export class LargeLeaseWorkload implements Workload {
       try {
         return await call();
       } catch (error) {
-        outcomeOf(this.#context, error);
+        classifyFailure(this.#context, error);
         await sleep(50);
       }
     }

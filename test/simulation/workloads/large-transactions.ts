@@ -1,6 +1,6 @@
 import type { Entry, TxnOperation } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, classifyFailure } from "../context.ts";
 import { type Sizes, padKey } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import type { Workload } from "./workload.ts";
@@ -30,7 +30,7 @@ export class LargeTransactionWorkload implements Workload {
 
   async run(processes: readonly ClientProcess[]): Promise<void> {
     const [first, last] = [processes.at(0)!, processes.at(-1)!];
-    this.#following = last.spawn(() => this.#follow(last));
+    this.#following = last.spawn(() => this.#followKeys(last));
     await Promise.all([first, last].map((process) => process.spawn(() => this.#write(process))));
   }
 
@@ -56,25 +56,25 @@ export class LargeTransactionWorkload implements Workload {
       // oxlint-disable-next-line unicorn/no-thenable -- the name of the field in the client API
       await process.client.txn({ then }).then(
         () => this.#context.count("large transaction"),
-        (error: unknown) => outcomeOf(this.#context, error),
+        (error: unknown) => classifyFailure(this.#context, error),
       );
     }
   }
 
   /** Follows the keys until stopped, and starts again whenever the map is closed. */
-  async #follow(process: ClientProcess): Promise<void> {
+  async #followKeys(process: ClientProcess): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
       const entries = process.client.follow({ prefix }, { signal });
       this.#followed = entries;
-      entries.on("change", () => this.#check(entries));
+      entries.on("change", () => this.#checkAtomicity(entries));
       const error = await entries.closed;
-      if (error !== undefined) outcomeOf(this.#context, error);
+      if (error !== undefined) classifyFailure(this.#context, error);
       await sleep(this.#stream.between(20, 200));
     }
   }
 
-  #check(entries: Entries): void {
+  #checkAtomicity(entries: Entries): void {
     const { report, count } = this.#context;
     const generations = this.#generationsIn(entries);
     count("large change followed");

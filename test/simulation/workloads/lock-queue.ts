@@ -1,5 +1,5 @@
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, classifyFailure } from "../context.ts";
 import { sleep } from "../globals.ts";
 
 const name = "queue";
@@ -32,7 +32,7 @@ export class LockQueueWorkload {
     try {
       await this.#acquireAndRelease(process, { timeoutMs, signal: cancellation.signal });
     } catch (error) {
-      outcomeOf(this.#context, error);
+      classifyFailure(this.#context, error);
     } finally {
       clearTimeout(timer);
     }

@@ -1,6 +1,6 @@
 import type { Lease, Lock } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, randomCallOptions, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, randomCallOptions, classifyFailure } from "../context.ts";
 import { sleep } from "../globals.ts";
 import { postLock } from "./rest-lock.ts";
 
@@ -38,7 +38,7 @@ export class LockWorkload {
       try {
         await (stream.chance(0.5) ? this.#lockThroughClient(process) : this.#lockThroughRest(process));
       } catch (error) {
-        outcomeOf(this.#context, error);
+        classifyFailure(this.#context, error);
       }
     }
   }
@@ -47,7 +47,7 @@ export class LockWorkload {
    * Acquires the lock once more while all clients are still open. This fails if a live lease keeps an abandoned queue
    * entry.
    */
-  async checkFree(process: ClientProcess): Promise<void> {
+  async checkAcquirable(process: ClientProcess): Promise<void> {
     const lock = await process.client.lock(name, { ttlMs, timeoutMs: 20_000 }).catch((error: unknown) => {
       this.#context.report("an abandoned lock becomes free", "R24, liveness", String(error));
     });

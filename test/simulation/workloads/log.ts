@@ -1,7 +1,7 @@
 import type { Client } from "@quorate/client";
 import { type Log, openLog } from "@quorate/log";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, randomCallOptions, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, randomCallOptions, classifyFailure } from "../context.ts";
 import { sleep } from "../globals.ts";
 
 /** Appends unique events to one log, while a consumer reads them and trims what it has read. */
@@ -46,7 +46,7 @@ export class LogWorkload {
             `event ${event} got position ${position} after ${floor} was acknowledged`,
           );
       } catch (error) {
-        if (outcomeOf(this.#context, error) === "not-applied") this.#notApplied.add(event);
+        if (classifyFailure(this.#context, error) === "not-applied") this.#notApplied.add(event);
       }
     }
   }
@@ -57,7 +57,7 @@ export class LogWorkload {
       if (!(await this.#read(process)) || !this.#stream.chance(0.7)) continue;
       await this.#logOf(process)
         .trim(this.#next, randomCallOptions(this.#context, this.#stream, process))
-        .catch((error: unknown) => outcomeOf(this.#context, error));
+        .catch((error: unknown) => classifyFailure(this.#context, error));
     }
   }
 
@@ -88,7 +88,7 @@ export class LogWorkload {
       this.#next = Math.max(this.#next, end);
       return true;
     } catch (error) {
-      outcomeOf(this.#context, error);
+      classifyFailure(this.#context, error);
       return false;
     }
   }

@@ -1,15 +1,15 @@
 import { QuorateError } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
-import { type ClientProcess, type Context, randomCallOptions, outcomeOf } from "../context.ts";
-import { slowdownOf } from "../dimensions.ts";
+import { type ClientProcess, type Context, randomCallOptions, classifyFailure } from "../context.ts";
+import { slowdownFactor } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import type { CallResult } from "../history.ts";
-import { type Condition, type Request, type Step, absent, requestText, ttlLeaseOf } from "../model.ts";
+import { type Condition, type Request, type Step, absent, formatRequest, ttlLeaseOf } from "../model.ts";
 import { type OperationKind, keyPrefix } from "../plan.ts";
 import {
   type Send,
   resultOfError,
-  sendFunction,
+  sendAsTxnFunction,
   sendSnapshot,
   sendStep,
   sendTxn,
@@ -78,7 +78,7 @@ export class StoreWorkload {
       ...plan.keys.map((subject) => ({ kind: "get", subject }) as const),
       ...plan.accounts.map((subject) => ({ kind: "read", subject }) as const),
     ];
-    const options = { timeoutMs: 1_000 * slowdownOf(plan) };
+    const options = { timeoutMs: 1_000 * slowdownFactor(plan) };
     for (;;) {
       const result = await this.#call(process, sendTxn(plan.accounts), history.createRequest(steps), options);
       if (typeof result !== "string")
@@ -90,13 +90,13 @@ export class StoreWorkload {
    * Checks that requests reported as not applied left their idempotency keys unused, by using each key for another request.
    * This finds a wrong outcome even if the write was overwritten before anyone read it.
    */
-  async checkUnusedKeys({ client }: ClientProcess): Promise<void> {
+  async checkIdempotencyKeys({ client }: ClientProcess): Promise<void> {
     const { history, report } = this.#context;
     for (const request of this.#keyed.filter((each) => history.isNotApplied(each))) {
       await client.delete("unused", keyOf(request)).catch((error: unknown) => {
         if (!(error instanceof QuorateError) || error.reason !== "INVALID_ARGUMENT")
-          return outcomeOf(this.#context, error);
-        const detail = `${requestText(request)} was reported as not applied, but its idempotency key has a result`;
+          return classifyFailure(this.#context, error);
+        const detail = `${formatRequest(request)} was reported as not applied, but its idempotency key has a result`;
         report("a call reported as not applied has no effect", "R16", detail);
       });
     }
@@ -119,7 +119,7 @@ export class StoreWorkload {
     this.#context.count(`operation ${kind}`);
     if (kind === "list") return this.#list(process);
     const needsLease = kind === "lease" && (this.#renewedAt.size === 0 || this.#stream.chance(0.15));
-    return needsLease ? this.#grant(process) : this.#callAndMaybeRepeat(process, this.#randomCall(kind));
+    return needsLease ? this.#grantLease(process) : this.#callAndMaybeRepeat(process, this.#randomCall(kind));
   }
 
   /** Makes a call. With an idempotency key it is sometimes repeated, whatever its outcome was. */
@@ -158,27 +158,32 @@ export class StoreWorkload {
   ): Promise<CallResult> {
     const { history, simulation, report } = this.#context;
     const [call, frozenMs] = [history.nextTimestamp(), process.frozenMs];
-    simulation.trace.note("call", process.name, request.id, () => `${requestText(request)} ${JSON.stringify(options)}`);
+    simulation.trace.note(
+      "call",
+      process.name,
+      request.id,
+      () => `${formatRequest(request)} ${JSON.stringify(options)}`,
+    );
     const result = await send(process.client, request, options, (seen) => this.#seen.set(seen.subject, seen)).catch(
-      (error: unknown) => resultOfError(error) ?? outcomeOf(this.#context, error),
+      (error: unknown) => resultOfError(error) ?? classifyFailure(this.#context, error),
     );
     history.record(process.name, request, call, result);
     const tookMs = simulation.time.nowMs - call - (process.frozenMs - frozenMs);
     if (tookMs > options.timeoutMs + overrunMsMax) {
-      const detail = `${requestText(request)} took ${Math.round(tookMs)} ms with a timeout of ${options.timeoutMs} ms`;
+      const detail = `${formatRequest(request)} took ${Math.round(tookMs)} ms with a timeout of ${options.timeoutMs} ms`;
       report("a call ends within its timeout", "liveness", detail);
     }
     return result;
   }
 
-  async #grant(process: ClientProcess): Promise<void> {
+  async #grantLease(process: ClientProcess): Promise<void> {
     const [sentAt, grants] = [this.#context.simulation.time.nowMs, process.grants];
     try {
       const { id } = await process.client.leases.grant(ttlMs, randomCallOptions(this.#context, this.#stream, process));
       // A delayed attempt may grant the same id again after the lease has ended, which the model does not describe.
       if (process.grants === grants + 1) this.#renewedAt.set(id, sentAt);
     } catch (error) {
-      outcomeOf(this.#context, error);
+      classifyFailure(this.#context, error);
     }
   }
 
@@ -191,7 +196,7 @@ export class StoreWorkload {
       const options = { prefix: keyPrefix, ...randomCallOptions(this.#context, this.#stream, process) };
       for await (const entry of process.client.list(options)) found.set(entry.key, textOf(entry));
     } catch (error) {
-      outcomeOf(this.#context, error);
+      classifyFailure(this.#context, error);
       return;
     }
     for (const key of plan.keys) history.recordRead(process.name, key, call, found.get(key) ?? absent);
@@ -246,7 +251,7 @@ export class StoreWorkload {
       }
       case "function": {
         const kinds = ["get", "require", "put", "delete", "read", "deposit", "take", "drain", "drain"] as const;
-        return { send: sendFunction, request: history.createRequest(this.#randomSteps(kinds)) };
+        return { send: sendAsTxnFunction, request: history.createRequest(this.#randomSteps(kinds)) };
       }
       case "update": {
         const read = { kind: stream.pick(["get", "get", "require"] as const), subject: key };

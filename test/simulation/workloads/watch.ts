@@ -1,4 +1,4 @@
-import { type ClientProcess, type Context, outcomeOf } from "../context.ts";
+import { type ClientProcess, type Context, classifyFailure } from "../context.ts";
 import { sleep } from "../globals.ts";
 import { absent } from "../model.ts";
 import { keyPrefix } from "../plan.ts";
@@ -18,7 +18,7 @@ export class WatchWorkload {
   /** Watches until {@link stop} is called. Starts a new watch whenever one ends. */
   async work(process: ClientProcess): Promise<void> {
     while (!this.#stop.signal.aborted) {
-      await this.#watch(process).catch((error: unknown) => outcomeOf(this.#context, error));
+      await this.#watch(process).catch((error: unknown) => classifyFailure(this.#context, error));
       if (!this.#stop.signal.aborted) await sleep(20);
     }
   }

@@ -36,7 +36,7 @@ export interface StoreCluster extends AsyncDisposable {
 }
 
 /** Throws if no node has this name. */
-export function nodeNamed(cluster: Pick<StoreCluster, "system" | "nodes">, name: string): StoreNode {
+export function getNodeByName(cluster: Pick<StoreCluster, "system" | "nodes">, name: string): StoreNode {
   const found = cluster.nodes.find((node) => node.name === name);
   if (found === undefined) throw new Error(`${cluster.system} has no node ${name}`);
   return found;

@@ -54,8 +54,8 @@ export async function measureUsage<Result>(
 
 /** Extracts a node's replication rounds and disk syncs from its Prometheus metrics. */
 export function parseReplicationWork(text: string, system: System): ReplicationWork {
-  const sum = (names: string): number => sumSeries(text, `(?:${names})`);
-  return { rounds: sum(workMetrics[system].rounds), syncs: sum(workMetrics[system].syncs) };
+  const sumMetrics = (names: string): number => sumSeries(text, `(?:${names})`);
+  return { rounds: sumMetrics(workMetrics[system].rounds), syncs: sumMetrics(workMetrics[system].syncs) };
 }
 
 const workMetrics: Readonly<Record<System, Readonly<Record<keyof ReplicationWork, string>>>> = {

@@ -14,12 +14,12 @@ export interface Memory {
 /** The resident memory of a process. Linux only: it reads /proc. */
 export async function readMemoryUsage(pid: number): Promise<Memory> {
   const status = await readFile(`/proc/${pid}/status`, "latin1");
-  const mebibytes = (field: string): number => {
+  const readFieldMiB = (field: string): number => {
     const kibibytes = Number(new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(status)?.[1]);
     if (!Number.isFinite(kibibytes)) throw new Error(`/proc/${pid}/status has no ${field} field`);
     return (kibibytes * 1024) / MEBIBYTE;
   };
-  return { residentMiB: mebibytes("VmRSS"), mappedMiB: mebibytes("RssFile") };
+  return { residentMiB: readFieldMiB("VmRSS"), mappedMiB: readFieldMiB("RssFile") };
 }
 
 /** The total CPU time of these processes since they started, in seconds. */

@@ -1,7 +1,7 @@
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createCluster, freePort, type NodeProcess, withTimeout } from "@quorate/demo";
-import { type StoreCluster, type StoreNode, type ClusterOptions, nodeNamed } from "./cluster.ts";
+import { type StoreCluster, type StoreNode, type ClusterOptions, getNodeByName } from "./cluster.ts";
 
 export interface QuorateOptions extends ClusterOptions {
   /** Whether the last member is a witness. */
@@ -52,7 +52,7 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
   return {
     system: "quorate",
     nodes,
-    leader: async () => nodeNamed({ system: "quorate", nodes }, "n1"),
+    leader: async () => getNodeByName({ system: "quorate", nodes }, "n1"),
     startStandby: (name) => start(name, ["--standby"]),
     restart: ({ name, endpoint }, isRepaired) =>
       start(name, [], Number(new URL(endpoint).port), isRepaired ? {} : DELAY_REPAIR_ENV),

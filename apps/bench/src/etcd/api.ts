@@ -88,9 +88,9 @@ const loaded = loadSync(file, { keepCase: false, longs: String, enums: String, d
 
 /** The methods of etcd's services KV, Watch and Maintenance. */
 export const etcd: EtcdMethods = {
-  ...serviceOf("etcdserverpb.KV"),
-  ...serviceOf("etcdserverpb.Watch"),
-  ...serviceOf("etcdserverpb.Maintenance"),
+  ...getServiceDefinition("etcdserverpb.KV"),
+  ...getServiceDefinition("etcdserverpb.Watch"),
+  ...getServiceDefinition("etcdserverpb.Maintenance"),
 } as unknown as EtcdMethods;
 
 /** A connection to one etcd node. */
@@ -144,7 +144,7 @@ export function connectEtcd(endpoint: string): EtcdConnection {
   };
 }
 
-function serviceOf(name: string): ServiceDefinition {
+function getServiceDefinition(name: string): ServiceDefinition {
   const found = loaded[name];
   if (found === undefined) throw new Error(`${file} does not define ${name}`);
   return found as ServiceDefinition;

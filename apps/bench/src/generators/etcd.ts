@@ -5,7 +5,7 @@ import { type Driver, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import { type Account, type Ledger, transferWithRetry } from "./transfer.ts";
 
 /** etcd through grpc-js. A read-modify-write is a get followed by a compare-and-swap transaction. */
-export function etcdDriver(endpoints: readonly string[]): Driver {
+export function createEtcdDriver(endpoints: readonly string[]): Driver {
   const [endpoint] = endpoints;
   if (endpoint === undefined) throw new Error("at least one endpoint is required");
   const connection = connectEtcd(endpoint);
@@ -15,13 +15,13 @@ export function etcdDriver(endpoints: readonly string[]): Driver {
   };
   const txn = (request: TxnRequest) => connection.call(etcd.Txn, request, OPERATION_TIMEOUT_MS);
   const ledger: Ledger = {
-    read: async (names) => parseAccounts(await txn({ compare: [], success: names.map(rangeOp) })),
+    read: async (names) => parseAccounts(await txn({ compare: [], success: names.map(rangeOperation) })),
     async swap(accounts) {
       const swaps = accounts.map(({ name, revision, value }) => compareAndSwapRequest(name, revision, value));
       const response = await txn({
         compare: swaps.flatMap(({ compare }) => compare),
         success: swaps.flatMap(({ success }) => success),
-        failure: accounts.map(({ name }) => rangeOp(name)),
+        failure: accounts.map(({ name }) => rangeOperation(name)),
       });
       return response.succeeded ? undefined : parseAccounts(response);
     },
@@ -60,7 +60,7 @@ export function compareAndSwapRequest(key: string, modRevision: string, value: U
   };
 }
 
-function rangeOp(key: string): RequestOp {
+function rangeOperation(key: string): RequestOp {
   return { requestRange: { key } };
 }
 

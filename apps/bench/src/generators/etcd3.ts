@@ -9,7 +9,7 @@ import { applyTransfer } from "./transfer.ts";
 const SERIALIZABLE = 1;
 
 /** etcd through the `etcd3` npm client, as a TypeScript application would use it. */
-export function etcd3Driver(endpoints: readonly string[]): Driver {
+export function createEtcd3Driver(endpoints: readonly string[]): Driver {
   const client = new Etcd3({
     hosts: [...endpoints],
     defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + OPERATION_TIMEOUT_MS }),

@@ -65,13 +65,13 @@ export async function startGenerator(drivers: readonly DriverOptions[]): Promise
 
 function nextResponse(child: ChildProcess): Promise<Response> {
   return new Promise((resolve, reject) => {
-    const settle = (act: () => void): void => {
+    const detachAndSettle = (act: () => void): void => {
       child.off("message", onMessage);
       child.off("close", onClose);
       act();
     };
-    const onMessage = (message: unknown): void => settle(() => resolve(message as Response));
-    const onClose = (): void => settle(() => reject(new Error("the load generator exited unexpectedly")));
+    const onMessage = (message: unknown): void => detachAndSettle(() => resolve(message as Response));
+    const onClose = (): void => detachAndSettle(() => reject(new Error("the load generator exited unexpectedly")));
     child.on("message", onMessage);
     child.on("close", onClose);
   });

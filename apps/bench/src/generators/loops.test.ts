@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Driver } from "./driver.ts";
 import type { Load } from "./load.ts";
-import { preloadKeys, keyOf, runLoad } from "./loops.ts";
-import { onlyReport } from "./recorder.test-support.ts";
-import { latenciesOf } from "./recorder.ts";
+import { preloadKeys, formatKey, runLoad } from "./loops.ts";
+import { getSingleReport } from "./recorder.test-support.ts";
+import { decodeLatencies } from "./recorder.ts";
 
 const noop = async (): Promise<void> => undefined;
 const idle: Driver = {
@@ -64,15 +64,17 @@ describe("closed-loop load", () => {
     const entries = ["k/0", "k/1", "k/2"].map((key) => ({ key, value: new Uint8Array() }));
     const list = (): Promise<typeof entries> => new Promise((resolve) => setTimeout(() => resolve(entries), 50));
     const lists = { ...load, operation: "all", warmUpMs: 0, measureMs: 5 } as const;
-    expect(onlyReport(await runLoad([{ ...idle, list }], lists).done).operations).toBe(0);
-    const report = onlyReport(await runLoad([{ ...idle, list }], { ...lists, lastMs: 5_000 }).done);
+    expect(getSingleReport(await runLoad([{ ...idle, list }], lists).done).operations).toBe(0);
+    const report = getSingleReport(await runLoad([{ ...idle, list }], { ...lists, lastMs: 5_000 }).done);
     expect(report).toMatchObject({ operations: 4, errors: {} });
     expect(report.seconds).toBeGreaterThan(0.04);
   });
 
   it("counts a list with missing keys as a failure", async () => {
     const list = async (prefix: string) => shortDelay().then(() => [{ key: `${prefix}0`, value: new Uint8Array() }]);
-    const { operations, errors } = onlyReport(await runLoad([{ ...idle, list }], { ...load, operation: "all" }).done);
+    const { operations, errors } = getSingleReport(
+      await runLoad([{ ...idle, list }], { ...load, operation: "all" }).done,
+    );
     expect(operations).toBe(0);
     expect(errors["expected 3 keys in the list, got 1"]).toBeGreaterThan(0);
   });
@@ -106,7 +108,7 @@ describe("open-loop load", () => {
       while (performance.now() < until);
     };
     const paced = { ...load, pace: { kind: "paced", perSecond: 1_000 }, warmUpMs: 0 } as const;
-    const { maxMs, p90Ms } = latenciesOf(onlyReport(await runLoad([{ ...idle, put }], paced).done));
+    const { maxMs, p90Ms } = decodeLatencies(getSingleReport(await runLoad([{ ...idle, put }], paced).done));
     expect(maxMs).toBeGreaterThan(50);
     expect(p90Ms).toBeGreaterThan(5);
   });
@@ -126,7 +128,7 @@ describe("key preload", () => {
     const written = new Set<string>();
     const failed = new Set<string>();
     const prepare: Driver["prepare"] = async (key) => {
-      if (key === keyOf({ prefix: "k", count: 20 }, 7) && !failed.has(key)) {
+      if (key === formatKey({ prefix: "k", count: 20 }, 7) && !failed.has(key)) {
         failed.add(key);
         throw new Error("lost");
       }

@@ -42,7 +42,7 @@ export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
   if (load.background !== undefined) closed.push(putInBackground(state, drivers, load.background));
   const loops = Math.max(1, pace.kind === "closed" ? pace.inFlight : 1);
   const stopping = Promise.withResolvers<void>();
-  const measure = async (): Promise<readonly LoadReport[]> => {
+  const measureAfterWarmUp = async (): Promise<readonly LoadReport[]> => {
     await Promise.race([sleep(load.warmUpMs), stopping.promise]);
     state.recorder = createRecorder(loops, performance.now());
     const over = new AbortController();
@@ -55,7 +55,7 @@ export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
     return state.recorder.reports();
   };
   return {
-    done: measure(),
+    done: measureAfterWarmUp(),
     startInterval: () => state.recorder?.startInterval(performance.now()),
     stop: () => stopping.resolve(),
   };
@@ -97,7 +97,7 @@ async function runOpenLoop(
         state.recorder?.recordFailure(new Error("too many in flight"));
         continue;
       }
-      const one = performPaced(state, driverFor(drivers, begun), due);
+      const one = performAndRecord(state, driverFor(drivers, begun), due);
       running.add(one);
       void one.then(() => running.delete(one));
     }
@@ -125,7 +125,7 @@ async function putInBackground(
   await Promise.all(puts);
 }
 
-async function performPaced(state: State, driver: Driver, due: number): Promise<void> {
+async function performAndRecord(state: State, driver: Driver, due: number): Promise<void> {
   try {
     const retries = await performOperation(driver, state);
     if (retries !== undefined) state.recorder?.recordSuccess(0, due, performance.now(), retries);
@@ -137,7 +137,7 @@ async function performPaced(state: State, driver: Driver, due: number): Promise<
 async function performOperation(driver: Driver, state: State): Promise<number | undefined> {
   const { load, random, value } = state;
   const { operation, keys } = load;
-  const key = keyOf(keys, operation === "hot" ? 0 : Math.floor(random() * keys.count));
+  const key = formatKey(keys, operation === "hot" ? 0 : Math.floor(random() * keys.count));
   const isOver = (): boolean => state.ended;
   switch (operation) {
     case "put":
@@ -158,10 +158,10 @@ async function performOperation(driver: Driver, state: State): Promise<number | 
     case "list": {
       // Each leading digit is a prefix of 1 + 10 + … + 10^n keys, where n is the number of digits after it.
       const first = 1 + Math.floor(random() * Math.max(1, Math.min(9, Math.floor(keys.count / PAGE_KEYS) - 1)));
-      return await withZeroRetries(listAndCheckCount(driver, keyOf(keys, first), PAGE_KEYS, PAGE_KEYS));
+      return await withZeroRetries(listAndCheckCount(driver, formatKey(keys, first), PAGE_KEYS, PAGE_KEYS));
     }
     case "all":
-      return await withZeroRetries(listAndCheckCount(driver, keyOf(keys, ""), keys.count));
+      return await withZeroRetries(listAndCheckCount(driver, formatKey(keys, ""), keys.count));
     case "transfer":
       return await driver.transfer(pickDistinctKeys(keys, load.accounts ?? 2, random), isOver);
     default:
@@ -188,7 +188,7 @@ function pickDistinctKeys(keys: Keys, count: number, random: () => number): read
   if (count > keys.count) throw new Error(`cannot pick ${count} distinct keys out of ${keys.count}`);
   const drawn = new Set<number>();
   while (drawn.size < count) drawn.add(Math.floor(random() * keys.count));
-  return [...drawn].map((index) => keyOf(keys, index));
+  return [...drawn].map((index) => formatKey(keys, index));
 }
 
 /** Writes every key once, retrying failures. Rejects on timeout. */
@@ -198,13 +198,13 @@ export async function preloadKeys(drivers: readonly Driver[], preload: Preload):
   const recorder = createRecorder(inFlight, performance.now());
   let next = 0;
   let hasTimedOut = false;
-  const write = async (driver: Driver, loop: number): Promise<void> => {
+  const writeRemainingKeys = async (driver: Driver, loop: number): Promise<void> => {
     while (next < keys.count && !hasTimedOut) {
-      const key = keyOf(keys, next++);
-      for (let done = false; !done && !hasTimedOut; ) done = await writeOnce(driver, loop, key);
+      const key = formatKey(keys, next++);
+      for (let done = false; !done && !hasTimedOut; ) done = await tryWriteKey(driver, loop, key);
     }
   };
-  const writeOnce = async (driver: Driver, loop: number, key: string): Promise<boolean> => {
+  const tryWriteKey = async (driver: Driver, loop: number, key: string): Promise<boolean> => {
     const startedAt = performance.now();
     try {
       await driver[what](key, value);
@@ -216,7 +216,7 @@ export async function preloadKeys(drivers: readonly Driver[], preload: Preload):
       return false;
     }
   };
-  const writers = Array.from({ length: inFlight }, (_, index) => write(driverFor(drivers, index), index));
+  const writers = Array.from({ length: inFlight }, (_, index) => writeRemainingKeys(driverFor(drivers, index), index));
   try {
     await withTimeout(`${keys.count} keys to be written`, withinMs, Promise.all(writers));
   } catch (error) {
@@ -235,7 +235,7 @@ export async function preloadKeys(drivers: readonly Driver[], preload: Preload):
 }
 
 /** The key with this index, or the common prefix of all keys if the index is "". */
-export function keyOf({ prefix, digits = 0 }: Keys, index: number | ""): string {
+export function formatKey({ prefix, digits = 0 }: Keys, index: number | ""): string {
   return `${prefix}/${index === "" ? "" : String(index).padStart(digits, "0")}`;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { onlyReport } from "./recorder.test-support.ts";
-import { createRecorder, errorLabel, latenciesOf } from "./recorder.ts";
+import { getSingleReport } from "./recorder.test-support.ts";
+import { createRecorder, errorLabel, decodeLatencies } from "./recorder.ts";
 
 describe("Recorder", () => {
   it("counts operations and records their latencies in a serializable histogram", () => {
@@ -8,9 +8,9 @@ describe("Recorder", () => {
     for (let at = 10; at <= 1_000; at += 10) recorder.recordSuccess(0, at - 5, at, 1);
     recorder.recordSuccess(0, 900, 1_000, 0);
     recorder.end(1_000);
-    const report = onlyReport(recorder.reports());
+    const report = getSingleReport(recorder.reports());
     expect(report).toMatchObject({ operations: 101, seconds: 1, retries: 100, errors: {} });
-    const { p50Ms, maxMs } = latenciesOf(report);
+    const { p50Ms, maxMs } = decodeLatencies(report);
     expect(p50Ms).toBeCloseTo(5, 1);
     expect(maxMs).toBeGreaterThan(99);
   });

@@ -41,7 +41,7 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
     interval.longestGapMs = Math.max(interval.longestGapMs, now - (lastAt[loop] ?? now));
     interval.longestSilenceMs = Math.max(interval.longestSilenceMs, now - anyAt);
   };
-  const close = (now: number): void => {
+  const closeInterval = (now: number): void => {
     // For each loop that is still waiting, record the time since its last completed operation.
     for (const loop of lastAt.keys()) recordGap(loop, now);
     const { user, system } = process.cpuUsage(interval.cpuStart);
@@ -64,15 +64,15 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
     },
     startInterval(now) {
       if (hasEnded) return;
-      close(now);
+      closeInterval(now);
       interval = newInterval(now);
       intervals.push(interval);
     },
     end(now) {
-      close(now);
+      closeInterval(now);
       hasEnded = true;
     },
-    reports: () => [reportOf(intervals[0]), ...intervals.slice(1).map(reportOf)],
+    reports: () => [buildReport(intervals[0]), ...intervals.slice(1).map(buildReport)],
   };
 }
 
@@ -85,7 +85,7 @@ export interface Latencies {
 }
 
 /** Decodes the histogram of a report. */
-export function latenciesOf({ histogram }: LoadReport): Latencies {
+export function decodeLatencies({ histogram }: LoadReport): Latencies {
   const decoded = decodeFromCompressedBase64(histogram);
   const percentileMs = (percentile: number): number => decoded.getValueAtPercentile(percentile) / MICROSECONDS;
   return {
@@ -120,7 +120,7 @@ function newInterval(startedAt: number): Interval {
   };
 }
 
-function reportOf(interval: Interval): LoadReport {
+function buildReport(interval: Interval): LoadReport {
   const { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds } = interval;
   const histogram = encodeIntoCompressedBase64(interval.histogram);
   return { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds, histogram };

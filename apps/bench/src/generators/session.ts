@@ -3,7 +3,7 @@ import { type Driver, type ListedEntry, OPERATION_TIMEOUT_MS, TTL_SECONDS } from
 import { applyTransfer } from "./transfer.ts";
 
 /** Creates a driver that sends the load to quorate through `@quorate/client`. */
-export function sessionDriver(endpoints: readonly string[], directWrites = false): Driver {
+export function createSessionDriver(endpoints: readonly string[], directWrites = false): Driver {
   const client = connect({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites });
   return {
     async put(key, value) {
@@ -42,22 +42,22 @@ export function sessionDriver(endpoints: readonly string[], directWrites = false
     },
     watch: (what, onChange) =>
       new Promise((resolve, reject) => {
-        const listen = async (): Promise<void> => {
+        const forwardWatchEvents = async (): Promise<void> => {
           for await (const event of client.watch(what)) {
             if (event.type === "synced") resolve();
             if (event.type === "put") onChange(event.key, event.value);
           }
           throw new Error("a watch ended unexpectedly");
         };
-        listen().catch(reject);
+        forwardWatchEvents().catch(reject);
       }),
     close: () => client.close(),
   };
 }
 
 /** One client per endpoint. Single-key operations use them round-robin; all others use the first. */
-export function sessionsDriver(endpoints: readonly string[]): Driver {
-  const drivers = endpoints.map((endpoint) => sessionDriver([endpoint]));
+export function createMultiSessionDriver(endpoints: readonly string[]): Driver {
+  const drivers = endpoints.map((endpoint) => createSessionDriver([endpoint]));
   let turn = 0;
   const nextDriver = (): Driver => drivers[turn++ % drivers.length] as Driver;
   return {

@@ -7,7 +7,7 @@ import { type Account, type Ledger, transferWithRetry } from "./transfer.ts";
 const PAGE = 10_000;
 
 /** quorate through a generic gRPC client: one unary call per operation, round-robin over the endpoints. */
-export function unaryDriver(endpoints: readonly string[]): Driver {
+export function createUnaryDriver(endpoints: readonly string[]): Driver {
   const stubs = endpoints.map((endpoint) => {
     const { host } = new URL(endpoint);
     const options = { "grpc.use_local_subchannel_pool": 1, "grpc.enable_channelz": 0 };
@@ -28,13 +28,13 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
   const txn = (request: TxnRequest) =>
     callUnary<TxnResponseReceived>((done) => nextStub().kv.Txn(request, callOptions(), done));
   const ledger: Ledger = {
-    read: async (names) => parseAccounts(names, await txn({ success: names.map(getOp) })),
+    read: async (names) => parseAccounts(names, await txn({ success: names.map(readOperation) })),
     async swap(accounts) {
       const names = accounts.map(({ name }) => name);
       const response = await txn({
         compare: accounts.map(({ name, revision }) => ({ key: name, revision })),
         success: accounts.map(({ name, value }) => ({ put: { key: name, value } })),
-        failure: names.map(getOp),
+        failure: names.map(readOperation),
       });
       return response.succeeded ? undefined : parseAccounts(names, response);
     },
@@ -90,7 +90,7 @@ function callUnary<Response>(
   });
 }
 
-function getOp(key: string): { readonly get: { readonly key: string } } {
+function readOperation(key: string): { readonly get: { readonly key: string } } {
   return { get: { key } };
 }
 

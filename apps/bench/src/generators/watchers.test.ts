@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { withTimestamp } from "./timestamps.ts";
 import type { Driver, OnChange, WatchTarget } from "./driver.ts";
-import { latenciesOf } from "./recorder.ts";
-import { watchRanges, startWatchers } from "./watchers.ts";
+import { decodeLatencies } from "./recorder.ts";
+import { assignWatchRanges, startWatchers } from "./watchers.ts";
 
 const keys = { prefix: "k", count: 1_000, digits: 3 };
 
 describe("assignWatchRanges", () => {
   it("assigns each watcher all keys, a prefix or one key, depending on the number of watchers", () => {
-    expect(watchRanges(keys, 1)).toEqual(["k/"]);
-    expect(watchRanges(keys, 100).slice(0, 13)).toEqual(
+    expect(assignWatchRanges(keys, 1)).toEqual(["k/"]);
+    expect(assignWatchRanges(keys, 100).slice(0, 13)).toEqual(
       Array.from({ length: 13 }, (_, n) => `k/${n < 10 ? "0" : ""}${n}`),
     );
-    const many = watchRanges(keys, 10_000);
+    const many = assignWatchRanges(keys, 10_000);
     expect([many[0], many[999], many[1_000]]).toEqual(["k/000", "k/999", "k/000"]);
     expect(new Set(many).size).toBe(1_000);
   });
@@ -29,7 +29,7 @@ describe("startWatchers", () => {
     });
     const report = await watchers.record(0, load);
     expect(report).toMatchObject({ operations: 10, errors: {} });
-    expect(latenciesOf(report).p50Ms).toBeGreaterThan(5);
+    expect(decodeLatencies(report).p50Ms).toBeGreaterThan(5);
   });
 
   it("waits for the final value of each key, but not for older values", async () => {

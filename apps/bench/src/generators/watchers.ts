@@ -3,7 +3,7 @@ import { withTimeout } from "@quorate/demo";
 import { readTimestamp } from "./timestamps.ts";
 import type { Driver, ListedEntry } from "./driver.ts";
 import type { Keys, LoadReport, Watching } from "./load.ts";
-import { keyOf } from "./loops.ts";
+import { formatKey } from "./loops.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 
 /** A set of established watches. */
@@ -69,7 +69,7 @@ export async function startWatchers(
     if (missing > 0) await Promise.race([complete.promise, sleep(lastWithinMs, undefined, { ref: false })]);
   };
 
-  const ranges = watchRanges(keys, watchers);
+  const ranges = assignWatchRanges(keys, watchers);
   const rangeLength = ranges[0]?.length ?? 0;
   await withTimeout(`${watchers} watches to start`, withinMs, Promise.all(ranges.map(startWatch)));
   return {
@@ -78,7 +78,7 @@ export async function startWatchers(
       const counting = createRecorder(1, performance.now());
       recorder = counting;
       await load;
-      await waitForFinalValues(await driver.list(keyOf(keys, "")));
+      await waitForFinalValues(await driver.list(formatKey(keys, "")));
       counting.end(performance.now());
       recorder = undefined;
       for (; missing > 0; missing--) counting.recordFailure(new Error("final state not delivered"));
@@ -90,12 +90,12 @@ export async function startWatchers(
 }
 
 /** The key that each watcher watches, or its prefix if there are fewer watchers than keys. */
-export function watchRanges(keys: Keys, watchers: number): readonly string[] {
+export function assignWatchRanges(keys: Keys, watchers: number): readonly string[] {
   const digits = Math.min(keys.digits ?? 0, Math.round(Math.log10(watchers)));
   const numbered = { ...keys, digits };
-  return Array.from({ length: watchers }, (_, index) => keyOf(numbered, digits === 0 ? "" : index % 10 ** digits));
+  return Array.from({ length: watchers }, (_, index) => formatKey(numbered, digits === 0 ? "" : index % 10 ** digits));
 }
 
 function keyLength(keys: Keys): number {
-  return keyOf(keys, 0).length;
+  return formatKey(keys, 0).length;
 }

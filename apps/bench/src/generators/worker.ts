@@ -1,11 +1,11 @@
 import { unreachable } from "../unreachable.ts";
 import { type Driver, type DriverOptions } from "./driver.ts";
-import { etcdDriver } from "./etcd.ts";
-import { etcd3Driver } from "./etcd3.ts";
+import { createEtcdDriver } from "./etcd.ts";
+import { createEtcd3Driver } from "./etcd3.ts";
 import type { Load, LoadReport, Request, Response, Watching } from "./load.ts";
 import { preloadKeys, runLoad, type RunningLoad } from "./loops.ts";
-import { sessionDriver, sessionsDriver } from "./session.ts";
-import { unaryDriver } from "./unary.ts";
+import { createSessionDriver, createMultiSessionDriver } from "./session.ts";
+import { createUnaryDriver } from "./unary.ts";
 import { startWatchers, type Watchers } from "./watchers.ts";
 import { stackOf } from "../stack.ts";
 
@@ -76,17 +76,17 @@ function createDriver({ kind, endpoints }: DriverOptions): Driver {
   switch (kind) {
     case "session":
     case "clients":
-      return sessionDriver(endpoints);
+      return createSessionDriver(endpoints);
     case "direct":
-      return sessionDriver(endpoints, true);
+      return createSessionDriver(endpoints, true);
     case "sessions":
-      return sessionsDriver(endpoints);
+      return createMultiSessionDriver(endpoints);
     case "unary":
-      return unaryDriver(endpoints);
+      return createUnaryDriver(endpoints);
     case "etcd":
-      return etcdDriver(endpoints);
+      return createEtcdDriver(endpoints);
     case "etcd3":
-      return etcd3Driver(endpoints);
+      return createEtcd3Driver(endpoints);
     default:
       return unreachable(kind);
   }

@@ -20,18 +20,18 @@ export function limitsCell(valueBytes: number): Cell {
     id: `limits/${formatSize(valueBytes).replace(" ", "")}`,
     title: `component limits of this machine, ${formatSize(valueBytes)}`,
     async run({ repetitions, tools, record }) {
-      const add = (repetition: number, contender: string, perSecond: number): void => {
+      const recordRate = (repetition: number, contender: string, perSecond: number): void => {
         record({ contender, repetition, metrics: { perSecond }, errors: {} });
       };
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         const { unary, plain, stream } = await measureEchoRates(valueBytes, MEASURE_MS, tools.h2load !== undefined);
-        add(repetition, limits.unary, unary);
-        if (plain !== undefined) add(repetition, limits.plain, plain);
-        add(repetition, limits.stream, stream);
+        recordRate(repetition, limits.unary, unary);
+        if (plain !== undefined) recordRate(repetition, limits.plain, plain);
+        recordRate(repetition, limits.stream, stream);
         for (const size of BATCHES) {
-          add(repetition, limits.batch(size), await measureBatchRate(size, valueBytes, MEASURE_MS));
+          recordRate(repetition, limits.batch(size), await measureBatchRate(size, valueBytes, MEASURE_MS));
         }
-        add(repetition, limits.sync, await measureSyncRate(valueBytes, MEASURE_MS));
+        recordRate(repetition, limits.sync, await measureSyncRate(valueBytes, MEASURE_MS));
       }
     },
   };

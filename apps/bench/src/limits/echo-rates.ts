@@ -98,13 +98,13 @@ async function measureRate(inFlight: number, measureMs: number, act: () => Promi
   const countFrom = performance.now() + measureMs;
   const endAt = countFrom + measureMs;
   let count = 0;
-  const loop = async (): Promise<void> => {
+  const callUntilEnd = async (): Promise<void> => {
     for (let now = 0; now < endAt; ) {
       await act();
       now = performance.now();
       if (now >= countFrom && now < endAt) count += 1;
     }
   };
-  await Promise.all(Array.from({ length: inFlight }, loop));
+  await Promise.all(Array.from({ length: inFlight }, callUntilEnd));
   return (count * 1_000) / (endAt - countFrom);
 }

@@ -27,12 +27,12 @@ export function forwardDelayed(from: Socket, to: Socket, impairment: () => Impai
   let waitingBytes = 0;
   let scheduled = false;
   let hasEnded = false;
-  const pump = (): void => {
+  const forwardDueBytes = (): void => {
     scheduled = false;
     for (let [next] = waiting; next !== undefined; [next] = waiting) {
       const earlyMs = next.dueAt - performance.now();
       if (earlyMs > 0) {
-        schedule(earlyMs);
+        scheduleForwarding(earlyMs);
         return;
       }
       waiting.shift();
@@ -42,15 +42,15 @@ export function forwardDelayed(from: Socket, to: Socket, impairment: () => Impai
     if (from.isPaused() && waitingBytes < WAITING_BYTES_MAX) from.resume();
     if (hasEnded) to.end();
   };
-  const schedule = (earlyMs: number): void => {
+  const scheduleForwarding = (earlyMs: number): void => {
     if (scheduled) return;
     scheduled = true;
-    if (earlyMs > TIMER_SLACK_MS) setTimeout(pump, earlyMs - TIMER_SLACK_MS);
-    else setImmediate(sleepAndPump);
+    if (earlyMs > TIMER_SLACK_MS) setTimeout(forwardDueBytes, earlyMs - TIMER_SLACK_MS);
+    else setImmediate(sleepAndForward);
   };
-  const sleepAndPump = (): void => {
+  const sleepAndForward = (): void => {
     Atomics.wait(SLEEP_CELL, 0, 0, SLEEP_MS);
-    pump();
+    forwardDueBytes();
   };
   from.on("data", (bytes) => {
     const { delayMs, isPartitioned } = impairment();
@@ -58,8 +58,8 @@ export function forwardDelayed(from: Socket, to: Socket, impairment: () => Impai
     waiting.push({ bytes, dueAt: performance.now() + delayMs });
     waitingBytes += bytes.length;
     if (waitingBytes > WAITING_BYTES_MAX) from.pause();
-    if (delayMs === 0 && !scheduled) pump();
-    else schedule(delayMs);
+    if (delayMs === 0 && !scheduled) forwardDueBytes();
+    else scheduleForwarding(delayMs);
   });
   from.on("end", () => {
     hasEnded = true;

@@ -44,12 +44,12 @@ export function createPeerProxies(): PeerProxies {
     const outbound = connect({ port, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
     const connection = { from, to, sockets: [inbound, outbound] };
     connections.add(connection);
-    const impairment = (): Impairment => ({
+    const currentImpairment = (): Impairment => ({
       delayMs: delays.get(pairKey(from, to)) ?? 0,
       isPartitioned: isPartitioned(connection),
     });
-    forwardDelayed(inbound, outbound, impairment);
-    forwardDelayed(outbound, inbound, impairment);
+    forwardDelayed(inbound, outbound, currentImpairment);
+    forwardDelayed(outbound, inbound, currentImpairment);
     outbound.on("error", () => inbound.resetAndDestroy());
     for (const [one, other] of [
       [inbound, outbound],

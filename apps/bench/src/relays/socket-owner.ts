@@ -14,9 +14,11 @@ export async function findSocketOwner(
 
 /** The inode of the socket between two ports, in the format of /proc/net/tcp. */
 export function findSocketInode(table: string, port: number, toPort: number): string | undefined {
-  const hex = (one: number): string => one.toString(16).toUpperCase().padStart(4, "0");
+  const formatHexPort = (one: number): string => one.toString(16).toUpperCase().padStart(4, "0");
   const rows = table.split("\n").map((line) => line.trim().split(/\s+/));
-  const row = rows.find(([, local, remote]) => local?.endsWith(`:${hex(port)}`) && remote?.endsWith(`:${hex(toPort)}`));
+  const row = rows.find(
+    ([, local, remote]) => local?.endsWith(`:${formatHexPort(port)}`) && remote?.endsWith(`:${formatHexPort(toPort)}`),
+  );
   return row?.[9];
 }
 

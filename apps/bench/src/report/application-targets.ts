@@ -1,7 +1,7 @@
 import { applications, hotTransfersId, starvationId } from "../workloads/applications.ts";
 import { contenders } from "../workloads/contenders.ts";
 import type { Target } from "./targets.ts";
-import { metric, ratioToBaseline } from "./results.ts";
+import { metricQuery, ratioToBaseline } from "./results.ts";
 
 const { etcd3Clients, quorateClients } = contenders;
 
@@ -35,6 +35,6 @@ export const applicationTargets: readonly Target[] = [
     sense: "at most",
     required: 0,
     unit: "failed",
-    values: metric(starvationId, quorateClients, "failed"),
+    values: metricQuery(starvationId, quorateClients, "failed"),
   },
 ];

@@ -1,6 +1,6 @@
 import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
-import { median, series } from "../samples/statistics.ts";
+import { median, metricSeries } from "../samples/statistics.ts";
 import { type Bar, type BarGroup, renderSvg } from "./svg.ts";
 
 const colors: Readonly<Record<string, string>> = {
@@ -16,7 +16,7 @@ const colors: Readonly<Record<string, string>> = {
 export function renderChart(results: Results): string {
   const groups = [...results].flatMap(([cell, samples]): BarGroup[] => {
     const bars = Object.entries(colors).flatMap(([label, color]): Bar[] => {
-      const values = [...series(samples, label, "perSecond").values()];
+      const values = [...metricSeries(samples, label, "perSecond").values()];
       const value = median(values);
       if (value === undefined) return [];
       return [{ label, value, least: Math.min(...values), most: Math.max(...values), color }];

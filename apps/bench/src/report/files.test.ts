@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { saveCell, loadSavedCells, parseSavedCells } from "./files.ts";
-import { sampleOf } from "../samples/sample.test-support.ts";
+import { createSample } from "../samples/sample.test-support.ts";
 
 let folder = "";
 beforeEach(() => {
@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const put = { cell: "put", samples: [sampleOf("a", 1, 5)] };
+const put = { cell: "put", samples: [createSample("a", 1, 5)] };
 const get = { cell: "get", samples: [] };
 
 it("finished benchmark results are saved so that a later run can resume", () => {

@@ -1,5 +1,5 @@
 import type { CellResult, Sample } from "../samples/sample.ts";
-import { maxOfSeries, ratios, type Series, series } from "../samples/statistics.ts";
+import { maxOfSeries, ratios, type Series, metricSeries } from "../samples/statistics.ts";
 
 /** The samples of a run, by cell. */
 export type Results = ReadonlyMap<string, readonly Sample[]>;
@@ -13,20 +13,20 @@ export function indexByCell(cells: readonly CellResult[]): Results {
 export type Query = (results: Results) => Series;
 
 /** Returns a query for one metric of one contender (a system with its load generator) in a benchmark cell. */
-export function metric(cell: string, contender: string, name = "perSecond"): Query {
-  return (results) => series(results.get(cell) ?? [], contender, name);
+export function metricQuery(cell: string, contender: string, name = "perSecond"): Query {
+  return (results) => metricSeries(results.get(cell) ?? [], contender, name);
 }
 
-export function ratio(measured: Query, against: Query): Query {
+export function ratioQuery(measured: Query, against: Query): Query {
   return (results) => ratios(measured(results), against(results));
 }
 
 /** A contender's metric as a multiple of the same metric of another contender in the cell. */
 export function ratioToBaseline(cell: string, contender: string, baseline: string, name?: string): Query {
-  return ratio(metric(cell, contender, name), metric(cell, baseline, name));
+  return ratioQuery(metricQuery(cell, contender, name), metricQuery(cell, baseline, name));
 }
 
 /** The highest throughput of these contenders in each repetition. */
 export function maxThroughput(cell: string, contenders: readonly string[]): Query {
-  return (results) => maxOfSeries(contenders.map((contender) => metric(cell, contender)(results)));
+  return (results) => maxOfSeries(contenders.map((contender) => metricQuery(cell, contender)(results)));
 }

@@ -1,23 +1,23 @@
-import { changeId } from "../scenarios/change.ts";
+import { changeCellId } from "../scenarios/change.ts";
 import { faults, faultsId } from "../scenarios/faults.ts";
 import { handoverContender, handoverId } from "../scenarios/locks.ts";
 import { membersContender, membersId } from "../scenarios/members.ts";
 import { idleId, messageContenders, messageWorkloads } from "../scenarios/messages.ts";
 import { repairId } from "../scenarios/repair.ts";
-import { scaleContender, scaleId } from "../scenarios/scale.ts";
+import { scaleContender, scaleCellId } from "../scenarios/scale.ts";
 import { nearestRoundTripMs, regions, wideAreaId } from "../scenarios/wide-area.ts";
 import { layouts, witnessId } from "../scenarios/witness.ts";
 import { contenders } from "../workloads/contenders.ts";
-import { listId } from "../workloads/lists.ts";
-import { sharedId } from "../workloads/shared.ts";
-import { watchId } from "../workloads/watches.ts";
-import { maxThroughput, metric, ratio, ratioToBaseline } from "./results.ts";
+import { listCellId } from "../workloads/lists.ts";
+import { sharedKeysCellId } from "../workloads/shared.ts";
+import { watchCellId } from "../workloads/watches.ts";
+import { maxThroughput, metricQuery, ratioQuery, ratioToBaseline } from "./results.ts";
 import { zipSeries } from "../samples/statistics.ts";
 import type { Target } from "./targets.ts";
 
 const { etcdH2loadAlone, etcdUnary, quorateSession, quorateSessions, quorateUnary } = contenders;
 
-const largest = scaleId(10_000_000);
+const largest = scaleCellId(10_000_000);
 
 const faultTargets: readonly Target[] = faults
   .filter((fault) => fault !== "calm")
@@ -29,8 +29,8 @@ const faultTargets: readonly Target[] = faults
       unit: "ms",
       values: (results) =>
         zipSeries(
-          metric(faultsId, "quorate", `${fault}GapMs`)(results),
-          metric(faultsId, "quorate", "calmGapMs")(results),
+          metricQuery(faultsId, "quorate", `${fault}GapMs`)(results),
+          metricQuery(faultsId, "quorate", "calmGapMs")(results),
           (under, calm) => Math.max(0, under - calm),
         ),
     },
@@ -39,11 +39,11 @@ const faultTargets: readonly Target[] = faults
       sense: "at most",
       required: 0,
       unit: "failed",
-      values: metric(faultsId, "quorate", `${fault}Failed`),
+      values: metricQuery(faultsId, "quorate", `${fault}Failed`),
     },
   ]);
 
-const shared = sharedId(256);
+const shared = sharedKeysCellId(256);
 
 const sharedTargets: readonly Target[] = [
   {
@@ -58,7 +58,7 @@ const sharedTargets: readonly Target[] = [
     sense: "at least",
     required: 1.3,
     unit: "x",
-    values: ratio(metric(shared, quorateSessions), maxThroughput(shared, [etcdH2loadAlone, etcdUnary])),
+    values: ratioQuery(metricQuery(shared, quorateSessions), maxThroughput(shared, [etcdH2loadAlone, etcdUnary])),
   },
   {
     measure: "put of shared keys, one session per node: CPU time per put vs a single session",
@@ -75,7 +75,7 @@ const wideAreaTargets: readonly Target[] = regions.map((region) => ({
   required: 1.1,
   unit: "x",
   values: (results) => {
-    const latencies = metric(wideAreaId, "quorate", `${region}P50Ms`)(results);
+    const latencies = metricQuery(wideAreaId, "quorate", `${region}P50Ms`)(results);
     return new Map([...latencies].map(([repetition, ms]) => [repetition, ms / nearestRoundTripMs(region)]));
   },
 }));
@@ -90,7 +90,7 @@ const manyKeysTargets: readonly Target[] = [
       sense: "at least",
       required: 1,
       unit: "x",
-      values: ratioToBaseline(listId(1_000), ours, etcdUnary),
+      values: ratioToBaseline(listCellId(1_000), ours, etcdUnary),
     }),
   ),
   {
@@ -98,16 +98,16 @@ const manyKeysTargets: readonly Target[] = [
     sense: "at most",
     required: 100,
     unit: "ms",
-    values: metric(watchId(10_000), quorateSession, "p99Ms"),
+    values: metricQuery(watchCellId(10_000), quorateSession, "p99Ms"),
   },
   {
     measure: "10,000 watchers: put throughput with vs without watchers",
     sense: "at least",
     required: 0.8,
     unit: "x",
-    values: ratio(
-      metric(watchId(10_000), quorateSession, "putsPerSecond"),
-      metric(watchId(10_000), quorateSession, "unwatchedPerSecond"),
+    values: ratioQuery(
+      metricQuery(watchCellId(10_000), quorateSession, "putsPerSecond"),
+      metricQuery(watchCellId(10_000), quorateSession, "unwatchedPerSecond"),
     ),
   },
   {
@@ -141,7 +141,7 @@ export const scenarioTargets: readonly Target[] = [
     sense: "at most",
     required: 0,
     unit: "/s",
-    values: metric(idleId, "quorate", "roundsPerSecond"),
+    values: metricQuery(idleId, "quorate", "roundsPerSecond"),
   },
   {
     measure: "1,000 vs 50 waiters: CPU per lock handover",
@@ -183,30 +183,33 @@ export const scenarioTargets: readonly Target[] = [
     sense: "at most",
     required: 10_000,
     unit: "ms",
-    values: metric(repairId, "quorate", "wholeMs"),
+    values: metricQuery(repairId, "quorate", "wholeMs"),
   },
   {
     measure: "rejoining member: foreground p99 with vs without catch-up",
     sense: "at most",
     required: 1.5,
     unit: "x",
-    values: ratio(metric(repairId, "quorate", "duringP99Ms"), metric(repairId, "quorate", "withoutP99Ms")),
+    values: ratioQuery(
+      metricQuery(repairId, "quorate", "duringP99Ms"),
+      metricQuery(repairId, "quorate", "withoutP99Ms"),
+    ),
   },
   {
     measure: "change from 3 to 4 members with 1,000,000 keys: keys copied",
     sense: "at least",
     required: 50_000,
     unit: "/s",
-    values: metric(changeId(1_000_000), "quorate", "copyPerSecond"),
+    values: metricQuery(changeCellId(1_000_000), "quorate", "copyPerSecond"),
   },
   {
     measure: "change from 3 to 4 members: foreground p99 during vs before the change",
     sense: "at most",
     required: 2,
     unit: "x",
-    values: ratio(
-      metric(changeId(1_000_000), "quorate", "duringP99Ms"),
-      metric(changeId(1_000_000), "quorate", "beforeP99Ms"),
+    values: ratioQuery(
+      metricQuery(changeCellId(1_000_000), "quorate", "duringP99Ms"),
+      metricQuery(changeCellId(1_000_000), "quorate", "beforeP99Ms"),
     ),
   },
 ];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
-import { sampleOf } from "../samples/sample.test-support.ts";
+import { createSample } from "../samples/sample.test-support.ts";
 import { scenarioTargets } from "./scenario-targets.ts";
 import { evaluateTargets, type Target, throughputTargets } from "./targets.ts";
 
@@ -40,45 +40,47 @@ describe("evaluateTargets", () => {
 describe("benchmark targets", () => {
   it("compare the session with etcd's fastest load generator", () => {
     const cell = [
-      sampleOf(contenders.quorateSession, 1, 100),
-      sampleOf(contenders.etcdH2load, 1, 20),
-      sampleOf(contenders.etcdH2loadAlone, 1, 25),
-      sampleOf(contenders.etcdUnary, 1, 10),
+      createSample(contenders.quorateSession, 1, 100),
+      createSample(contenders.etcdH2load, 1, 20),
+      createSample(contenders.etcdH2loadAlone, 1, 25),
+      createSample(contenders.etcdUnary, 1, 10),
     ];
-    expect(targetValue("put, 256 in flight: session", new Map([["put/256/128B", cell]]))).toBe(4);
+    expect(evaluateTargetValue("put, 256 in flight: session", new Map([["put/256/128B", cell]]))).toBe(4);
   });
 
   it("estimate etcd's best read-modify-write rate as a get followed by a put", () => {
-    const etcdSamples = (perSecond: number) => [sampleOf(contenders.etcdH2load, 1, perSecond)];
+    const etcdSamples = (perSecond: number) => [createSample(contenders.etcdH2load, 1, perSecond)];
     const results = new Map([
       ["get/256/128B", etcdSamples(30)],
       ["put/256/128B", etcdSamples(60)],
-      ["modify/256/128B", [sampleOf(contenders.quorateSession, 1, 100), sampleOf(contenders.etcdUnary, 1, 5)]],
+      ["modify/256/128B", [createSample(contenders.quorateSession, 1, 100), createSample(contenders.etcdUnary, 1, 5)]],
     ]);
-    expect(targetValue("read-modify-write, 256 in flight: session vs etcd's get and put", results)).toBeCloseTo(5);
+    expect(evaluateTargetValue("read-modify-write, 256 in flight: session vs etcd's get and put", results)).toBeCloseTo(
+      5,
+    );
   });
 
   it("measure the stall caused by a fault as its excess over the fault-free run", () => {
     const metrics = { calmGapMs: 30, pauseGapMs: 150, isolateGapMs: 20, killGapMs: 30 };
     const results = new Map([["faults", [{ contender: "quorate", repetition: 1, metrics, errors: {} }]]]);
-    expect(targetValue("fault-free run: pause", results)).toBe(120);
-    expect(targetValue("fault-free run: isolate", results)).toBe(0);
+    expect(evaluateTargetValue("fault-free run: pause", results)).toBe(120);
+    expect(evaluateTargetValue("fault-free run: isolate", results)).toBe(0);
   });
 
   it("divide wide-area latency by the round-trip time to the nearest other node", () => {
     const metrics = { W2P50Ms: 21.8, WCP50Ms: 43.6, SEAP50Ms: 169 };
     const results = new Map([["wide-area", [{ contender: "quorate", repetition: 1, metrics, errors: {} }]]]);
-    expect(targetValue("in W2", results)).toBe(1);
-    expect(targetValue("in WC", results)).toBe(2);
-    expect(targetValue("in SEA", results)).toBe(1);
+    expect(evaluateTargetValue("in W2", results)).toBe(1);
+    expect(evaluateTargetValue("in WC", results)).toBe(2);
+    expect(evaluateTargetValue("in SEA", results)).toBe(1);
   });
 
   it("compare put throughput with watchers to throughput without them", () => {
     const metrics = { p99Ms: 40, putsPerSecond: 900, unwatchedPerSecond: 1_000 };
     const sample = { contender: contenders.quorateSession, repetition: 1, metrics, errors: {} };
     const results = new Map([["watch/10000", [sample]]]);
-    expect(targetValue("with vs without watchers", results)).toBe(0.9);
-    expect(targetValue("from put to delivery", results)).toBe(40);
+    expect(evaluateTargetValue("with vs without watchers", results)).toBe(0.9);
+    expect(evaluateTargetValue("from put to delivery", results)).toBe(40);
   });
 
   it("are all reported as not measured if there are no results", () => {
@@ -86,7 +88,7 @@ describe("benchmark targets", () => {
     expect(new Set(verdicts.map(({ verdict }) => verdict))).toEqual(new Set(["not measured"]));
   });
 
-  function targetValue(part: string, results: Results): number | undefined {
+  function evaluateTargetValue(part: string, results: Results): number | undefined {
     const found = [...throughputTargets, ...scenarioTargets].filter(({ measure }) => measure.includes(part));
     expect(found).toHaveLength(1);
     return evaluateTargets(found, results)[0]?.value;

@@ -1,5 +1,5 @@
 import { contenders } from "../workloads/contenders.ts";
-import { type Results, maxThroughput, metric, type Query, ratio, ratioToBaseline } from "./results.ts";
+import { type Results, maxThroughput, metricQuery, type Query, ratioQuery, ratioToBaseline } from "./results.ts";
 import { maxOfSeries, median, zipSeries } from "../samples/statistics.ts";
 
 /** A performance target: a bound on a value that is computed from the samples of one run. */
@@ -47,7 +47,7 @@ const etcdContenders = [etcdH2load, etcdH2loadAlone, etcdUnary];
  * that depends on a response. Uses the grpc-js rate if that is higher.
  */
 const bestEtcdModifyRates: Query = (results) => {
-  const ratesOf = (operation: string, contender: string) => metric(`${operation}/256/128B`, contender)(results);
+  const ratesOf = (operation: string, contender: string) => metricQuery(`${operation}/256/128B`, contender)(results);
   const estimates = [etcdH2load, etcdH2loadAlone].map((contender) =>
     zipSeries(ratesOf("get", contender), ratesOf("put", contender), (get, put) => 1 / (1 / get + 1 / put)),
   );
@@ -71,8 +71,8 @@ export const throughputTargets: readonly Target[] = [
       required: 2.5,
       aim: 4,
       unit: "x",
-      values: ratio(
-        metric(`put/${inFlight}/128B`, quorateSession),
+      values: ratioQuery(
+        metricQuery(`put/${inFlight}/128B`, quorateSession),
         maxThroughput(`put/${inFlight}/128B`, etcdContenders),
       ),
     }),
@@ -103,7 +103,7 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 4,
     unit: "x",
-    values: ratio(metric("get/256/128B", quorateSession), maxThroughput("get/256/128B", etcdContenders)),
+    values: ratioQuery(metricQuery("get/256/128B", quorateSession), maxThroughput("get/256/128B", etcdContenders)),
   },
   {
     measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and txn, both through grpc-js",
@@ -117,7 +117,7 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 2,
     unit: "x",
-    values: ratio(metric("modify/256/128B", quorateH2load), bestEtcdModifyRates),
+    values: ratioQuery(metricQuery("modify/256/128B", quorateH2load), bestEtcdModifyRates),
   },
   {
     measure: "read-modify-write, 256 in flight: session vs etcd's get and txn through grpc-js",
@@ -131,7 +131,7 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 6,
     unit: "x",
-    values: ratio(metric("modify/256/128B", quorateSession), bestEtcdModifyRates),
+    values: ratioQuery(metricQuery("modify/256/128B", quorateSession), bestEtcdModifyRates),
   },
   ...[
     ["grpc-js", quorateUnary],
@@ -150,13 +150,13 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 50_000,
     unit: "/s",
-    values: metric("hot/1024/128B", quorateSession),
+    values: metricQuery("hot/1024/128B", quorateSession),
   },
   {
     measure: "one hot key, 1024 in flight: failed operations",
     sense: "at most",
     required: 0,
     unit: "failed",
-    values: metric("hot/1024/128B", quorateSession, "failed"),
+    values: metricQuery("hot/1024/128B", quorateSession, "failed"),
   },
 ];

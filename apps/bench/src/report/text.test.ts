@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { limits } from "../limits/cell.ts";
 import { contenders } from "../workloads/contenders.ts";
 import { formatDuration, formatPercent, formatRate, formatRatio } from "./numbers.ts";
-import { sampleOf } from "../samples/sample.test-support.ts";
+import { createSample } from "../samples/sample.test-support.ts";
 import { renderSvg } from "./svg.ts";
 import { formatTable } from "./table.ts";
 import { formatErrors, formatThroughputTable } from "./text.ts";
@@ -34,13 +34,13 @@ describe("throughput report", () => {
     [
       "put/256/128B",
       [
-        sampleOf(contenders.quorateSession, 1, 100),
-        sampleOf(contenders.etcdH2load, 1, 50),
-        { ...sampleOf(contenders.quorateSession, 2, 300), errors: { lost: 2 } },
-        sampleOf(contenders.etcdH2load, 2, 100),
+        createSample(contenders.quorateSession, 1, 100),
+        createSample(contenders.etcdH2load, 1, 50),
+        { ...createSample(contenders.quorateSession, 2, 300), errors: { lost: 2 } },
+        createSample(contenders.etcdH2load, 2, 100),
       ],
     ],
-    ["limits/128B", [sampleOf(limits.batch(256), 1, 6_000), sampleOf(limits.plain, 1, 300)]],
+    ["limits/128B", [createSample(limits.batch(256), 1, 6_000), createSample(limits.plain, 1, 300)]],
   ]);
 
   it("shows the median, the per-repetition ratio to etcd, and the share of the limit for three replicas", () => {

@@ -4,7 +4,7 @@ import { contenders } from "../workloads/contenders.ts";
 import { formatDuration, formatPercent, formatRate, formatRatio } from "./numbers.ts";
 import { type Results, maxThroughput } from "./results.ts";
 import type { Sample } from "../samples/sample.ts";
-import { sumErrors, median, medianOf, ratios, series } from "../samples/statistics.ts";
+import { sumErrors, median, medianOf, ratios, metricSeries } from "../samples/statistics.ts";
 import { formatTable } from "./table.ts";
 import type { Target, Verdict } from "./targets.ts";
 
@@ -107,7 +107,7 @@ function throughputRow(results: Results, cell: string, samples: readonly Sample[
   };
   const { etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients } = contenders;
   const etcd = maxThroughput(cell, [etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients])(results);
-  const ratio = median([...ratios(series(samples, contender, "perSecond"), etcd).values()]);
+  const ratio = median([...ratios(metricSeries(samples, contender, "perSecond"), etcd).values()]);
   return [
     cell,
     contender,
@@ -131,12 +131,12 @@ function throughputRow(results: Results, cell: string, samples: readonly Sample[
  */
 function formatShareOfLimit(results: Results, cell: string, contender: string, perSecond: number | undefined): string {
   const [operation = "", , size = ""] = cell.split("/");
-  const { limit, copies, name } = limitFor(operation, contender);
+  const { limit, copies, name } = componentLimitFor(operation, contender);
   const most = medianOf(results.get(`limits/${size}`) ?? [], limit, "perSecond");
   return most === undefined || perSecond === undefined ? NONE : `${formatPercent((perSecond * copies) / most)} ${name}`;
 }
 
-function limitFor(
+function componentLimitFor(
   operation: string,
   contender: string,
 ): { readonly limit: string; readonly copies: number; readonly name: string } {

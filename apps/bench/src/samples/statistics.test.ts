@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { sampleOf } from "./sample.test-support.ts";
-import { sumErrors, maxOfSeries, median, medianOf, zipSeries, ratios, series } from "./statistics.ts";
+import { createSample } from "./sample.test-support.ts";
+import { sumErrors, maxOfSeries, median, medianOf, zipSeries, ratios, metricSeries } from "./statistics.ts";
 
 describe("median", () => {
   it("returns the middle value of an unsorted list", () => {
@@ -21,10 +21,10 @@ describe("median", () => {
 describe("ratios", () => {
   it("divides samples of the same repetition, so that a slow period affects both sides", () => {
     const samples = [
-      ...[10, 100, 20].map((value, index) => sampleOf("a", index + 1, value)),
-      ...[5, 50, 10].map((value, index) => sampleOf("b", index + 1, value)),
+      ...[10, 100, 20].map((value, index) => createSample("a", index + 1, value)),
+      ...[5, 50, 10].map((value, index) => createSample("b", index + 1, value)),
     ];
-    const found = ratios(series(samples, "a", "perSecond"), series(samples, "b", "perSecond"));
+    const found = ratios(metricSeries(samples, "a", "perSecond"), metricSeries(samples, "b", "perSecond"));
     expect([...found.values()]).toEqual([2, 2, 2]);
   });
 
@@ -60,15 +60,15 @@ it("combines two series with the given function", () => {
 });
 
 it("skips a sample that lacks the metric instead of counting it as zero", () => {
-  const samples = [sampleOf("a", 1, 5), { ...sampleOf("a", 2, 0), metrics: {} }];
+  const samples = [createSample("a", 1, 5), { ...createSample("a", 2, 0), metrics: {} }];
   expect(medianOf(samples, "a", "perSecond")).toBe(5);
   expect(medianOf(samples, "b", "perSecond")).toBeUndefined();
 });
 
 it("sums failures by error label", () => {
   const samples = [
-    { ...sampleOf("a", 1, 5), errors: { late: 2, lost: 1 } },
-    { ...sampleOf("a", 2, 5), errors: { late: 3 } },
+    { ...createSample("a", 1, 5), errors: { late: 2, lost: 1 } },
+    { ...createSample("a", 2, 5), errors: { late: 3 } },
   ];
   expect(sumErrors(samples)).toEqual({ late: 5, lost: 1 });
 });

@@ -11,7 +11,7 @@ export function median(numbers: readonly number[]): number | undefined {
 export type Series = ReadonlyMap<number, number>;
 
 /** The values of one metric of one contender, by repetition. */
-export function series(samples: readonly Sample[], contender: string, metric: string): Series {
+export function metricSeries(samples: readonly Sample[], contender: string, metric: string): Series {
   const values = new Map<number, number>();
   for (const { contender: name, repetition, metrics } of samples) {
     const value = metrics[metric];
@@ -22,7 +22,7 @@ export function series(samples: readonly Sample[], contender: string, metric: st
 
 /** The median of one metric of one contender. */
 export function medianOf(samples: readonly Sample[], contender: string, metric: string): number | undefined {
-  return median([...series(samples, contender, metric).values()]);
+  return median([...metricSeries(samples, contender, metric).values()]);
 }
 
 /** Combines two series repetition by repetition; repetitions that one of them lacks are left out. */

@@ -5,7 +5,7 @@ import type { StoreNode } from "../clusters/cluster.ts";
 import { type QuorateCluster, startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
-import { latenciesOf } from "../generators/recorder.ts";
+import { decodeLatencies } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import { sumErrors } from "../samples/statistics.ts";
 import { endpointsOf } from "../workloads/testbed.ts";
@@ -15,7 +15,7 @@ import { preload } from "./puts.ts";
 /** The key counts to measure. */
 export const changedKeys: readonly number[] = [10_000, 1_000_000];
 
-export function changeId(keys: number): string {
+export function changeCellId(keys: number): string {
   return `change/${keys}`;
 }
 
@@ -29,7 +29,7 @@ const CHANGE_MS = 900_000;
 /** Adds a fourth member to a cluster with `count` keys while clients put at a fixed rate. */
 export function changeCell(count: number): Cell {
   return {
-    id: changeId(count),
+    id: changeCellId(count),
     title: `add a fourth member with ${count} keys of ${VALUE_BYTES} B, at ${PER_SECOND} puts/s`,
     async run({ repetitions, record, log }) {
       for (let repetition = 1; repetition <= repetitions; repetition++) {
@@ -114,7 +114,7 @@ function metricsByPhase(reports: readonly LoadReport[]): Readonly<Record<string,
   const entries = names.flatMap((name, index): [string, number][] => {
     const report = reports[index];
     if (report === undefined) throw new Error(`no load was measured ${name} the change`);
-    const { p50Ms, p99Ms, maxMs } = latenciesOf(report);
+    const { p50Ms, p99Ms, maxMs } = decodeLatencies(report);
     return [
       [`${name}P50Ms`, p50Ms],
       [`${name}P99Ms`, p99Ms],

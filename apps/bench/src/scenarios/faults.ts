@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { unreachable } from "../unreachable.ts";
-import { nodeNamed, type StoreCluster, type StoreNode, type System } from "../clusters/cluster.ts";
+import { getNodeByName, type StoreCluster, type StoreNode, type System } from "../clusters/cluster.ts";
 import { startEtcd } from "../clusters/etcd.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
@@ -62,7 +62,7 @@ async function measureSample(system: System, repetition: number): Promise<Sample
     metrics[`${fault}PerSecond`] = report.operations / report.seconds;
     metrics[`${fault}Failed`] = countErrors(report.errors);
     for (const [label, count] of Object.entries(report.errors)) errors[`${fault}: ${label}`] = count;
-    await heal(fault, victim, proxies);
+    await healFault(fault, victim, proxies);
   }
   return { contender: system, repetition, metrics, errors };
 }
@@ -70,7 +70,7 @@ async function measureSample(system: System, repetition: number): Promise<Sample
 /** The leader if there is one; otherwise a different node in each repetition. */
 async function pickVictim(cluster: StoreCluster, repetition: number): Promise<StoreNode> {
   if (cluster.system === "etcd") return await cluster.leader();
-  return nodeNamed(cluster, `n${(repetition % MEMBERS) + 1}`);
+  return getNodeByName(cluster, `n${(repetition % MEMBERS) + 1}`);
 }
 
 async function runLoadWithFault(
@@ -115,7 +115,7 @@ async function injectFault(fault: Fault, victim: StoreNode, proxies: PeerProxies
   }
 }
 
-async function heal(fault: Fault, victim: StoreNode, proxies: PeerProxies): Promise<void> {
+async function healFault(fault: Fault, victim: StoreNode, proxies: PeerProxies): Promise<void> {
   if (fault === "pause") victim.resume();
   if (fault === "isolate") proxies.heal();
   if (fault === "pause" || fault === "isolate") await sleep(HEAL_MS);

@@ -60,10 +60,15 @@ export function messageCell({ id, title, senders, receivers, wantsReply }: Messa
           { contender: messageContenders.messages, operation: send, each: wantsReply ? 2 : 1 },
           { contender: messageContenders.transactions, operation: transact, each: 1 },
         ];
-        for (const { operation } of loads) await measure(cluster, clients, operation, 1, warmUpMs + jitWarmUpMs);
+        for (const { operation } of loads)
+          await measureClosedLoop(cluster, clients, operation, 1, warmUpMs + jitWarmUpMs);
         for (let repetition = 1; repetition <= repetitions; repetition++) {
           for (const { contender, operation, each } of loads) {
-            record({ contender, repetition, ...(await measure(cluster, clients, operation, each, measureMs)) });
+            record({
+              contender,
+              repetition,
+              ...(await measureClosedLoop(cluster, clients, operation, each, measureMs)),
+            });
           }
         }
       }),
@@ -106,7 +111,7 @@ async function measureIdleUsage(cluster: StoreCluster): Promise<Sample["metrics"
 }
 
 /** Runs a closed loop for `ms`. The time includes the delivery of all messages that it has sent. */
-async function measure(
+async function measureClosedLoop(
   cluster: StoreCluster,
   clients: readonly Client[],
   operation: Operation,

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
-import { nodeNamed } from "../clusters/cluster.ts";
+import { getNodeByName } from "../clusters/cluster.ts";
 import { type QuorateCluster, startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
-import { latenciesOf } from "../generators/recorder.ts";
+import { decodeLatencies } from "../generators/recorder.ts";
 import { type Cell, VALUE_BYTES } from "../workloads/cell.ts";
 import { sumErrors } from "../samples/statistics.ts";
 import { preload } from "./puts.ts";
@@ -32,10 +32,10 @@ export function repairCell(): Cell {
     title: `catch-up of a rejoining member, ${KEYS.count} keys of ${VALUE_BYTES} B, at ${PER_SECOND} puts/s`,
     async run({ repetitions, record, log }) {
       await using cluster = await startQuorate({ members: 3 });
-      const endpoints = ["n1", "n2"].map((name) => nodeNamed(cluster, name).endpoint);
+      const endpoints = ["n1", "n2"].map((name) => getNodeByName(cluster, name).endpoint);
       await using generator = await startGenerator([{ kind: "session", endpoints }]);
       await preload(generator, KEYS, log);
-      const victim = { node: nodeNamed(cluster, "n3") };
+      const victim = { node: getNodeByName(cluster, "n3") };
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         const load = generator.run({
           operation: "put",
@@ -51,7 +51,11 @@ export function repairCell(): Cell {
         if (unrepaired === undefined || away === undefined || repaired === undefined) {
           throw new Error("some measurement intervals of the load are missing");
         }
-        const [first, without, during] = [latenciesOf(before), latenciesOf(unrepaired), latenciesOf(repaired)];
+        const [first, without, during] = [
+          decodeLatencies(before),
+          decodeLatencies(unrepaired),
+          decodeLatencies(repaired),
+        ];
         const metrics = {
           missed: away.operations,
           wholeMs,

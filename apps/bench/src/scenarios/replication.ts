@@ -56,26 +56,27 @@ async function measureRegisterMachine(client: Client, id: string): Promise<Sampl
 
 async function measureLogMachine(client: Client, id: string): Promise<Sample["metrics"]> {
   // Snapshots are taken explicitly, so that they can be timed.
-  const open = (name: string): Tally => logMachine(client, tally, name, { snapshotEvery: Number.POSITIVE_INFINITY });
-  const latencies = await measureLatencies(open(`${id}-latency`));
-  const single = open(`${id}-single`);
+  const openLogMachine = (name: string): Tally =>
+    logMachine(client, tally, name, { snapshotEvery: Number.POSITIVE_INFINITY });
+  const latencies = await measureLatencies(openLogMachine(`${id}-latency`));
+  const single = openLogMachine(`${id}-single`);
   for (let count = 0; count < SINGLE_EVENTS; count++) await single.execute("add", { by: 1 });
-  const machine = open(id);
+  const machine = openLogMachine(id);
   const perSecond = await measureThroughput(machine);
   const stored = await measureLogSize(client, id);
-  const replayMs = await measureMs(() => open(id).get());
+  const replayMs = await measureMs(() => openLogMachine(id).get());
   let position = 0;
   const snapshotMs = await measureMs(async () => {
     ({ position } = await machine.snapshot());
   });
-  const recoveryMs = await measureMs(() => open(id).get());
+  const recoveryMs = await measureMs(() => openLogMachine(id).get());
   const trimMs = await measureMs(() => machine.log.trim(position));
   return {
     ...latencies,
     perSecond,
     recoveryMs,
     replayMs,
-    singleReplayMs: await measureMs(() => open(`${id}-single`).get()),
+    singleReplayMs: await measureMs(() => openLogMachine(`${id}-single`).get()),
     snapshotMs,
     trimMs,
     ...stored,
@@ -96,10 +97,10 @@ async function measureLatencies(machine: Machine): Promise<Sample["metrics"]> {
 async function measureThroughput(machine: Machine): Promise<number> {
   const before = (await machine.get()).state.count;
   let left = EVENTS;
-  const work = async (): Promise<void> => {
+  const runTransitions = async (): Promise<void> => {
     while (left-- > 0) await machine.execute("add", { by: 1 });
   };
-  const ms = await measureMs(() => Promise.all(Array.from({ length: IN_FLIGHT }, work)));
+  const ms = await measureMs(() => Promise.all(Array.from({ length: IN_FLIGHT }, runTransitions)));
   const { count } = (await machine.get()).state;
   if (count - before !== EVENTS)
     throw new Error(`unexpected count after ${EVENTS} transitions: it changed from ${before} to ${count}`);

@@ -15,7 +15,7 @@ export const keyCounts: readonly number[] = [100_000, 1_000_000, 10_000_000];
 /** The key count of the baseline cluster. */
 const BASE = 10_000;
 
-export function scaleId(keys: number): string {
+export function scaleCellId(keys: number): string {
   return `scale/${keys}`;
 }
 
@@ -38,10 +38,10 @@ interface Prepared {
 /** Measures put throughput and node memory, alternating between a cluster with `count` keys and the baseline. */
 export function scaleCell(count: number): Cell {
   return {
-    id: scaleId(count),
+    id: scaleCellId(count),
     title: `${count} vs ${BASE} keys of ${VALUE_BYTES} B: put throughput and node memory`,
     async run(context) {
-      requireSpace(count, context.log);
+      requireDiskSpace(count, context.log);
       const prepared: Prepared[] = [];
       try {
         for (const each of [BASE, count]) prepared.push(await startPreloadedCluster(each, context.log));
@@ -90,7 +90,7 @@ function peakMemory(memory: readonly Memory[]): { readonly residentMiB: number; 
 }
 
 /** Throws unless the temporary directory has space for `count` keys on every node. */
-function requireSpace(count: number, log: (line: string) => void): void {
+function requireDiskSpace(count: number, log: (line: string) => void): void {
   const needed = count * DISK_BYTES_PER_KEY * MEMBERS;
   const { bavail, bsize } = statfsSync(tmpdir());
   const [wanted, free] = [needed, bavail * bsize].map((bytes) => `${(bytes / 1024 ** 3).toFixed(1)} GiB`);

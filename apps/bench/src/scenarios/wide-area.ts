@@ -4,7 +4,7 @@ import { startEtcd } from "../clusters/etcd.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Load } from "../generators/load.ts";
-import { latenciesOf } from "../generators/recorder.ts";
+import { decodeLatencies } from "../generators/recorder.ts";
 import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
 import { type Cell, VALUE_BYTES } from "../workloads/cell.ts";
@@ -94,7 +94,7 @@ async function measureRegion(
     measureMs: MEASURE_MS,
   };
   const [report] = await generator.run(load);
-  const { p50Ms, p99Ms } = latenciesOf(report);
+  const { p50Ms, p99Ms } = decodeLatencies(report);
   const metrics = {
     [`${region}P50Ms`]: p50Ms,
     [`${region}P99Ms`]: p99Ms,

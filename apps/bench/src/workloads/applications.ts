@@ -1,6 +1,6 @@
 import { type Cell, VALUE_BYTES } from "./cell.ts";
 import { contenders, type Task } from "./contenders.ts";
-import { measureInterleaved, keysOfCell } from "./throughput.ts";
+import { measureInterleaved, createKeyPreloader } from "./throughput.ts";
 
 /** A workload that applications are built from, run by one client per node against both systems. */
 export interface Application extends Pick<Task, "operation" | "inFlight" | "background"> {
@@ -69,7 +69,7 @@ export function applicationCell({ id, title, keys, ...task }: Omit<Application, 
       measureInterleaved(
         context,
         { ...task, valueBytes: VALUE_BYTES },
-        keysOfCell(context, id, keys),
+        createKeyPreloader(context, id, keys),
         context.tools.etcd === undefined ? ours : [...ours, etcd3Clients],
       ),
   };

@@ -2,7 +2,7 @@ import { type RequestCounts, scrapeRequestCounts, measureUsage, type Usage } fro
 import type { DriverKind } from "../generators/driver.ts";
 import { runH2load } from "../generators/h2load.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
-import { latenciesOf } from "../generators/recorder.ts";
+import { decodeLatencies } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Context } from "./cell.ts";
 import { etcdCalls, isSingleRequest, H2LOAD_PROCESSES, quorateCalls } from "./h2load-calls.ts";
@@ -69,7 +69,7 @@ export function contendersFor(
 }
 
 /** Measures one contender once. */
-export async function measure(context: Context, contender: Contender, task: Task): Promise<Measured> {
+export async function measureContender(context: Context, contender: Contender, task: Task): Promise<Measured> {
   switch (contender) {
     case "quorate h2load":
     case "etcd h2load":
@@ -92,7 +92,7 @@ async function measureDriver(
   const { result, ...usage } = await measureUsage(cluster, () => generator.run(load));
   const [report] = result;
   const metrics = loadMetrics(report);
-  return { metrics: { ...metrics, ...perOperation(usage, metrics.perSecond) }, errors: report.errors };
+  return { metrics: { ...metrics, ...usagePerOperation(usage, metrics.perSecond) }, errors: report.errors };
 }
 
 /** Converts a report to the metrics of a sample. */
@@ -103,7 +103,7 @@ export function loadMetrics(report: LoadReport): Readonly<Record<string, number>
     retries: report.retries,
     longestGapMs: report.longestGapMs,
     generatorCores: report.cpuSeconds / report.seconds,
-    ...latenciesOf(report),
+    ...decodeLatencies(report),
   };
 }
 
@@ -127,7 +127,7 @@ async function measureWithH2load(
   const errors = countH2loadErrors(result, before, await scrapeRequestCounts(cluster), inFlight);
   const { perSecond, meanMs, maxMs } = result;
   const failed = countErrors(errors);
-  return { metrics: { perSecond, failed, meanMs, maxMs, processes, ...perOperation(usage, perSecond) }, errors };
+  return { metrics: { perSecond, failed, meanMs, maxMs, processes, ...usagePerOperation(usage, perSecond) }, errors };
 }
 
 /**
@@ -148,7 +148,7 @@ export function countH2loadErrors(
   return Object.fromEntries(Object.entries(errors).filter(([, count]) => count > 0));
 }
 
-function perOperation(
+function usagePerOperation(
   { cpuSeconds, seconds, rounds, syncs }: Usage,
   perSecond: number,
 ): Readonly<Record<string, number>> {

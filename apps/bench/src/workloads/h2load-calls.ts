@@ -3,7 +3,7 @@ import type { StoreNode } from "../clusters/cluster.ts";
 import { etcd } from "../etcd/api.ts";
 import type { H2loadCall } from "../generators/h2load.ts";
 import type { Keys, Operation } from "../generators/load.ts";
-import { keyOf } from "../generators/loops.ts";
+import { formatKey } from "../generators/loops.ts";
 
 /** h2load repeats one message, so each process uses one key. More processes would only compete for CPU. */
 export const H2LOAD_PROCESSES = 12;
@@ -63,7 +63,7 @@ function buildCalls(
   const call = isSingleRequest(operation) ? make[isHot ? "modify" : operation] : undefined;
   if (call === undefined) return undefined;
   return Array.from({ length: H2LOAD_PROCESSES }, (_, index) => {
-    const { path, message } = call(keyOf(keys, isHot ? 0 : index % keys.count));
+    const { path, message } = call(formatKey(keys, isHot ? 0 : index % keys.count));
     return { url: `${nodes[index % nodes.length]?.endpoint}${path}`, message };
   });
 }

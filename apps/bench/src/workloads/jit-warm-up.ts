@@ -1,5 +1,5 @@
 import type { Context } from "./cell.ts";
-import { type Contender, measure, type Task } from "./contenders.ts";
+import { type Contender, measureContender, type Task } from "./contenders.ts";
 import type { Keys } from "../generators/load.ts";
 
 /** Enough concurrency for V8 to optimize the hot paths, even if the task itself has less. */
@@ -23,6 +23,6 @@ export async function warmUpJit(
     if (!testbed.isFirstUse(`${contender}: ${task.operation}`)) continue;
     log(`  warming up ${contender}`);
     const keys = await keysFor(contender);
-    await measure(timing, contender, { ...task, inFlight, keys, repetition: 0 });
+    await measureContender(timing, contender, { ...task, inFlight, keys, repetition: 0 });
   }
 }

@@ -5,7 +5,7 @@ import { measureInterleaved } from "./throughput.ts";
 /** The list lengths to measure. */
 export const listedKeys: readonly number[] = [10, 1_000, 100_000];
 
-export function listId(count: number): string {
+export function listCellId(count: number): string {
   return `list/${count}`;
 }
 
@@ -14,7 +14,7 @@ const LAST_MS = 60_000;
 
 /** One client repeatedly lists all keys with a prefix. In etcd this is a linearizable range. */
 export function listCell(count: number): Cell {
-  const id = listId(count);
+  const id = listCellId(count);
   return {
     id,
     title: `list of ${count} keys of ${VALUE_BYTES} B, sequential`,

@@ -5,7 +5,7 @@ import { measureInterleaved } from "./throughput.ts";
 /** The concurrency levels to measure. */
 export const sharedInFlight: readonly number[] = [64, 256];
 
-export function sharedId(inFlight: number): string {
+export function sharedKeysCellId(inFlight: number): string {
   return `shared/${inFlight}`;
 }
 
@@ -13,9 +13,9 @@ export function sharedId(inFlight: number): string {
  * Puts random keys through all nodes at once, like services that each use their nearest node. The baseline is the same
  * load through one node.
  */
-export function sharedCell(inFlight: number): Cell {
+export function sharedKeysCell(inFlight: number): Cell {
   return {
-    id: sharedId(inFlight),
+    id: sharedKeysCellId(inFlight),
     title: `put of shared keys through all nodes, ${inFlight} in flight`,
     run: (context) => {
       const { testbed, tools } = context;

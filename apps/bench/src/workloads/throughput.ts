@@ -1,6 +1,6 @@
 import type { Keys } from "../generators/load.ts";
 import { type Cell, type Context, VALUE_BYTES } from "./cell.ts";
-import { type Contender, contendersFor, keyOwnerByContender, measure, type Task } from "./contenders.ts";
+import { type Contender, contendersFor, keyOwnerByContender, measureContender, type Task } from "./contenders.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 
 export type ThroughputOperation = "put" | "get" | "modify" | "mixed" | "hot" | "list";
@@ -28,7 +28,11 @@ export async function measureInterleaved(
   for (let repetition = 1; repetition <= context.repetitions; repetition++) {
     for (const contender of contenders) {
       const keys = await keysFor(contender);
-      context.record({ contender, repetition, ...(await measure(context, contender, { ...task, keys, repetition })) });
+      context.record({
+        contender,
+        repetition,
+        ...(await measureContender(context, contender, { ...task, keys, repetition })),
+      });
     }
   }
 }
@@ -48,7 +52,11 @@ const operationTitles: Readonly<Record<ThroughputOperation, string>> = {
 };
 
 /** Returns a function that preloads the keys of a cell. Each kind of client has its own, as in the put workloads. */
-export function keysOfCell({ testbed }: Context, id: string, count: number): (contender: Contender) => Promise<Keys> {
+export function createKeyPreloader(
+  { testbed }: Context,
+  id: string,
+  count: number,
+): (contender: Contender) => Promise<Keys> {
   return (contender) => {
     const user = keyOwnerByContender[contender];
     return testbed.preloadNamedKeys({ prefix: `${user}/${id}`, count }, VALUE_BYTES, user);

@@ -1,5 +1,5 @@
 import { type Cell, VALUE_BYTES } from "./cell.ts";
-import { measureInterleaved, keysOfCell } from "./throughput.ts";
+import { measureInterleaved, createKeyPreloader } from "./throughput.ts";
 
 /** A workload of transfers, each in one transaction. */
 export interface Transfers {
@@ -28,7 +28,7 @@ export function transferCell({ id, accounts, accountsTotal }: Transfers): Cell {
       measureInterleaved(
         context,
         { operation: "transfer", inFlight: IN_FLIGHT, valueBytes: VALUE_BYTES, accounts },
-        keysOfCell(context, id, accountsTotal),
+        createKeyPreloader(context, id, accountsTotal),
       ),
   };
 }

@@ -1,6 +1,6 @@
 import { startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
-import { latenciesOf } from "../generators/recorder.ts";
+import { decodeLatencies } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import { sumErrors } from "../samples/statistics.ts";
 import { type Cell, type Context, VALUE_BYTES } from "./cell.ts";
@@ -9,7 +9,7 @@ import { type Contender, contenders, keyOwnerByContender, loadMetrics } from "./
 /** The watcher counts to measure. */
 export const watcherCounts: readonly number[] = [1, 100, 10_000];
 
-export function watchId(watchers: number): string {
+export function watchCellId(watchers: number): string {
   return `watch/${watchers}`;
 }
 
@@ -25,7 +25,7 @@ const WATCH_MS = 60_000;
  */
 export function watchCell(watchers: number): Cell {
   return {
-    id: watchId(watchers),
+    id: watchCellId(watchers),
     title: `${watchers} watchers of ${KEYS.count} keys at ${PER_SECOND} puts/s`,
     async run(context) {
       const { repetitions, tools, record } = context;
@@ -78,7 +78,7 @@ async function measureSample(
 /** The metrics of the watch events, and the latency of the puts that caused them. */
 function watchMetrics([puts, events]: readonly LoadReport[]): Readonly<Record<string, number>> {
   if (puts === undefined || events === undefined) throw new Error("the watchers returned no result");
-  const { p50Ms: putP50Ms, p99Ms: putP99Ms } = latenciesOf(puts);
+  const { p50Ms: putP50Ms, p99Ms: putP99Ms } = decodeLatencies(puts);
   return { ...loadMetrics(events), putP50Ms, putP99Ms };
 }
 

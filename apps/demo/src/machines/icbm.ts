@@ -26,32 +26,32 @@ export default defineMachine({
       input: z.object({ general }),
       apply: (state, { general }) => {
         if (state.launchedBy !== null || state.limit === "passed" || state.signed.includes(general))
-          return resultOf(state);
+          return toTransitionResult(state);
         const signed = [...state.signed, general];
-        if (signed.length < SIGN_OFFS_NEEDED) return resultOf({ ...state, signed });
-        return { ...resultOf({ ...state, signed, launchedBy: signed }), alarms: { expire: null } };
+        if (signed.length < SIGN_OFFS_NEEDED) return toTransitionResult({ ...state, signed });
+        return { ...toTransitionResult({ ...state, signed, launchedBy: signed }), alarms: { expire: null } };
       },
     },
     /** The first sign-off of a launch order, which expires unless a second person signs it in time. */
     order: {
       input: z.object({ general, withinMs: z.int().positive() }),
       apply: (state, { general, withinMs }) => {
-        if (state.signed.length > 0 || state.launchedBy !== null) return resultOf(state);
-        const step = resultOf({ signed: [general], launchedBy: null, limit: "open" });
+        if (state.signed.length > 0 || state.launchedBy !== null) return toTransitionResult(state);
+        const step = toTransitionResult({ signed: [general], launchedBy: null, limit: "open" });
         return { ...step, alarms: { expire: { afterMs: withinMs, transition: "expire" } } };
       },
     },
-    expire: { apply: () => resultOf({ signed: [], launchedBy: null, limit: "passed" }) },
+    expire: { apply: () => toTransitionResult({ signed: [], launchedBy: null, limit: "passed" }) },
     unsign: {
       input: z.object({ general }),
       apply: (state, { general }) => {
-        if (state.launchedBy !== null) return resultOf(state);
-        return resultOf({ ...state, signed: state.signed.filter((name) => name !== general) });
+        if (state.launchedBy !== null) return toTransitionResult(state);
+        return toTransitionResult({ ...state, signed: state.signed.filter((name) => name !== general) });
       },
     },
   },
 });
 
-function resultOf(state: LaunchState): { state: LaunchState; output: { launched: boolean } } {
+function toTransitionResult(state: LaunchState): { state: LaunchState; output: { launched: boolean } } {
   return { state, output: { launched: state.launchedBy !== null } };
 }

@@ -42,10 +42,10 @@ it("a differential backup omits unchanged entries, and applying it to the full b
 it.each(["a", "z"])(
   "applying a differential backup yields bounded pages when many keys were added next to the only key %s",
   async (only) => {
-    const entryOf = (key: string): Entry => ({ key, payload: Buffer.from("x"), version: 1 });
-    const added = Array.from({ length: 100 }, (_, n) => entryOf(`k${n}`));
+    const createEntry = (key: string): Entry => ({ key, payload: Buffer.from("x"), version: 1 });
+    const added = Array.from({ length: 100 }, (_, n) => createEntry(`k${n}`));
     const lengths: number[] = [];
-    for await (const page of applyDifferential(paginate([entryOf(only)], 1), paginate(added, 10)))
+    for await (const page of applyDifferential(paginate([createEntry(only)], 1), paginate(added, 10)))
       lengths.push(page.length);
     expect(lengths.reduce((sum, length) => sum + length, 0)).toBe(101);
     expect(Math.max(...lengths)).toBeLessThanOrEqual(11);

@@ -1,7 +1,7 @@
 import type { Clock } from "@quorate/replica";
 
 /** Wraps a clock so that errors in its tasks go to `onError` instead of the embedding application. */
-export function guardedClock(clock: Clock, onError: (error: unknown) => void): Clock {
+export function createGuardedClock(clock: Clock, onError: (error: unknown) => void): Clock {
   const catchErrors = (task: () => void) => (): void => {
     try {
       task();

@@ -46,7 +46,7 @@ export interface MemoryBudget {
 }
 
 export function computeMemoryBudget(memory: number, hasMachines: boolean): MemoryBudget {
-  const share = (part: number, bytesMax: number): number => shareOf(memory, part, bytesMax);
+  const share = (part: number, bytesMax: number): number => clampedShare(memory, part, bytesMax);
   const parts = {
     reserve: share(1 / 10, Number.POSITIVE_INFINITY),
     program: programBytes,
@@ -84,6 +84,6 @@ export function minimumMemoryBytes(valueBytesMax: number, hasMachines: boolean):
 }
 
 /** A fraction of the memory, between 1 MiB and `bytesMax`. */
-function shareOf(memory: number, share: number, bytesMax: number): number {
+function clampedShare(memory: number, share: number, bytesMax: number): number {
   return Math.max(mebibyte, Math.min(bytesMax, Math.floor(memory * share)));
 }

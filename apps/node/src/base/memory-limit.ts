@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { tryReadFile } from "./try.ts";
 
 /** The memory that this process may use: its lowest cgroup limit, or else the machine's memory. */
-export function memoryBytes(): number {
+export function memoryLimitBytes(): number {
   const limit = process.constrainedMemory();
   // Without a limit, systems report 0 or more than the total.
   return Math.min(limit > 0 ? limit : totalmem(), totalmem(), cgroupMemoryLimit("/"));

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { runTo } from "./execute.ts";
+import { runProcessGroup } from "./execute.ts";
 
 const waitOptions = { timeout: 30_000 };
 
@@ -14,10 +14,11 @@ function setUp() {
   const path = (name: string) => join(directory, name);
   const run = (script: string, graceMs = 60_000, isForeground = false) => {
     const options = { end: end.signal, interrupt: interrupt.signal, isForeground, graceMs };
-    return runTo(["sh", "-c", `cd "$DIRECTORY"; ${script}`], { DIRECTORY: directory }, options);
+    return runProcessGroup(["sh", "-c", `cd "$DIRECTORY"; ${script}`], { DIRECTORY: directory }, options);
   };
-  const ready = () => vi.waitFor(() => expect(readFileSync(path("ready"), "utf8")).toMatch(/\n$/), waitOptions);
-  return { end, interrupt, path, run, ready };
+  const waitUntilReady = () =>
+    vi.waitFor(() => expect(readFileSync(path("ready"), "utf8")).toMatch(/\n$/), waitOptions);
+  return { end, interrupt, path, run, ready: waitUntilReady };
 }
 
 /** Whether the process whose pid is in this file is running. */
@@ -33,17 +34,17 @@ it.each([
   ["end", 128 + 15],
   ["interrupt", 128 + 2],
 ] as const)("on %s, the command runner signals the children of a script and waits for them", async (how, code) => {
-  const { run, ready, path, ...controllers } = setUp();
+  const { run, ready: waitUntilReady, path, ...controllers } = setUp();
   const ended = run(`${job} wait`);
-  await ready();
+  await waitUntilReady();
   controllers[how].abort();
   expect([await ended, existsSync(path("cleaned"))]).toEqual([code, true]);
 });
 
 it("the command runner kills a script's child that ignores SIGTERM", async () => {
-  const { run, ready, path, end } = setUp();
+  const { run, ready: waitUntilReady, path, end } = setUp();
   const ended = run(`sh -c 'trap "" TERM; echo $$ > ready; exec sleep 60' & wait`, 100);
-  await ready();
+  await waitUntilReady();
   end.abort();
   expect([await ended, isRunning(path("ready"))]).toEqual([128 + 15, false]);
 });
@@ -51,9 +52,9 @@ it("the command runner kills a script's child that ignores SIGTERM", async () =>
 it.each([false, true])(
   "the command runner kills a program that ignores SIGTERM (foreground: %s)",
   async (isForeground) => {
-    const { run, ready, end } = setUp();
+    const { run, ready: waitUntilReady, end } = setUp();
     const ended = run(`trap "" TERM; echo > ready; exec sleep 60`, 100, isForeground);
-    await ready();
+    await waitUntilReady();
     end.abort();
     expect(await ended).toBe(128 + 9);
   },
@@ -68,12 +69,12 @@ it("the command runner returns 127 and reports an error if the program does not 
   const { end, interrupt } = setUp();
   const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
   const options = { end: end.signal, interrupt: interrupt.signal, isForeground: false };
-  expect(await runTo(["/there/is/no/program"], {}, options)).toBe(127);
+  expect(await runProcessGroup(["/there/is/no/program"], {}, options)).toBe(127);
   expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot run"));
 });
 
 it("the command runner kills the child's process group when the parent process is killed", async () => {
-  const { path, ready } = setUp();
+  const { path, ready: waitUntilReady } = setUp();
   const source = `import { runTo } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
     import { writeFileSync } from "node:fs";
     const { signal } = new AbortController();
@@ -82,7 +83,7 @@ it("the command runner kills the child's process group when the parent process i
   writeFileSync(path("main.mjs"), source);
   const parent = spawn(process.execPath, ["main.mjs"], { cwd: path(""), stdio: "ignore" });
   onTestFinished(() => void parent.kill("SIGKILL"));
-  await ready();
+  await waitUntilReady();
   await vi.waitFor(() => readFileSync(path("started")), waitOptions);
   expect(isRunning(path("ready"))).toBe(true);
   parent.kill("SIGKILL");

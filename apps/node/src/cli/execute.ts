@@ -59,7 +59,7 @@ export interface RunOptions {
  * Runs a program in a process group of its own until the whole group has exited. Resolves with the program's exit code, as a
  * shell would report it.
  */
-export async function runTo(
+export async function runProcessGroup(
   [program = "", ...rest]: readonly string[],
   variables: Readonly<Record<string, string>>,
   { end, interrupt, isForeground, graceMs = graceMsDefault }: RunOptions,
@@ -75,12 +75,12 @@ export async function runTo(
   });
   const group = detached && child.pid !== undefined ? new ProcessGroup(child.pid) : undefined;
   const unbind = group?.bindToThisProcess() ?? (child.pid === undefined ? undefined : killOnParentExit(child.pid));
-  const send = (name: NodeJS.Signals): boolean => (group === undefined ? child.kill(name) : group.signal(name));
+  const sendSignal = (name: NodeJS.Signals): boolean => (group === undefined ? child.kill(name) : group.signal(name));
   let killing: NodeJS.Timeout | undefined;
   const terminate = (): void => {
     if (killing !== undefined) return;
-    send("SIGTERM");
-    killing = setTimeout(() => send("SIGKILL"), graceMs);
+    sendSignal("SIGTERM");
+    killing = setTimeout(() => sendSignal("SIGKILL"), graceMs);
   };
   const over = new AbortController();
   const onAbort = (signal: AbortSignal, action: () => void): void => {
@@ -120,7 +120,7 @@ export function exitCodeOfSignal(name: unknown): number {
  * Returns a signal that is aborted, with the signal's name, on SIGINT, SIGTERM or SIGHUP. The first such signal no
  * longer ends the process, so the caller must stop.
  */
-export function interruption(): AbortSignal {
+export function createInterruptSignal(): AbortSignal {
   const interrupted = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(name, () => interrupted.abort(name));
   return interrupted.signal;

@@ -115,7 +115,7 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
 }
 
 /** An error as the client throws it. */
-export function clientError(
+export function createClientError(
   reason: string,
   outcome: QuorateError["outcome"],
   code: number,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { startCommand } from "./commands/start.ts";
-import { execute, interruption, runTo } from "./execute.ts";
+import { execute, createInterruptSignal, runProcessGroup } from "./execute.ts";
 import { handleWriteErrors } from "./write-errors.ts";
 import { runProgram } from "./program.ts";
 
@@ -18,8 +18,8 @@ export async function main(): Promise<void> {
       stderr: process.stderr,
       now: () => performance.now(),
       execute,
-      runTo,
-      interruption,
+      runTo: runProcessGroup,
+      interruption: createInterruptSignal,
       pause: sleep,
       stdoutClosed: unread.signal,
       // Imported lazily, because help and usage errors need no client.

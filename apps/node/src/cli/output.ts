@@ -46,9 +46,9 @@ export function drawTable({ columns, rows: given }: Rows): string {
   const rows = given.map((row) => row.map(escapeControls));
   const widths = columns.map((name, index) => Math.max(name.length, ...rows.map((row) => (row[index] ?? "").length)));
   const rule = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+\n`;
-  const line = (cells: readonly string[]): string =>
+  const formatRow = (cells: readonly string[]): string =>
     `|${widths.map((width, index) => ` ${(cells[index] ?? "").padEnd(width)} `).join("|")}|\n`;
-  return `${rule}${line(columns)}${rule}${rows.map(line).join("")}${rule}`;
+  return `${rule}${formatRow(columns)}${rule}${rows.map(formatRow).join("")}${rule}`;
 }
 
 /** Escapes control characters as JSON does, so that a cell cannot break its line or control the terminal. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clientError, runCli } from "./fake-cluster.test-support.ts";
+import { createClientError, runCli } from "./fake-cluster.test-support.ts";
 
 const FOUND = { value: Buffer.from("v"), revision: "r", version: 1 };
 
@@ -7,24 +7,29 @@ describe("the CLI's common options", () => {
   it("are taken from flags after the command name, else from flags before it, else from the environment", async () => {
     const env = { QUORATE_ENDPOINTS: "http://env:1", QUORATE_TIMEOUT: "3s" };
     const answers = { get: FOUND };
-    const connected = async (argv: readonly string[]) => (await runCli(argv, { env, answers })).connected[0];
-    expect(await connected(["get", "k"])).toEqual({ endpoints: ["http://env:1"], timeoutMs: 3_000 });
+    const getConnectOptions = async (argv: readonly string[]) => (await runCli(argv, { env, answers })).connected[0];
+    expect(await getConnectOptions(["get", "k"])).toEqual({ endpoints: ["http://env:1"], timeoutMs: 3_000 });
     const before = ["--endpoints", "http://before:1", "--timeout", "2s"];
-    expect(await connected([...before, "get", "k"])).toEqual({ endpoints: ["http://before:1"], timeoutMs: 2_000 });
-    expect(await connected([...before, "get", "k", "--endpoints", "after:1,b:2"])).toEqual({
+    expect(await getConnectOptions([...before, "get", "k"])).toEqual({
+      endpoints: ["http://before:1"],
+      timeoutMs: 2_000,
+    });
+    expect(await getConnectOptions([...before, "get", "k", "--endpoints", "after:1,b:2"])).toEqual({
       endpoints: ["http://after:1", "http://b:2"],
       timeoutMs: 2_000,
     });
   });
 
   it("pass --timeout to the client", async () => {
-    const { connected } = await runCli(["get", "k", "--timeout", "30s"], { answers: { get: FOUND } });
-    expect(connected[0]?.timeoutMs).toBe(30_000);
+    const { connected: getConnectOptions } = await runCli(["get", "k", "--timeout", "30s"], {
+      answers: { get: FOUND },
+    });
+    expect(getConnectOptions[0]?.timeoutMs).toBe(30_000);
   });
 
   it("default to the local node and five seconds", async () => {
-    const { connected } = await runCli(["get", "k"], { answers: { get: FOUND } });
-    expect(connected).toEqual([{ endpoints: ["http://127.0.0.1:4270"], timeoutMs: 5_000 }]);
+    const { connected: getConnectOptions } = await runCli(["get", "k"], { answers: { get: FOUND } });
+    expect(getConnectOptions).toEqual([{ endpoints: ["http://127.0.0.1:4270"], timeoutMs: 5_000 }]);
   });
 });
 
@@ -56,8 +61,8 @@ describe("usage errors", () => {
     [[], {}, "Usage: quorate"],
     [["start", "--endpoints", "http://a:1"], {}, "unknown option '--endpoints'"],
   ])("%j with environment %j exits with 64, explains the problem and does not connect", async (argv, env, message) => {
-    const { code, stdout, stderr, connected } = await runCli(argv, { env });
-    expect([code, stdout, connected]).toEqual([64, "", []]);
+    const { code, stdout, stderr, connected: getConnectOptions } = await runCli(argv, { env });
+    expect([code, stdout, getConnectOptions]).toEqual([64, "", []]);
     expect(stderr).toContain(message);
   });
 
@@ -95,8 +100,8 @@ describe("the CLI help", () => {
 
 describe("the CLI version", () => {
   it.each(["version", "--version"])("is printed by `%s` without contacting a node", async (word) => {
-    const { code, stdout, connected } = await runCli([word]);
-    expect([code, connected]).toEqual([0, []]);
+    const { code, stdout, connected: getConnectOptions } = await runCli([word]);
+    expect([code, getConnectOptions]).toEqual([0, []]);
     expect(stdout).toMatch(/^quorate \d+\.\d+\.\d+(-dev)?\n$/);
   });
 
@@ -108,7 +113,7 @@ describe("the CLI version", () => {
 describe("error reporting", () => {
   it("prints three lines: the message with its codes, the command's target, and advice", async () => {
     const { code, stdout, stderr, closed } = await runCli(["get", "k"], {
-      answers: { get: clientError("NO_QUORUM", "not-applied", 14) },
+      answers: { get: createClientError("NO_QUORUM", "not-applied", 14) },
     });
     expect([code, stdout, closed]).toEqual([5, "", 1]);
     expect(stderr.split("\n")).toEqual([
@@ -120,7 +125,7 @@ describe("error reporting", () => {
   });
 
   it("prints one JSON object on standard error with -w json", async () => {
-    const answers = { put: clientError("OUTCOME_UNKNOWN", "unknown", 2) };
+    const answers = { put: createClientError("OUTCOME_UNKNOWN", "unknown", 2) };
     const { code, stdout, stderr } = await runCli(["put", "k", "v", "-w", "json"], { answers });
     expect([code, stdout]).toEqual([6, ""]);
     expect(JSON.parse(stderr)).toMatchObject({
@@ -129,11 +134,11 @@ describe("error reporting", () => {
   });
 
   it.each([
-    ["put", clientError("REVISION_MISMATCH", "not-applied", 9), 4],
-    ["put", clientError("", "not-applied", 14), 2],
-    ["put", clientError("DEADLINE", "not-applied", 4), 7],
-    ["put", clientError("DEADLINE", "unknown", 4), 6],
-    ["put", clientError("VALUE_TOO_LARGE", "not-applied", 3), 3],
+    ["put", createClientError("REVISION_MISMATCH", "not-applied", 9), 4],
+    ["put", createClientError("", "not-applied", 14), 2],
+    ["put", createClientError("DEADLINE", "not-applied", 4), 7],
+    ["put", createClientError("DEADLINE", "unknown", 4), 6],
+    ["put", createClientError("VALUE_TOO_LARGE", "not-applied", 3), 3],
     ["put", new TypeError("a bug"), 1],
   ] as const)("maps a failure of %s with %s to exit code %d", async (method, error, expected) => {
     const { code, stderr } = await runCli([method, "k", "v"], { answers: { [method]: error } });
@@ -142,7 +147,7 @@ describe("error reporting", () => {
   });
 
   it("suggests checking the status before retrying a membership change with an unknown outcome", async () => {
-    const answers = { removeMember: clientError("DEADLINE", "unknown", 4) };
+    const answers = { removeMember: createClientError("DEADLINE", "unknown", 4) };
     const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });
     expect(code).toBe(6);
     expect(stderr).toContain("`quorate reconfig status` and `quorate member list`");
@@ -156,7 +161,7 @@ describe("error reporting", () => {
   ])(
     "for a membership change aborted with the message %j, suggests checking the unresponsive member: %s",
     async (message, asks) => {
-      const answers = { removeMember: clientError("RECONFIG_ABORTED", "not-applied", 9, message) };
+      const answers = { removeMember: createClientError("RECONFIG_ABORTED", "not-applied", 9, message) };
       const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });
       expect(code).toBe(4);
       expect(stderr.includes("the named member")).toBe(asks);
@@ -164,7 +169,7 @@ describe("error reporting", () => {
   );
 
   it("says that there is nothing to abort if reconfig abort finds no change in progress", async () => {
-    const answers = { abortReconfiguration: clientError("EPOCH_MISMATCH", "not-applied", 9) };
+    const answers = { abortReconfiguration: createClientError("EPOCH_MISMATCH", "not-applied", 9) };
     const { stderr } = await runCli(["reconfig", "abort"], { answers });
     expect(stderr).toContain("no membership change to abort");
     expect(stderr).not.toContain("repeat with the epoch");
@@ -172,7 +177,7 @@ describe("error reporting", () => {
 
   it("prints no success and suggests member list if reconfig abort comes after the change committed", async () => {
     const message = "the change was decided before the abort: n1, n2 are in force at epoch 5";
-    const answers = { abortReconfiguration: clientError("EPOCH_MISMATCH", "not-applied", 9, message) };
+    const answers = { abortReconfiguration: createClientError("EPOCH_MISMATCH", "not-applied", 9, message) };
     const { code, stdout, stderr } = await runCli(["reconfig", "abort"], { answers });
     expect([code, stdout]).toEqual([4, ""]);
     expect(stderr).toContain(message);

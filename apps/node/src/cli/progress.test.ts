@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Progress } from "@quorate/client";
 import { createProgressLine } from "./progress.ts";
 
-const progress = (phase: Progress["phase"], keysDone = 0): Progress => ({
+const createProgress = (phase: Progress["phase"], keysDone = 0): Progress => ({
   phase,
   keysDone,
   keysTotal: 10,
@@ -19,8 +19,8 @@ describe("membership change progress", () => {
   it("is one line updated in place on a terminal", () => {
     const sink = createSink(true);
     const line = createProgressLine(sink, () => 0);
-    line.show(progress("CATCH_UP", 1));
-    line.show(progress("CATCH_UP", 2));
+    line.show(createProgress("CATCH_UP", 1));
+    line.show(createProgress("CATCH_UP", 2));
     line.finish();
     expect(sink.text().split("\r\u001b[K")).toHaveLength(3);
     expect(sink.text().match(/\n/g)).toHaveLength(1);
@@ -31,12 +31,12 @@ describe("membership change progress", () => {
     const sink = createSink(false);
     let nowMs = 0;
     const line = createProgressLine(sink, () => nowMs);
-    line.show(progress("CATCH_UP", 1));
+    line.show(createProgress("CATCH_UP", 1));
     nowMs = 999;
-    line.show(progress("CATCH_UP", 2));
+    line.show(createProgress("CATCH_UP", 2));
     nowMs = 1_000;
-    line.show(progress("CATCH_UP", 3));
-    line.show(progress("COMMITTING", 10));
+    line.show(createProgress("CATCH_UP", 3));
+    line.show(createProgress("COMMITTING", 10));
     line.finish();
     expect(sink.text().trimEnd().split("\n")).toEqual([
       expect.stringContaining("1 of about 10"),

@@ -24,7 +24,7 @@ import { tryOrUndefined } from "../base/try.ts";
 export { UsageError };
 
 /** Runs a development node until it stops, then exits the process. Throws a {@link UsageError} before opening anything. */
-export async function dev(files: readonly string[], commandLine: CommandLine): Promise<void> {
+export async function runDevNode(files: readonly string[], commandLine: CommandLine): Promise<void> {
   const options = buildDevOptions(files, commandLine);
   const isTemporary = commandLine["data-dir"] === undefined;
   const log = createLogger(options.name, options.logLevel, options.logFormat);

@@ -7,7 +7,7 @@ import { type ProcessLogger, createLogger, logProcessWarnings, flushLog } from "
 import { openTracing } from "../telemetry/tracing.ts";
 import { affectsOneRequest } from "../grpc/error-boundary.ts";
 import type { NodeComponents } from "../start/compose.ts";
-import { daemonHost, stopOnSignals } from "../start/daemon.ts";
+import { createDaemonHost, stopOnSignals } from "../start/daemon.ts";
 import { readFailpoint } from "../start/failpoints.ts";
 import { runLifecycle } from "../start/lifecycle.ts";
 import { setYoungGenerationGrowth } from "../start/memory/heap.ts";
@@ -63,7 +63,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
   const tracing = await openTracing(environment, options.name, log);
   try {
     const parts = await assembleNode(options, {
-      host: daemonHost(log, tracing),
+      host: createDaemonHost(log, tracing),
       log,
       clock: systemClock,
       definitions: [],

@@ -1,5 +1,5 @@
 import type { Client, ConnectOptions } from "@quorate/client";
-import type { execute, runTo } from "./execute.ts";
+import type { execute, runProcessGroup } from "./execute.ts";
 import { ExitCode } from "../base/exit-code.ts";
 
 /** A stream the command line writes to. */
@@ -28,7 +28,7 @@ export interface ProcessContext {
   /**
    * Runs a program with extra environment variables until it and its children have exited. Resolves with its exit code.
    */
-  readonly runTo: typeof runTo;
+  readonly runTo: typeof runProcessGroup;
   /** After this call, SIGINT, SIGTERM and SIGHUP abort the returned signal instead of ending the process. */
   readonly interruption: () => AbortSignal;
   /** Sleeps for this many milliseconds. */

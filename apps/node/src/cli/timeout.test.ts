@@ -8,12 +8,12 @@ import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandName } from "./command.ts";
 import { createBackup } from "./commands/backup/save.test-support.ts";
-import { clientError, runCli } from "./fake-cluster.test-support.ts";
+import { createClientError, runCli } from "./fake-cluster.test-support.ts";
 import { buildProgram } from "./program.ts";
 import { type ProcessContext, createShell } from "./shell.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-timeout-"));
-const file = (name: string): string => join(directory, name);
+const tempFilePath = (name: string): string => join(directory, name);
 const url = "--peer-urls http://127.0.0.1:1";
 
 /** The arguments of every command that contacts a node. */
@@ -37,7 +37,7 @@ const commands: Readonly<Record<string, string>> = {
   del: "k",
   cas: "k r v",
   watch: "k",
-  txn: file("txn.json"),
+  txn: tempFilePath("txn.json"),
   lock: "l",
   elect: "e",
   "lease grant": "10s",
@@ -53,10 +53,10 @@ const commands: Readonly<Record<string, string>> = {
   "endpoint health": "",
   "endpoint status": "",
   explain: "k",
-  export: file("out.jsonl"),
-  import: file("in.jsonl"),
-  "backup save": file("out.backup"),
-  "backup put": `${file("in.backup")} 000000`,
+  export: tempFilePath("out.jsonl"),
+  import: tempFilePath("in.jsonl"),
+  "backup save": tempFilePath("out.backup"),
+  "backup put": `${tempFilePath("in.backup")} 000000`,
   doctor: "",
   "auth enable": "",
   "auth disable": "",
@@ -86,9 +86,9 @@ const hung = createServer((socket) => sockets.push(socket.on("error", () => unde
 
 beforeAll(async () => {
   await once(hung.listen(0, "127.0.0.1"), "listening");
-  writeFileSync(file("in.jsonl"), '{"key":"k","value":"v"}\n');
-  writeFileSync(file("txn.json"), '{"then":[{"put":{"key":"k","value":"v"}}]}');
-  await runCli(["backup", "save", file("in.backup")], { answers: { backup: createBackup(1) } });
+  writeFileSync(tempFilePath("in.jsonl"), '{"key":"k","value":"v"}\n');
+  writeFileSync(tempFilePath("txn.json"), '{"then":[{"put":{"key":"k","value":"v"}}]}');
+  await runCli(["backup", "save", tempFilePath("in.backup")], { answers: { backup: createBackup(1) } });
 });
 
 afterAll(() => {
@@ -97,7 +97,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-function argvOf(name: string, timeout: string): readonly string[] {
+function buildArgv(name: string, timeout: string): readonly string[] {
   const endpoint = `http://127.0.0.1:${(hung.address() as AddressInfo).port}`;
   return `${name} ${commands[name]} --timeout ${timeout} --endpoints ${endpoint}`.split(/ +/);
 }
@@ -115,14 +115,14 @@ it("the --timeout tests cover every command", async () => {
 describe.concurrent.each(Object.keys(commands))("%s", (name) => {
   it("passes a long --timeout to the client unchanged", async () => {
     const connect = (): never => {
-      throw clientError("UNREACHABLE", "not-applied", 14);
+      throw createClientError("UNREACHABLE", "not-applied", 14);
     };
-    expect((await runCli(argvOf(name, "10m"), { connect })).connected).toMatchObject([{ timeoutMs: 600_000 }]);
+    expect((await runCli(buildArgv(name, "10m"), { connect })).connected).toMatchObject([{ timeoutMs: 600_000 }]);
   });
 
   it("gives up after a short --timeout if the node hangs", async () => {
     const startedAt = performance.now();
-    const { stdout, stderr } = await runCli(argvOf(name, "100ms"), { connect });
+    const { stdout, stderr } = await runCli(buildArgv(name, "100ms"), { connect });
     expect(stdout + stderr).toMatch(/before the timeout|within \d+ ?ms/);
     // The bound is below the shortest default timeout, with a margin for a busy machine.
     expect(performance.now() - startedAt).toBeLessThan(4_900);
@@ -132,15 +132,17 @@ describe.concurrent.each(Object.keys(commands))("%s", (name) => {
 it("backup save stops waiting for a snapshot at --timeout, and suggests export and rescue", async () => {
   const backup = ({ signal }: CallOptions) =>
     new Promise((_, reject) =>
-      signal?.addEventListener("abort", () => reject(clientError("CANCELLED", "not-applied", 1))),
+      signal?.addEventListener("abort", () => reject(createClientError("CANCELLED", "not-applied", 1))),
     );
-  const { code, stderr } = await runCli(argvOf("backup save", "20ms"), { answers: { backup } });
+  const { code, stderr } = await runCli(buildArgv("backup save", "20ms"), { answers: { backup } });
   expect([code, stderr]).toEqual([7, expect.stringMatching(/within 20ms[^]*quorate export [^]*quorate rescue /)]);
 });
 
 it("`quorate lock` accepts a --timeout above 24 hours, but `quorate get` does not", async () => {
   const stderr = expect.stringContaining("--timeout must be at most 24h");
-  expect(await runCli(argvOf("get", "48h"))).toMatchObject({ code: 64, stderr });
-  const { calls } = await runCli(argvOf("lock", "48h"), { answers: { lock: clientError("LOCKED", "not-applied", 9) } });
+  expect(await runCli(buildArgv("get", "48h"))).toMatchObject({ code: 64, stderr });
+  const { calls } = await runCli(buildArgv("lock", "48h"), {
+    answers: { lock: createClientError("LOCKED", "not-applied", 9) },
+  });
   expect(calls).toMatchObject([{ args: ["l", { timeoutMs: 48 * 3_600_000 }] }]);
 });

@@ -14,9 +14,9 @@ function machineSource(name: string, transitions: readonly string[], work = ""):
 
 const moduleSource = (...machines: readonly string[]): string =>
   `import { defineMachine } from "@quorate/machine";\n${machines.join("\n")}`;
-const stateOf = async (dev: DevProcess, instance: string): Promise<unknown> =>
+const fetchState = async (dev: DevProcess, instance: string): Promise<unknown> =>
   (await dev.restRequest(`machines/${instance}`))["state"];
-const failuresOf = async (dev: DevProcess): Promise<unknown> => (await dev.restRequest("failures"))["failures"];
+const fetchFailures = async (dev: DevProcess): Promise<unknown> => (await dev.restRequest("failures"))["failures"];
 const send = 'send: [{ machine: "b", id: "1", transition: "receive" }]';
 /** A timeout well below the 10 s interval at which work that waits for code is retried without a reload. */
 const promptly = { timeout: 3_000 };
@@ -30,7 +30,7 @@ async function startWithFailedMessage(work: string): Promise<readonly [Project, 
   const project = new Project({ "m.ts": moduleSource(machineSource("a", ["ring"], work), rejecting) });
   const dev = await project.startDev("m.ts");
   await dev.execute("a/1", "start");
-  await expect.poll(() => failuresOf(dev)).toHaveLength(1);
+  await expect.poll(() => fetchFailures(dev)).toHaveLength(1);
   project.write("m.ts", moduleSource(machineSource("a", ["ring"])));
   await dev.waitForOutput("loaded a\n");
   return [project, dev];
@@ -69,7 +69,7 @@ describe("pending alarms, messages and effects under quorate dev", { timeout: 12
     expect(await dev.restRequest("machines/a/1/pending")).toMatchObject({ messages: [{ machine: "b" }] });
     project.write("gate", "");
     await dev.waitForOutput("loaded a, b");
-    await expect.poll(() => stateOf(dev, "b/1"), promptly).toEqual(["receive"]);
+    await expect.poll(() => fetchState(dev, "b/1"), promptly).toEqual(["receive"]);
   });
 
   it("an overdue alarm fires as soon as a file that was broken at startup is fixed", async () => {
@@ -89,7 +89,7 @@ describe("pending alarms, messages and effects under quorate dev", { timeout: 12
       `${tickingMachineSource("fixed")}\nawait new Promise((resolve) => setTimeout(resolve, 2_000));`,
     );
     await dev.waitForOutput("loaded a");
-    await expect.poll(() => stateOf(dev, "a/1"), promptly).toBe("fixed");
+    await expect.poll(() => fetchState(dev, "a/1"), promptly).toBe("fixed");
   });
 
   it("a worker stays connected during a reload, and the result of its running effect is applied with the new code", async () => {
@@ -113,13 +113,13 @@ describe("pending alarms, messages and effects under quorate dev", { timeout: 12
     project.write("m.ts", moduleSource(machineSource("a", ["mailed"], work).replace('"mailed"]', '"new code"]')));
     await dev.waitForOutput("loaded a");
     attempts.shift()?.();
-    const readStates = () => Promise.all(["a/1", "a/2"].map((instance) => stateOf(dev, instance)));
+    const readStates = () => Promise.all(["a/1", "a/2"].map((instance) => fetchState(dev, instance)));
     await expect.poll(readStates).toContainEqual(["new code"]);
 
     project.write("m.ts", moduleSource(machineSource("a", [], 'effects: { mail: { type: "email" } }')));
     await dev.waitForOutput("loaded a");
     attempts.shift()?.();
-    await expect.poll(() => failuresOf(dev)).toMatchObject([{ kind: "effect", reason: "UNKNOWN_TRANSITION" }]);
+    await expect.poll(() => fetchFailures(dev)).toMatchObject([{ kind: "effect", reason: "UNKNOWN_TRANSITION" }]);
     await dev.execute("a/3", "start");
     await expect.poll(() => attempts.length).toBe(1);
     attempts.shift()?.();
@@ -131,13 +131,13 @@ describe("pending alarms, messages and effects under quorate dev", { timeout: 12
     await retryFailures(dev);
     project.write("m.ts", moduleSource(machineSource("a", []), machineSource("b", ["renamed"])));
     await dev.waitForOutput("failed with UNKNOWN_TRANSITION");
-    await expect.poll(() => failuresOf(dev)).toMatchObject([{ kind: "message", reason: "UNKNOWN_TRANSITION" }]);
+    await expect.poll(() => fetchFailures(dev)).toMatchObject([{ kind: "message", reason: "UNKNOWN_TRANSITION" }]);
     project.write(
       "m.ts",
       moduleSource(machineSource("b", ["receive"]), machineSource("a", []), machineSource("c", [])),
     );
     await dev.waitForOutput("loaded a, b, c");
     await retryFailures(dev);
-    await expect.poll(() => stateOf(dev, "b/1")).toEqual(["receive"]);
+    await expect.poll(() => fetchState(dev, "b/1")).toEqual(["receive"]);
   });
 });

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { reloadWarnings } from "./reload-warnings.ts";
 
-const machinesWith = (initial: unknown, version = 1) => [{ name: "order", initial, version }];
+const createMachineList = (initial: unknown, version = 1) => [{ name: "order", initial, version }];
 
 it("reloadWarnings lists each added, removed and retyped field of the initial state", () => {
-  const before = machinesWith({ total: 0, note: "", address: { city: "" } });
-  const after = machinesWith({ total: [], address: { city: "", zip: "" } });
+  const before = createMachineList({ total: 0, note: "", address: { city: "" } });
+  const after = createMachineList({ total: [], address: { city: "", zip: "" } });
   expect(reloadWarnings(before, after)).toEqual([
     expect.stringContaining(
       "(state.total changed from number to array, state.note was removed, state.address.zip was added)",
@@ -14,7 +14,9 @@ it("reloadWarnings lists each added, removed and retyped field of the initial st
 });
 
 it("reloadWarnings ignores new values, optional fields, a raised version and an added machine", () => {
-  expect(reloadWarnings(machinesWith({ a: 1, b: null, c: [] }), machinesWith({ a: 2, b: "x", c: [1] }))).toEqual([]);
-  expect(reloadWarnings(machinesWith(0), machinesWith({ total: 0 }, 2))).toEqual([]);
-  expect(reloadWarnings([], machinesWith(0))).toEqual([]);
+  expect(
+    reloadWarnings(createMachineList({ a: 1, b: null, c: [] }), createMachineList({ a: 2, b: "x", c: [1] })),
+  ).toEqual([]);
+  expect(reloadWarnings(createMachineList(0), createMachineList({ total: 0 }, 2))).toEqual([]);
+  expect(reloadWarnings([], createMachineList(0))).toEqual([]);
 });

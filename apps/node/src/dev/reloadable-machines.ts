@@ -31,14 +31,14 @@ export class ReloadableMachines {
   /** Loads the files and replaces all machines atomically. If it rejects, the previous code stays in use. */
   async load(supervisor: LoadSupervisor): Promise<void> {
     const runner = await Runner.open({ ...this.#options, timeoutMs: loadMs }, supervisor);
-    if (this.#runner !== undefined) this.#retire(this.#runner);
+    if (this.#runner !== undefined) this.#retireRunner(this.#runner);
     this.#runner = runner;
     this.#machines.clear();
     for (const facts of runner.machines)
       this.#machines.set(facts.name, withUpgradeOnReload(createHostedMachine(facts, runner), this.#machines));
   }
 
-  #retire(runner: Runner): void {
+  #retireRunner(runner: Runner): void {
     const endAt = performance.now() + lingerTimeouts * this.#options.operationMs;
     const timer = setInterval(() => {
       if (runner.releaseIfIdle() && performance.now() > endAt) clearInterval(timer);

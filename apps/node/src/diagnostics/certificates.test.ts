@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { issue, makeAuthority } from "../net/tls/certificate-authority.ts";
+import { issueCertificate, makeAuthority } from "../net/tls/certificate-authority.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { describeCertificates } from "./certificates.ts";
 import { certificateFindings } from "./finding.ts";
@@ -8,7 +8,11 @@ import { certificateFindings } from "./finding.ts";
 const day = 86_400_000;
 
 async function describeCertificatesAt(address: string, days = 100) {
-  const issued = await issue(await makeAuthority("ca", 365), { name: "n1", hosts: ["10.0.0.1", "db.example"], days });
+  const issued = await issueCertificate(await makeAuthority("ca", 365), {
+    name: "n1",
+    hosts: ["10.0.0.1", "db.example"],
+    days,
+  });
   const own = { certificate: new X509Certificate(issued.cert), origin: "n1.pem" };
   const side = { credentials: { own, verifies: true } };
   return describeCertificates({ now: { clients: side, peers: side } } as unknown as Certificates, address);

@@ -1,19 +1,23 @@
 import type { Member, NodeStatus } from "@quorate/client";
 import { describe, expect, it } from "vitest";
-import { clientError } from "../cli/fake-cluster.test-support.ts";
+import { createClientError } from "../cli/fake-cluster.test-support.ts";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { type NodeReport, clusterFindings } from "./cluster-findings.ts";
 import type { Survey } from "./survey.ts";
 
-const member = (name: string): Member => ({
+const createMember = (name: string): Member => ({
   name,
   storeId: `s-${name}`,
   peerUrl: `http://10.0.0.${name.slice(1)}:4270`,
 });
-const three = ["n1", "n2", "n3"].map(member);
+const three = ["n1", "n2", "n3"].map(createMember);
 
-function report(name: string, overrides: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport {
-  const { storeId } = member(name);
+function createNodeReport(
+  name: string,
+  overrides: Partial<NodeReport> = {},
+  status: Partial<NodeStatus> = {},
+): NodeReport {
+  const { storeId } = createMember(name);
   const shared = { clusterId: "c1", member: name, epoch: 3, storeId, stage: "member", joint: false };
   return {
     ...shared,
@@ -48,87 +52,97 @@ function report(name: string, overrides: Partial<NodeReport> = {}, status: Parti
   };
 }
 
-function surveyOf(reports: readonly NodeReport[], silent: Readonly<Record<string, string>> = {}): Survey<NodeReport> {
+function createSurvey(
+  reports: readonly NodeReport[],
+  silent: Readonly<Record<string, string>> = {},
+): Survey<NodeReport> {
   const [newest = expect.unreachable()] = reports;
   return {
-    answers: reports.map((answer) => ({ endpoint: member(answer.member).peerUrl, answer })),
+    answers: reports.map((answer) => ({ endpoint: createMember(answer.member).peerUrl, answer })),
     silent: Object.entries(silent).map(([name, reason]) => {
-      return { endpoint: member(name).peerUrl, error: clientError(reason, "not-applied", 14) };
+      return { endpoint: createMember(name).peerUrl, error: createClientError(reason, "not-applied", 14) };
     }),
     newest,
   };
 }
 
 /** Returns the findings whose urgency is not `ok`, as text. */
-const problemsOf = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
+const findProblems = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
   clusterFindings(...given)
     .filter(({ urgency }) => urgency !== "ok")
     .map(({ urgency, about, check, found }) => `${urgency} ${about} ${check}: ${found}`);
 
-const healthy = ["n1", "n2", "n3"].map((name) => report(name));
-const healthyExcept = (
+const healthy = ["n1", "n2", "n3"].map((name) => createNodeReport(name));
+const reportsWithOverride = (
   name: string,
   overrides: Partial<NodeReport>,
   status?: Partial<NodeStatus>,
-): readonly NodeReport[] => healthy.map((each) => (each.member === name ? report(name, overrides, status) : each));
+): readonly NodeReport[] =>
+  healthy.map((each) => (each.member === name ? createNodeReport(name, overrides, status) : each));
 
 describe("clusterFindings", () => {
   it("reports no problems for a healthy cluster", () => {
-    expect(problemsOf(surveyOf(healthy))).toEqual([]);
+    expect(findProblems(createSurvey(healthy))).toEqual([]);
   });
 
   it("reports a dead member once, instead of once for each peer that cannot reach it", () => {
-    const unreached = [member("n3").peerUrl];
-    const alive = ["n1", "n2"].map((name) => report(name, { unreached }));
-    expect(problemsOf(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
+    const unreached = [createMember("n3").peerUrl];
+    const alive = ["n1", "n2"].map((name) => createNodeReport(name, { unreached }));
+    expect(findProblems(createSurvey(alive, { n3: "UNREACHABLE" }))).toEqual([
       "must cluster members: n3 did not respond: it went UNREACHABLE",
     ]);
   });
 
   it("reports a lost quorum if too few members respond, even if the remaining member claims to be serving", () => {
-    const [first] = problemsOf(surveyOf([report("n1")], { n2: "DEADLINE", n3: "DEADLINE" })).filter((each) =>
-      each.includes("quorum"),
+    const [first] = findProblems(createSurvey([createNodeReport("n1")], { n2: "DEADLINE", n3: "DEADLINE" })).filter(
+      (each) => each.includes("quorum"),
     );
     expect(first).toBe("must cluster quorum: 1 of 3 members responded, but a quorum is 2: reads and writes fail");
   });
 
   it("advises `quorate rescue` if a majority is lost", () => {
-    const found = clusterFindings(surveyOf([report("n1")], { n2: "DEADLINE", n3: "DEADLINE" }));
+    const found = clusterFindings(createSurvey([createNodeReport("n1")], { n2: "DEADLINE", n3: "DEADLINE" }));
     const quorum = found.find(({ about, check }) => about === "cluster" && check === "quorum");
     expect(quorum?.todo).toContain("quorate rescue");
   });
 
   it("advises replacing a member only while the others can still change the membership", () => {
-    const adviceFor = (...given: Parameters<typeof surveyOf>) =>
-      clusterFindings(surveyOf(...given))
+    const adviceFor = (...given: Parameters<typeof createSurvey>) =>
+      clusterFindings(createSurvey(...given))
         .map(({ todo }) => todo)
         .join("\n");
-    expect(adviceFor([report("n1"), report("n2")], { n3: "DEADLINE" })).toContain("`quorate member replace n3 NEW");
-    expect(adviceFor([report("n1"), report("n2")], { n3: "NOT_READY" })).toContain(
+    expect(adviceFor([createNodeReport("n1"), createNodeReport("n2")], { n3: "DEADLINE" })).toContain(
+      "`quorate member replace n3 NEW",
+    );
+    expect(adviceFor([createNodeReport("n1"), createNodeReport("n2")], { n3: "NOT_READY" })).toContain(
       "`quorate member replace n3 n3 --peer-urls http://10.0.0.3:4270`",
     );
-    expect(adviceFor([report("n1"), report("n2", { room: "low" })], { n3: "DEADLINE" })).toMatch(
+    expect(adviceFor([createNodeReport("n1"), createNodeReport("n2", { room: "low" })], { n3: "DEADLINE" })).toMatch(
       /free up disk space on n2, then .*member replace n3/,
     );
     const roles = ["voter", "suspended", "witness"] as const;
     for (const members of [three, three.map((each, index) => ({ ...each, role: roles[index] ?? "voter" }))]) {
-      const alone = adviceFor([report("n1", { members })], { n2: "DEADLINE", n3: "DEADLINE" });
+      const alone = adviceFor([createNodeReport("n1", { members })], { n2: "DEADLINE", n3: "DEADLINE" });
       expect(alone).not.toContain("member replace");
       expect(alone).toMatch(/quorate rescue .* data directories of n1,/);
     }
   });
 
   it("distinguishes a development build from the previous and the next release", () => {
-    const versions = ["0.3.0", "0.4.0-dev", "0.4.0"].map((version, index) => report(`n${index + 1}`, {}, { version }));
-    expect(problemsOf(surveyOf(versions))).toEqual(["note cluster versions: n1: 0.3.0; n2: 0.4.0-dev; n3: 0.4.0"]);
+    const versions = ["0.3.0", "0.4.0-dev", "0.4.0"].map((version, index) =>
+      createNodeReport(`n${index + 1}`, {}, { version }),
+    );
+    expect(findProblems(createSurvey(versions))).toEqual([
+      "note cluster versions: n1: 0.3.0; n2: 0.4.0-dev; n3: 0.4.0",
+    ]);
   });
 
   it("does not report a member as dead if its peers reach it or it runs an older release", () => {
-    const alive = ["n1", "n2"].map((name) => report(name));
-    expect(problemsOf(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
+    const alive = ["n1", "n2"].map((name) => createNodeReport(name));
+    expect(findProblems(createSurvey(alive, { n3: "UNREACHABLE" }))).toEqual([
       expect.stringMatching(/^note cluster members: n3 .*not from here/),
     ]);
-    expect(problemsOf(surveyOf(alive, { n3: "UNIMPLEMENTED" }))).toEqual([
+    expect(findProblems(createSurvey(alive, { n3: "UNIMPLEMENTED" }))).toEqual([
       "note cluster members: n3 runs an older release that does not support diagnostics",
     ]);
   });
@@ -136,133 +150,133 @@ describe("clusterFindings", () => {
   it.each(["UNREACHABLE", "UNIMPLEMENTED"])(
     "reports no lost quorum if the other members are running but the request to them fails with %s",
     (reason) => {
-      const lines = problemsOf(surveyOf([report("n1")], { n2: reason, n3: reason }));
+      const lines = findProblems(createSurvey([createNodeReport("n1")], { n2: reason, n3: reason }));
       expect(lines).toHaveLength(2);
       expect(lines.filter((each) => !each.startsWith("note cluster members"))).toEqual([]);
-      const joint = report("n1", { joint: true, joining: three });
+      const joint = createNodeReport("n1", { joint: true, joining: three });
       expect(
-        problemsOf(surveyOf([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must")),
+        findProblems(createSurvey([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must")),
       ).toEqual([]);
     },
   );
 
   it("requires a majority of the new configuration too during a membership change", () => {
-    const joining = ["n3", "n4", "n5"].map(member);
-    const peers = ["n4", "n5"].map((name) => member(name).peerUrl);
+    const joining = ["n3", "n4", "n5"].map(createMember);
+    const peers = ["n4", "n5"].map((name) => createMember(name).peerUrl);
     const changing = healthy.map((each) => ({ ...each, joint: true, joining, unreached: peers }));
-    expect(problemsOf(surveyOf(changing, { n4: "UNREACHABLE", n5: "UNREACHABLE" }))).toContain(
+    expect(findProblems(createSurvey(changing, { n4: "UNREACHABLE", n5: "UNREACHABLE" }))).toContain(
       "must cluster quorum: 1 of 3 members of the new configuration responded, but a quorum is 2: reads and writes fail",
     );
   });
 
   it("reports a network partition between two running members", () => {
-    expect(problemsOf(surveyOf(healthyExcept("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n2", { unreached: [createMember("n3").peerUrl] })))).toEqual([
       "must n2 peers: the node cannot reach n3 at http://10.0.0.3:4270",
     ]);
   });
 
   it("reports clock skew from the median only if it exceeds the measurement uncertainty", () => {
-    expect(problemsOf(surveyOf(healthyExcept("n2", { aheadMs: 5_000 })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n2", { aheadMs: 5_000 })))).toEqual([
       "must cluster clocks: the clock of n2 is 5 s ahead of that of n3",
     ]);
-    expect(problemsOf(surveyOf(healthyExcept("n2", { aheadMs: -500 })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n2", { aheadMs: -500 })))).toEqual([
       "note cluster clocks: the clock of n2 is 0.5 s behind that of n1",
     ]);
-    expect(problemsOf(surveyOf(healthyExcept("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
+    expect(findProblems(createSurvey(reportsWithOverride("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
     const ahead = healthy.map((each) => ({ ...each, aheadMs: 60_000 }));
-    expect(problemsOf(surveyOf(ahead))).toEqual([]);
-    expect(problemsOf(surveyOf(ahead), "n4")).toEqual([
+    expect(findProblems(createSurvey(ahead))).toEqual([]);
+    expect(findProblems(createSurvey(ahead), "n4")).toEqual([
       "must cluster clocks: the clock of n4 is 60 s behind that of n2",
     ]);
   });
 
   it("reports an unfinished membership change and an unfinished format upgrade", () => {
-    const joint = { joint: true, joining: [...three, member("n4")] };
+    const joint = { joint: true, joining: [...three, createMember("n4")] };
     const changing = healthy.map((each) => ({ ...each, ...joint }));
-    expect(problemsOf(surveyOf([...changing, report("n4", joint)]))).toEqual([
+    expect(findProblems(createSurvey([...changing, createNodeReport("n4", joint)]))).toEqual([
       "note cluster change: the membership is changing from n1, n2, n3 to n1, n2, n3, n4",
     ]);
-    expect(problemsOf(surveyOf(changing, { n4: "DEADLINE" }))).toContain(
+    expect(findProblems(createSurvey(changing, { n4: "DEADLINE" }))).toContain(
       "must cluster change: the membership is changing from n1, n2, n3 to n1, n2, n3, n4, and n4 did not respond",
     );
-    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
       "must cluster formats: a format upgrade was started on n1 but not completed",
     ]);
   });
 
   it("reports a node that lags, is full, has no quorum, lacks TLS, or differs in machines, version or cluster ID", () => {
     const standings = [{ name: "n1", storeId: "s-n1", state: "catching up", missing: 7, comparedMs: 1 }];
-    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { standings })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n1", {}, { standings })))).toEqual([
       expect.stringMatching(/^must n1 behind: .*7 keys/),
     ]);
-    expect(problemsOf(surveyOf(healthyExcept("n1", { room: "low" })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n1", { room: "low" })))).toEqual([
       expect.stringMatching(/^must n1 space: .*full/),
     ]);
-    expect(problemsOf(surveyOf(healthyExcept("n1", { isServing: false })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n1", { isServing: false })))).toEqual([
       expect.stringMatching(/^must n1 quorum: /),
     ]);
-    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { machines: [] })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n1", {}, { machines: [] })))).toEqual([
       expect.stringMatching(/^must cluster machines: .*icbm.*n1/),
     ]);
-    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { version: "2.0.0" })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n1", {}, { version: "2.0.0" })))).toEqual([
       "note cluster versions: n1: 2.0.0; n2, n3: 1.0.0",
     ]);
-    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { insecure: true })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n1", {}, { insecure: true })))).toEqual([
       expect.stringMatching(/^note n1 encryption: .*TLS/),
     ]);
-    expect(problemsOf(surveyOf(healthyExcept("n2", { clusterId: "c2" })))).toContain(
+    expect(findProblems(createSurvey(reportsWithOverride("n2", { clusterId: "c2" })))).toContain(
       "must n2 cluster: the node belongs to cluster c2, but n1 belongs to c1",
     );
   });
 
   it("reports a loopback advertise URL in a cluster that spans hosts", () => {
-    const local = { ...member("n1"), peerUrl: "http://127.0.0.1:4270" };
+    const local = { ...createMember("n1"), peerUrl: "http://127.0.0.1:4270" };
     const members = [local, ...three.slice(1)];
     const all = healthy.map((each) => ({ ...each, members }));
-    const survey = { ...surveyOf(all), answers: all.map((answer) => ({ endpoint: "x", answer })) };
-    expect(problemsOf(survey)).toEqual([expect.stringMatching(/^must n1 address: .*127\.0\.0\.1:4270/)]);
+    const survey = { ...createSurvey(all), answers: all.map((answer) => ({ endpoint: "x", answer })) };
+    expect(findProblems(survey)).toEqual([expect.stringMatching(/^must n1 address: .*127\.0\.0\.1:4270/)]);
   });
 });
 
 describe("clusterFindings with witnesses and standbys", () => {
-  const standby: Member = { ...member("n4"), role: "standby" };
+  const standby: Member = { ...createMember("n4"), role: "standby" };
   const standbyReport = (overrides: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport =>
-    report("n4", { stage: "blank", ...overrides }, { role: "standby", ...status });
+    createNodeReport("n4", { stage: "blank", ...overrides }, { role: "standby", ...status });
 
   it("does not expect state machines on a witness, and shows each node's role and zone", () => {
     const members = three.map((each): Member => ({ ...each, role: each.name === "n3" ? "witness" : "voter" }));
-    const survey = surveyOf([
-      report("n1", { members }, { role: "voter", zone: "a" }),
-      report("n2", { members }, { role: "voter" }),
-      report("n3", { members }, { role: "witness", machines: [], registers: 0 }),
+    const survey = createSurvey([
+      createNodeReport("n1", { members }, { role: "voter", zone: "a" }),
+      createNodeReport("n2", { members }, { role: "voter" }),
+      createNodeReport("n3", { members }, { role: "witness", machines: [], registers: 0 }),
     ]);
-    expect(problemsOf(survey)).toEqual([]);
+    expect(findProblems(survey)).toEqual([]);
     const roles = clusterFindings(survey).filter(({ check }) => check === "role");
     expect(roles.map(({ found }) => found)).toEqual(["voter in zone a", "voter", "witness"]);
   });
 
   it("requires no action for a standby that is down or lacks a state machine", () => {
-    expect(problemsOf({ ...surveyOf([...healthy, standbyReport()]), standbys: [standby] })).toEqual([]);
-    expect(problemsOf({ ...surveyOf(healthy, { n4: "UNREACHABLE" }), standbys: [standby] })).toEqual([
+    expect(findProblems({ ...createSurvey([...healthy, standbyReport()]), standbys: [standby] })).toEqual([]);
+    expect(findProblems({ ...createSurvey(healthy, { n4: "UNREACHABLE" }), standbys: [standby] })).toEqual([
       expect.stringMatching(/^note cluster standbys: standby n4 did not respond/),
     ]);
-    expect(problemsOf(surveyOf([...healthy, standbyReport({}, { machines: [] })]))).toEqual([
+    expect(findProblems(createSurvey([...healthy, standbyReport({}, { machines: [] })]))).toEqual([
       expect.stringMatching(/^note cluster machines: .*n4, which autopilot therefore cannot promote/),
     ]);
   });
 
   it("does not use a standby's report as evidence that the members are running", () => {
     const silent = { n1: "UNREACHABLE", n2: "UNREACHABLE", n3: "UNREACHABLE" };
-    expect(problemsOf(surveyOf([standbyReport({ isServing: false })], silent))).toContain(
+    expect(findProblems(createSurvey([standbyReport({ isServing: false })], silent))).toContain(
       "must cluster quorum: 0 of 3 members responded, but a quorum is 2: reads and writes fail",
     );
   });
 });
 
 it("reports blocked garbage collection only while the member that blocked it is down", () => {
-  const blocked = report("n1", {}, { collection: { waiting: 1, blockedBy: ["n3"], collected: 0 } });
+  const blocked = createNodeReport("n1", {}, { collection: { waiting: 1, blockedBy: ["n3"], collected: 0 } });
   const reportsTombstones = (survey: Survey<NodeReport>) =>
     JSON.stringify(clusterFindings(survey)).includes("tombstones");
-  expect(reportsTombstones(surveyOf([blocked, report("n2")], { n3: "UNREACHABLE" }))).toBe(true);
-  expect(reportsTombstones(surveyOf([blocked, report("n2"), report("n3")]))).toBe(false);
+  expect(reportsTombstones(createSurvey([blocked, createNodeReport("n2")], { n3: "UNREACHABLE" }))).toBe(true);
+  expect(reportsTombstones(createSurvey([blocked, createNodeReport("n2"), createNodeReport("n3")]))).toBe(false);
 });

@@ -47,7 +47,7 @@ export function clusterFindings(survey: ClusterReport, localNodeName?: string): 
     ...(localNodeName === undefined ? [] : [{ member: localNodeName, aheadMs: 0, unsureMs: 0 }]),
   ];
   const all = [
-    ...memberFindings(survey, reports, condition),
+    ...checkMembers(survey, reports, condition),
     ...quorumFindings(newest, alive, full),
     ...zoneFindings(newest.joint ? newest.joining : newest.members),
     ...standbyFindings(standbys, alive),
@@ -56,13 +56,13 @@ export function clusterFindings(survey: ClusterReport, localNodeName?: string): 
       : autopilot instanceof Error
         ? [autopilotUnavailableFinding(autopilot)]
         : autopilotFindings(autopilot)),
-    ...pendingChangeFindings(newest, reports, condition),
-    ...clockFindings(
+    ...checkPendingChanges(newest, reports, condition),
+    ...checkClockSkew(
       reports.filter((report) => !isStandby(report)),
       otherClocks,
     ),
-    ...uniformityFindings(reports),
-    ...allReports.flatMap((report) => nodeFindings(report, newest, reports)),
+    ...checkMatchingSoftware(reports),
+    ...allReports.flatMap((report) => checkNode(report, newest, reports)),
   ];
   const order = ["must", "note", "ok"];
   return all.toSorted((a, b) => order.indexOf(a.urgency) - order.indexOf(b.urgency));
@@ -97,7 +97,7 @@ function runningStoreIds({ newest, silent }: Survey<NodeReport>, reports: readon
   return new Set([...reports, ...presumedRunning].map(({ storeId }) => storeId));
 }
 
-function memberFindings(
+function checkMembers(
   { newest, answers, silent, standbys = [] }: ClusterReport,
   reports: readonly NodeReport[],
   condition: ClusterCondition,
@@ -138,7 +138,7 @@ function memberFindings(
   return findings.all;
 }
 
-function pendingChangeFindings(
+function checkPendingChanges(
   newest: NodeReport,
   reports: readonly NodeReport[],
   condition: ClusterCondition,
@@ -166,7 +166,7 @@ function pendingChangeFindings(
 type Clock = Pick<NodeReport, "member" | "aheadMs" | "unsureMs">;
 
 /** Compares every clock with the median of the members' clocks. */
-function clockFindings(reports: readonly Clock[], others: readonly Clock[]): readonly Finding[] {
+function checkClockSkew(reports: readonly Clock[], others: readonly Clock[]): readonly Finding[] {
   const findings = new Findings("cluster");
   const median = reports.toSorted((a, b) => a.aheadMs - b.aheadMs)[Math.floor((reports.length - 1) / 2)];
   const compared = [...reports, ...others].filter((clock) => clock !== median);
@@ -186,7 +186,7 @@ function clockFindings(reports: readonly Clock[], others: readonly Clock[]): rea
 }
 
 /** Checks that all members run the same version and the same state machines. */
-function uniformityFindings(reports: readonly NodeReport[]): readonly Finding[] {
+function checkMatchingSoftware(reports: readonly NodeReport[]): readonly Finding[] {
   const findings = new Findings("cluster");
   const versions = Map.groupBy(reports, ({ status }) => status.version);
   if (versions.size > 1) {
@@ -207,7 +207,7 @@ function uniformityFindings(reports: readonly NodeReport[]): readonly Finding[] 
   return findings.all;
 }
 
-function nodeFindings(report: NodeReport, newest: NodeReport, reports: readonly NodeReport[]): readonly Finding[] {
+function checkNode(report: NodeReport, newest: NodeReport, reports: readonly NodeReport[]): readonly Finding[] {
   const { member, clusterId, status, host, stage, isServing, room } = report;
   const findings = new Findings(member);
   if (clusterId !== newest.clusterId) {

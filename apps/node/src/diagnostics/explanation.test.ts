@@ -2,11 +2,11 @@ import type { Inspected, Member, StoredRegister } from "@quorate/client";
 import { describe, expect, it } from "vitest";
 import { type MemberResponse, explainRegister, formatRegisterName } from "./explanation.ts";
 
-const member = (name: string): Member => ({ name, storeId: `s-${name}`, peerUrl: `http://${name}:1` });
-const configurationOf = (...names: string[]) => ({
+const createMember = (name: string): Member => ({ name, storeId: `s-${name}`, peerUrl: `http://${name}:1` });
+const createConfiguration = (...names: string[]) => ({
   epoch: 3,
   joint: false,
-  members: names.map(member),
+  members: names.map(createMember),
   joining: [] as Member[],
 });
 
@@ -35,7 +35,7 @@ function responseWithBallots(
   const register = { ...empty, kind, promised, accepted, version: 4, ...more } as const;
   const process = name.replace("n", "p");
   const answer: Inspected = {
-    ...configurationOf(),
+    ...createConfiguration(),
     clusterId: "c",
     member: name,
     storeId: `s-${name}`,
@@ -43,23 +43,23 @@ function responseWithBallots(
     process,
     register,
   };
-  return { member: member(name), answer, error: undefined };
+  return { member: createMember(name), answer, error: undefined };
 }
 
 const responseWithoutRegister = (name: string): MemberResponse => {
   const { answer, ...response } = responseWithBallots(name);
   return { ...response, answer: answer && { ...answer, register: undefined } };
 };
-const noResponse = (name: string): MemberResponse => ({ member: member(name), answer: undefined, error: "gone" });
+const noResponse = (name: string): MemberResponse => ({ member: createMember(name), answer: undefined, error: "gone" });
 
-const three = configurationOf("n1", "n2", "n3");
+const three = createConfiguration("n1", "n2", "n3");
 
 describe("explainRegister", () => {
   it("does not count a suspended voter or a witness toward the quorum", () => {
     const members: Member[] = [
-      member("n1"),
-      { ...member("n2"), role: "suspended" },
-      { ...member("n3"), role: "witness" },
+      createMember("n1"),
+      { ...createMember("n2"), role: "suspended" },
+      { ...createMember("n3"), role: "witness" },
     ];
     const { chosen, standings } = explainRegister({ ...three, members }, [
       responseWithBallots("n1", "3.2.p1"),
@@ -132,7 +132,7 @@ describe("explainRegister", () => {
   });
 
   it("requires a majority of both member sets in a joint configuration", () => {
-    const joint = { ...configurationOf("n1"), joint: true, joining: ["n2", "n3"].map(member) };
+    const joint = { ...createConfiguration("n1"), joint: true, joining: ["n2", "n3"].map(createMember) };
     const all = [responseWithBallots("n1", "3.9.p1"), responseWithBallots("n2", "3.9.p1"), noResponse("n3")];
     const { chosen, next } = explainRegister(joint, all);
     expect(chosen).toBeUndefined();

@@ -59,10 +59,10 @@ export function explainRegister(
   responses: readonly MemberResponse[],
 ): Explanation {
   const sets = (joint ? [members, joining] : [members]).map((set) => set.filter(isVoter));
-  const isCounted = ({ member }: MemberResponse): boolean =>
+  const countsTowardQuorum = ({ member }: MemberResponse): boolean =>
     sets.flat().some(({ storeId }) => storeId === member.storeId);
   const quorum = quorumOf(...sets.map((set) => set.map(({ storeId }) => storeId as StoreId)));
-  const votes = responses.filter(isCounted).flatMap(voteOf);
+  const votes = responses.filter(countsTowardQuorum).flatMap(parseVote);
   const highest = votes.reduce((found, { accepted }) => maxBallot(found, accepted), zeroBallot);
   const chosen = findChosenBallot(quorum, votes);
   const newest = votes.find(({ accepted }) => sameBallot(accepted, highest))?.register;
@@ -72,7 +72,7 @@ export function explainRegister(
       members: namesThatAccepted(votes, chosen),
     },
     standings: responses.map((response) =>
-      isCounted(response) ? copyStatusOf(voteOf(response)[0], highest, chosen) : "nonvoting",
+      countsTowardQuorum(response) ? copyStatusOf(parseVote(response)[0], highest, chosen) : "nonvoting",
     ),
     newest,
     next: describeNextOperation({ quorum, epoch, sets, votes, highest, chosen, newest }),
@@ -152,7 +152,7 @@ function findChosenBallot(quorum: Quorum, votes: readonly Vote[]): Ballot | unde
 }
 
 /** Returns no vote if the member did not respond, or if another store responded in its place. */
-function voteOf({ member: { name, storeId }, answer }: MemberResponse): readonly Vote[] {
+function parseVote({ member: { name, storeId }, answer }: MemberResponse): readonly Vote[] {
   if (answer === undefined || answer.storeId !== storeId) return [];
   const { register, process } = answer;
   const promised = parseBallot(register?.promised);

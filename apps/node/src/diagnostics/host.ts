@@ -3,9 +3,9 @@ import { open, rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import type { HostFacts } from "@quorate/client";
 import { messageOf } from "@quorate/primitives";
-import { descriptorsMax } from "../net/descriptors.ts";
+import { fileDescriptorLimit } from "../net/descriptors.ts";
 import { minimumMemoryBytes } from "../base/memory-budget.ts";
-import { memoryBytes } from "../base/memory-limit.ts";
+import { memoryLimitBytes } from "../base/memory-limit.ts";
 import type { HostDiagnostics, HostReport } from "@quorate/services/internal";
 import { tryOrUndefined, tryReadFile } from "../base/try.ts";
 
@@ -37,7 +37,7 @@ const probeMsMax = 500;
 export async function examineHost({ directory, valueBytesMax, hasMachines }: ResourceSettings): Promise<HostFacts> {
   const disk = await measureSyncLatency(directory);
   const space = await statfs(directory).catch(() => undefined);
-  const filesMax = descriptorsMax();
+  const filesMax = fileDescriptorLimit();
   return {
     directory,
     ...disk,
@@ -45,7 +45,7 @@ export async function examineHost({ directory, valueBytesMax, hasMachines }: Res
     filesOpen: tryOrUndefined(() => readdirSync("/proc/self/fd").length) ?? 0,
     filesMax: Number.isFinite(filesMax) ? filesMax : 0,
     memoryBytes: anonymousMemoryBytes(),
-    memoryBytesMax: memoryBytes(),
+    memoryBytesMax: memoryLimitBytes(),
     memoryBytesNeeded: minimumMemoryBytes(valueBytesMax, hasMachines),
   };
 }

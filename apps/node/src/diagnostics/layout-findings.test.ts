@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Finding } from "./finding.ts";
 import { autopilotFindings, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
 
-const member = (name: string, role: MemberRole = "voter"): Member => ({
+const createMember = (name: string, role: MemberRole = "voter"): Member => ({
   name,
   storeId: name,
   peerUrl: `http://${name}`,
@@ -21,12 +21,12 @@ function quorumFindingsFor(
   return quorumFindings(view, new Set(alive));
 }
 
-const [a, b, w] = [member("a"), member("b"), member("w", "witness")];
-const degraded = [a, member("b", "suspended"), w];
+const [a, b, w] = [createMember("a"), createMember("b"), createMember("w", "witness")];
+const degraded = [a, createMember("b", "suspended"), w];
 
 describe("quorumFindings", () => {
   it("reports how many more failures the running members tolerate", () => {
-    const five = ["a", "b", "c", "d", "e"].map((name) => member(name));
+    const five = ["a", "b", "c", "d", "e"].map((name) => createMember(name));
     expect(formatFindings(quorumFindingsFor(five, "abcde"))).toEqual([
       expect.stringMatching(/^ok spare: .*tolerates 2 more failures$/),
     ]);
@@ -80,7 +80,7 @@ describe("quorumFindings", () => {
   });
 
   it("does not count the witness during a membership change", () => {
-    expect(formatFindings(quorumFindingsFor([a, b, w], "acw", [a, b, member("c")]))).toContain(
+    expect(formatFindings(quorumFindingsFor([a, b, w], "acw", [a, b, createMember("c")]))).toContain(
       "must quorum: 1 of 2 voters responded, but a quorum is 2: reads and writes fail",
     );
   });
@@ -95,7 +95,7 @@ describe("quorumFindings", () => {
 describe("zoneFindings", () => {
   const zoneFindingsFor = (...zones: readonly string[]): readonly string[] =>
     formatFindings(
-      zoneFindings(zones.map((zone, index) => ({ ...member(`n${index + 1}`), ...(zone !== "" && { zone }) }))),
+      zoneFindings(zones.map((zone, index) => ({ ...createMember(`n${index + 1}`), ...(zone !== "" && { zone }) }))),
     );
 
   it("reports nothing if no member has a zone", () => expect(zoneFindingsFor("", "", "")).toEqual([]));
@@ -120,49 +120,50 @@ describe("zoneFindings", () => {
 
 describe("standbyFindings", () => {
   it("requires no action for a standby that is down", () => {
-    expect(formatFindings(standbyFindings([member("s", "standby"), member("t", "standby")], new Set("s")))).toEqual([
-      "note standbys: standby t did not respond at http://t",
-      "ok standbys: 1 standby responded: s",
-    ]);
+    expect(
+      formatFindings(standbyFindings([createMember("s", "standby"), createMember("t", "standby")], new Set("s"))),
+    ).toEqual(["note standbys: standby t did not respond at http://t", "ok standbys: 1 standby responded: s"]);
   });
 });
 
 describe("autopilotFindings", () => {
   const standby = { name: "s", role: "standby", health: "reachable", silentMs: 0 } as const;
   const idle: AutopilotStatus = { state: "idle", reason: "healthy", explanation: "why", nodes: [standby], history: [] };
-  const findingsOf = (changes: Partial<AutopilotStatus>) => autopilotFindings({ ...idle, ...changes });
+  const autopilotFindingsFor = (changes: Partial<AutopilotStatus>) => autopilotFindings({ ...idle, ...changes });
 
   it("reports nothing while autopilot is off, and ok while it has a standby", () => {
-    expect(findingsOf({ state: "off", nodes: [] })).toEqual([]);
-    expect(formatFindings(findingsOf({}))).toEqual(["ok autopilot: autopilot is idle: why"]);
+    expect(autopilotFindingsFor({ state: "off", nodes: [] })).toEqual([]);
+    expect(formatFindings(autopilotFindingsFor({}))).toEqual(["ok autopilot: autopilot is idle: why"]);
   });
 
   it("advises a next step if autopilot is paused or blocked", () => {
-    expect(findingsOf({ state: "paused" })).toMatchObject([
+    expect(autopilotFindingsFor({ state: "paused" })).toMatchObject([
       { urgency: "note", todo: expect.stringContaining("resume") },
     ]);
-    expect(findingsOf({ state: "blocked", reason: "no-standby", nodes: [] })).toMatchObject([
+    expect(autopilotFindingsFor({ state: "blocked", reason: "no-standby", nodes: [] })).toMatchObject([
       { urgency: "must", todo: expect.stringContaining("--role standby") },
     ]);
-    expect(findingsOf({ state: "blocked", reason: "disk-full" })[0]?.todo).toMatch(/^free up disk space/);
-    expect(findingsOf({ state: "blocked", reason: "witness-unreachable" })).toMatchObject([
+    expect(autopilotFindingsFor({ state: "blocked", reason: "disk-full" })[0]?.todo).toMatch(/^free up disk space/);
+    expect(autopilotFindingsFor({ state: "blocked", reason: "witness-unreachable" })).toMatchObject([
       { urgency: "must", todo: "restart or replace the witness" },
     ]);
   });
 
   it("warns, with the reason, if no standby could be promoted", () => {
-    expect(formatFindings(findingsOf({ nodes: [] }))[1]).toMatch(/^note autopilot: autopilot has no standby/);
-    expect(formatFindings(findingsOf({ nodes: [{ ...standby, note: "lacks a machine" }] }))[1]).toMatch(
+    expect(formatFindings(autopilotFindingsFor({ nodes: [] }))[1]).toMatch(/^note autopilot: autopilot has no standby/);
+    expect(formatFindings(autopilotFindingsFor({ nodes: [{ ...standby, note: "lacks a machine" }] }))[1]).toMatch(
       /; s: lacks a machine$/,
     );
-    expect(findingsOf({ nodes: [{ ...standby, health: "unknown", note: "not probed yet" }] })).toHaveLength(1);
+    expect(autopilotFindingsFor({ nodes: [{ ...standby, health: "unknown", note: "not probed yet" }] })).toHaveLength(
+      1,
+    );
   });
 
   it("reports a failed membership change and its coordinator", () => {
     const history = [
       { action: { cause: "dead" }, outcome: "failed", coordinator: "a", startedMs: 0, error: "full" },
     ] as const;
-    expect(findingsOf({ history })[1]).toMatchObject({
+    expect(autopilotFindingsFor({ history })[1]).toMatchObject({
       found: expect.stringMatching(/: full$/),
       todo: expect.stringMatching(/log of a$/),
     });

@@ -21,15 +21,15 @@ export function quorumFindings(
     // With two voters and a witness, any two of them can serve: both voters, or one voter that fails over with the
     // witness (W2).
     addMajorityFindings(findings, members, condition, { noun: "member", suffix: "" });
-  } else addMajorityFindings(findings, voters, condition, { noun: nounFor(members), suffix: "" });
+  } else addMajorityFindings(findings, voters, condition, { noun: memberOrVoterNoun(members), suffix: "" });
   if (joint) {
     const suffix = " of the new configuration";
-    addMajorityFindings(findings, joining.filter(isVoter), condition, { noun: nounFor(joining), suffix });
+    addMajorityFindings(findings, joining.filter(isVoter), condition, { noun: memberOrVoterNoun(joining), suffix });
   }
   return findings.all;
 }
 
-function nounFor(members: readonly Member[]): "member" | "voter" {
+function memberOrVoterNoun(members: readonly Member[]): "member" | "voter" {
   return members.every(isVoter) ? "member" : "voter";
 }
 

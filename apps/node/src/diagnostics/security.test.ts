@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
-import { testNodes } from "../embedded/cluster.test-support.ts";
+import { createTestNodes } from "../embedded/cluster.test-support.ts";
 import { tlsSettingsFromFlags } from "../start/settings/tls.ts";
 import { Certificates } from "../net/tls/certificates.ts";
-import { type TestCertificate, testPki } from "../net/tls/pki.test-support.ts";
+import { type TestCertificate, createTestPki } from "../net/tls/pki.test-support.ts";
 import { clusterFindings } from "./cluster-findings.ts";
 import { surveyCluster } from "./survey.ts";
 import { type TrustFacts, mutualTrustFindings, describeTrust } from "./security.ts";
@@ -14,7 +14,7 @@ import { type TrustFacts, mutualTrustFindings, describeTrust } from "./security.
 const hourMs = 3_600_000;
 const named = { "peer-cert-allowed-cn": ["n1"] };
 
-function factsOf(
+function buildTrustFacts(
   own: TestCertificate,
   caFile: string,
   flags: Parameters<typeof tlsSettingsFromFlags>[0] = named,
@@ -33,29 +33,31 @@ function findingMatching(urgent: boolean, found: RegExp): unknown {
 }
 
 it("diagnostics warn about a CA shared by clients and peers, unless the allowed peer names are listed", async () => {
-  const { issue } = testPki();
+  const { issue } = createTestPki();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const below = await issue("below", { subject: "CN=below", isCa: true, issuer: ca });
   const other = await issue("other", { subject: "CN=other", isCa: true });
   const n1 = await issue("n1", { subject: "CN=n1", issuer: ca });
   const forPeers = { "peer-trusted-ca-file": ca.certFile };
   const shared = [findingMatching(false, /share a CA/)];
-  expect(factsOf(n1, ca.certFile, {}).security).toEqual(shared);
-  expect(factsOf(n1, below.certFile, forPeers).security).toEqual(shared);
-  expect(factsOf(n1, other.certFile, forPeers).security).toEqual([]);
-  expect(factsOf(n1, ca.certFile).security).toEqual([]);
+  expect(buildTrustFacts(n1, ca.certFile, {}).security).toEqual(shared);
+  expect(buildTrustFacts(n1, below.certFile, forPeers).security).toEqual(shared);
+  expect(buildTrustFacts(n1, other.certFile, forPeers).security).toEqual([]);
+  expect(buildTrustFacts(n1, ca.certFile).security).toEqual([]);
 });
 
 it("diagnostics report a certificate from a different CA with the same name, whether or not its node trusts that CA", async () => {
-  const { issue } = testPki();
+  const { issue } = createTestPki();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const namesake = await issue("namesake", { subject: "CN=ca", isCa: true });
   const n1 = await issue("n1", { subject: "CN=n1", issuer: namesake, chain: [namesake] });
   const n2 = await issue("n2", { subject: "CN=n2", issuer: ca });
-  expect(factsOf(n1, ca.certFile).security).toEqual([findingMatching(true, /CN=n1.*not issued by a CA in .*ca\.pem/)]);
+  expect(buildTrustFacts(n1, ca.certFile).security).toEqual([
+    findingMatching(true, /CN=n1.*not issued by a CA in .*ca\.pem/),
+  ]);
   const [one, two] = [
-    { member: "n1", ...factsOf(n1, namesake.certFile) },
-    { member: "n2", ...factsOf(n2, ca.certFile) },
+    { member: "n1", ...buildTrustFacts(n1, namesake.certFile) },
+    { member: "n2", ...buildTrustFacts(n2, ca.certFile) },
   ];
   expect(mutualTrustFindings(one, [one, two])).toMatchObject([
     { urgency: "must", found: expect.stringContaining("not trusted by n2") },
@@ -64,7 +66,7 @@ it("diagnostics report a certificate from a different CA with the same name, whe
 });
 
 it("diagnostics report a CA in use that expires within an hour, but not one that was rotated out", async () => {
-  const { issue, folder } = testPki();
+  const { issue, folder } = createTestPki();
   const root = await issue("root", { subject: "CN=root", isCa: true });
   const old = await issue("old", { subject: "CN=old", isCa: true, issuer: root, lifetimeMs: hourMs });
   const ofOld = await issue("a", { subject: "CN=n1", issuer: old, chain: [old] });
@@ -72,22 +74,25 @@ it("diagnostics report a CA in use that expires within an hour, but not one that
   const both = join(folder, "both.pem");
   writeFileSync(both, [old, root].map(({ certFile }) => readFileSync(certFile, "utf8")).join(""));
   const expiring = [findingMatching(true, /CN=old.*expires on/)];
-  for (const trusted of [old.certFile, root.certFile, both]) expect(factsOf(ofOld, trusted).security).toEqual(expiring);
-  expect(factsOf(ofRoot, old.certFile, { ...named, "peer-trusted-ca-file": root.certFile }).security).toEqual(expiring);
-  expect(factsOf(ofRoot, both).security).toEqual([]);
+  for (const trusted of [old.certFile, root.certFile, both])
+    expect(buildTrustFacts(ofOld, trusted).security).toEqual(expiring);
+  expect(buildTrustFacts(ofRoot, old.certFile, { ...named, "peer-trusted-ca-file": root.certFile }).security).toEqual(
+    expiring,
+  );
+  expect(buildTrustFacts(ofRoot, both).security).toEqual([]);
 });
 
 it("diagnostics require action if a running node's certificate was renewed by an untrusted CA", async () => {
-  const { issue } = testPki();
-  const { start, logOf } = testNodes();
+  const { issue } = createTestPki();
+  const { start, logOf } = createTestNodes();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
-  const tlsFor = async (name: string, issuer: TestCertificate) => {
+  const issueTlsOptions = async (name: string, issuer: TestCertificate) => {
     const { certFile, keyFile } = await issue(name, { subject: `CN=${name}`, issuer });
     return { certFile, keyFile, trustedCaFile: ca.certFile };
   };
-  const n1 = await start("n1", { tls: await tlsFor("n1", ca) });
-  await start("n2", { tls: await tlsFor("n2", ca), join: [n1.url] });
-  await tlsFor("n2", await issue("other", { subject: "CN=other", isCa: true }));
+  const n1 = await start("n1", { tls: await issueTlsOptions("n1", ca) });
+  await start("n2", { tls: await issueTlsOptions("n2", ca), join: [n1.url] });
+  await issueTlsOptions("n2", await issue("other", { subject: "CN=other", isCa: true }));
   await expect.poll(() => logOf("n2")).toContain("is not signed by");
   const findProblems = async (insecureSkipVerify: boolean) => {
     const client = connect({ endpoints: [n1.url], tls: { ca: ca.certFile, insecureSkipVerify }, timeoutMs: 5_000 });

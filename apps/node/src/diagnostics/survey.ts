@@ -40,19 +40,19 @@ export async function surveyCluster<Report extends ConfigurationView>(
   const visited = new Set<string>();
   const answers = new Map<string, { readonly endpoint: string; readonly answer: Report }>();
   const silent: FailedEndpoint[] = [];
-  const visit = async (endpoint: string): Promise<void> => {
+  const queryAndDiscover = async (endpoint: string): Promise<void> => {
     if (visited.has(endpoint) || visited.size >= endpointsMax) return;
     visited.add(endpoint);
     try {
       const answer = await request(endpoint);
       if (!answers.has(answer.storeId)) answers.set(answer.storeId, { endpoint, answer });
-      await Promise.all([...answer.members, ...answer.joining].map(({ peerUrl }) => visit(peerUrl)));
+      await Promise.all([...answer.members, ...answer.joining].map(({ peerUrl }) => queryAndDiscover(peerUrl)));
     } catch (error) {
       if (!isQuorateError(error)) throw error;
       silent.push({ endpoint, error });
     }
   };
-  await Promise.all(endpoints.map(visit));
+  await Promise.all(endpoints.map(queryAndDiscover));
   const found = [...answers.values()];
   const [newest] = found.map(({ answer }) => answer).toSorted((a, b) => b.epoch - a.epoch);
   if (newest === undefined) throw mostInformativeError(silent.map(({ error }) => error));

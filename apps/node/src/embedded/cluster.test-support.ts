@@ -16,7 +16,7 @@ export interface TestNodes {
 }
 
 /** Returns a factory for real nodes in this process, which are closed and removed after the test. */
-export function testNodes(): TestNodes {
+export function createTestNodes(): TestNodes {
   const folder = mkdtempSync(join(tmpdir(), "quorate-nodes-"));
   const urls = new Map<string, string>();
   const logs = new Map<string, string>();

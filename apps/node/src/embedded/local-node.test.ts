@@ -1,7 +1,7 @@
 import type { Change } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { localNode } from "./local-node.ts";
+import { createLocalNode } from "./local-node.ts";
 
 /** The maximum number of concurrent operations. */
 const operationsMax = 4_096;
@@ -19,7 +19,7 @@ describe("an embedded node at its concurrency limit", () => {
       }
     }
     const replica = new BlockedReplica();
-    const node = localNode(memoryNode(replica), "here");
+    const node = createLocalNode(memoryNode(replica), "here");
     const put = (key: string, timeoutMs: number) =>
       node.operate({ kind: "put", key, value: new Uint8Array(1) }, timeoutMs);
     const running = Array.from({ length: operationsMax }, (_, index) => put(`k${index}`, 60_000));

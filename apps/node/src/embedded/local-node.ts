@@ -10,19 +10,19 @@ import {
   operationFor,
   operationsMax,
 } from "@quorate/services/internal";
-import { localWatch } from "./local-watch.ts";
+import { openLocalWatch } from "./local-watch.ts";
 
 const isClosed = (): boolean => false;
 
 /** Runs the operations and watches of a session for a client in the same process, without encoding them. */
-export function localNode(context: RequestContext, url: string): LocalNode & WatchableNode {
+export function createLocalNode(context: RequestContext, url: string): LocalNode & WatchableNode {
   const { clock, requestTimeoutMs } = context;
   const pipeline = new Pipeline(context);
   // The budget serves as a semaphore with one unit per operation. The client bounds the number of waiters.
   const slots = new ByteBudget(clock, { bytesMax: operationsMax, waitingMax: Number.POSITIVE_INFINITY });
   return {
     url,
-    watch: (target, after) => localWatch(context, target, after),
+    watch: (target, after) => openLocalWatch(context, target, after),
     async operate(request, timeoutMs) {
       const deadline = clock.now() + timeoutMs;
       const slot = slots.take(1, deadline)?.then(

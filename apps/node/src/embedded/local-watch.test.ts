@@ -3,7 +3,7 @@ import { defineMachine } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { localNode } from "./local-node.ts";
+import { createLocalNode } from "./local-node.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -14,7 +14,7 @@ const counter = defineMachine({
 function open() {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
-  return { replica, node, ...connectLocally(localNode(node, "http://127.0.0.1:1"), 1_000) };
+  return { replica, node, ...connectLocally(createLocalNode(node, "http://127.0.0.1:1"), 1_000) };
 }
 
 describe("a watch on an embedded node", () => {

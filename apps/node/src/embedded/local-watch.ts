@@ -11,7 +11,7 @@ const emptyEventFields = { key: "", value: new Uint8Array(0), revision: "", vers
 const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;
 
 /** A watch for a client in the same process. It delivers the events of a watch stream without encoding them. */
-export function localWatch(node: RequestContext, target: Target, after: string): LocalWatch {
+export function openLocalWatch(node: RequestContext, target: Target, after: string): LocalWatch {
   let subscription: Subscription | undefined;
   return {
     close: () => subscription?.close(),

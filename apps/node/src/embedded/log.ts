@@ -23,7 +23,7 @@ export interface LogOptions {
 }
 
 /** Creates the logger of an embedded node, which is silent by default. */
-export function embeddedLogger(name: string, { log, logLevel }: LogOptions): Logger {
+export function createEmbeddedLogger(name: string, { log, logLevel }: LogOptions): Logger {
   if (log === undefined && logLevel !== undefined) return createLogger(name, logLevel, "json");
   const write = (line: string): void => {
     try {

@@ -2,18 +2,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { CallOptions, Client, Health, NodeStatus } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
 import type { Logger } from "../base/log.ts";
-import { guardedClock } from "../base/guarded-clock.ts";
+import { createGuardedClock } from "../base/guarded-clock.ts";
 import { checkReady, readyMsMax, system, withCaller } from "@quorate/services/internal";
 import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/values";
 import type { NodeComponents } from "../start/compose.ts";
 import { runLifecycle } from "../start/lifecycle.ts";
 import { type RunningNode, assembleNode, openNode } from "../start/open.ts";
 import { EmbeddedHost } from "./embedded-host.ts";
-import { localNode } from "./local-node.ts";
-import { embeddedLogger } from "./log.ts";
+import { createLocalNode } from "./local-node.ts";
+import { createEmbeddedLogger } from "./log.ts";
 import { type OpenOptions, type OpenSettings, readOpenOptions } from "./options.ts";
 import { toOpenError } from "./open-error.ts";
-import { embeddedTransport } from "./transport.ts";
+import { createEmbeddedTransport } from "./transport.ts";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { describeType } from "../base/text.ts";
 
@@ -65,9 +65,9 @@ const pollMs = 50;
 export async function open(options: OpenOptions = {}): Promise<OpenNode> {
   const settings = validateOptions(options);
   const { startOptions, definitions, signal } = settings;
-  const log = embeddedLogger(startOptions.name, settings);
+  const log = createEmbeddedLogger(startOptions.name, settings);
   const host = new EmbeddedHost();
-  const clock = guardedClock(systemClock, (error) => parts.exits.fail(error));
+  const clock = createGuardedClock(systemClock, (error) => parts.exits.fail(error));
   const parts: NodeComponents = await assembleNode(startOptions, { host, log, clock, definitions }).catch(
     (error: unknown) => {
       throw toOpenError(error);
@@ -126,8 +126,13 @@ function createEmbeddedClient(
   const { replica, address, httpUrl, options } = node;
   // With TLS, the certificate is issued for the advertised address.
   const ownUrl = options.listen.secure === true ? address : formatUrl(toConnectableUrl(options.listen));
-  const transport = embeddedTransport(parts, [ownUrl, address]);
-  const connection = connectLocally(localNode(withCaller(shared, system), ownUrl), timeoutMs, undefined, transport);
+  const transport = createEmbeddedTransport(parts, [ownUrl, address]);
+  const connection = connectLocally(
+    createLocalNode(withCaller(shared, system), ownUrl),
+    timeoutMs,
+    undefined,
+    transport,
+  );
   const { client } = connection;
   host.onFailure = (error) => connection.close(error);
   const closed = host.stopped.then((failure): End => {

@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { freePort } from "../net/ports.test-support.ts";
-import { addAdministrator, testNodes } from "./cluster.test-support.ts";
+import { addAdministrator, createTestNodes } from "./cluster.test-support.ts";
 import type { OpenNode } from "./open.ts";
 
 const longWait = { timeout: 30_000, interval: 25 };
@@ -23,7 +23,7 @@ const waitForLog = (log: () => string, pattern: RegExp): Promise<string[]> =>
   }, longWait);
 
 it("a voter that left restarts as a standby with the same options, even if it starts before the members", async () => {
-  const { start, logOf } = testNodes();
+  const { start, logOf } = createTestNodes();
   const a = await start("a");
   const b = await start("b", { join: [a.url] });
   const s = await start("s", { join: [a.url], role: "standby" });
@@ -40,7 +40,7 @@ it("a voter that left restarts as a standby with the same options, even if it st
 });
 
 it("a reimaged initial member logs the `member add` command, and joins after that command is run", async () => {
-  const { start, directoryOf, logOf } = testNodes();
+  const { start, directoryOf, logOf } = createTestNodes();
   const peers = { a: `http://127.0.0.1:${await freePort()}`, b: `http://127.0.0.1:${await freePort()}` };
   const startPeer = (name: "a" | "b") => start(name, { peers, listen: peers[name] });
   const [a, b] = await Promise.all([startPeer("a"), startPeer("b")]);
@@ -60,7 +60,7 @@ it("a reimaged initial member logs the `member add` command, and joins after tha
 });
 
 it("a promoted standby replaces its store if it starts from a copy taken before its promotion", async () => {
-  const { start, directoryOf, logOf } = testNodes();
+  const { start, directoryOf, logOf } = createTestNodes();
   const a = await start("a");
   await start("b", { join: [a.url] });
   const options = { join: [a.url], role: "standby" } as const;
@@ -85,7 +85,7 @@ it("a promoted standby replaces its store if it starts from a copy taken before 
 });
 
 it("a copy of a running standby's directory is rejected, and the node joins with an empty directory", async () => {
-  const { start, directoryOf } = testNodes();
+  const { start, directoryOf } = createTestNodes();
   const a = await start("a");
   const options = { join: [a.url], role: "standby" } as const;
   await (await start("s", options)).close();
@@ -101,7 +101,7 @@ it("a copy of a running standby's directory is rejected, and the node joins with
 it.each([false, true])(
   "a witness of a former cluster logs how to join the new cluster (authentication: %s)",
   async (isSecured) => {
-    const { start, directoryOf, logOf } = testNodes();
+    const { start, directoryOf, logOf } = createTestNodes();
     const old = await start("a");
     const witness = await start("w", { join: [old.url], role: "witness" });
     await Promise.all([old.close(), witness.close()]);
@@ -130,7 +130,7 @@ it.each([false, true])(
 );
 
 it("a standby with neverPromote is promoted only after a restart without the option", async () => {
-  const { start } = testNodes();
+  const { start } = createTestNodes();
   const a = await start("a");
   const options = { join: [a.url], role: "standby" } as const;
   const s = await start("s", { ...options, neverPromote: true });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { addAdministrator, testNodes } from "./cluster.test-support.ts";
+import { addAdministrator, createTestNodes } from "./cluster.test-support.ts";
 import type { OpenNode } from "./open.ts";
 
 const longWait = { timeout: 30_000, interval: 25 };
@@ -27,7 +27,7 @@ const waitForRole = (node: OpenNode, role: string): Promise<void> =>
   );
 
 it("a standby proxies keys, watches, locks and transitions to a voter", async () => {
-  const { start } = testNodes();
+  const { start } = createTestNodes();
   const machineForNode = (node: string) =>
     defineMachine({
       name: "where",
@@ -84,7 +84,7 @@ it("a standby proxies keys, watches, locks and transitions to a voter", async ()
 });
 
 it("a standby is promoted in place, and restarts with the same options after the node in `join` is gone", async () => {
-  const { start, directoryOf } = testNodes();
+  const { start, directoryOf } = createTestNodes();
   const first = await start("a");
   const token = await addAdministrator(first);
   await first.auth.change({ enabled: true });
@@ -112,7 +112,7 @@ it("a standby is promoted in place, and restarts with the same options after the
 });
 
 it("a node started as a standby becomes a standby with a new store when it is removed from the members", async () => {
-  const { start, directoryOf } = testNodes();
+  const { start, directoryOf } = createTestNodes();
   const voter = await start("a");
   const node = await start("s", { join: [voter.url], role: "standby" });
   const stores = new Set<string>();
@@ -131,7 +131,7 @@ it("a node started as a standby becomes a standby with a new store when it is re
 });
 
 it("a witness proxies requests, even if authentication is enabled after it has joined", async () => {
-  const { start } = testNodes();
+  const { start } = createTestNodes();
   const a = await start("a");
   const b = await start("b", { join: [a.url] });
   const witness = await start("w", { join: [a.url], role: "witness" });
@@ -150,7 +150,7 @@ it("a witness proxies requests, even if authentication is enabled after it has j
 });
 
 it("a standby with the name of a member is rejected with MEMBER_EXISTS", async () => {
-  const { start, directoryOf } = testNodes();
+  const { start, directoryOf } = createTestNodes();
   const voter = await start("a");
   await expect(
     start("other", { name: "a", dir: directoryOf("other"), join: [voter.url], role: "standby" }),
@@ -160,7 +160,7 @@ it("a standby with the name of a member is rejected with MEMBER_EXISTS", async (
 });
 
 it("a voter that autopilot replaced rejoins as a standby, and a voter that leaves transfers its vote to a standby", async () => {
-  const { start } = testNodes();
+  const { start } = createTestNodes();
   const a = await start("a");
   const token = await addAdministrator(a);
   await a.auth.change({ enabled: true });

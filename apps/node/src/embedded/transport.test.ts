@@ -1,9 +1,9 @@
 import { Socket } from "node:net";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { addAdministrator, testNodes } from "./cluster.test-support.ts";
+import { addAdministrator, createTestNodes } from "./cluster.test-support.ts";
 
 it("an embedded node serves every kind of call without opening a socket", async () => {
-  const node = await testNodes().start("a");
+  const node = await createTestNodes().start("a");
   const connect = vi.spyOn(Socket.prototype, "connect");
   onTestFinished(() => connect.mockRestore());
 

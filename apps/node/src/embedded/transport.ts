@@ -1,11 +1,14 @@
 import { type Transport, http2Transport } from "@quorate/client/local";
 import { RpcServer, inProcessConnection } from "@quorate/services/internal";
-import { encryptionOf } from "../net/tls/dial.ts";
+import { localClientEncryption } from "../net/tls/dial.ts";
 import type { NodeComponents } from "../start/compose.ts";
 
 /** Serves calls to `ownUrls` in process. Only a call that names another node, such as `status(url)`, opens a socket. */
-export function embeddedTransport({ node, certificates, grpc }: NodeComponents, ownUrls: readonly string[]): Transport {
-  const network = http2Transport(encryptionOf(certificates, node));
+export function createEmbeddedTransport(
+  { node, certificates, grpc }: NodeComponents,
+  ownUrls: readonly string[],
+): Transport {
+  const network = http2Transport(localClientEncryption(certificates, node));
   const server = new RpcServer(node);
   // The member token identifies the node in the audit log, and is valid on this node immediately.
   const getAuthorization = (): string | undefined => node.access.pass && `Bearer ${node.access.pass}`;

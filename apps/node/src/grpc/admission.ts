@@ -13,7 +13,7 @@ const prefixBytes = 5;
  * is counted until it is sent. Streaming calls have their own limits. This interceptor needs the original grpc-js call,
  * so earlier interceptors must not wrap it.
  */
-export function admissionControl(node: Services): ServerInterceptor {
+export function createAdmissionInterceptor(node: Services): ServerInterceptor {
   return ({ path, requestStream, responseStream }, call) => {
     if (requestStream || responseStream) return call as ServerInterceptingCall;
     // grpc-js exposes neither the length of an incoming message nor its send buffer.

@@ -180,11 +180,13 @@ it("putState restores an instance's state only if the expected revision matches 
   const { revision, version } = await client.putState(entry, { expected: { absent: true } });
   expect(version).toBe(1);
   expect(replica.registers.get("machine/bell/a/b")).toMatchObject({ tag: '{"version":2}', revision });
-  const rejection = (reason: string) => ({ reason, outcome: "not-applied" });
-  await expect(client.putState(entry, { expected: { absent: true } })).rejects.toMatchObject(rejection("KEY_EXISTS"));
+  const notAppliedError = (reason: string) => ({ reason, outcome: "not-applied" });
+  await expect(client.putState(entry, { expected: { absent: true } })).rejects.toMatchObject(
+    notAppliedError("KEY_EXISTS"),
+  );
   const other = { expected: { revision: "1.1.x.0" } };
-  await expect(client.putState(entry, other)).rejects.toMatchObject(rejection("REVISION_MISMATCH"));
+  await expect(client.putState(entry, other)).rejects.toMatchObject(notAppliedError("REVISION_MISMATCH"));
   const broken = { ...entry, value: Buffer.from("{") };
-  await expect(client.putState(broken)).rejects.toMatchObject(rejection("INVALID_ARGUMENT"));
+  await expect(client.putState(broken)).rejects.toMatchObject(notAppliedError("INVALID_ARGUMENT"));
   await client.putState(entry, { expected: { revision } });
 });

@@ -3,7 +3,7 @@ import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { localNode } from "../embedded/local-node.ts";
+import { createLocalNode } from "../embedded/local-node.ts";
 
 const door = defineMachine({
   name: "door",
@@ -13,7 +13,7 @@ const door = defineMachine({
 
 /** `read` returns the versions of two keys. Between its reads, another client writes a, b and c atomically. */
 function setUp() {
-  const node = localNode(
+  const node = createLocalNode(
     memoryNode(new MemoryReplica(), { machines: new Map([[door.name, door]]) }),
     "http://127.0.0.1:1",
   );

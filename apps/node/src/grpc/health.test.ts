@@ -62,13 +62,13 @@ it("a health watch streams each status change and does not block a graceful shut
   const broken = client.makeServerStreamRequest("/grpc.health.v1.Health/Watch", identity, identity, Buffer.of(0x0a, 9));
   await expect(broken[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: status.INVALID_ARGUMENT });
   const updates = watching[Symbol.asyncIterator]();
-  const next = async () => (await updates.next()).value as Buffer;
-  expect(await next()).toEqual(unknown);
+  const nextStatus = async () => (await updates.next()).value as Buffer;
+  expect(await nextStatus()).toEqual(unknown);
   health.setStatus("a", "SERVING");
-  expect(await next()).toEqual(serving);
+  expect(await nextStatus()).toEqual(serving);
   health.setStatus("a", "SERVING");
   health.setStatus("a", "NOT_SERVING");
-  expect(await next()).toEqual(notServing);
+  expect(await nextStatus()).toEqual(notServing);
   const stopped = new Promise((resolve) => server.tryShutdown(resolve));
   health.end();
   expect(await updates.next()).toMatchObject({ done: true });

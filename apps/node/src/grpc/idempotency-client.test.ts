@@ -4,7 +4,7 @@ import { defineMachine } from "@quorate/machine";
 import { clients } from "@quorate/protos/contract";
 import { system, withCaller } from "@quorate/services/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { localNode } from "../embedded/local-node.ts";
+import { createLocalNode } from "../embedded/local-node.ts";
 import { startTestServers, tokenOf } from "../integration/interfaces.test-support.ts";
 import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 
@@ -20,17 +20,17 @@ async function setUp() {
     { ada: everything, bob: everything },
     { machines: new Map([["counter", counter]]) },
   );
-  const clientOf = (user: string): Client => {
+  const connectAs = (user: string): Client => {
     const client = connect({ endpoints: [servers.url], token: tokenOf(user) });
     onTestFinished(() => client.close());
     return client;
   };
-  const recordKeys = () =>
+  const listRecordKeys = () =>
     [...servers.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted((a, b) => (a < b ? -1 : 1));
-  return { ...servers, ada: clientOf("ada"), bob: clientOf("bob"), records: recordKeys };
+  return { ...servers, ada: connectAs("ada"), bob: connectAs("bob"), records: listRecordKeys };
 }
 
-const add = async (client: Client) =>
+const incrementCounter = async (client: Client) =>
   (await client.machine(counter, "a").execute("add", undefined, { idempotencyKey: "1" })).output;
 
 describe("the client's idempotencyKey", () => {
@@ -116,11 +116,12 @@ describe("the client's idempotencyKey", () => {
 
   it("replays the recorded result of a compare-and-set", async () => {
     const { ada } = await setUp();
-    const create = (idempotencyKey: string) => ada.compareAndSet("k", { absent: true }, "v", { idempotencyKey });
-    expect(await create("a")).toEqual(await create("a"));
-    await expect(create("b")).rejects.toMatchObject({ reason: "KEY_EXISTS", outcome: "not-applied" });
+    const createIfAbsent = (idempotencyKey: string) =>
+      ada.compareAndSet("k", { absent: true }, "v", { idempotencyKey });
+    expect(await createIfAbsent("a")).toEqual(await createIfAbsent("a"));
+    await expect(createIfAbsent("b")).rejects.toMatchObject({ reason: "KEY_EXISTS", outcome: "not-applied" });
     await ada.delete("k");
-    await expect(create("b")).rejects.toMatchObject({ reason: "KEY_EXISTS" });
+    await expect(createIfAbsent("b")).rejects.toMatchObject({ reason: "KEY_EXISTS" });
     expect(await ada.get("k")).toBeUndefined();
   });
 });
@@ -130,7 +131,12 @@ describe("idempotency keys with authentication", () => {
     const { ada, bob, enable, replica } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
     await enable();
-    expect([await add(ada), await add(bob), await add(ada), await add(bob)]).toEqual([1, 2, 1, 2]);
+    expect([
+      await incrementCounter(ada),
+      await incrementCounter(bob),
+      await incrementCounter(ada),
+      await incrementCounter(bob),
+    ]).toEqual([1, 2, 1, 2]);
   });
 
   it("are scoped to the user over HTTP", async () => {
@@ -148,11 +154,11 @@ describe("idempotency keys with authentication", () => {
   /** The users Ada and then Bob use the same idempotency key, and Ada's record expires. */
   async function setUpWithExpiredFirstRecord() {
     const all = await setUp();
-    const { ada, bob, enable, replica, records: recordKeys } = all;
+    const { ada, bob, enable, replica, records: listRecordKeys } = all;
     await enable();
-    await add(ada);
-    const [first = ""] = recordKeys();
-    await add(bob);
+    await incrementCounter(ada);
+    const [first = ""] = listRecordKeys();
+    await incrementCounter(bob);
     const { successor } = JSON.parse(Buffer.from(replica.registers.get(first)!.payload).toString());
     await replica.write(first, Buffer.from(JSON.stringify(successor)));
     return all;
@@ -160,43 +166,43 @@ describe("idempotency keys with authentication", () => {
 
   it("still deduplicate for the second user after the first user's record has expired", async () => {
     const { ada, bob } = await setUpWithExpiredFirstRecord();
-    expect([await add(bob), await add(ada), await add(bob)]).toEqual([2, 3, 2]);
+    expect([await incrementCounter(bob), await incrementCounter(ada), await incrementCounter(bob)]).toEqual([2, 3, 2]);
   });
 
   it("still deduplicate for the second user after an unauthenticated request has used the same key", async () => {
     const { bob, change, enable, node } = await setUpWithExpiredFirstRecord();
     await change({ kind: "disable" });
     await node.access.ask(node.clock.now() + 50_000);
-    expect(await add(bob)).toBe(3);
+    expect(await incrementCounter(bob)).toBe(3);
     await enable();
-    expect(await add(bob)).toBe(2);
+    expect(await incrementCounter(bob)).toBe(2);
   });
 
   it("have a separate scope for programs that embed a node", async () => {
     const { ada, enable, node } = await setUp();
     await enable();
-    const embedded = localNode(withCaller(node, system), "");
+    const embedded = createLocalNode(withCaller(node, system), "");
     const put = { kind: "put", key: "k", value: Buffer.from("v"), idempotencyKey: "1" } as const;
     expect(await embedded.operate(put, 5_000)).toMatchObject({ version: 1 });
-    expect(await add(ada)).toBe(1);
+    expect(await incrementCounter(ada)).toBe(1);
     expect(await embedded.operate(put, 5_000)).toMatchObject({ version: 1 });
   });
 
   it("apply to every user if they were recorded without a user, as release 0.2.0 does", async () => {
     const { ada, enable } = await setUp();
-    await add(ada);
+    await incrementCounter(ada);
     await enable();
-    expect(await add(ada)).toBe(1);
+    expect(await incrementCounter(ada)).toBe(1);
   });
 
   it("refresh the shared record that a 0.2.0 member reads whenever another user's record is written", async () => {
-    const { ada, bob, enable, replica, records: recordKeys } = await setUp();
+    const { ada, bob, enable, replica, records: listRecordKeys } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await enable();
-    await add(ada);
-    const [shared = ""] = recordKeys();
+    await incrementCounter(ada);
+    const [shared = ""] = listRecordKeys();
     expect(shared).toMatch(/^time\/lease\/~done\.[\w-]{32}$/);
-    await add(bob);
+    await incrementCounter(bob);
     expect(replica.registers.get(shared)?.version).toBe(2);
   });
 });

@@ -38,7 +38,7 @@ beforeEach(async () => {
   });
 });
 
-const rejection = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
+const notAppliedError = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
 
 async function collectIds(ids: AsyncIterable<string>): Promise<string[]> {
   const all: string[] = [];
@@ -56,8 +56,8 @@ describe("a lease", () => {
     expect(status.remainingMs).toBeGreaterThan(3_000);
     expect(await collectIds(client.leases.list())).toEqual([id]);
     expect([await client.leases.revoke(id), await client.leases.revoke(id)]).toEqual([true, false]);
-    await expect(client.leases.keepAlive(id)).rejects.toEqual(rejection("LEASE_NOT_FOUND"));
-    await expect(client.leases.status(id)).rejects.toEqual(rejection("LEASE_NOT_FOUND"));
+    await expect(client.leases.keepAlive(id)).rejects.toEqual(notAppliedError("LEASE_NOT_FOUND"));
+    await expect(client.leases.status(id)).rejects.toEqual(notAppliedError("LEASE_NOT_FOUND"));
   });
 
   it("deletes its keys when revoked, except those overwritten without the lease", async () => {
@@ -70,7 +70,7 @@ describe("a lease", () => {
     await client.leases.revoke(id);
     const values = await Promise.all(["a", "b", "c"].map(async (key) => (await client.get(key))?.value));
     expect(values.map((value) => value && Buffer.from(value).toString())).toEqual([undefined, "kept", "another one"]);
-    await expect(client.put("d", "", { lease: id })).rejects.toEqual(rejection("LEASE_NOT_FOUND"));
+    await expect(client.put("d", "", { lease: id })).rejects.toEqual(notAppliedError("LEASE_NOT_FOUND"));
     expect(await client.get("d")).toBeUndefined();
   });
 
@@ -102,7 +102,7 @@ describe("a lease", () => {
     ["the ID of a key's internal TTL lease", () => client.leases.revoke("~x")],
     ["an empty lock name", () => client.lock("")],
   ])("request is rejected with INVALID_ARGUMENT for %s", async (_, call) => {
-    await expect(call()).rejects.toEqual(rejection("INVALID_ARGUMENT"));
+    await expect(call()).rejects.toEqual(notAppliedError("INVALID_ARGUMENT"));
   });
 
   it("batches concurrent puts into few transactions, preserves their order, and rejects those beyond its key limit", async () => {
@@ -118,7 +118,7 @@ describe("a lease", () => {
     const written = await Promise.allSettled(keys.map((key) => client.put(key, "first", { lease: id })));
     expect(written.filter(({ status }) => status === "fulfilled")).toHaveLength(1_000);
     const rejections = written.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : []));
-    expect(rejections).toEqual(Array.from({ length: 5 }, () => rejection("INVALID_ARGUMENT")));
+    expect(rejections).toEqual(Array.from({ length: 5 }, () => notAppliedError("INVALID_ARGUMENT")));
     expect(slow.mock.calls.length).toBeLessThan(100);
     const again = await Promise.all(["2", "3", "4"].map((value) => client.put("k0", value, { lease: id })));
     expect(again.map(({ version, created }) => [version, created])).toEqual(
@@ -167,7 +167,7 @@ describe("a lock", () => {
 
   it("removes a waiter from its queue when the wait times out or is cancelled", async () => {
     await using held = await client.lock("job");
-    await expect(other.lock("job", { timeoutMs: 50 })).rejects.toEqual(rejection("LOCKED"));
+    await expect(other.lock("job", { timeoutMs: 50 })).rejects.toEqual(notAppliedError("LOCKED"));
     const stop = new AbortController();
     const waiting = other.lock("job", { signal: stop.signal });
     stop.abort();
@@ -229,7 +229,7 @@ it("an election is a lock whose holder publishes a value to observers", async ()
     .toBe(1);
   await a.resign();
   expect((await seen.next()).value).toMatchObject({ proposal: "http://b" });
-  await expect(client.lock("scheduler", { timeoutMs: 20 })).rejects.toEqual(rejection("LOCKED"));
+  await expect(client.lock("scheduler", { timeoutMs: 20 })).rejects.toEqual(notAppliedError("LOCKED"));
   await (await b).resign();
   stop.abort();
 });

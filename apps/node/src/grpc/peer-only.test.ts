@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { startTestServers } from "../integration/interfaces.test-support.ts";
 import { MemoryReplica, memoryNode, stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
-import { encryptWith } from "../net/tls/dial.ts";
+import { createPeerEncrypter } from "../net/tls/dial.ts";
 import { connectToPeer } from "../start/joining/peer-client.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 import { startGrpcServer } from "./server.test-support.ts";
@@ -51,8 +51,8 @@ it("a client certificate cannot make peer RPCs, even on a connection that claims
   const alice = readCredentials({ ca: trustedCaFile, cert: pathOf("alice.pem"), key: pathOf("alice.key") });
   const encryptAsClient: Encrypt = (socket, { host }) => secure({ host, port, socket }, alice).ready;
   expect(await peerCallStatus(address, encryptAsClient)).toBe(status.PERMISSION_DENIED);
-  expect(await peerCallStatus(address, encryptWith(certificatesOf("alice")))).toBe(status.UNAVAILABLE);
-  expect(await peerCallStatus(address, encryptWith(certificatesOf("n1")))).toBe(status.OK);
+  expect(await peerCallStatus(address, createPeerEncrypter(certificatesOf("alice")))).toBe(status.UNAVAILABLE);
+  expect(await peerCallStatus(address, createPeerEncrypter(certificatesOf("n1")))).toBe(status.OK);
 });
 
 it("a node certificate authorizes admin calls without a user, and appears in the audit log", async () => {
@@ -61,7 +61,7 @@ it("a node certificate authorizes admin calls without a user, and appears in the
   await enable();
   const allowed = vi.spyOn(node.access.audit, "allowed");
   const url = `https://127.0.0.1:${port}`;
-  const other = connectToPeer(url, new AbortController().signal, encryptWith(certificatesOf("n2")));
+  const other = connectToPeer(url, new AbortController().signal, createPeerEncrypter(certificatesOf("n2")));
   onTestFinished(() => other.close());
   await other.members();
   expect(allowed).not.toHaveBeenCalled();

@@ -9,7 +9,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
-import { admissionControl } from "./admission.ts";
+import { createAdmissionInterceptor } from "./admission.ts";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import { bindFreePort, startGrpcServer } from "./server.test-support.ts";
@@ -79,7 +79,7 @@ describe("memory limits that depend on private fields of grpc-js and Node.js", (
     const node = memoryNode(new MemoryReplica());
     const warn = vi.spyOn(node.log, "warn");
     const method = { path: "/quorate.v1.KV/Put", requestStream: false, responseStream: false };
-    for (let calls = 0; calls < 2; calls++) admissionControl(node)(method as never, {} as never);
+    for (let calls = 0; calls < 2; calls++) createAdmissionInterceptor(node)(method as never, {} as never);
     expect(warn.mock.calls).toEqual([[expect.stringContaining("memory limit")]]);
   });
 });

@@ -31,7 +31,7 @@ export function addReflection(server: Pick<Server, "addService">, guard: Guard):
 
 function lazyReflectionService(path: string, guard: Guard): Parameters<Server["addService"]> {
   let method: ReflectionMethod | undefined;
-  const loadedMethod = (): ReflectionMethod => {
+  const getLoadedMethod = (): ReflectionMethod => {
     if (method === undefined)
       throw new Error("internal error: the gRPC reflection service was used before it was loaded");
     return method;
@@ -40,10 +40,10 @@ function lazyReflectionService(path: string, guard: Guard): Parameters<Server["a
     path,
     requestStream: true,
     responseStream: true,
-    requestSerialize: (request) => loadedMethod().requestSerialize(request),
-    requestDeserialize: (bytes) => loadedMethod().requestDeserialize(bytes),
-    responseSerialize: (response) => loadedMethod().responseSerialize(response),
-    responseDeserialize: (bytes) => loadedMethod().responseDeserialize(bytes),
+    requestSerialize: (request) => getLoadedMethod().requestSerialize(request),
+    requestDeserialize: (bytes) => getLoadedMethod().requestDeserialize(bytes),
+    responseSerialize: (response) => getLoadedMethod().responseSerialize(response),
+    responseDeserialize: (bytes) => getLoadedMethod().responseDeserialize(bytes),
   };
   const reflect: handleBidiStreamingCall<object, object> = (call) => {
     // No message is read until a handler listens.

@@ -44,7 +44,7 @@ describe("the flow control window of a session", () => {
     { memory: 1024 * mebibyte, window: mebibyte },
     { memory: 512 * mebibyte, window: 65_535 },
   ])("is $window bytes on a node with $memory bytes of memory", async ({ memory, window }) => {
-    vi.spyOn(memoryLimit, "memoryBytes").mockReturnValueOnce(memory);
+    vi.spyOn(memoryLimit, "memoryLimitBytes").mockReturnValueOnce(memory);
     const connection = connect(`http://${await serve(1)}`);
     try {
       const { path } = services.Session.Operate;

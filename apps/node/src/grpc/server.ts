@@ -8,7 +8,7 @@ import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { addMethods, guardStream } from "./adapter.ts";
 import { ampleMemoryBytes } from "../base/memory-budget.ts";
-import { memoryBytes } from "../base/memory-limit.ts";
+import { memoryLimitBytes } from "../base/memory-limit.ts";
 import { type ConnectionLimiter, remoteAddressOf } from "../net/connection-limiter.ts";
 import { isolateErrors } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
@@ -19,7 +19,7 @@ import { rejectPeerCalls } from "./peer-only.ts";
 import { type PeerVerification, peerVerification } from "../net/tls/settings.ts";
 import { sanitizeStatus } from "./error-boundary.ts";
 import { Health, type ServingStatus } from "./health.ts";
-import { admissionControl } from "./admission.ts";
+import { createAdmissionInterceptor } from "./admission.ts";
 import { addReflection } from "./reflection.ts";
 import { rejectAllExcept } from "./reserved-connections.ts";
 
@@ -81,13 +81,13 @@ export function createGrpcServer(
   const verified = peerVerification(certificates?.settings);
   const separate = verified !== "nothing";
   const peerGuards = separate ? [rejectPeerCalls(peerPaths)] : [];
-  const served = createServer({ interceptors: [sanitizeStatus, ...peerGuards, admissionControl(node)] });
+  const served = createServer({ interceptors: [sanitizeStatus, ...peerGuards, createAdmissionInterceptor(node)] });
   const spare = createServer({
     interceptors: [sanitizeStatus, rejectAllExcept(separate ? [] : peerPaths, node, limiter)],
     "grpc.max_connection_idle_ms": rejectedIdleMs,
   });
   const peerServer = separate
-    ? createServer({ interceptors: [sanitizeStatus, admissionControl(node)] }, verified)
+    ? createServer({ interceptors: [sanitizeStatus, createAdmissionInterceptor(node)] }, verified)
     : undefined;
   const peerInjector = peerServer && createInjector(peerServer);
   const socketHandlerFor = (server: Server): ((socket: Socket) => void) => {
@@ -133,7 +133,7 @@ export function createGrpcServer(
  * A paused session buffers a whole window, which a node with little memory cannot afford.
  */
 function widenSessionWindows(): () => void {
-  return memoryBytes() >= ampleMemoryBytes ? widenServerWindows(operatePath) : () => {};
+  return memoryLimitBytes() >= ampleMemoryBytes ? widenServerWindows(operatePath) : () => {};
 }
 
 function createInjector(server: Server): ReturnType<Server["createConnectionInjector"]> {

@@ -2,7 +2,7 @@ import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { localNode } from "../embedded/local-node.ts";
+import { createLocalNode } from "../embedded/local-node.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 
 const amount = {
@@ -22,7 +22,10 @@ const article = defineMachine({
 
 function setUp() {
   const replica = new MemoryReplica();
-  const node = localNode(memoryNode(replica, { machines: new Map([[article.name, article]]) }), "http://127.0.0.1:1");
+  const node = createLocalNode(
+    memoryNode(replica, { machines: new Map([[article.name, article]]) }),
+    "http://127.0.0.1:1",
+  );
   const [{ client }, { client: other }] = [connectLocally(node, 5_000), connectLocally(node, 5_000)];
   onTestFinished(() => {
     client.close();
@@ -66,11 +69,11 @@ describe("a transaction function that fails after a single read", () => {
   it("fails with its own error, after one run, if nothing has changed", async () => {
     const { client } = setUp();
     let runs = 0;
-    const fail = (): never => {
+    const countRunAndThrow = (): never => {
       throw new Error(`run ${++runs}`);
     };
-    await expect(client.transaction((tx) => tx.get("k").then(fail))).rejects.toThrow("run 1");
-    await expect(client.update("k", fail)).rejects.toThrow("run 2");
+    await expect(client.transaction((tx) => tx.get("k").then(countRunAndThrow))).rejects.toThrow("run 1");
+    await expect(client.update("k", countRunAndThrow)).rejects.toThrow("run 2");
   });
 
   it("fails with NO_QUORUM instead of its own error if its read cannot be verified", async () => {

@@ -5,7 +5,7 @@ import { defineMachine, reject } from "@quorate/machine";
 import { type TxnResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { localNode } from "../embedded/local-node.ts";
+import { createLocalNode } from "../embedded/local-node.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { startGrpcServer } from "./server.test-support.ts";
 
@@ -30,7 +30,7 @@ async function connectOverGrpc(replica: MemoryReplica): Promise<{ readonly targe
 
 function connectInProcess(replica: MemoryReplica): { readonly client: Client } {
   const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
-  const connection = connectLocally(localNode(node, "http://127.0.0.1:1"), 5_000);
+  const connection = connectLocally(createLocalNode(node, "http://127.0.0.1:1"), 5_000);
   onTestFinished(() => connection.close());
   return connection;
 }

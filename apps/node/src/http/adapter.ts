@@ -27,19 +27,19 @@ export function addRoutes(server: FastifyInstance, services: Services, routes: r
     const contextOf = (request: FastifyRequest): RequestContext =>
       pipeline.contextFor(rule, { credentials: () => credentialsOf(request) });
     // An unauthorized client must not make the node read a body.
-    const precheck = async (request: FastifyRequest): Promise<void> =>
-      await authorize(contextOf(request), rule, paramsOf(request), { name: nameOf(request) });
+    const authorizeBeforeBody = async (request: FastifyRequest): Promise<void> =>
+      await authorize(contextOf(request), rule, paramsOf(request), { name: formatRouteName(request) });
     server.route({
       method: route.method,
       url: route.path,
       config: { route },
       bodyLimit: route.bodyLimit ?? services.valueBytesMax,
       exposeHeadRoute: methodsOf(route).includes("HEAD"),
-      onRequest: route.method !== "GET" || "handle" in route ? precheck : [],
+      onRequest: route.method !== "GET" || "handle" in route ? authorizeBeforeBody : [],
       handler: (request, reply) =>
         "handle" in route
           ? route.handle(contextOf(request), decode(route, request), reply)
-          : serve(pipeline, route, contextOf, reply),
+          : serveOperation(pipeline, route, contextOf, reply),
     });
   }
 }
@@ -52,10 +52,10 @@ export function routeOf(request: FastifyRequest): Route | undefined {
 /** Responds to anything thrown with a problem document. */
 export function sendErrorResponse(services: Services, reply: FastifyReply, thrown: unknown): FastifyReply {
   if (thrown instanceof HttpError) return sendHttpError(reply, thrown);
-  return sendServiceError(reply, toClientError(services, nameOf(reply.request), thrown));
+  return sendServiceError(reply, toClientError(services, formatRouteName(reply.request), thrown));
 }
 
-async function serve(
+async function serveOperation(
   pipeline: Pipeline,
   route: Extract<Route, { readonly operation: unknown }>,
   contextOf: (request: FastifyRequest) => RequestContext,
@@ -81,7 +81,7 @@ async function serve(
     return encodeProxiedRequest(route, { params, query, headers, body: bodyOf(request), idempotencyKey });
   };
   const output = await pipeline.invoke(context, operation, route.input(decoded), {
-    name: nameOf(request),
+    name: formatRouteName(request),
     deadline: context.clock.now() + (operation.timeoutMs?.(context) ?? context.requestTimeoutMs),
     idempotencyKey,
     toRelayed: isProxiable(route) ? encodeForProxy : undefined,
@@ -102,10 +102,10 @@ function warnOfIgnoredQuery(pipeline: Pipeline, route: Route, request: FastifyRe
   const query = request.query as Readonly<Record<string, unknown>>;
   for (const name in query) {
     if (name === "" || !route.path.startsWith("/v1/")) continue;
-    if (route.query === undefined) pipeline.warnOfIgnored(`${nameOf(request)} ignores its query`);
+    if (route.query === undefined) pipeline.warnOfIgnored(`${formatRouteName(request)} ignores its query`);
     // An empty `?ttl=` may come from an unset variable.
     else if (route.method !== "GET" && query[name] === "")
-      pipeline.warnOfIgnored(`${nameOf(request)} ignores the empty parameter ${name}`);
+      pipeline.warnOfIgnored(`${formatRouteName(request)} ignores the empty parameter ${name}`);
   }
 }
 
@@ -127,7 +127,7 @@ function paramsOf(request: FastifyRequest): Decoded["params"] {
   ) as Decoded["params"];
 }
 
-function nameOf({ method, routeOptions }: FastifyRequest): string {
+function formatRouteName({ method, routeOptions }: FastifyRequest): string {
   return `${method} ${routeOptions.url ?? ""}`;
 }
 

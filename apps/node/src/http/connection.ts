@@ -137,7 +137,7 @@ export function connectionOf(socket: Socket): Connection {
 }
 
 /** The unfinished request or response on a connection, if any. It emits `close` when it finishes. */
-export function inProgressOn(socket: Socket): ServerResponse | IncomingMessage | undefined {
+export function getUnfinishedMessage(socket: Socket): ServerResponse | IncomingMessage | undefined {
   return connections.get(socket)?.inProgress;
 }
 

@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
 import { notAppliedProblem, createRestFixture } from "./rest.test-support.ts";
 
-const digestOf = (hash: string, body: string) => createHash(hash).update(body).digest("base64");
+const computeDigest = (hash: string, body: string) => createHash(hash).update(body).digest("base64");
 const headersFor = (body: string) => [
-  { "content-md5": digestOf("md5", body) },
-  { digest: `MD5=${digestOf("md5", body)},SHA-256=${digestOf("sha256", body)}` },
-  { "content-digest": `unixsum=:AAAA:, sha-512=:${digestOf("sha512", body)}:` },
-  { "repr-digest": `sha-256=:${digestOf("sha256", body)}:` },
+  { "content-md5": computeDigest("md5", body) },
+  { digest: `MD5=${computeDigest("md5", body)},SHA-256=${computeDigest("sha256", body)}` },
+  { "content-digest": `unixsum=:AAAA:, sha-512=:${computeDigest("sha512", body)}:` },
+  { "repr-digest": `sha-256=:${computeDigest("sha256", body)}:` },
 ];
 
 it.each(headersFor("value"))("a PUT whose body matches the digest header %o is accepted", async (headers) => {

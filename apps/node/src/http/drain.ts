@@ -1,6 +1,6 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
-import { inProgressOn } from "./connection.ts";
+import { getUnfinishedMessage } from "./connection.ts";
 import { remoteAddressOf } from "../net/connection-limiter.ts";
 
 /**
@@ -27,7 +27,7 @@ export function createDrainer(server: Server): () => void {
 }
 
 function closeWhenIdle(socket: Socket): void {
-  const part = inProgressOn(socket);
+  const part = getUnfinishedMessage(socket);
   if (part === undefined) socket.destroySoon();
   else part.once("close", () => closeWhenIdle(socket));
 }

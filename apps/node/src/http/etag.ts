@@ -7,7 +7,7 @@ export interface ConditionalHeaders {
 }
 
 /** A revision as an entity tag. */
-export function entityTag(revision: string): string {
+export function formatEntityTag(revision: string): string {
   return `"${revision}"`;
 }
 

@@ -24,7 +24,7 @@ const writeErrors: readonly ErrorReason[] = ["VALUE_TOO_LARGE", "OUTCOME_UNKNOWN
 const problem = { [problemType]: { schema: { $ref: "#/components/schemas/Problem" } } };
 
 /** Derives the OpenAPI 3.1 document from the route declarations. */
-export function openApiDocument(routes: readonly Route[], version: string): object {
+export function buildOpenApiDocument(routes: readonly Route[], version: string): object {
   const paths: Record<string, Record<string, object>> = {};
   for (const route of routes) {
     const path = route.path.replace("*", ":key").replaceAll(/:(\w+)/g, "{$1}");
@@ -68,13 +68,13 @@ function describeOperation(route: Route, path: string): object {
     summary,
     parameters,
     ...(isPublic && { security: [] }),
-    ...(body && { requestBody: { required: !acceptsEmpty(body), content } }),
+    ...(body && { requestBody: { required: !acceptsEmptyBody(body), content } }),
     responses: { ...successResponsesOf(route), ...errorResponsesOf(route, isPublic) },
   };
 }
 
 /** Calls the route's own parser, so that the document cannot disagree with it. */
-function acceptsEmpty(body: Body<unknown>): boolean {
+function acceptsEmptyBody(body: Body<unknown>): boolean {
   return tryOrUndefined(() => body.read(new Uint8Array())) !== undefined;
 }
 

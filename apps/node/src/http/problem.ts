@@ -1,7 +1,7 @@
 import type { FastifyReply } from "fastify";
 import { type ErrorReason, type ServiceError, wireStatus } from "@quorate/services/internal";
 import * as v from "valibot";
-import { entityTag } from "./etag.ts";
+import { formatEntityTag } from "./etag.ts";
 import { withDescription, integer, string } from "./schemas.ts";
 
 /** The content type of every error (RFC 9457). */
@@ -62,7 +62,7 @@ export function malformedPathError(): HttpError {
 export function sendServiceError(reply: FastifyReply, error: ServiceError): FastifyReply {
   const { http, retryAfterSeconds } = wireStatus[error.reason];
   const revision = error.metadata["currentRevision"];
-  if (revision !== undefined) reply.header("etag", entityTag(revision));
+  if (revision !== undefined) reply.header("etag", formatEntityTag(revision));
   if (error.reason === "UNAUTHENTICATED") reply.header("www-authenticate", challenges);
   if (retryAfterSeconds !== undefined) reply.header("retry-after", String(retryAfterSeconds));
   return sendProblem(reply, http, error.reason, error.message, error.outcome, problemExtensionsOf(error));

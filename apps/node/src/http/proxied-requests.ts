@@ -68,20 +68,20 @@ function parseEnvelope(line: Buffer): v.InferOutput<typeof envelope> {
 }
 
 function encodeOutput(output: unknown): Buffer {
-  return Buffer.from(JSON.stringify({ output: withBase64(output) }));
+  return Buffer.from(JSON.stringify({ output: bytesToBase64(output) }));
 }
 
 /**
  * Replaces byte arrays with base64. A JSON replacer would run too late: `Buffer.toJSON` first makes an array of all
  * bytes.
  */
-function withBase64(value: unknown): unknown {
+function bytesToBase64(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array) {
     return { $base64: Buffer.from(value.buffer, value.byteOffset, value.length).toString("base64") };
   }
-  if (Array.isArray(value)) return value.map(withBase64);
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, withBase64(field)]));
+  if (Array.isArray(value)) return value.map(bytesToBase64);
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, bytesToBase64(field)]));
 }
 
 function decodeOutput(response: Buffer): unknown {

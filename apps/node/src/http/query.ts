@@ -40,12 +40,12 @@ function singleValueParameter<Value>(
 }
 
 /** A string, which may be empty. */
-export function text(description: string): Parameter<string | undefined> {
+export function stringParameter(description: string): Parameter<string | undefined> {
   return singleValueParameter(description, { type: "string" }, (given) => given);
 }
 
 /** A string that must not be empty. */
-export function nonEmpty(description: string): Parameter<string | undefined> {
+export function nonEmptyParameter(description: string): Parameter<string | undefined> {
   return singleValueParameter(description, { type: "string", minLength: 1 }, checkNotEmpty);
 }
 
@@ -59,12 +59,12 @@ export function ignoreIfEmpty<Value>({ description, schema, read }: Parameter<Va
 }
 
 /** A parameter that may be repeated. */
-export function texts(description: string): Parameter<readonly string[]> {
+export function repeatedParameter(description: string): Parameter<readonly string[]> {
   return { description, schema: { type: "array", items: { type: "string" } }, read: (values) => values };
 }
 
 /** A positive integer. The service checks its upper bound. */
-export function count(description: string): Parameter<number | undefined> {
+export function countParameter(description: string): Parameter<number | undefined> {
   return singleValueParameter(description, { type: "integer", minimum: 1 }, (given, name) => {
     if (given === "") return undefined;
     if (/^0*[1-9]\d*$/.test(given)) return Number(given);
@@ -73,7 +73,7 @@ export function count(description: string): Parameter<number | undefined> {
 }
 
 /** `true` or `false`. A name without a value, as in `?keys-only`, means true. */
-export function flag(description: string): Parameter<boolean | undefined> {
+export function booleanParameter(description: string): Parameter<boolean | undefined> {
   return singleValueParameter(description, { type: "boolean", default: false }, (given, name) => {
     if (given === "true" || given === "false" || given === "") return given !== "false";
     throw invalidArgument(name, `${name} must be true or false, got ${JSON.stringify(given)}`);
@@ -81,7 +81,7 @@ export function flag(description: string): Parameter<boolean | undefined> {
 }
 
 /** A duration such as `30s` or `500ms`, in milliseconds. */
-export function duration(description: string): Parameter<number | undefined> {
+export function durationParameter(description: string): Parameter<number | undefined> {
   return singleValueParameter(description, { type: "string", examples: ["30s"] }, (given, name) => {
     try {
       return parseDurationMs(checkNotEmpty(given, name));

@@ -79,7 +79,7 @@ export type Route = OperationRoute<AnyQuery, unknown, unknown, unknown, unknown>
 type AnyQuery = Readonly<Record<string, unknown>>;
 
 /** Checks a route against the types of its operation and schemas. */
-export function route<Input, Output, Query = object, Content = undefined, Result = unknown>(
+export function defineRoute<Input, Output, Query = object, Content = undefined, Result = unknown>(
   declared: OperationRoute<Query, Content, Input, Output, Result> | RawRoute<Query>,
 ): Route {
   return declared as unknown as Route;

@@ -9,15 +9,15 @@ import { type MemoryReplica, initialStatus } from "@quorate/services/testing/mem
 import { notAppliedProblem, createRestFixture } from "./rest.test-support.ts";
 import { createHttpServer } from "./server.ts";
 
-const storedTag = (replica: MemoryReplica): string => `"${replica.registers.get("kv/k")?.revision}"`;
+const storedEtag = (replica: MemoryReplica): string => `"${replica.registers.get("kv/k")?.revision}"`;
 
 describe("the REST API for keys", () => {
   it("returns 201 on create, 204 on replace and delete, and 200 on read, with the revision as ETag", async () => {
     const { request, replica } = createRestFixture();
     const created = await request("PUT", "/v1/kv/k", { payload: "one" });
-    expect(created).toMatchObject({ status: 201, headers: { etag: storedTag(replica) } });
+    expect(created).toMatchObject({ status: 201, headers: { etag: storedEtag(replica) } });
     const replaced = await request("PUT", "/v1/kv/k", { payload: "two" });
-    expect(replaced).toMatchObject({ status: 204, headers: { etag: storedTag(replica) } });
+    expect(replaced).toMatchObject({ status: 204, headers: { etag: storedEtag(replica) } });
     expect(replaced.headers.etag).not.toBe(created.headers.etag);
     await expect(request("GET", "/v1/kv/k")).resolves.toMatchObject({
       status: 200,
@@ -57,7 +57,7 @@ describe("the REST API for keys", () => {
     await expect(request("HEAD", "/v1/kv/k")).resolves.toMatchObject({
       status: 200,
       text: "",
-      headers: { etag: storedTag(replica) },
+      headers: { etag: storedEtag(replica) },
     });
   });
 
@@ -152,7 +152,7 @@ describe("conditional requests", () => {
       const response = await request(method, "/v1/kv/k", { headers, ...(method === "PUT" ? { payload: "two" } : {}) });
       expect(response).toMatchObject(reason === undefined ? { status } : notAppliedProblem(status, reason));
       if (reason !== undefined) expect(replica.registers.get("kv/k")).toEqual(before);
-      if (status === 412 && before !== undefined) expect(response.headers["etag"]).toBe(storedTag(replica));
+      if (status === 412 && before !== undefined) expect(response.headers["etag"]).toBe(storedEtag(replica));
     },
   );
 
@@ -160,7 +160,7 @@ describe("conditional requests", () => {
     const { request, replica } = createRestFixture();
     await request("PUT", "/v1/kv/k", { payload: "one" });
     await expect(
-      request("GET", "/v1/kv/k", { headers: { "if-none-match": storedTag(replica) } }),
+      request("GET", "/v1/kv/k", { headers: { "if-none-match": storedEtag(replica) } }),
     ).resolves.toMatchObject({
       status: 304,
       text: "",
@@ -171,7 +171,7 @@ describe("conditional requests", () => {
     await expect(request("GET", "/v1/kv/k", { headers: { "if-match": '"r0"' } })).resolves.toMatchObject(
       notAppliedProblem(412, "REVISION_MISMATCH"),
     );
-    const both = { headers: { "if-match": storedTag(replica), "if-none-match": storedTag(replica) } };
+    const both = { headers: { "if-match": storedEtag(replica), "if-none-match": storedEtag(replica) } };
     await expect(request("GET", "/v1/kv/k", both)).resolves.toMatchObject({ status: 304 });
     const missing = request("GET", "/v1/kv/missing", { headers: { "if-match": '"r1"' } });
     await expect(missing).resolves.toMatchObject(notAppliedProblem(404, "KEY_NOT_FOUND"));

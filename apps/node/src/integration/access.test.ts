@@ -27,17 +27,17 @@ const reminder = defineMachine({
   },
 });
 
-const grantOf = (right: Grant["right"], place: string, isPrefix = true): Grant => ({ right, on: place, isPrefix });
+const createGrant = (right: Grant["right"], place: string, isPrefix = true): Grant => ({ right, on: place, isPrefix });
 const ada = [
-  grantOf("read", "kv/app/"),
-  grantOf("write", "kv/app/"),
-  grantOf("read", "kv/b", false),
-  grantOf("execute", "machine/reminder/"),
+  createGrant("read", "kv/app/"),
+  createGrant("write", "kv/app/"),
+  createGrant("read", "kv/b", false),
+  createGrant("execute", "machine/reminder/"),
 ];
 
 async function setUp() {
   const edges = await startTestServers(
-    { ada, eve: [grantOf("read", "kv/other/")] },
+    { ada, eve: [createGrant("read", "kv/other/")] },
     { machines: new Map([["reminder", reminder]]) },
   );
   const connectAs = (user: string): Client => {
@@ -48,7 +48,7 @@ async function setUp() {
   return { ...edges, ada: connectAs("ada"), eve: connectAs("eve"), root: connectAs("root") };
 }
 
-const rejection = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
+const notAppliedError = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
 
 async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const found: Item[] = [];
@@ -61,7 +61,7 @@ describe("access control", () => {
     const { eve, enable } = await setUp();
     await eve.put("app/1", "x");
     await enable();
-    await expect(eve.put("app/1", "y")).rejects.toEqual(rejection("PERMISSION_DENIED"));
+    await expect(eve.put("app/1", "y")).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
   });
 
   it("filters a list to the readable keys, without revealing others through page cursors", async () => {
@@ -72,7 +72,7 @@ describe("access control", () => {
     expect(await collect(ada.listKeys({ prefix: "app/" }))).toEqual(["app/1", "app/2"]);
     expect(await collect(ada.listKeys({ reverse: true }))).toEqual(["b", "app/2", "app/1"]);
     expect(await collect(eve.listKeys())).toEqual([]);
-    await expect(collect(eve.listKeys({ prefix: "app/" }))).rejects.toEqual(rejection("PERMISSION_DENIED"));
+    await expect(collect(eve.listKeys({ prefix: "app/" }))).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
     const headers = { authorization: `Bearer ${tokenOf("ada")}` };
     const pages = [];
     for (let after: string | null = ""; after !== null; after = pages.at(-1).next) {
@@ -93,10 +93,10 @@ describe("access control", () => {
     const never = { key: "app/1", version: 7 };
     const write = (key: string) =>
       ada.txn({ compare: [never], else: [{ put: { key: "app/1", value: "x" } }, { put: { key, value: "x" } }] });
-    await expect(write("secret")).rejects.toEqual(rejection("PERMISSION_DENIED"));
-    await expect(write("none")).rejects.toEqual(rejection("PERMISSION_DENIED"));
+    await expect(write("secret")).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
+    await expect(write("none")).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
     const compared = ada.txn({ compare: [{ key: "secret", value: "1" }], else: [] });
-    await expect(compared).rejects.toEqual(rejection("PERMISSION_DENIED"));
+    await expect(compared).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
     expect(await ada.get("app/1")).toBeUndefined();
     const messages = await Promise.all(
       ["secret", "none00"].map((key) => ada.get(key).catch(({ message }: Error) => message.replace(key, "KEY"))),
@@ -112,7 +112,7 @@ describe("access control", () => {
     await root.put("secret", "1", { lease: id });
     await ada.put("app/1", "1", { lease: id });
     expect((await ada.leases.status(id)).keys).toEqual(["app/1"]);
-    await expect(ada.leases.revoke(id)).rejects.toEqual(rejection("PERMISSION_DENIED"));
+    await expect(ada.leases.revoke(id)).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
     // Simulate a lease that is granted just after the permission check read it.
     vi.spyOn(replica, "read").mockResolvedValueOnce(undefined);
     expect(await ada.leases.revoke(id)).toBe(false);
@@ -134,12 +134,12 @@ describe("changes to users and roles", () => {
     await vi.waitFor(() => expect(seen).toEqual(["put app/1", "put z", "-"]));
     await enable();
     await vi.waitFor(() => expect(seen.slice(3)).toEqual(["delete z"]));
-    await change({ kind: "grant", role: "ada", grant: grantOf("read", "kv/z") });
+    await change({ kind: "grant", role: "ada", grant: createGrant("read", "kv/z") });
     await vi.waitFor(() => expect(seen.slice(4)).toEqual(["put z"]));
     await ada.get("app/1");
     await change({ kind: "revokeToken", token: "ada-1" });
-    await expect(watching).rejects.toEqual(rejection("UNAUTHENTICATED"));
-    await expect(ada.get("app/1")).rejects.toEqual(rejection("UNAUTHENTICATED"));
+    await expect(watching).rejects.toEqual(notAppliedError("UNAUTHENTICATED"));
+    await expect(ada.get("app/1")).rejects.toEqual(notAppliedError("UNAUTHENTICATED"));
   });
 
   it("do not give a re-created user the tokens or alarms of the deleted user with that name", async () => {
@@ -153,7 +153,7 @@ describe("changes to users and roles", () => {
     await change({ kind: "deleteUser", user: "ada", id: "" });
     await change({ kind: "addUser", user: "ada", id: "another" });
     await change({ kind: "giveRole", user: "ada", role: "ada" });
-    await expect(ada.get("app/1")).rejects.toEqual(rejection("UNAUTHENTICATED"));
+    await expect(ada.get("app/1")).rejects.toEqual(notAppliedError("UNAUTHENTICATED"));
     if (alarm !== undefined) await fireAlarm(node, register, { name: "soon", ...alarm });
     const after = await read();
     expect(parseAlarms(after?.tag)).toEqual({});
@@ -163,28 +163,28 @@ describe("changes to users and roles", () => {
   it("apply to restored alarms, which belong to the restoring user unless that is an administrator", async () => {
     const { eve, root, replica, change, enable } = await setUp();
     await enable();
-    await change({ kind: "grant", role: "eve", grant: grantOf("admin", "machine/reminder/") });
+    await change({ kind: "grant", role: "eve", grant: createGrant("admin", "machine/reminder/") });
     const alarm = { at: 1, transition: "ring", set: "s", code: "c" };
     const tag = JSON.stringify({ alarms: { one: alarm, two: { ...alarm, by: "id-of-ada" } } });
     const entry = { key: "machine/reminder/1", value: Buffer.from("{}"), tag };
-    const alarmOwners = () => Object.values(parseAlarms(replica.registers.get(entry.key)?.tag)).map(({ by }) => by);
+    const readAlarmOwners = () => Object.values(parseAlarms(replica.registers.get(entry.key)?.tag)).map(({ by }) => by);
     await eve.putState(entry);
-    expect(alarmOwners()).toEqual(["id-of-eve", "id-of-eve"]);
+    expect(readAlarmOwners()).toEqual(["id-of-eve", "id-of-eve"]);
     await root.putState(entry);
-    expect(alarmOwners()).toEqual([undefined, "id-of-ada"]);
+    expect(readAlarmOwners()).toEqual([undefined, "id-of-ada"]);
   });
 
   it("limit restored messages to instances that the user administers, and attribute them to that user", async () => {
     const { eve, replica, change, enable } = await setUp();
     await enable();
-    await change({ kind: "grant", role: "eve", grant: grantOf("admin", "machine/reminder/1") });
-    await change({ kind: "grant", role: "eve", grant: grantOf("execute", "machine/reminder/") });
+    await change({ kind: "grant", role: "eve", grant: createGrant("admin", "machine/reminder/1") });
+    await change({ kind: "grant", role: "eve", grant: createGrant("execute", "machine/reminder/") });
     const restore = (id: string) => {
       const message = { machine: "reminder", id, transition: "ring", key: "k", at: 1, code: "c", by: "id-of-ada" };
       const entry = { key: "machine/reminder/1", value: Buffer.from("{}"), tag: JSON.stringify({ outbox: [message] }) };
       return eve.putState(entry, { pendingWork: "restore" });
     };
-    await expect(restore("2")).rejects.toEqual(rejection("PERMISSION_DENIED"));
+    await expect(restore("2")).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
     await restore("1");
     expect(replica.registers.get("machine/reminder/1")?.tag).toContain('"by":"id-of-eve"');
   });
@@ -204,15 +204,15 @@ describe("changes to users and roles", () => {
 
   it("require an administrator, cannot remove the last one, and store only token hashes", async () => {
     const { ada, root, replica, enable } = await setUp();
-    await expect(ada.auth.change({ enabled: true })).rejects.toEqual(rejection("NO_ADMINISTRATOR"));
+    await expect(ada.auth.change({ enabled: true })).rejects.toEqual(notAppliedError("NO_ADMINISTRATOR"));
     await enable();
-    await expect(ada.auth.change({ addUser: "x" })).rejects.toEqual(rejection("PERMISSION_DENIED"));
+    await expect(ada.auth.change({ addUser: "x" })).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
     for (const last of [
       { deleteUser: "root" },
       { revokeToken: "root-1" },
       { takeRole: { user: "root", role: "root" } },
     ]) {
-      await expect(root.auth.change(last)).rejects.toEqual(rejection("NO_ADMINISTRATOR"));
+      await expect(root.auth.change(last)).rejects.toEqual(notAppliedError("NO_ADMINISTRATOR"));
     }
     const { token = "" } = await root.auth.change({ addToken: "eve" });
     expect(token).toMatch(/^quorate_[\w-]{43}$/);
@@ -228,8 +228,8 @@ describe("permission changes during long-running requests", () => {
   it("deny a lock to a waiter that lost the permission for it", async () => {
     const { ada, root, http, replica, change, enable } = await setUp();
     await enable();
-    await change({ kind: "grant", role: "ada", grant: grantOf("write", "kv/ada/") });
-    const lockQueue = () => parseLock(replica.registers.get("time/lock/app/1")).places;
+    await change({ kind: "grant", role: "ada", grant: createGrant("write", "kv/ada/") });
+    const readLockQueue = () => parseLock(replica.registers.get("time/lock/app/1")).places;
     const held = await root.lock("app/1");
     const waiting = Promise.all([
       ada.lock("app/1", { timeoutMs: 5_000 }).catch((error: unknown) => error),
@@ -240,11 +240,11 @@ describe("permission changes during long-running requests", () => {
         payload: '{"waitMs":5000}',
       }),
     ]);
-    await vi.waitFor(() => expect(lockQueue()).toHaveLength(3));
-    await change({ kind: "revoke", role: "ada", grant: grantOf("write", "kv/app/") });
+    await vi.waitFor(() => expect(readLockQueue()).toHaveLength(3));
+    await change({ kind: "revoke", role: "ada", grant: createGrant("write", "kv/app/") });
     await held.release();
-    expect(await waiting).toEqual([rejection("PERMISSION_DENIED"), expect.objectContaining({ statusCode: 403 })]);
-    await vi.waitFor(() => expect(lockQueue()).toEqual([]));
+    expect(await waiting).toEqual([notAppliedError("PERMISSION_DENIED"), expect.objectContaining({ statusCode: 403 })]);
+    await vi.waitFor(() => expect(readLockQueue()).toEqual([]));
   });
 
   it.each([
@@ -270,7 +270,7 @@ describe("permission changes during long-running requests", () => {
 
   it("deny a lock to an anonymous waiter once authentication is enabled", async () => {
     const { url, http, replica, root, enable } = await setUp();
-    const lockQueue = () => parseLock(replica.registers.get("time/lock/app/1")).places;
+    const readLockQueue = () => parseLock(replica.registers.get("time/lock/app/1")).places;
     const held = await root.lock("app/1");
     const nobody = new GrpcClient(url.slice("http://".length), credentials.createInsecure());
     onTestFinished(() => nobody.close());
@@ -290,11 +290,11 @@ describe("permission changes during long-running requests", () => {
         payload: '{"waitMs":5000}',
       }),
     ]);
-    await vi.waitFor(() => expect(lockQueue()).toHaveLength(3));
+    await vi.waitFor(() => expect(readLockQueue()).toHaveLength(3));
     await enable();
     await held.release();
     expect(await waiting).toEqual([status.UNAUTHENTICATED, expect.objectContaining({ statusCode: 401 })]);
-    await vi.waitFor(() => expect(lockQueue()).toEqual([]));
+    await vi.waitFor(() => expect(readLockQueue()).toEqual([]));
   });
 
   it("abort a backup when its user loses the admin role", async () => {
@@ -347,7 +347,7 @@ describe("permission changes during long-running requests", () => {
     const sleep = vi.spyOn(realClock, "now").mockImplementation(() => now() + 10_000);
     onTestFinished(() => sleep.mockRestore());
     await replica.write("kv/app/1", Buffer.from("x"));
-    await expect(watching).rejects.toEqual(rejection("UNAUTHENTICATED"));
+    await expect(watching).rejects.toEqual(notAppliedError("UNAUTHENTICATED"));
     expect(seen).toEqual(["synced"]);
     expect(await root.get("app/1")).toBeDefined();
   });
@@ -373,7 +373,7 @@ describe("permission changes during long-running requests", () => {
     };
     const first = await resumeWatch("");
     const second = await resumeWatch(first);
-    await change({ kind: "grant", role: "ada", grant: grantOf("read", "kv/z") });
+    await change({ kind: "grant", role: "ada", grant: createGrant("read", "kv/z") });
     await resumeWatch(second);
     const resumed = expect.toSatisfy((after: string) => after !== "" && first.includes(after));
     expect(watch.mock.calls.map(([{ after }]) => after)).toEqual([undefined, resumed, "reset"]);

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { type Client, type Failure, type ListFailuresOptions, connect } from "@quorate/client";
 import { defineMachine, message, reject } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { clientError, runCli } from "../cli/fake-cluster.test-support.ts";
-import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
-import { testPki } from "../net/tls/pki.test-support.ts";
+import { createClientError, runCli } from "../cli/fake-cluster.test-support.ts";
+import { addAdministrator, createTestNodes } from "../embedded/cluster.test-support.ts";
+import { createTestPki } from "../net/tls/pki.test-support.ts";
 
 const longWait = { timeout: 20_000, interval: 25 };
 const number = {
@@ -51,7 +51,7 @@ const waitForFailures = (client: Pick<Client, "failures">, count: number): Promi
 
 /** Starts a voter with authentication, and a standby if `via` names one. The calls go to the node that `via` names. */
 async function setUp(via: "voter" | "standby" = "voter") {
-  const { start, logOf } = testNodes();
+  const { start, logOf } = createTestNodes();
   const options = { machines: [gate], http: "http://127.0.0.1:0" };
   const voter = await start("a", options);
   const node = via === "voter" ? voter : await start("s", { ...options, join: [voter.url], role: "standby" });
@@ -60,8 +60,8 @@ async function setUp(via: "voter" | "standby" = "voter") {
   const client = connect({ endpoints: [node.url], token, discovery: false, timeoutMs: 20_000 });
   onTestFinished(() => client.close());
   const headers = { authorization: `Bearer ${token}` };
-  const callRest = async (method: string, path: string) => {
-    const response = await fetch(`${node.httpUrl}${path}`, { method, headers });
+  const callRest = async (method: string, failurePath: string) => {
+    const response = await fetch(`${node.httpUrl}${failurePath}`, { method, headers });
     const text = await response.text();
     return { status: response.status, text, body: text.startsWith("{") ? (JSON.parse(text) as unknown) : undefined };
   };
@@ -75,13 +75,13 @@ it.each(["voter", "standby"] as const)(
   "failed background work can be listed, retried and discarded through every interface of a %s",
   async (via) => {
     const { node, client, rest: callRest, cli, added: readAdded } = await setUp(via);
-    const path = (failureId: string) => `/v1/failures/${encodeURIComponent(failureId)}`;
+    const failurePath = (failureId: string) => `/v1/failures/${encodeURIComponent(failureId)}`;
     const interfaces = {
       client: client.failures,
       embedded: node.failures,
       rest: {
-        retry: async (failureId: string) => (await callRest("POST", `${path(failureId)}/retry`)).status === 204,
-        discard: async (failureId: string) => (await callRest("DELETE", path(failureId))).status === 204,
+        retry: async (failureId: string) => (await callRest("POST", `${failurePath(failureId)}/retry`)).status === 204,
+        discard: async (failureId: string) => (await callRest("DELETE", failurePath(failureId))).status === 204,
       },
       cli: {
         retry: async (failureId: string) => (await cli("failures", "retry", failureId)).code === 0,
@@ -225,8 +225,8 @@ it.each([
 it("`quorate state` shows only alarms for a node of release 0.2.0, which has no other pending work", async () => {
   const answers = {
     state: { state: 1, revision: "r", version: 1 },
-    pending: clientError("UNIMPLEMENTED", "not-applied", 12),
-    failures: clientError("UNIMPLEMENTED", "not-applied", 12),
+    pending: createClientError("UNIMPLEMENTED", "not-applied", 12),
+    failures: createClientError("UNIMPLEMENTED", "not-applied", 12),
     alarms: [{ name: "wake", at: new Date(0), transition: "ring" }],
   };
   const stderr = "alarm wake: ring at 1970-01-01T00:00:00.000Z\n";
@@ -236,16 +236,18 @@ it("`quorate state` shows only alarms for a node of release 0.2.0, which has no 
 it.each(["voter", "standby"] as const)(
   "calls that manage failed work, sent over TLS to a %s, are checked against the user's permissions",
   async (via) => {
-    const { issue } = testPki();
-    const { start } = testNodes();
+    const { issue } = createTestPki();
+    const { start } = createTestNodes();
     const ca = await issue("ca", { subject: "CN=ca", isCa: true });
-    const optionsOf = async (name: string) => {
+    const issueNodeOptions = async (name: string) => {
       const { certFile, keyFile } = await issue(name, { subject: `CN=${name}.example`, issuer: ca });
       return { machines: [gate], tls: { certFile, keyFile, trustedCaFile: ca.certFile } };
     };
-    const voter = await start("a", await optionsOf("a"));
+    const voter = await start("a", await issueNodeOptions("a"));
     const node =
-      via === "voter" ? voter : await start("s", { ...(await optionsOf("s")), join: [voter.url], role: "standby" });
+      via === "voter"
+        ? voter
+        : await start("s", { ...(await issueNodeOptions("s")), join: [voter.url], role: "standby" });
     await addAdministrator(voter);
     const connectWithToken = (token: string | undefined) => {
       const client = connect({

@@ -13,12 +13,12 @@ const counter = defineMachine({
   },
 });
 const addStep = { kind: "execute", machine: "counter", id: "a", transition: "add", inputJson: "" } as const;
-const deadline = () => performance.now() + 5_000;
+const createDeadline = () => performance.now() + 5_000;
 
 function setUp() {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
-  const add = (key: string) => runAsTransaction(node, addStep, { idempotencyKey: key }, deadline());
+  const add = (key: string) => runAsTransaction(node, addStep, { idempotencyKey: key }, createDeadline());
   return { replica, node, add };
 }
 
@@ -46,7 +46,7 @@ describe("an operation with an idempotency key", () => {
   it("has the same result on nodes that disagree about whether it is valid", async () => {
     const { add, replica } = setUp();
     const addWithoutMachine = (key: string) =>
-      runAsTransaction(memoryNode(replica), addStep, { idempotencyKey: key }, deadline());
+      runAsTransaction(memoryNode(replica), addStep, { idempotencyKey: key }, createDeadline());
     const applied = await add("applied first");
     expect(await addWithoutMachine("applied first")).toEqual(applied);
     await expect(addWithoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
@@ -75,10 +75,12 @@ describe("an operation with an idempotency key", () => {
     const { add, node } = setUp();
     await add("one");
     const put: TxnStep = { kind: "put", key: "k", value: Buffer.from("v") };
-    await expect(runAsTransaction(node, put, { idempotencyKey: "one" }, deadline())).rejects.toMatchObject({
+    await expect(runAsTransaction(node, put, { idempotencyKey: "one" }, createDeadline())).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
     });
-    await expect(async () => runAsTransaction(node, put, { idempotencyKey: "" }, deadline())).rejects.toMatchObject({
+    await expect(async () =>
+      runAsTransaction(node, put, { idempotencyKey: "" }, createDeadline()),
+    ).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
     });
   });
@@ -88,11 +90,11 @@ describe("an operation with an idempotency key", () => {
     const txn = (...success: TxnStep[]) =>
       ({ kind: "txn", compare: [], success, failure: [], preview: false }) as const;
     const both = txn({ kind: "get", key: "k" }, { kind: "put", key: "k", value: Buffer.from("v") });
-    const first = await transactOnce(node, "t", both, deadline());
+    const first = await transactOnce(node, "t", both, createDeadline());
     expect(first.results).toMatchObject([{ value: undefined }, { created: true }]);
-    expect(await transactOnce(node, "t", both, deadline())).toEqual(first);
+    expect(await transactOnce(node, "t", both, createDeadline())).toEqual(first);
     await replica.write("kv/large", Buffer.alloc(100_000));
-    const large = transactOnce(node, "u", txn({ kind: "get", key: "large" }), deadline());
+    const large = transactOnce(node, "u", txn({ kind: "get", key: "large" }), createDeadline());
     await expect(large).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
   });
 });
@@ -102,10 +104,11 @@ describe("Idempotency-Key over HTTP", () => {
 
   it("deduplicates a transition and a put", async () => {
     const { request } = createRestFixture();
-    const sign = () => request("POST", "/v1/machines/icbm/1/execute", { headers, payload: '{"transition":"sign"}' });
-    const first = await sign();
+    const executeSign = () =>
+      request("POST", "/v1/machines/icbm/1/execute", { headers, payload: '{"transition":"sign"}' });
+    const first = await executeSign();
     expect([first.status, JSON.parse(first.text)]).toEqual([200, { output: 1, revision: null, version: 1 }]);
-    expect((await sign()).text).toBe(first.text);
+    expect((await executeSign()).text).toBe(first.text);
     const put = () => request("PUT", "/v1/kv/k", { headers: { "idempotency-key": "b" }, payload: "v" });
     expect([(await put()).status, (await put()).status]).toEqual([201, 201]);
   });
@@ -114,10 +117,10 @@ describe("Idempotency-Key over HTTP", () => {
     const { request } = createRestFixture();
     const txn = async (key: string, payload: string) =>
       (await request("POST", "/v1/txn", { headers: { "idempotency-key": key }, payload })).text;
-    const sign = '{"execute":{"machine":"icbm","id":"1","transition":"sign"}}';
-    const first = await txn("a", `{"then":[${sign}]}`);
-    expect(await txn("a", `{"then":[${sign}]}`)).toBe(first);
-    const guarded = `{"compare":[{"key":"k","value":"go"}],"then":[${sign}]}`;
+    const executeSign = '{"execute":{"machine":"icbm","id":"1","transition":"sign"}}';
+    const first = await txn("a", `{"then":[${executeSign}]}`);
+    expect(await txn("a", `{"then":[${executeSign}]}`)).toBe(first);
+    const guarded = `{"compare":[{"key":"k","value":"go"}],"then":[${executeSign}]}`;
     expect(JSON.parse(await txn("b", guarded))).toEqual({ succeeded: false, results: [] });
     await request("PUT", "/v1/kv/k", { payload: "go" });
     expect(JSON.parse(await txn("b", guarded))).toEqual({ succeeded: false, results: [] });

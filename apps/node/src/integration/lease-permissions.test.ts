@@ -3,13 +3,13 @@ import { expect, it, onTestFinished } from "vitest";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
 
-const writeGrant = (on: string): Grant => ({ right: "write", on: `kv/${on}`, isPrefix: on.endsWith("/") });
+const createWriteGrant = (on: string): Grant => ({ right: "write", on: `kv/${on}`, isPrefix: on.endsWith("/") });
 const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
 
 async function setUp() {
   const servers = await startTestServers({
-    ada: [writeGrant("app/"), writeGrant("ada/"), writeGrant("one")],
-    eve: [writeGrant("app/"), writeGrant("eve/")],
+    ada: [createWriteGrant("app/"), createWriteGrant("ada/"), createWriteGrant("one")],
+    eve: [createWriteGrant("app/"), createWriteGrant("eve/")],
   });
   const connectAs = (user: string) => {
     const client = connect({ endpoints: [servers.url], token: tokenOf(user) });
@@ -88,7 +88,7 @@ it.each([
     await enable();
     const { lease } = (await callRest("ada", "POST", `/v1/locks/${name}/acquire`)).json<{ lease: string }>();
     const { id: other } = await ada.leases.grant(60_000);
-    await change({ kind: "revoke", role: "ada", grant: writeGrant(right) });
+    await change({ kind: "revoke", role: "ada", grant: createWriteGrant(right) });
     await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
     expect((await callRest("ada", "POST", `/v1/leases/${lease}/keep-alive`)).statusCode).toBe(403);
     expect((await callRest("ada", "POST", "/v1/locks/ada%2Fjob/acquire", { lease })).statusCode).toBe(403);
@@ -103,7 +103,7 @@ it("a lease without an owner cannot keep a lock for a user who has lost the perm
   const { id: lease } = await ada.leases.grant(60_000);
   await enable();
   expect((await callRest("ada", "POST", "/v1/locks/one/acquire", { lease })).statusCode).toBe(200);
-  await change({ kind: "revoke", role: "ada", grant: writeGrant("one") });
+  await change({ kind: "revoke", role: "ada", grant: createWriteGrant("one") });
   await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
 });
 
@@ -112,7 +112,7 @@ it("a user who loses the permission for a key cannot renew its lease while the k
   await enable();
   const { id: lease } = await ada.leases.grant(60_000);
   await ada.put("app/key", "", { lease });
-  await change({ kind: "revoke", role: "ada", grant: writeGrant("app/") });
+  await change({ kind: "revoke", role: "ada", grant: createWriteGrant("app/") });
   await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
   await root.put("app/key", "detached");
   expect([await ada.leases.keepAlive(lease), await ada.leases.revoke(lease)]).toEqual([60_000, true]);

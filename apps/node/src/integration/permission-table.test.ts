@@ -15,16 +15,16 @@ const counter = defineMachine({
   transitions: { add: { apply: ({ value }) => ({ state: { value: value + 1 }, output: value + 1 }) } },
 });
 
-const grantsOf = (right: Grant["right"]): Grant[] =>
+const createGrants = (right: Grant["right"]): Grant[] =>
   ["kv/a/", "machine/counter/"].map((place) => ({ right, on: place, isPrefix: true }));
 
 /** One user for each kind of permission, all on the key prefix `a/` and the machine `counter`. */
 const roles: Readonly<Record<string, readonly Grant[]>> = {
   guest: [],
-  reader: grantsOf("read"),
-  writer: grantsOf("write"),
-  caller: grantsOf("execute"),
-  keeper: grantsOf("admin"),
+  reader: createGrants("read"),
+  writer: createGrants("write"),
+  caller: createGrants("execute"),
+  keeper: createGrants("admin"),
 };
 const callers = ["nobody", ...Object.keys(roles), "root"];
 
@@ -88,11 +88,11 @@ it("the permissions of every gRPC method and REST route match the snapshot table
   for (const path of [...definitions.keys()].toSorted()) {
     // Skip the peer RPC.
     if (path === services.Peer.Exchange.path) continue;
-    const verdicts = await Promise.all(callers.map((caller) => grpcVerdict(client, path, caller)));
+    const verdicts = await Promise.all(callers.map((caller) => probeGrpcAccess(client, path, caller)));
     rows.push(formatRow(path.slice(1), verdicts));
   }
   for (const route of routes) {
-    const verdicts = await Promise.all(callers.map((caller) => restVerdict(http, route, caller)));
+    const verdicts = await Promise.all(callers.map((caller) => probeRestAccess(http, route, caller)));
     rows.push(formatRow(route, verdicts));
   }
   const head = formatRow("", callers);
@@ -132,7 +132,7 @@ function parseRouteTree(tree: string): readonly string[] {
 }
 
 /** Makes a real gRPC call. Any status other than an authentication or permission error counts as allowed. */
-async function grpcVerdict(client: Client, path: string, caller: string): Promise<Verdict> {
+async function probeGrpcAccess(client: Client, path: string, caller: string): Promise<Verdict> {
   const method = definitions.get(path) as ServiceDefinition[string];
   const metadata = new Metadata();
   if (caller !== "nobody") metadata.set("authorization", `Bearer ${tokenOf(caller)}`);
@@ -153,7 +153,7 @@ async function grpcVerdict(client: Client, path: string, caller: string): Promis
   stream.end();
   const code = await finalStatus;
   stream.cancel();
-  return verdictOf(code, status.UNAUTHENTICATED, status.PERMISSION_DENIED);
+  return statusToVerdict(code, status.UNAUTHENTICATED, status.PERMISSION_DENIED);
 }
 
 function encodeSampleRequest(
@@ -170,7 +170,7 @@ function encodeSampleRequest(
   });
 }
 
-async function restVerdict(http: FastifyInstance, route: string, caller: string): Promise<Verdict> {
+async function probeRestAccess(http: FastifyInstance, route: string, caller: string): Promise<Verdict> {
   const [method = "", pattern = ""] = route.split(" ");
   const url = pattern
     .replace(":machine", "counter")
@@ -185,10 +185,10 @@ async function restVerdict(http: FastifyInstance, route: string, caller: string)
     headers,
     ...(bodies[url] && { payload: bodies[url] }),
   });
-  return verdictOf(response.statusCode, 401, 403);
+  return statusToVerdict(response.statusCode, 401, 403);
 }
 
-function verdictOf(code: number, unknown: number, denied: number): Verdict {
+function statusToVerdict(code: number, unknown: number, denied: number): Verdict {
   if (code === unknown) return "401";
   return code === denied ? "403" : "yes";
 }

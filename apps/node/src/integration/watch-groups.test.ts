@@ -34,8 +34,8 @@ it("a watch ends a transaction's event group at the last key that the user may r
 
   await writeAll(replica, node.clock.now() + 20_000, ["a", "app/1", "app/2", "z"]);
 
-  const restEvents = () => [...text.matchAll(/^data: (\{"key.*)$/gm)].map(([, data = ""]) => JSON.parse(data));
-  await vi.waitFor(() => expect([seen.length, restEvents().length]).toEqual([3, 2]), longWait);
+  const parseRestEvents = () => [...text.matchAll(/^data: (\{"key.*)$/gm)].map(([, data = ""]) => JSON.parse(data));
+  await vi.waitFor(() => expect([seen.length, parseRestEvents().length]).toEqual([3, 2]), longWait);
   const expected = ["app/1 true", "app/2 undefined"];
-  expect([seen.slice(1), restEvents().map(({ key, more }) => `${key} ${more}`)]).toEqual([expected, expected]);
+  expect([seen.slice(1), parseRestEvents().map(({ key, more }) => `${key} ${more}`)]).toEqual([expected, expected]);
 });

@@ -1,7 +1,7 @@
 import { tryReadFile } from "../base/try.ts";
 
 /** The limit on open file descriptors of this process; Infinity if it is unknown. */
-export function descriptorsMax(): number {
+export function fileDescriptorLimit(): number {
   const limits = tryReadFile("/proc/self/limits");
   if (limits === undefined) return limitFromProcessReport();
   return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY);

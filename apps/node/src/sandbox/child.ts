@@ -66,14 +66,14 @@ let startedJobs = 0;
 let isAfterUncaughtError = false;
 
 restrictProcess();
-const lifeline = startLifeline();
+const lifeline = startLifelineThread();
 process.on("message", (request: Request) => {
-  if (request.kind === "load") return void load(request);
+  if (request.kind === "load") return void handleLoadRequest(request);
   waiting = waiting.length === 0 ? [...request.jobs] : [...waiting, ...request.jobs];
   if (!isWorking) runQueuedJobs();
 });
 
-async function load({ files, timeoutMs, sources }: Request & { kind: "load" }): Promise<void> {
+async function handleLoadRequest({ files, timeoutMs, sources }: Request & { kind: "load" }): Promise<void> {
   try {
     // Even the top level of a machine file can loop forever.
     await lifeline;
@@ -137,7 +137,7 @@ function runJob(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
     if (result.kind === "applied" && result.state !== undefined) {
       state = result.isDeleted === true ? undefined : result.state;
       version = versionOf(machine);
-      length += result.state.length + inputsLength(result);
+      length += result.state.length + sumInputLengths(result);
     }
     if (length > runLengthMax || performance.now() > deadline) break;
   }
@@ -160,7 +160,7 @@ function checkInput(machine: AnyMachine, [transition, input, , , , , version]: S
 
 function enforceLengthLimit(run: TransitionRun): TransitionRun {
   if (run.kind === "rejected") return run;
-  const length = Math.max(run.state?.length ?? 0, run.output.length, inputsLength(run));
+  const length = Math.max(run.state?.length ?? 0, run.output.length, sumInputLengths(run));
   if (length <= textLengthMax) return run;
   const message = `the state, the output, and the inputs of alarms, messages and effects must each be at most ${textLengthMax} characters, got ${length}`;
   return { kind: "rejected", message, isMistake: true };
@@ -170,7 +170,7 @@ function enforceLengthLimit(run: TransitionRun): TransitionRun {
  * Sums the lengths of the inputs of alarms, messages and effects. Names count too, because only the node limits the
  * number of messages.
  */
-function inputsLength({ alarms, send: messages, effects }: TransitionRun & { kind: "applied" }): number {
+function sumInputLengths({ alarms, send: messages, effects }: TransitionRun & { kind: "applied" }): number {
   if (alarms === undefined && messages === undefined && effects === undefined) return 0;
   let length = 0;
   for (const alarm of Object.values(alarms ?? {})) length += alarm?.input?.length ?? 0;
@@ -219,7 +219,7 @@ function restrictProcess(): void {
  * Starts the worker thread that kills this process if the node dies. Resolves when it is running. The process does not
  * outlive that thread.
  */
-async function startLifeline(): Promise<void> {
+async function startLifelineThread(): Promise<void> {
   try {
     const worker = new Worker(new URL(`./lifeline${extname(import.meta.url)}`, import.meta.url), {
       workerData: progress,

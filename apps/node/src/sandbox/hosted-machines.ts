@@ -27,25 +27,25 @@ export async function openMachines(options: Omit<RunnerOptions, "timeoutMs">): P
 /** A machine whose code runs in the processes of `runner`. */
 export function createHostedMachine(facts: MachineFacts, runner: Runner): HostedMachine {
   const { name: machine, transitions, version, fingerprint } = facts;
-  const subjectOf = (id: string, isForwarded: boolean): Subject => ({
+  const createSubject = (id: string, isForwarded: boolean): Subject => ({
     machine,
     id,
     isForwarded,
     submittedAt: performance.now(),
   });
-  const change = (
+  const createChange = (
     id: string,
     step: Step,
     isForwarded: boolean,
     host: TransitionHost | undefined,
   ): Change<TransitionResult> => {
-    const subject = subjectOf(id, isForwarded);
+    const subject = createSubject(id, isForwarded);
     const run: Run = (start, steps) => runner.run(subject, start, steps);
     return remoteChange({ run, isForwarded, version, fingerprint }, step, host);
   };
   return {
     ...facts,
-    migrated: async (id, start) => (await runner.run(subjectOf(id, false), start, [migration]))[0],
+    migrated: async (id, start) => (await runner.run(createSubject(id, false), start, [migration]))[0],
     async check(id, transition, input, inputVersion) {
       if (!Object.hasOwn(transitions, transition)) {
         return { kind: "unknown-transition", known: Object.keys(transitions) };
@@ -55,12 +55,12 @@ export function createHostedMachine(facts: MachineFacts, runner: Runner): Hosted
         return { kind: "ok", input: undefined };
       }
       const text = input === undefined ? undefined : JSON.stringify(input);
-      return await runner.check(subjectOf(id, false), checkStepOf(transition, text, inputVersion));
+      return await runner.check(createSubject(id, false), checkStepOf(transition, text, inputVersion));
     },
-    change: (id, step, host) => change(id, step, false, host),
-    mayTravel: (id, step) => runner.mayForward(subjectOf(id, false), step),
+    change: (id, step, host) => createChange(id, step, false, host),
+    mayTravel: (id, step) => runner.mayForward(createSubject(id, false), step),
     forwardedChange(id, step, host) {
-      return runner.isSuspect(subjectOf(id, true), step) ? undefined : change(id, step, true, host);
+      return runner.isSuspect(createSubject(id, true), step) ? undefined : createChange(id, step, true, host);
     },
   };
 }

@@ -74,7 +74,7 @@ export class JobQueue {
     return new Promise((settle) => {
       this.#waiting.push({ job, client, settle });
       // Jobs that arrive in the same tick are sent together.
-      this.#flushIn(0);
+      this.#scheduleFlush(0);
     });
   }
 
@@ -132,7 +132,7 @@ export class JobQueue {
     child.events = { done: (done) => this.#onResults(done), ended: (why) => this.#fail(why) };
   }
 
-  #flushIn(ms: number): void {
+  #scheduleFlush(ms: number): void {
     if (this.#isFlushing) return;
     this.#isFlushing = true;
     const flush = (): void => {
@@ -148,7 +148,7 @@ export class JobQueue {
     this.#scheduleQueueTimeout();
     while (this.#waiting.length > 0 && this.#sent.length < messagesMax) {
       const delayMs = pauseMs();
-      if (delayMs > 0) return this.#flushIn(delayMs);
+      if (delayMs > 0) return this.#scheduleFlush(delayMs);
       if (this.#child === undefined) this.#attachProcess(start());
       const child = this.#child as MachineProcess;
       // Jobs suspected of stopping a process were sent first, so they are at the head of the queue. Each is resent

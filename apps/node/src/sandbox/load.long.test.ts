@@ -110,7 +110,7 @@ describe("loadMachines", () => {
   });
 
   it("includes extensionless imports in the fingerprint, also behind a symbolic link", async () => {
-    const deploy = (limit: number) => {
+    const writeDeployment = (limit: number) => {
       writeSource(`linked-${limit}/limit.ts`, `export enum Limit { Max = ${limit} }`);
       const machine = writeSource(
         `linked-${limit}/machine.ts`,
@@ -120,7 +120,7 @@ describe("loadMachines", () => {
       symlinkSync(machine, link);
       return [link];
     };
-    const [one, two] = await loadEach([deploy(1), deploy(2)]);
+    const [one, two] = await loadEach([writeDeployment(1), writeDeployment(2)]);
     expect([one?.names, two?.names]).toEqual([["m"], ["m"]]);
     expect(one?.fingerprints).not.toEqual(two?.fingerprints);
   });
@@ -148,7 +148,7 @@ describe("loadMachines", () => {
   });
 
   it("computes a fingerprint that is independent of the directory and changes with any imported file", async () => {
-    const deploy = (folder: string, limit: string, unrelated = "") => {
+    const writeDeployment = (folder: string, limit: string, unrelated = "") => {
       writeSource(`${folder}/lib/limits.ts`, `export const limit: number = ${limit};`);
       writeSource(`${folder}/lib/index.ts`, 'export * from "./limits.ts";');
       const machine = writeSource(
@@ -165,10 +165,10 @@ describe("loadMachines", () => {
       return [other, machine];
     };
     const loaded = await loadEach([
-      deploy("a", "10"),
-      deploy("b", "10"),
-      deploy("c", "20"),
-      deploy("d", "10", "// changed"),
+      writeDeployment("a", "10"),
+      writeDeployment("b", "10"),
+      writeDeployment("c", "20"),
+      writeDeployment("d", "10", "// changed"),
     ]);
     const [a, b, c, d] = loaded.map(({ fingerprints = [] }) => fingerprints);
     expect(a).toEqual([expect.stringMatching(/^[\w-]{22}$/), expect.stringMatching(/^[\w-]{22}$/)]);

@@ -41,7 +41,7 @@ export async function loadMachines(
 }
 
 async function importMachines(file: string, timeoutMs: number, modules: ModuleRecord): Promise<readonly AnyMachine[]> {
-  modules.dependOn(file);
+  modules.reportDependency(file);
   if (!modules.isReplay && !existsSync(file)) throw new Error(`--machines ${file}: no such file`);
   let exported: Record<string, unknown>;
   try {

@@ -161,7 +161,7 @@ export class MachineProcess {
   }
 
   /** Returns the CPU time and memory of the process, or undefined if the system does not report them. */
-  usage(): Usage | undefined {
+  readUsage(): Usage | undefined {
     const stat = tryReadFile(`/proc/${this.#process.pid}/stat`);
     if (stat === undefined) return undefined;
     const [, fields = ""] = stat.split(") ");
@@ -222,7 +222,7 @@ export class MachineProcess {
     const checks = setInterval(() => {
       const elapsedMs = performance.now() - startedAt;
       if (elapsedMs >= hardTimeoutMs) void failStuckLoad(`timed out after ${formatDurationMs(hardTimeoutMs)}`);
-      else if (elapsedMs >= cpuMsMax && (this.usage()?.cpuMs ?? elapsedMs) >= cpuMsMax) {
+      else if (elapsedMs >= cpuMsMax && (this.readUsage()?.cpuMs ?? elapsedMs) >= cpuMsMax) {
         void failStuckLoad(`exceeded the CPU time limit of ${formatDurationMs(cpuMsMax)}`);
       }
     }, loadCheckMs);

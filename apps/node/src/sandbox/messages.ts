@@ -37,14 +37,14 @@ export function packResult(done: Done): PackedDone {
   return done.results.map((run) => {
     if (run.kind === "rejected") return run;
     // JSON would omit the version of a message, which is not enumerable.
-    if (run.send !== undefined) return { ...run, send: run.send.map(withVersion) };
+    if (run.send !== undefined) return { ...run, send: run.send.map(withEnumerableVersion) };
     if (run.effects !== undefined || run.isDeleted === true) return run;
     const { state = 0, output, alarms } = run;
     return alarms === undefined ? [state, output] : [state, output, alarms];
   });
 }
 
-function withVersion(message: SentMessage): SentMessage {
+function withEnumerableVersion(message: SentMessage): SentMessage {
   return message.version === undefined ? message : { ...message, version: message.version };
 }
 

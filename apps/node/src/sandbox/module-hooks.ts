@@ -11,7 +11,7 @@ export function installModuleHooks(modules: ModuleRecord): { deregister(): void 
   const machinePackageUrl = import.meta.resolve("@quorate/machine");
   // The compiler is loaded on demand from inside a hook, and must not count as a source of the machine.
   let isInternal = false;
-  const runInternally = <Result>(run: () => Result): Result => {
+  const runUnrecorded = <Result>(run: () => Result): Result => {
     isInternal = true;
     try {
       return run();
@@ -26,7 +26,7 @@ export function installModuleHooks(modules: ModuleRecord): { deregister(): void 
       const { parentURL } = context;
       // Installed packages keep Node's own rules.
       if (!isUserFile(parentURL)) throw error;
-      const found = runInternally(() => findImport(specifier, parentURL, (path) => modules.dependOn(path)));
+      const found = runUnrecorded(() => findImport(specifier, parentURL, (path) => modules.reportDependency(path)));
       if (found !== undefined) return { url: found, shortCircuit: true };
       const location = locateImport(specifier, parentURL, modules);
       if (location !== undefined && error instanceof Error) {
@@ -57,7 +57,7 @@ export function installModuleHooks(modules: ModuleRecord): { deregister(): void 
     // Detect ES modules by their syntax, because `npm init` declares a package CommonJS regardless of its TypeScript
     // files.
     if (/\b(import|export)\b/.test(text) && !/^\s*(module\.exports|exports\.\w+)\s*=/m.test(text)) {
-      return { format: "module", source: runInternally(() => compile(text, url)), shortCircuit: true };
+      return { format: "module", source: runUnrecorded(() => compile(text, url)), shortCircuit: true };
     }
     if (!isOnDisk) return { format: modules.earlier.formats[url], source, shortCircuit: true };
     const isModule = context.format === "commonjs-typescript" && url.endsWith(".ts");

@@ -44,7 +44,7 @@ export class ModuleRecord {
   }
 
   /** Reports a path whose content or absence affects the load. Must be called before the path is accessed. */
-  dependOn(path: string): void {
+  reportDependency(path: string): void {
     if (this.#dependencies.has(path)) return;
     this.#dependencies.add(path);
     this.#onDependency(path);
@@ -54,10 +54,10 @@ export class ModuleRecord {
   read(url: string): { readonly source: Buffer; readonly isOnDisk: boolean } {
     const path = fileURLToPath(url);
     if (isUserFile(url)) {
-      this.dependOn(path);
+      this.reportDependency(path);
       this.userFiles.push(path);
       // The nearest package.json decides whether a .js file is an ES module.
-      if (path.endsWith(".js")) for (const file of pathsInAncestors(path, "package.json")) this.dependOn(file);
+      if (path.endsWith(".js")) for (const file of pathsInAncestors(path, "package.json")) this.reportDependency(file);
     }
     let content: Buffer;
     let exists = true;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Step } from "@quorate/services/actors/transitions/job";
 import { Quarantine, type TransitionAttempt } from "./quarantine.ts";
 
-function attemptOf(input: string, state: string): TransitionAttempt {
+function createAttempt(input: string, state: string): TransitionAttempt {
   const step: Step = ["match", input];
   return { machine: "m", step, on: { state } };
 }
@@ -10,15 +10,15 @@ function attemptOf(input: string, state: string): TransitionAttempt {
 describe("a transition that was killed while running in isolation", () => {
   it("is blocked for every input if it has never completed", () => {
     const suspects = new Quarantine();
-    suspects.block(attemptOf("1", "a"));
-    expect(suspects.isBlocked(attemptOf("2", "b"))).toBe(true);
+    suspects.block(createAttempt("1", "a"));
+    expect(suspects.isBlocked(createAttempt("2", "b"))).toBe(true);
   });
 
   it("is blocked only for the same input and state if it has completed before", () => {
     const suspects = new Quarantine();
     suspects.recordCompletion("m", "match", "good");
-    suspects.block(attemptOf("1", "a"));
-    const attempts = [attemptOf("1", "a"), attemptOf("2", "a"), attemptOf("1", "b")];
+    suspects.block(createAttempt("1", "a"));
+    const attempts = [createAttempt("1", "a"), createAttempt("2", "a"), createAttempt("1", "b")];
     expect(attempts.map((each) => suspects.isBlocked(each))).toEqual([true, false, false]);
   });
 });

@@ -65,19 +65,19 @@ export class Quarantine {
   block(attempt: TransitionAttempt): void {
     const now = performance.now();
     for (const [each, until] of this.#blocked) if (until < now) this.#blocked.delete(each);
-    this.#blocked.set(this.#scopeOf(attempt), now + blockedMs);
+    this.#blocked.set(this.#blockKeyOf(attempt), now + blockedMs);
   }
 
   isBlocked(attempt: TransitionAttempt): boolean {
     if (this.#blocked.size === 0) return false;
-    return (this.#blocked.get(this.#scopeOf(attempt)) ?? 0) > performance.now();
+    return (this.#blocked.get(this.#blockKeyOf(attempt)) ?? 0) > performance.now();
   }
 
   /**
    * A transition that has never completed is blocked entirely. Otherwise only the same input on the same state is, so
    * that one client's bad input does not affect other clients.
    */
-  #scopeOf({ machine, step: [transition, input], on }: TransitionAttempt): string {
+  #blockKeyOf({ machine, step: [transition, input], on }: TransitionAttempt): string {
     const name = `${machine}/${transition}`;
     if (!this.#completed.has(name)) return name;
     return createHash("sha256")

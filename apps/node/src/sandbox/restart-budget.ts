@@ -10,7 +10,7 @@ export class RestartBudget {
   #at = 0;
 
   /** Records a process that was killed after running for `silentMs`. */
-  add(silentMs: number): void {
+  recordKill(silentMs: number): void {
     this.#debtMs = this.#remainingDebtMs() + silentMs + startMs;
     this.#at = performance.now();
   }

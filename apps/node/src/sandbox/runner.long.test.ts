@@ -16,7 +16,7 @@ describe("the sandboxed state machine Runner", () => {
   const log: Logger = pino({ level: "silent" });
   const runInInstance = (id: string, ...transitions: readonly string[]) => {
     const steps = transitions.map((name) => [name] as const);
-    return runner.run(subjectOf(id), { state: undefined, version: 1 }, steps);
+    return runner.run(createSubject(id), { state: undefined, version: 1 }, steps);
   };
   const run = (...transitions: readonly string[]) => runInInstance("a", ...transitions);
 
@@ -65,27 +65,27 @@ describe("the sandboxed state machine Runner", () => {
   );
 
   it("validates inputs in batches, and individually if one validation never ends", async () => {
-    const check = (input: unknown) => runner.check(subjectOf("a"), ["take", JSON.stringify(input)]);
-    const [even, odd, text] = await Promise.all([check(4), check(5), check("6")]);
+    const checkInput = (input: unknown) => runner.check(createSubject("a"), ["take", JSON.stringify(input)]);
+    const [even, odd, text] = await Promise.all([checkInput(4), checkInput(5), checkInput("6")]);
     expect([even, text]).toEqual([
       { kind: "ok", input: "4" },
       { kind: "ok", input: "6" },
     ]);
     expect(odd).toMatchObject({ kind: "invalid-input" });
-    await runner.run(subjectOf("a"), { state: undefined, version: 1 }, [["take", "4"]]);
-    const [before, endless, behind] = await Promise.all([check(2), check(0), check(8)]);
+    await runner.run(createSubject("a"), { state: undefined, version: 1 }, [["take", "4"]]);
+    const [before, endless, behind] = await Promise.all([checkInput(2), checkInput(0), checkInput(8)]);
     expect([before, behind]).toEqual([
       { kind: "ok", input: "2" },
       { kind: "ok", input: "8" },
     ]);
     expect(endless).toMatchObject({ message: "it exceeded the CPU time limit of 500ms and was killed" });
-    const many = await Promise.all(Array.from({ length: 1_000 }, (_, index) => check(2 * index + 2)));
+    const many = await Promise.all(Array.from({ length: 1_000 }, (_, index) => checkInput(2 * index + 2)));
     expect(many.map((each) => each.kind === "ok" && each.input)).toEqual(many.map((_, index) => `${2 * index + 2}`));
   });
 
   it("passes the instance ID, returns messages, and continues from the initial state after a deletion", async () => {
     const steps = ["add", "leave", "add"].map((name) => [name, null, 1, 1] as const);
-    await expect(runner.run(subjectOf("x7"), { state: "5", version: 1 }, steps)).resolves.toMatchObject([
+    await expect(runner.run(createSubject("x7"), { state: "5", version: 1 }, steps)).resolves.toMatchObject([
       { state: "6" },
       { isDeleted: true, send: [{ machine: "untidy", id: "after x7", transition: "add" }] },
       { state: "1" },
@@ -93,7 +93,7 @@ describe("the sandboxed state machine Runner", () => {
   });
 
   it("allows forwarding a transition only after it has completed locally", async () => {
-    const mayForward = (transition: string) => runner.mayForward(subjectOf("a"), [transition]);
+    const mayForward = (transition: string) => runner.mayForward(createSubject("a"), [transition]);
     expect(mayForward("once")).toBe(false);
     await run("once");
     expect(mayForward("once")).toBe(true);
@@ -121,6 +121,6 @@ describe("the sandboxed state machine Runner", () => {
   });
 });
 
-function subjectOf(id: string): Subject {
+function createSubject(id: string): Subject {
   return { machine: "untidy", id, isForwarded: false, submittedAt: performance.now() };
 }

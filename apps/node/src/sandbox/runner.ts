@@ -83,7 +83,7 @@ export class Runner {
         queueTimeoutMs: 0.5 * operationMs,
         start: startProcess,
         pauseMs: () => restartBudget.pauseMs,
-        onFailure: (why) => restartBudget.add(why === "time" ? limits.cpuMs : 0),
+        onFailure: (why) => restartBudget.recordKill(why === "time" ? limits.cpuMs : 0),
       },
       startProcess(),
     );

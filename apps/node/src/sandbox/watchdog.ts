@@ -63,7 +63,7 @@ export class Watchdog {
     const awakeMs = Math.min(passedMs, awakeMsMax);
     this.#silentMs += awakeMs;
     if (this.#silentMs <= checkMs && ++this.#checkCount % checksPerMemoryCheck !== 0) return;
-    const usage = this.#child.usage();
+    const usage = this.#child.readUsage();
     if (usage !== undefined && usage.bytes > memoryBytesMax) return this.#reportExceeded("memory");
     this.#usedMs ??= usage?.cpuMs;
     if (usage?.isWaiting === true) this.#waitingMs += awakeMs;

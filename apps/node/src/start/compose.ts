@@ -24,7 +24,7 @@ import type { ProcessLogger } from "../base/log.ts";
 import { type GrpcServer, createGrpcServer } from "../grpc/server.ts";
 import { packageVersion } from "../base/version.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { encryptWith, proxyEncryption } from "../net/tls/dial.ts";
+import { createPeerEncrypter, proxyEncryption } from "../net/tls/dial.ts";
 import { peerVerification } from "../net/tls/settings.ts";
 import { proxiedRequestDecoder } from "../http/proxied-requests.ts";
 import { allRoutes } from "../http/routes/all.ts";
@@ -76,7 +76,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
     connect: (url) => network.connect(url),
     peerKeys: () => peerSecurity.authenticator.credential(),
     hasPeerCa: verified !== "nothing",
-    host: hostDiagnostics(options, sources),
+    host: createHostDiagnostics(options, sources),
     onHealth: (serving) => grpc.setHealth(serving ? "SERVING" : "NOT_SERVING"),
   });
   const metrics = createNodeMetrics(node, options, sources);
@@ -89,8 +89,8 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
   });
   const transport: GrpcTransport = createGrpcTransport({
     authentication: peerSecurity.authenticator,
-    encrypt: encryptWith(certificates),
-    identity: peerIdentityProvider(options.name, status),
+    encrypt: createPeerEncrypter(certificates),
+    identity: createIdentityProvider(options.name, status),
     clock,
     random: systemRandom,
     limits: transportLimits,
@@ -177,7 +177,7 @@ function createNodeMetrics(node: Services, options: StartOptions, sources: Diagn
   });
 }
 
-function hostDiagnostics(
+function createHostDiagnostics(
   { dataDirectory: directory, valueBytesMax, machineFiles }: StartOptions,
   { peers, status, certificates }: DiagnosticSources,
 ): HostDiagnostics {
@@ -208,7 +208,7 @@ function originOptionsOf(options: StartOptions): Required<OriginOptions> {
  * The identity that this node presents to peers. The process ID is for their logs; ballots carry the replica's own
  * (R1).
  */
-function peerIdentityProvider(node: string, status: () => ReplicaStatus | undefined): () => PeerIdentity {
+function createIdentityProvider(node: string, status: () => ReplicaStatus | undefined): () => PeerIdentity {
   const process = crypto.randomUUID() as string as ProposerId;
   return () => {
     const current = status();

@@ -11,7 +11,7 @@ import { onStopSignal } from "./signals.ts";
 const duplicateSignalMs = 100;
 
 /** The host of a standalone server: the process exits when its node stops. */
-export function daemonHost(log: ProcessLogger, tracing?: Tracing): Host {
+export function createDaemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   return {
     failed: () => process.exit(ExitCode.error),
     ended: (error) => void flushAndExit(tracing, error === undefined ? ExitCode.ok : ExitCode.error),

@@ -5,18 +5,24 @@ import { systemRandom } from "@quorate/transport-grpc/system";
 import { messageOf } from "@quorate/primitives";
 import { ExitCode } from "../base/exit-code.ts";
 import { persistLeaseAges } from "./lease-age-file.ts";
-import { memberNameResolver } from "../telemetry/slow-log.ts";
-import { combinedHooks } from "../telemetry/tracing.ts";
+import { createNameResolver } from "../telemetry/slow-log.ts";
+import { combineHooks } from "../telemetry/tracing.ts";
 import { logEvent, logDiskSpace } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { restoreIfRequested } from "./joining/restore.ts";
-import { encryptWith } from "../net/tls/dial.ts";
+import { createPeerEncrypter } from "../net/tls/dial.ts";
 import type { NodeComponents } from "./compose.ts";
 import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { type Damage, standbyFile } from "./metadata-files.ts";
-import { Irreplaceable, isDamage, recordDamage, recordMembership, resumeRecovery } from "./recovery/recovery.ts";
+import {
+  Irreplaceable,
+  isCorruptionError,
+  recordDamage,
+  recordMembership,
+  resumeRecovery,
+} from "./recovery/recovery.ts";
 import { rejectCopiedDirectory } from "./joining/copied-directory.ts";
 
 /** How often a node with a full disk retries. */
@@ -50,7 +56,7 @@ export async function openStore(parts: NodeComponents, requested: OpenStoreOptio
       await restoreIfRequested({ ...given, log });
       return { replica: await openWhenSpaceIsFree(parts, given), options };
     } catch (error) {
-      if (!isDamage(error)) throw error;
+      if (!isCorruptionError(error)) throw error;
       log.error({ reason: reasonOf(error), err: error }, "the store is damaged");
       await recordDamage(dataDirectory, causeOf(error)).catch((why: unknown) => throwIrreplaceable(error, why));
     }
@@ -123,7 +129,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
       .then(async () => recordMembership(name, dataDirectory, (await opening).status()))
       .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-member.json to the data directory"));
   };
-  const observe = (event: ReplicaEvent): void => {
+  const onReplicaEvent = (event: ReplicaEvent): void => {
     metrics.observe(event);
     if (event.kind === "batch-synced") slow.recordSync(event.durationMs);
     logEvent(event, log);
@@ -137,7 +143,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
       log.error({ err: event.error }, "the disk is full; restarting to reopen the store");
       return exits.restart(store, event.error);
     }
-    if (event.kind !== "fatal" || !isDamage(event.error)) return exits.observe(event);
+    if (event.kind !== "fatal" || !isCorruptionError(event.error)) return exits.observe(event);
     const reason = reasonOf(event.error);
     log.error({ reason, err: event.error }, "the store is damaged; the node has stopped serving from it");
     const recorded = blankStoreIdentity(opening).then((blank) =>
@@ -155,7 +161,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
   const store = openLevelStore({
     directory: dataDirectory,
     writeBufferBytesMax: nodeMemoryBudget(options).writeBuffer,
-    onFailure: (error) => observe({ kind: "fatal", error }),
+    onFailure: (error) => onReplicaEvent({ kind: "fatal", error }),
     onRoom: (room) => logDiskSpace(room, log),
   });
   const opening = openReplica({
@@ -169,14 +175,14 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
     clock,
     random: systemRandom,
     limits: replicaLimits(options),
-    observe,
+    observe: onReplicaEvent,
     failpoint,
     ...node.replicaOptions,
-    delays: combinedHooks(
+    delays: combineHooks(
       slow.delays,
-      node.tracing?.delays((store) => memberNameResolver(node.replica().status(), name)(store)),
+      node.tracing?.delays((store) => createNameResolver(node.replica().status(), name)(store)),
     ),
-    beforeVoting: () => rejectCopiedDirectory(options, encryptWith(certificates)),
+    beforeVoting: () => rejectCopiedDirectory(options, createPeerEncrypter(certificates)),
   });
   const replica = await opening;
   saveMemberFile();

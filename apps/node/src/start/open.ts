@@ -8,12 +8,12 @@ import { formatUrl, type NodeUrl } from "@quorate/services/values";
 import { openMachines } from "../sandbox/hosted-machines.ts";
 import { explainListenError } from "../net/listen-error.ts";
 import type { ProcessLogger } from "../base/log.ts";
-import { encryptWith } from "../net/tls/dial.ts";
+import { createPeerEncrypter } from "../net/tls/dial.ts";
 import { openCertificates } from "../net/tls/open.ts";
 import { findOwnCertificateProblems } from "../net/tls/own-certificate.ts";
 import { hasCertificate } from "../net/tls/settings.ts";
 import { advertisedAddressOf } from "./joining/address.ts";
-import { checkStage } from "./joining/bootstrap.ts";
+import { checkStoreState } from "./joining/bootstrap.ts";
 import { type NodeComponents, composeNode } from "./compose.ts";
 import type { Host } from "./host.ts";
 import type { StartOptions } from "./settings/options.ts";
@@ -91,7 +91,7 @@ export async function openNode(
     const { stage } = replica.status();
     const isRemoved = stage.kind === "retired" && stage.removed;
     if (!isRemoved || !(await shouldReturnAsStandby({ services: parts.node, replica, options })))
-      checkStage({ replica, options });
+      checkStoreState({ replica, options });
   } catch (error) {
     await replica.close();
     throw error;
@@ -100,14 +100,21 @@ export async function openNode(
   const address = advertisedAddressOf(options, replica.status());
   const { certificates } = parts;
   if (options.listen.secure === true) {
-    const warn = (): void => {
+    const logProblems = (): void => {
       for (const problem of findOwnCertificateProblems(certificates.now.peers, address)) parts.node.log.warn(problem);
     };
-    warn();
-    certificates.onRenewal(warn);
+    logProblems();
+    certificates.onRenewal(logProblems);
   }
   const httpUrl = options.listenHttp && formatUrl(options.listenHttp);
-  return { replica, options, address, httpUrl, encrypt: encryptWith(certificates), stopping: parts.exits.stopping };
+  return {
+    replica,
+    options,
+    address,
+    httpUrl,
+    encrypt: createPeerEncrypter(certificates),
+    stopping: parts.exits.stopping,
+  };
 }
 
 /** Returns the options with the ports that were actually bound. */

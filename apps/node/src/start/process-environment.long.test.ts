@@ -25,7 +25,10 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-function start(log: "pipe" | number = "pipe", environment: Readonly<Record<string, string>> = {}): NodeProcess {
+function startNodeProcess(
+  log: "pipe" | number = "pipe",
+  environment: Readonly<Record<string, string>> = {},
+): NodeProcess {
   node = startNode(["--form", "--data-dir", join(folder, "data")], environment, log);
   return node;
 }
@@ -38,7 +41,7 @@ async function expectAlive(process: NodeProcess): Promise<void> {
 describe("a running node keeps serving", () => {
   it.skipIf(!existsSync("/dev/full"))("if its log is on a full disk", slow, async () => {
     const full = openSync("/dev/full", "w");
-    const process = start(full);
+    const process = startNodeProcess(full);
     closeSync(full);
     await expectAlive(process);
     process.child.kill("SIGTERM");
@@ -46,7 +49,7 @@ describe("a running node keeps serving", () => {
   });
 
   it("if the reader of its log exits", slow, async () => {
-    const process = start();
+    const process = startNodeProcess();
     process.child.stderr?.destroy();
     await expectAlive(process);
     process.child.kill("SIGTERM");
@@ -54,7 +57,7 @@ describe("a running node keeps serving", () => {
   });
 
   it("after SIGHUP if it has no terminal", slow, async () => {
-    const process = start();
+    const process = startNodeProcess();
     await process.ready();
     process.child.kill("SIGHUP");
     await expectAlive(process);
@@ -62,7 +65,7 @@ describe("a running node keeps serving", () => {
 });
 
 it("a node starts with a warning if a passphrase file is set without --restore", slow, async () => {
-  const process = start("pipe", { QUORATE_PASSPHRASE_FILE: join(folder, "missing") });
+  const process = startNodeProcess("pipe", { QUORATE_PASSPHRASE_FILE: join(folder, "missing") });
   await expectAlive(process);
   await expect.poll(() => process.stderr(), { timeout: 20_000 }).toContain("ignoring --passphrase-file");
 });
@@ -70,7 +73,7 @@ it("a node starts with a warning if a passphrase file is set without --restore",
 describe("SIGTERM during startup", () => {
   it.skipIf(!existsSync("/proc/self/status"))("exits the node with 0 before it is ready", slow, async () => {
     // With explicit heap flags, the process does not re-execute itself.
-    const process = start("pipe", { NODE_OPTIONS: "--max-semi-space-size=16" });
+    const process = startNodeProcess("pipe", { NODE_OPTIONS: "--max-semi-space-size=16" });
     // Node.js installs no SIGHUP handler itself, so this shows that the node's handlers are in place.
     await expect.poll(() => hasSignalHandler("SIGHUP", process.child.pid), { interval: 1, timeout: 20_000 }).toBe(true);
     process.child.kill("SIGTERM");
@@ -96,15 +99,15 @@ describe("SIGTERM during startup", () => {
       stdio: ["ignore", "pipe", "inherit"],
     });
     const ended = once(outer, "exit");
-    const initPid = (): number => Number(readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8"));
+    const findInitPid = (): number => Number(readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8"));
     try {
       await expect
-        .poll(() => initPid() > 0 && hasSignalHandler("SIGTERM", initPid()), { interval: 1, timeout: 20_000 })
+        .poll(() => findInitPid() > 0 && hasSignalHandler("SIGTERM", findInitPid()), { interval: 1, timeout: 20_000 })
         .toBe(true);
-      kill(initPid(), "SIGTERM");
+      kill(findInitPid(), "SIGTERM");
       expect(await Promise.race([ended, once(outer.stdout, "data").then(() => "ready")])).toEqual([0, null]);
     } finally {
-      if (outer.exitCode === null) kill(initPid(), "SIGKILL");
+      if (outer.exitCode === null) kill(findInitPid(), "SIGKILL");
       await ended;
     }
   });

@@ -39,7 +39,7 @@ async function stop(process: NodeProcess | undefined, signal: NodeJS.Signals = "
   return process.ended();
 }
 
-function commandLine({ child }: NodeProcess): string {
+function readCommandLine({ child }: NodeProcess): string {
   return execFileSync("ps", ["-o", "args=", "-p", String(child.pid)], { encoding: "utf8" });
 }
 
@@ -97,8 +97,8 @@ describe("a single-node cluster", () => {
       startNamedNode("n2", ["--form"], { NODE_OPTIONS: "--max-semi-space-size=8" }),
     ];
     await Promise.all([wide.ready(), chosen.ready()]);
-    expect(commandLine(wide)).toContain(" --max-semi-space-size=64 --no-allocation-site-pretenuring ");
-    expect(commandLine(chosen)).not.toContain("--max-semi-space-size");
+    expect(readCommandLine(wide)).toContain(" --max-semi-space-size=64 --no-allocation-site-pretenuring ");
+    expect(readCommandLine(chosen)).not.toContain("--max-semi-space-size");
   });
 
   it("does not grow its young generation at startup, but grows it under load", slow, async () => {
@@ -109,11 +109,11 @@ describe("a single-node cluster", () => {
     };
     expect(await youngGenerationMebibytes()).toBeLessThanOrEqual(4);
     const client = connect({ endpoints: [grpcUrl] });
-    const writeMore = async (): Promise<number> => {
+    const writeAndMeasure = async (): Promise<number> => {
       await Promise.all(Array.from({ length: 1_000 }, (_, index) => client.put(`k${index}`, "v".repeat(1_000))));
       return await youngGenerationMebibytes();
     };
-    await expect.poll(writeMore, { timeout: 20_000 }).toBeGreaterThan(4);
+    await expect.poll(writeAndMeasure, { timeout: 20_000 }).toBeGreaterThan(4);
     client.close();
   });
 
@@ -266,7 +266,7 @@ describe("a node without a quorum", () => {
     expect(await response.json()).toMatchObject({ reason: expect.stringMatching(/NO_QUORUM|OUTCOME_UNKNOWN/) });
 
     const pending = put().catch(() => undefined);
-    await expect.poll(() => pendingOperations(httpUrl), { timeout: 5_000 }).toBeGreaterThan(0);
+    await expect.poll(() => fetchPendingCount(httpUrl), { timeout: 5_000 }).toBeGreaterThan(0);
     second.child.kill("SIGTERM");
     await expect.poll(() => second.stderr(), { timeout: 5_000 }).toContain("stopping gracefully");
     const startedAt = performance.now();
@@ -277,7 +277,7 @@ describe("a node without a quorum", () => {
   });
 });
 
-async function pendingOperations(httpUrl: string): Promise<number> {
+async function fetchPendingCount(httpUrl: string): Promise<number> {
   const response = await fetch(`${httpUrl}/v1/status`);
   return ((await response.json()) as { readonly pendingOperations: number }).pendingOperations;
 }

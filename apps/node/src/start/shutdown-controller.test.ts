@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { InFlight } from "@quorate/services/base/in-flight";
-import { daemonHost, stopOnSignals } from "./daemon.ts";
+import { createDaemonHost, stopOnSignals } from "./daemon.ts";
 import { ShutdownController, type ShutdownOptions } from "./shutdown-controller.ts";
 
 const signals = ["SIGTERM", "SIGINT"] as const;
@@ -30,7 +30,7 @@ function setUpRemovedNode(close: () => Promise<void>): void {
     name: "n1",
     replica: () => undefined,
     log,
-    host: daemonHost(log),
+    host: createDaemonHost(log),
     health: { stop: () => undefined },
     inFlight: new InFlight(),
     watchers: { drain: () => {} },

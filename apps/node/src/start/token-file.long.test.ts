@@ -3,14 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { ExitCode } from "../base/exit-code.ts";
-import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
+import { addAdministrator, createTestNodes } from "../embedded/cluster.test-support.ts";
 import { freePort } from "../net/ports.test-support.ts";
 import { startNode } from "./process.test-support.ts";
 
 it("a node needs the token file to join a cluster with authentication, but not to restart", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-token-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const n1 = await testNodes().start("n1");
+  const n1 = await createTestNodes().start("n1");
   const token = await addAdministrator(n1);
   await n1.auth.change({ enabled: true });
   const file = join(folder, "token");

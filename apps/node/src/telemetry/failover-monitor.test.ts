@@ -3,7 +3,7 @@ import { stableConfigurationOf } from "@quorate/services/testing/memory-node.tes
 import { describe, expect, it } from "vitest";
 import { FailoverMonitor } from "./failover-monitor.ts";
 
-function withWitness(names: readonly string[], suspended?: string): Configuration {
+function witnessConfiguration(names: readonly string[], suspended?: string): Configuration {
   const stable = stableConfigurationOf(names);
   if (stable.kind !== "stable") return expect.unreachable();
   const members = stable.members.map((member) => {
@@ -15,19 +15,19 @@ function withWitness(names: readonly string[], suspended?: string): Configuratio
 
 function observeAll(...configurations: readonly (Configuration | undefined)[]) {
   const lines: string[] = [];
-  const write = (...given: readonly unknown[]): void => void lines.push(String(given.at(-1)));
-  const watch = new FailoverMonitor({ info: write, warn: write });
+  const recordLine = (...given: readonly unknown[]): void => void lines.push(String(given.at(-1)));
+  const watch = new FailoverMonitor({ info: recordLine, warn: recordLine });
   for (const configuration of configurations) watch.observe(configuration);
   return { failovers: watch.failovers, lines };
 }
 
-const healthy = withWitness(["a", "b", "w"]);
-const degraded = withWitness(["a", "b", "w"], "b");
+const healthy = witnessConfiguration(["a", "b", "w"]);
+const degraded = witnessConfiguration(["a", "b", "w"], "b");
 
 describe("FailoverMonitor", () => {
   it("counts and logs each failover once, and logs when the suspended voter returns or is removed", () => {
     const suspension = "voter b is suspended; a has the only current copy of the data";
-    expect(observeAll(healthy, degraded, degraded, healthy, degraded, withWitness(["a", "w"]))).toEqual({
+    expect(observeAll(healthy, degraded, degraded, healthy, degraded, witnessConfiguration(["a", "w"]))).toEqual({
       failovers: 2,
       lines: [suspension, "the suspended voter b is a voter again", suspension, "the suspended voter b was removed"],
     });

@@ -79,7 +79,7 @@ export function createMetrics(sources: MetricsSources): Metrics {
   const requests = new RequestMetrics(registry, durations);
   return {
     observe: createEventObserver(registry, requests, sources),
-    text: async () => `${(await measured?.metrics()) ?? ""}${await registry.metrics()}\n${requests.text()}`,
+    text: async () => `${(await measured?.metrics()) ?? ""}${await registry.metrics()}\n${requests.formatHistograms()}`,
     contentType: registry.contentType,
     registry,
   };
@@ -292,19 +292,19 @@ function addWatchMetrics(registry: MetricRegistry, { watchers }: MetricsSources)
 
 /** The size and free space of the file system that holds the data directory. */
 function addDiskMetrics(registry: MetricRegistry, { dataDirectory }: MetricsSources): void {
-  const gauge = (name: string, help: string, field: "bavail" | "blocks"): void =>
+  const addDiskGauge = (name: string, help: string, field: "bavail" | "blocks"): void =>
     registry.gauge(name, help, async () => {
       const stats = dataDirectory === undefined ? undefined : await statfs(dataDirectory).catch(() => undefined);
       // Some file systems report no size. Omit the sample, because a zero would suggest a full disk.
       return stats === undefined || stats.blocks === 0 ? [] : stats[field] * stats.bsize;
     });
-  gauge("quorate_disk_available_bytes", "Free space on the file system of the data directory", "bavail");
-  gauge("quorate_disk_size_bytes", "Size of the file system of the data directory", "blocks");
+  addDiskGauge("quorate_disk_available_bytes", "Free space on the file system of the data directory", "bavail");
+  addDiskGauge("quorate_disk_size_bytes", "Size of the file system of the data directory", "blocks");
 }
 
 /** The validity period of each certificate in use: the node's own, and the CAs that it depends on. */
 function addCertificateMetrics(registry: MetricRegistry, { certificates }: MetricsSources): void {
-  const gauge = (name: string, help: string, field: "validFrom" | "validTo"): void => {
+  const addDiskGauge = (name: string, help: string, field: "validFrom" | "validTo"): void => {
     const read = (): Sample[] =>
       (certificates === undefined ? [] : certificatesInUse(certificates.now)).map(({ origin: source, certificate }) => {
         // Undefined for a certificate that has only alternative names.
@@ -313,10 +313,14 @@ function addCertificateMetrics(registry: MetricRegistry, { certificates }: Metri
       });
     registry.gauge(name, help, read, ["source", "subject", "serial"]);
   };
-  gauge(
+  addDiskGauge(
     "quorate_tls_certificate_start_timestamp_seconds",
     "Unix time from which the certificate is valid",
     "validFrom",
   );
-  gauge("quorate_tls_certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", "validTo");
+  addDiskGauge(
+    "quorate_tls_certificate_expiry_timestamp_seconds",
+    "Unix time at which the certificate expires",
+    "validTo",
+  );
 }

@@ -21,19 +21,19 @@ export class RequestMetrics {
   constructor(registry: MetricRegistry, durations: readonly number[]) {
     this.#seconds = { read: new Distribution(durations), change: new Distribution(durations) };
     const ended = this.#ended;
-    const samples = (): Sample[] =>
+    const collectSamples = (): Sample[] =>
       kinds.flatMap((op) => outcomes.map((outcome): Sample => [{ op, outcome }, ended[op][outcome]]));
     registry.scrapedCounter(
       `${prefix}_requests_total`,
       "Completed operations by outcome, including readiness probes",
-      samples,
+      collectSamples,
       ["op", "outcome"],
     );
-    const countUnknown = (): number => ended.read.unknown + ended.change.unknown;
+    const countUnknownOutcomes = (): number => ended.read.unknown + ended.change.unknown;
     registry.scrapedCounter(
       `${prefix}_outcome_unknown_total`,
       "Operations that ended with an unknown outcome",
-      countUnknown,
+      countUnknownOutcomes,
     );
   }
 
@@ -44,7 +44,7 @@ export class RequestMetrics {
   }
 
   /** Formats the request histograms, which are not in the registry, as Prometheus text. */
-  text(): string {
+  formatHistograms(): string {
     const formatHistogram = (
       name: string,
       help: string,

@@ -76,13 +76,17 @@ export class SlowLog {
       stepMs: slowMs / stepShare,
       onStep: (step) => this.#steps.add(step),
     };
-    const more = (count: number): string => `${count} more took over ${slowMs} ms in the last minute; the slowest:`;
+    const describeCount = (count: number): string =>
+      `${count} more took over ${slowMs} ms in the last minute; the slowest:`;
     this.#operations = new MinuteSummary((facts, count) => {
-      this.#log.warn(facts, `slow operation: ${count === 0 ? "" : `${more(count)} `}${describeLatency(facts)}`);
+      this.#log.warn(
+        facts,
+        `slow operation: ${count === 0 ? "" : `${describeCount(count)} `}${describeLatency(facts)}`,
+      );
     });
     this.#disk = new MinuteSummary(({ tookMs }, count) => {
       const ms = Math.round(tookMs);
-      this.#log.warn({ syncMs: ms }, `slow disk: ${count === 0 ? "an fsync took" : more(count)} ${ms} ms`);
+      this.#log.warn({ syncMs: ms }, `slow disk: ${count === 0 ? "an fsync took" : describeCount(count)} ${ms} ms`);
     });
   }
 
@@ -107,7 +111,7 @@ export class SlowLog {
     const known = Object.values(parts).reduce((sum, part) => sum + part, 0);
     const longest = steps.toSorted((a, b) => b.tookMs - a.tookMs)[0];
     const syncs = this.#syncs.filter(overlapsOperation).map((sync) => Math.round(sync.tookMs));
-    const names = memberNameResolver(this.#status());
+    const names = createNameResolver(this.#status());
     const silent = longest?.silent?.map(names) ?? [];
     return {
       key: key.length > keyMax ? `${key.slice(0, keyMax).toWellFormed()}…` : key,
@@ -122,7 +126,7 @@ export class SlowLog {
 }
 
 /** Maps store ids to member names, where they are known. */
-export function memberNameResolver(
+export function createNameResolver(
   status: ReplicaStatus | undefined,
   own: string = ownName,
 ): (store: string) => string {
@@ -133,13 +137,13 @@ export function memberNameResolver(
 
 /** Reports the first event immediately, then the count and the slowest of the events in each following minute. */
 class MinuteSummary<Entry> {
-  readonly #report: (entry: Entry, more: number) => void;
+  readonly #report: (entry: Entry, describeCount: number) => void;
   #isQuiet = false;
   #count = 0;
   #slowest: Entry | undefined;
   #slowestMs = 0;
 
-  constructor(report: (entry: Entry, more: number) => void) {
+  constructor(report: (entry: Entry, describeCount: number) => void) {
     this.#report = report;
   }
 

@@ -25,14 +25,14 @@ export interface TraceSettings {
 /** Returns undefined if no traces are to be sent. */
 export function traceSettingsOf(environment: Environment, warn: (message: string) => void): TraceSettings | undefined {
   const variables = new Variables(environment, warn);
-  if (variables.choice("OTEL_SDK_DISABLED", ["true", "false"]) === "true") return undefined;
+  if (variables.readChoice("OTEL_SDK_DISABLED", ["true", "false"]) === "true") return undefined;
   const endpoint =
-    variables.text("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT") ?? variables.text("OTEL_EXPORTER_OTLP_ENDPOINT");
+    variables.readText("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT") ?? variables.readText("OTEL_EXPORTER_OTLP_ENDPOINT");
   // Unlike an SDK, a node does not export to localhost by default.
-  const isExporting = variables.list("OTEL_TRACES_EXPORTER", ["otlp", "none"])?.includes("otlp");
+  const isExporting = variables.readList("OTEL_TRACES_EXPORTER", ["otlp", "none"])?.includes("otlp");
   if (!(isExporting ?? endpoint !== undefined)) return undefined;
   const protocol =
-    variables.text("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL") ?? variables.text("OTEL_EXPORTER_OTLP_PROTOCOL");
+    variables.readText("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL") ?? variables.readText("OTEL_EXPORTER_OTLP_PROTOCOL");
   if (protocol !== undefined && protocol.toLowerCase() !== "http/protobuf") {
     warn(`tracing is disabled: the OTLP protocol (OTEL_*) must be http/protobuf, got ${protocol}`);
     return undefined;
@@ -44,22 +44,22 @@ export function traceSettingsOf(environment: Environment, warn: (message: string
     );
     return undefined;
   }
-  const sampler = variables.choice("OTEL_TRACES_SAMPLER", samplers) ?? "parentbased_always_on";
+  const sampler = variables.readChoice("OTEL_TRACES_SAMPLER", samplers) ?? "parentbased_always_on";
   const readSpanLimit = (name: string): number | undefined =>
-    variables.integer(`OTEL_SPAN_${name}`, 0) ?? variables.integer(`OTEL_${name}`, 0);
+    variables.readInteger(`OTEL_SPAN_${name}`, 0) ?? variables.readInteger(`OTEL_${name}`, 0);
   return {
     endpoint,
     sampler,
-    ratio: (sampler.endsWith("traceidratio") ? variables.ratio("OTEL_TRACES_SAMPLER_ARG") : undefined) ?? 1,
+    ratio: (sampler.endsWith("traceidratio") ? variables.readRatio("OTEL_TRACES_SAMPLER_ARG") : undefined) ?? 1,
     // A node calls no other service, so baggage has nowhere to go.
     isPropagating:
-      variables.list("OTEL_PROPAGATORS", ["tracecontext", "baggage", "none"])?.includes("tracecontext") ?? true,
+      variables.readList("OTEL_PROPAGATORS", ["tracecontext", "baggage", "none"])?.includes("tracecontext") ?? true,
     batching: {
-      scheduledDelayMillis: variables.integer("OTEL_BSP_SCHEDULE_DELAY", 0) ?? 5_000,
+      scheduledDelayMillis: variables.readInteger("OTEL_BSP_SCHEDULE_DELAY", 0) ?? 5_000,
       // A timeout of 0 means no limit.
-      exportTimeoutMillis: (variables.integer("OTEL_BSP_EXPORT_TIMEOUT", 0) ?? 30_000) || integerMax,
-      maxQueueSize: variables.integer("OTEL_BSP_MAX_QUEUE_SIZE", 1) ?? 2_048,
-      maxExportBatchSize: variables.integer("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", 1) ?? 512,
+      exportTimeoutMillis: (variables.readInteger("OTEL_BSP_EXPORT_TIMEOUT", 0) ?? 30_000) || integerMax,
+      maxQueueSize: variables.readInteger("OTEL_BSP_MAX_QUEUE_SIZE", 1) ?? 2_048,
+      maxExportBatchSize: variables.readInteger("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", 1) ?? 512,
     },
     spanLimits: {
       attributeCountLimit: readSpanLimit("ATTRIBUTE_COUNT_LIMIT") ?? 128,
@@ -81,43 +81,43 @@ class Variables {
     this.#warn = warn;
   }
 
-  text(name: string): string | undefined {
+  readText(name: string): string | undefined {
     return this.#environment[name]?.trim() || undefined;
   }
 
-  choice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
-    const text = this.text(name);
-    return text === undefined ? undefined : this.#oneOf(name, text, choices);
+  readChoice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
+    const readText = this.readText(name);
+    return readText === undefined ? undefined : this.#oneOf(name, readText, choices);
   }
 
   /** Reads a comma-separated variable, omitting entries that are not among `choices`. */
-  list(name: string, choices: readonly string[]): readonly string[] | undefined {
-    const entries = this.text(name)?.split(/\s*,\s*/);
+  readList(name: string, choices: readonly string[]): readonly string[] | undefined {
+    const entries = this.readText(name)?.split(/\s*,\s*/);
     return entries?.filter((entry) => entry !== "").flatMap((entry) => this.#oneOf(name, entry, choices) ?? []);
   }
 
-  integer(name: string, min: number): number | undefined {
+  readInteger(name: string, min: number): number | undefined {
     const isValid = (value: number): boolean => Number.isInteger(value) && value >= min && value <= integerMax;
     return this.#readNumber(name, isValid, `an integer between ${min} and ${integerMax}`);
   }
 
-  ratio(name: string): number | undefined {
+  readRatio(name: string): number | undefined {
     return this.#readNumber(name, (value) => value >= 0 && value <= 1, "a number between 0 and 1");
   }
 
   #readNumber(name: string, isValid: (value: number) => boolean, expected: string): number | undefined {
-    const text = this.text(name);
-    if (text === undefined) return undefined;
-    return isValid(Number(text)) ? Number(text) : this.#ignore(name, expected, text);
+    const readText = this.readText(name);
+    if (readText === undefined) return undefined;
+    return isValid(Number(readText)) ? Number(readText) : this.#ignore(name, expected, readText);
   }
 
-  #oneOf<Choice extends string>(name: string, text: string, choices: readonly Choice[]): Choice | undefined {
-    const found = choices.find((choice) => choice === text.toLowerCase());
-    return found ?? this.#ignore(name, `one of ${choices.join(", ")}`, text);
+  #oneOf<Choice extends string>(name: string, readText: string, choices: readonly Choice[]): Choice | undefined {
+    const found = choices.find((readChoice) => readChoice === readText.toLowerCase());
+    return found ?? this.#ignore(name, `one of ${choices.join(", ")}`, readText);
   }
 
-  #ignore(name: string, expected: string, text: string): undefined {
-    this.#warn(`${name} must be ${expected}, got ${JSON.stringify(text)}, which is ignored`);
+  #ignore(name: string, expected: string, readText: string): undefined {
+    this.#warn(`${name} must be ${expected}, got ${JSON.stringify(readText)}, which is ignored`);
     return undefined;
   }
 }

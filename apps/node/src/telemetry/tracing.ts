@@ -13,7 +13,7 @@ export async function openTracing(environment: Environment, name: string, log: L
 }
 
 /** Combines the hooks of the slow log and of tracing. The slow log keeps its own thresholds. */
-export function combinedHooks(slow: Delays, tracing: Delays | undefined): Delays {
+export function combineHooks(slow: Delays, tracing: Delays | undefined): Delays {
   if (tracing === undefined) return slow;
   return {
     ...tracing,

@@ -6,39 +6,39 @@ export type WorkSources = Pick<Services, "workCounters" | "failureIndex">;
 
 /** Adds the metrics about messages, effects and failures. Without sources, they have no samples. */
 export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
-  const collector = (read: (given: WorkSources) => number | readonly Sample[]) => () =>
+  const createCollector = (read: (given: WorkSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
   registry.scrapedCounter(
     "quorate_machine_messages_delivered_total",
     "Messages between state machine instances that this node delivered",
-    collector(({ workCounters }) => workCounters.messagesDelivered),
+    createCollector(({ workCounters }) => workCounters.messagesDelivered),
   );
   registry.gauge(
     "quorate_machine_messages_pending",
     "Undelivered messages in this node's store",
-    collector(({ workCounters }) => workCounters.messagesPending),
+    createCollector(({ workCounters }) => workCounters.messagesPending),
   );
   registry.scrapedCounter(
     "quorate_machine_effect_attempts_total",
     "Attempts of effects whose end this node recorded; the outcome is done, retried or timeout if another attempt follows, or failed",
-    collector(({ workCounters }) => samplesOf("outcome", workCounters.effects)),
+    createCollector(({ workCounters }) => samplesOf("outcome", workCounters.effects)),
     ["outcome"],
   );
   registry.gauge(
     "quorate_machine_effects_pending",
     "Effects in this node's store that are waiting or running",
-    collector(({ workCounters }) => workCounters.effectsPending),
+    createCollector(({ workCounters }) => workCounters.effectsPending),
   );
   registry.scrapedCounter(
     "quorate_machine_failures_total",
     "Failures that this node recorded; the kind is alarm, message or effect",
-    collector(({ workCounters }) => samplesOf("kind", workCounters.failures)),
+    createCollector(({ workCounters }) => samplesOf("kind", workCounters.failures)),
     ["kind"],
   );
   registry.gauge(
     "quorate_machine_failures_stored",
     "Failures in this node's store that remain until they are retried or discarded",
-    collector(({ failureIndex: { counts, expiring } }) =>
+    createCollector(({ failureIndex: { counts, expiring } }) =>
       samplesOf("kind", { ...counts, alarm: counts.alarm - expiring }),
     ),
     ["kind"],
@@ -46,7 +46,7 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
   registry.gauge(
     "quorate_machine_failures_expiring",
     "Failures in this node's store of alarms whose transition called reject; they expire after 24 hours",
-    collector(({ failureIndex }) => failureIndex.expiring),
+    createCollector(({ failureIndex }) => failureIndex.expiring),
   );
 }
 

@@ -101,7 +101,7 @@ function useUrlSync(controller: Controller, { hash, onHash, sharing }: ClusterPa
     lastLink.current = hash;
   }, [hash]);
   useEffect(() => {
-    const link = async () => (lastLink.current = await controller.link());
+    const link = async () => (lastLink.current = await controller.createLink());
     sharing.current = link;
     return () => {
       if (sharing.current === link) sharing.current = undefined;
@@ -110,7 +110,7 @@ function useUrlSync(controller: Controller, { hash, onHash, sharing }: ClusterPa
   useEffect(() => {
     if (shown === undefined || isRunning) return;
     const updateUrl = async () => {
-      const link = await controller.link();
+      const link = await controller.createLink();
       if (link === lastLink.current) return;
       lastLink.current = link;
       onHash(link);
@@ -184,7 +184,7 @@ function NewClusterPanel({ state: { controller }, onKeys }: NewClusterPanelProps
   const [options, setOptions] = useState<StageOptions>(defaultOptions);
   const onSubmit = (event: Event) => {
     event.preventDefault();
-    void controller.begin(options);
+    void controller.startRun(options);
   };
   const numberField = (name: "nodes" | "seed", min: number, max: number) => (
     <label class="field">

@@ -13,7 +13,7 @@ describe("cluster page Controller", () => {
     const controller = await openController();
     const startMs = controller.view.value?.nowMs ?? 0;
     await controller.execute(put);
-    controller.toggle();
+    controller.togglePlayback();
     let ticks = 0;
     while (controller.isRunning.value && ticks++ < 1000) await controller.tick(16);
     expect(controller.isRunning.value).toBe(false);
@@ -26,7 +26,7 @@ describe("cluster page Controller", () => {
   it("advances the displayed time steadily while idle, never lagging behind the simulation", async () => {
     const controller = await openController();
     const startMs = controller.view.value?.nowMs ?? 0;
-    controller.toggle();
+    controller.togglePlayback();
     let last = controller.drawnMs.value;
     for (let tick = 0; tick < 200; tick++) {
       await controller.tick(16);
@@ -48,16 +48,16 @@ describe("cluster page Controller", () => {
   it("creates a link that includes queued commands, even during playback", async () => {
     const controller = await openController();
     void controller.execute(put);
-    const link = await controller.link();
+    const link = await controller.createLink();
     const other = new Controller();
     await other.open(link);
     expect(other.view.value?.step).toBeGreaterThan(0);
     expect(other.view.value).toEqual(controller.view.value);
-    controller.toggle();
+    controller.togglePlayback();
     const before = controller.view.value;
     for (let count = 0; count < 500 && controller.view.value === before; count++) await controller.tick(16);
     expect(controller.isRunning.value).toBe(true);
-    await other.open(await controller.link());
+    await other.open(await controller.createLink());
     expect(other.view.value).toEqual(controller.view.value);
   });
 
@@ -68,7 +68,7 @@ describe("cluster page Controller", () => {
     await controller.advance({ kind: "event" });
     const view = controller.view.value;
     const other = new Controller();
-    await other.open(await controller.link());
+    await other.open(await controller.createLink());
     expect(other.view.value).toEqual(view);
     expect(other.message.value).toBe("");
     await other.open("nonsense!");

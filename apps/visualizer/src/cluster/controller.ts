@@ -61,27 +61,27 @@ export class Controller {
 
   /** Opens the run encoded in a link, or a new run if `text` is empty. */
   open(text: string): Promise<void> {
-    return this.#track(async () => {
+    return this.#trackPending(async () => {
       const fresh: SharedRun = { run: { options: defaultOptions, commands: [] }, at: 0 };
       let problem = "";
       try {
-        await this.#take(text === "" ? fresh : await decodeLink(text));
+        await this.#switchBranch(text === "" ? fresh : await decodeLink(text));
       } catch (error) {
         problem = labels.badLink(messageOf(error));
-        await this.#take(fresh);
+        await this.#switchBranch(fresh);
       }
       this.message.value = problem;
     });
   }
 
   /** Starts a new run. */
-  begin(options: StageOptions): Promise<void> {
+  startRun(options: StageOptions): Promise<void> {
     this.isRunning.value = false;
-    return this.#track(() => this.#take({ run: { options, commands: [] }, at: 0 }));
+    return this.#trackPending(() => this.#switchBranch({ run: { options, commands: [] }, at: 0 }));
   }
 
   /** Waits for queued actions, then encodes the current view as a link. */
-  async link(): Promise<string> {
+  async createLink(): Promise<string> {
     await this.#settled;
     const { shown } = this;
     return shown.value === undefined ? "" : encodeLink({ run: shown.value.run, at: shown.value.view.step });
@@ -89,43 +89,43 @@ export class Controller {
 
   /** Executes a command at the cursor. Shows a message and resolves with false if the command is rejected. */
   execute(command: Command): Promise<boolean> {
-    return this.#track(async () => {
+    return this.#trackPending(async () => {
       const rejection = await this.#playback?.do(command);
       this.message.value = rejection === undefined ? "" : labels.cannot(rejection);
       if (rejection === undefined && commandsWithEffects.has(command.kind))
         await this.#playback?.advance({ kind: "consequences" });
-      this.show();
+      this.refreshDisplay();
       return rejection === undefined;
     });
   }
 
   /** Advances the run, and shows a message if it has reached its maximum length. */
   advance(how: Advance): Promise<void> {
-    return this.#track(async () => {
+    return this.#trackPending(async () => {
       const hasAdvanced = await this.#playback?.advance(how);
       if (hasAdvanced === false && how.kind === "event") this.message.value = labels.full;
-      this.show();
+      this.refreshDisplay();
     });
   }
 
   goTo(step: number): Promise<void> {
     this.isRunning.value = false;
-    return this.#track(async () => {
+    return this.#trackPending(async () => {
       await this.#playback?.goTo(step);
-      this.show();
+      this.refreshDisplay();
     });
   }
 
-  take(branch: Branch): Promise<void> {
+  switchBranch(branch: Branch): Promise<void> {
     this.isRunning.value = false;
-    return this.#track(async () => {
+    return this.#trackPending(async () => {
       await this.#playback?.take(branch);
-      this.show();
+      this.refreshDisplay();
     });
   }
 
   /** Starts or stops playback. Playback stops automatically when the pending work has finished. */
-  toggle(): void {
+  togglePlayback(): void {
     this.isRunning.value = !this.isRunning.value;
     this.#pendingMs = 0;
     this.#wasBusy = false;
@@ -144,7 +144,7 @@ export class Controller {
       // Time does not advance while no event is due. The remainder carries over to the next event.
       if (hasAdvanced === true) this.#pendingMs -= Math.max(0, after - before);
       this.#pendingMs = Math.max(0, this.#pendingMs);
-      if (hasAdvanced === true) this.show();
+      if (hasAdvanced === true) this.refreshDisplay();
     }
     const { isQuiet } = this.view.value ?? { isQuiet: true };
     if (isQuiet && this.#wasBusy) this.isRunning.value = false;
@@ -152,19 +152,19 @@ export class Controller {
     this.drawnMs.value = (this.view.value?.nowMs ?? 0) + (this.isRunning.value ? this.#pendingMs : 0);
   }
 
-  #track<Result>(execute: () => Promise<Result>): Promise<Result> {
+  #trackPending<Result>(execute: () => Promise<Result>): Promise<Result> {
     const work = execute();
     this.#settled = Promise.allSettled([this.#settled, work]);
     return work;
   }
 
-  async #take({ run, at }: SharedRun): Promise<void> {
+  async #switchBranch({ run, at }: SharedRun): Promise<void> {
     this.#playback = await Playback.open(run, at);
-    this.show();
+    this.refreshDisplay();
   }
 
   /** Displays the playback's current state. Needed only after advancing the playback directly. */
-  show(): void {
+  refreshDisplay(): void {
     const playback = this.#playback;
     if (playback === undefined) return;
     const { view, run, last, branches } = playback;

@@ -14,7 +14,7 @@ import {
 
 const nodeNames = (count: number) => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
-function frame(id: number, from: string, to: string, overrides: Partial<FrameView> = {}): FrameView {
+function createFrame(id: number, from: string, to: string, overrides: Partial<FrameView> = {}): FrameView {
   return {
     id,
     from,
@@ -29,12 +29,12 @@ function frame(id: number, from: string, to: string, overrides: Partial<FrameVie
   };
 }
 
-function first<Item>([item]: readonly Item[]): Item {
+function requireFirst<Item>([item]: readonly Item[]): Item {
   if (item === undefined) throw new Error("there is one");
   return item;
 }
 
-function distance({ from, to }: Line, place: Point): number {
+function distanceToLine({ from, to }: Line, place: Point): number {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const share = ((place.x - from.x) * dx + (place.y - from.y) * dy) / (dx * dx + dy * dy);
   const [x, y] = [from.x + Math.max(0, Math.min(1, share)) * dx, from.y + Math.max(0, Math.min(1, share)) * dy];
@@ -58,21 +58,21 @@ describe("cluster drawing geometry", () => {
   it("moves a frame from sender to receiver over time, in a separate lane for each direction", () => {
     const places = nodePositions(nodeNames(3));
     const positionAt = (ms: number, way: FrameView) =>
-      first(positionFrames([way], places, { ms, isHeld: false })).position;
+      requireFirst(positionFrames([way], places, { ms, isHeld: false })).position;
     const [n1, n2] = [places.get("n1") as Point, places.get("n2") as Point];
-    const there = frame(1, "n1", "n2");
+    const there = createFrame(1, "n1", "n2");
     const distances = [100, 105, 110, 200].map((ms) =>
       Math.hypot(positionAt(ms, there).x - n1.x, positionAt(ms, there).y - n1.y),
     );
     expect(distances.toSorted((a, b) => a - b)).toEqual(distances);
     expect(distances[3]).toBe(distances[2]);
     expect(Math.hypot(positionAt(110, there).x - n2.x, positionAt(110, there).y - n2.y)).toBeLessThan(nodeRadius + 20);
-    const back = positionAt(105, frame(2, "n2", "n1"));
+    const back = positionAt(105, createFrame(2, "n2", "n1"));
     expect(Math.hypot(positionAt(105, there).x - back.x, positionAt(105, there).y - back.y)).toBeGreaterThan(15);
   });
 
   it("spaces out held frames on the same link so that they do not overlap", () => {
-    const frames = [1, 2, 3, 4].map((id) => frame(id, "n1", "n2"));
+    const frames = [1, 2, 3, 4].map((id) => createFrame(id, "n1", "n2"));
     const placed = positionFrames(frames, nodePositions(nodeNames(3)), { ms: 999, isHeld: true }).map(
       ({ position }) => position,
     );
@@ -100,7 +100,7 @@ describe("cluster drawing geometry", () => {
         const [line, ...others] = partitionLines({ from, to }, places);
         if (line === undefined) throw new Error("a wall is drawn");
         expect(others).toEqual([]);
-        for (const place of places.values()) expect(distance(line, place)).toBeGreaterThan(nodeRadius);
+        for (const place of places.values()) expect(distanceToLine(line, place)).toBeGreaterThan(nodeRadius);
         const parted = groupsSeparatedBy(line, places);
         expect([parted?.from.toSorted(), parted?.to.toSorted()]).toContainEqual(from);
       }

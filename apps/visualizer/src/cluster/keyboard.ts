@@ -22,7 +22,7 @@ export function onPageKey(event: KeyboardEvent, state: PageState, onHelp: () => 
   const selected = nodes.find(({ name }) => name === viewState.node.value);
   switch (command) {
     case "run":
-      return controller.toggle();
+      return controller.togglePlayback();
     case "step":
       return void controller.advance({ kind: "event" });
     case "back":

@@ -77,12 +77,12 @@ export function CodePage({ page, route }: { readonly page: Page; readonly route:
 
 /** The tabs of the phone layout. */
 function Tabs({ page }: { readonly page: Page }): JSX.Element {
-  const show = (index: number) => (page.tab.value = tabs[(index + tabs.length) % tabs.length] ?? "code");
+  const showTab = (index: number) => (page.tab.value = tabs[(index + tabs.length) % tabs.length] ?? "code");
   const onKeyDown = (event: KeyboardEvent) => {
     const by = event.key === "ArrowRight" ? 1 : event.key === "ArrowLeft" ? -1 : 0;
     if (by === 0) return;
     event.preventDefault();
-    show(tabs.indexOf(page.tab.peek()) + by);
+    showTab(tabs.indexOf(page.tab.peek()) + by);
   };
   return (
     <div class="tabs" role="tablist" aria-label={labels.tabList} onKeyDown={onKeyDown}>
@@ -93,7 +93,7 @@ function Tabs({ page }: { readonly page: Page }): JSX.Element {
           role="tab"
           aria-selected={page.tab.value === tab ? "true" : "false"}
           tabIndex={page.tab.value === tab ? 0 : -1}
-          onClick={() => show(index)}
+          onClick={() => showTab(index)}
         >
           {labels.tabs[tab]}
         </button>

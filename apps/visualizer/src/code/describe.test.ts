@@ -13,7 +13,7 @@ describe("messageSentence", () => {
     const play = new TestRun(compileWith({}, 2, "plain")).start(0).start(1);
     play.deliver("prepare 100 · Lee → A0");
     expect(messageDescriptions(play).at(-1)).toBe("A0 promises 100, has accepted nothing");
-    play.deliver("promise 100 · A0 → Lee").exchange("prepare 100", "Lee", "A1").run(0);
+    play.deliver("promise 100 · A0 → Lee").deliverRoundTrip("prepare 100", "Lee", "A1").run(0);
     expect(messageDescriptions(play).at(-1)).toBe('{ signed: ["Lee"], launched: false }');
     play.deliver("accept 100 · Lee → A0");
     expect(messageDescriptions(play).at(-1)).toBe("A0 has accepted 100");
@@ -26,7 +26,7 @@ describe("messageSentence", () => {
   });
 
   it("mentions the next ballot when an accept carries a piggybacked prepare", () => {
-    const play = new TestRun(compileWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
+    const play = new TestRun(compileWith()).start(0).deliverRoundTrip("prepare 100", "Lee", "A0", "A1").run(0);
     expect(messageDescriptions(play).at(-1)).toBe(
       '{ signed: ["Lee"], launched: false }, and requests a promise for 200',
     );
@@ -43,18 +43,18 @@ describe("proposer status text", () => {
   };
 
   it("describes the prepare quorum, the wait for accepts and the accept quorum", () => {
-    const play = new TestRun(compileWith({}, 2, "plain")).start(0).exchange("prepare 100", "Lee", "A0", "A1");
+    const play = new TestRun(compileWith({}, 2, "plain")).start(0).deliverRoundTrip("prepare 100", "Lee", "A0", "A1");
     expect(phaseOf(play, 0)).toBe("A0 and A1 promised: Lee may propose");
     expect(phaseOf(play.run(0), 0)).toBe("waiting for 2 more to accept");
-    expect(phaseOf(play.exchange("accept 100", "Lee", "A0", "A1"), 0)).toBe(
+    expect(phaseOf(play.deliverRoundTrip("accept 100", "Lee", "A0", "A1"), 0)).toBe(
       "A0 and A1 accepted: Lee considers the value chosen",
     );
   });
 
   it("reports that no message in flight can complete the quorum", () => {
     const play = new TestRun(compileWith()).start(0).perform({ kind: "crash-acceptor", acceptor: 2 });
-    play.perform({ kind: "lose", message: play.message("prepare 100 · Lee → A1") });
-    play.exchange("prepare 100", "Lee", "A0");
+    play.perform({ kind: "lose", message: play.findMessageId("prepare 100 · Lee → A1") });
+    play.deliverRoundTrip("prepare 100", "Lee", "A0");
     expect(phaseOf(play, 0)).toBe(
       "waiting for 1 more promise. No message in flight can complete the quorum: restart a crashed acceptor, or press Time out",
     );

@@ -43,7 +43,7 @@ export function proposerOwners(generals: number, restarts: readonly number[]): r
 }
 
 /** The number of further positive responses needed for a quorum; undefined if no quorum is possible. */
-function missingResponses(compiled: CompiledScenario, general: General): number | undefined {
+function countMissingResponses(compiled: CompiledScenario, general: General): number | undefined {
   const request = general.pendingRequest;
   if (request === undefined) return undefined;
   const agreed = request.answers.filter((answer) => !answer.isRefusal).map(({ from }) => from);
@@ -77,7 +77,7 @@ export function describePhase(
     case "waiting": {
       const request = general.pendingRequest;
       if (request === undefined) return labels.phases.waiting;
-      const missing = missingResponses(compiled, general);
+      const missing = countMissingResponses(compiled, general);
       const waits = missing === undefined ? labels.phases.waiting : describeWait(missing, request.handler);
       const canProgress = nextActionOf(world, world.generals.indexOf(general)) !== undefined;
       return canProgress ? waits : `${waits}. ${labels.phases.stuck}`;
@@ -100,7 +100,7 @@ export function describePhaseBriefly(
 ): string {
   if (general.phase === "crashed") return labels.isDown;
   if (general.phase === "ready" && last?.kind === "decided") return labels.brief[last.as];
-  const missing = missingResponses(compiled, general);
+  const missing = countMissingResponses(compiled, general);
   return missing === undefined ? describePhase(compiled, world, general, last) : labels.brief.waiting(missing);
 }
 

@@ -15,11 +15,11 @@ function executeCommand(page: Page, command: KeyCommand): void {
   const message = session.message.peek()?.id;
   switch (command) {
     case "selectFirst":
-      return page.select(0);
+      return page.selectClient(0);
     case "selectSecond":
-      return page.select(1);
+      return page.selectClient(1);
     case "selectThird":
-      return page.select(2);
+      return page.selectClient(2);
     case "start":
     case "step":
     case "stepOver":

@@ -4,7 +4,7 @@ import { presets } from "../texts/presets.ts";
 import {
   hashPair,
   nextActionOf,
-  randomChoice,
+  pickRandomAction,
   parseSeed,
   stepOver,
   actionsUntilOperationReturns,
@@ -81,27 +81,27 @@ describe("running a single client", () => {
 });
 
 describe("random run", () => {
-  const play = (seed: number, hasFaults: boolean): Session => {
+  const runRandomly = (seed: number, hasFaults: boolean): Session => {
     const session = newSession();
-    session.performWhile(3000, (world) => randomChoice(world, seed, hasFaults));
+    session.performWhile(3000, (world) => pickRandomAction(world, seed, hasFaults));
     return session;
   };
 
   it("is identical for the same seed and differs for another seed", () => {
-    expect(play(7, true).run.value.moments).toEqual(play(7, true).run.value.moments);
-    expect(play(7, true).run.value.moments).not.toEqual(play(8, true).run.value.moments);
+    expect(runRandomly(7, true).run.value.moments).toEqual(runRandomly(7, true).run.value.moments);
+    expect(runRandomly(7, true).run.value.moments).not.toEqual(runRandomly(8, true).run.value.moments);
   });
 
   it("finishes every client program when faults are disabled", () => {
     for (const seed of [1, 2, 3, 4, 5]) {
-      const { world } = play(seed, false);
+      const { world } = runRandomly(seed, false);
       expect(world.value.generals.map(({ phase }) => phase)).toEqual(["ended", "ended"]);
       expect(world.value.generals.map(({ result }) => result)).toContain("launched");
     }
   });
 
   it("finishes every client program and drains the network when faults are enabled", () => {
-    const { world, run } = play(7, true);
+    const { world, run } = runRandomly(7, true);
     expect(world.value.generals.map(({ phase }) => phase)).toEqual(["ended", "ended"]);
     expect(world.value.network).toEqual([]);
     expect(run.value.moments.length).toBeLessThan(3000);

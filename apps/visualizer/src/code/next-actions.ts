@@ -123,7 +123,7 @@ const faultWeights: Readonly<Record<string, number>> = {
  * Picks a random action, deterministically for a given seed and state. A client that has ended is not started again.
  * With `hasFaults`, messages are dropped and duplicated, and processes crash without losing their disks.
  */
-export function randomChoice(world: World, seed: number, hasFaults: boolean): Action | undefined {
+export function pickRandomAction(world: World, seed: number, hasFaults: boolean): Action | undefined {
   const candidates = possibleActions(world).flatMap((action) => {
     const weight =
       weights[action.kind] ?? (hasFaults || mustGiveUp(world, action) ? faultWeights[action.kind] : 0) ?? 0;

@@ -72,7 +72,7 @@ export class Page {
     effect(() => {
       const hint = this.lessonProgress.hint.value;
       if (hint?.kind !== "general") return;
-      this.select(session.world.peek().generals.findIndex(({ name }) => name === hint.general));
+      this.selectClient(session.world.peek().generals.findIndex(({ name }) => name === hint.general));
     });
   }
 
@@ -214,13 +214,13 @@ export class Page {
   }
 
   /** Applies pending edits, then returns a link that encodes the whole run. */
-  async link(): Promise<string> {
+  async createLink(): Promise<string> {
     this.session.applyDrafts();
     return hashOf({ kind: "run", text: await encodeRun(this.session.run.peek()) });
   }
 
   /** Selects the client process at this index, if it exists. */
-  select(general: number): void {
+  selectClient(general: number): void {
     if (general in this.session.world.peek().generals) this.session.selected.value = general;
   }
 }

@@ -20,7 +20,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-function sessionOf(change: (engine: string) => string = (engine) => engine): Session {
+function createSession(change: (engine: string) => string = (engine) => engine): Session {
   const [preset] = presets;
   if (preset === undefined) throw new Error("no preset");
   return new Session(scenarioOf({ ...preset, engine: change(preset.engine) }));
@@ -39,7 +39,7 @@ function runAnimationFrames(): number {
 
 describe("Player: run to the end", () => {
   it("continues across animation frames until no action is left", () => {
-    const session = sessionOf();
+    const session = createSession();
     const player = new Player(session);
     player.runToEnd();
     expect(runAnimationFrames()).toBeGreaterThan(5);
@@ -49,7 +49,7 @@ describe("Player: run to the end", () => {
   });
 
   it("stops between two animation frames when the button is pressed again", () => {
-    const session = sessionOf();
+    const session = createSession();
     const player = new Player(session);
     player.runToEnd();
     frames.pop()?.(nowMs);
@@ -62,7 +62,7 @@ describe("Player: run to the end", () => {
   });
 
   it("stops and reports the first runtime error, and resumes when the button is pressed again", () => {
-    const session = sessionOf((engine) => engine.replace("): Slot | Refusal {", "$& while (true) {}"));
+    const session = createSession((engine) => engine.replace("): Slot | Refusal {", "$& while (true) {}"));
     const player = new Player(session);
     player.runToEnd();
     runAnimationFrames();
@@ -75,7 +75,7 @@ describe("Player: run to the end", () => {
   });
 
   it("stops at the step limit and reports it if the run does not terminate", () => {
-    const session = sessionOf((engine) => engine.replace("): Slot | Refusal {", "$& return { refused: 0 };"));
+    const session = createSession((engine) => engine.replace("): Slot | Refusal {", "$& return { refused: 0 };"));
     const player = new Player(session);
     player.runToEnd();
     runAnimationFrames();

@@ -2,7 +2,7 @@ import { type ReadonlySignal, type Signal, computed, signal } from "@preact/sign
 import { showToast } from "../ui/announce.ts";
 import type { Action } from "../world/index.ts";
 import { describeEvent } from "./describe.ts";
-import { nextActionOf, randomChoice } from "./next-actions.ts";
+import { nextActionOf, pickRandomAction } from "./next-actions.ts";
 import type { Session } from "./session.ts";
 import { labels } from "./labels.ts";
 
@@ -75,7 +75,7 @@ export class Player {
       else if (this.#stepCount >= momentsMax) message = labels.stoppedAfter(momentsMax);
       else isPause = performance.now() >= untilMs;
       if (message !== undefined || isPause) return undefined;
-      const action = randomChoice(world, this.seed.peek(), this.hasFaults.peek());
+      const action = pickRandomAction(world, this.seed.peek(), this.hasFaults.peek());
       if (action === undefined) message = labels.autoEnded;
       this.#stepCount += 1;
       return action;
@@ -113,7 +113,7 @@ export class Player {
     const action: Action | undefined =
       playing.kind === "general"
         ? nextActionOf(world, playing.general)
-        : randomChoice(world, this.seed.peek(), this.hasFaults.peek());
+        : pickRandomAction(world, this.seed.peek(), this.hasFaults.peek());
     if (action !== undefined) return session.perform(action);
     if (playing.kind !== "general") showToast(labels.autoEnded);
     else if (world.generals[playing.general]?.phase === "waiting") showToast(labels.reasons.nothingToDo);

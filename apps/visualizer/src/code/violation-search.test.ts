@@ -22,7 +22,7 @@ class FakeWorker extends EventTarget {
     this.isTerminated = true;
   }
 
-  report(data: unknown): void {
+  emitMessage(data: unknown): void {
     this.dispatchEvent(new MessageEvent("message", { data }));
   }
 }
@@ -76,7 +76,7 @@ describe("ViolationSearch", () => {
 
   it("discards a finished result when the source is edited, but not when the run advances", async () => {
     const { session, violationSearch, worker } = startViolationSearch();
-    worker.report({ kind: "result", result: none });
+    worker.emitMessage({ kind: "result", result: none });
     await vi.waitFor(() => expect(violationSearch.state.value.kind).toBe("ended"));
     session.perform({ kind: "start", general: 0 });
     expect(violationSearch.state.value.kind).toBe("ended");
@@ -90,7 +90,10 @@ describe("ViolationSearch", () => {
     session.perform({ kind: "start", general: 1 });
     const earlier = session.run.value;
     const actions = [{ kind: "start", general: 0 }];
-    worker.report({ kind: "result", result: { kind: "violation", actions, words: "Lee's sign is lost.", progress } });
+    worker.emitMessage({
+      kind: "result",
+      result: { kind: "violation", actions, words: "Lee's sign is lost.", progress },
+    });
     await vi.waitFor(() => expect(violationSearch.state.value).toMatchObject({ isViolation: true }));
     expect(session.run.value.moments).toHaveLength(2);
     // Otherwise the active playback would continue in the new run.
@@ -101,7 +104,7 @@ describe("ViolationSearch", () => {
 
   it("reports that some histories could not be checked when no violation was found", async () => {
     const { violationSearch, worker } = startViolationSearch();
-    worker.report({ kind: "result", result: { ...none, undecided: "No verdict: sign failed." } });
+    worker.emitMessage({ kind: "result", result: { ...none, undecided: "No verdict: sign failed." } });
     await vi.waitFor(() => expect(violationSearch.state.value.kind).toBe("ended"));
     expect(violationSearch.state.value).toMatchObject({
       words: expect.stringContaining("could not be checked. No verdict: sign"),

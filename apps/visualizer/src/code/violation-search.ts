@@ -1,6 +1,6 @@
 import { type Signal, batch, computed, effect, signal, untracked } from "@preact/signals";
 import { appendActions, withCursorAt, newRun } from "../run/index.ts";
-import { type Progress, SearchError, type SearchResult, startSearch, firstDifference } from "../search/index.ts";
+import { type Progress, SearchError, type SearchResult, startSearch, findFirstDifference } from "../search/index.ts";
 import { announce } from "../ui/announce.ts";
 import { type Action, type Scenario, compileScenario } from "../world/index.ts";
 import type { Player } from "./player.ts";
@@ -58,7 +58,7 @@ export class ViolationSearch {
     if (cancel === undefined) return;
     this.#cancel = undefined;
     cancel();
-    this.#end(labels.cancelled, false);
+    this.#finishSearch(labels.cancelled, false);
   }
 
   /** Discards the last result, for example when the scenario changes. */
@@ -86,7 +86,7 @@ export class ViolationSearch {
       if (this.#cancel !== cancel) return;
       this.#cancel = undefined;
       if (!(error instanceof SearchError)) throw error;
-      this.#end(labels.searchFailed(error.message), false);
+      this.#finishSearch(labels.searchFailed(error.message), false);
     }
   }
 
@@ -94,7 +94,7 @@ export class ViolationSearch {
     const { states, depth } = found.progress;
     if (found.kind === "none") {
       const judged = found.undecided === undefined ? "" : labels.notJudged(found.undecided);
-      return this.#end(labels.nothingFound(found.ended, found.scope, states, depth) + judged, false);
+      return this.#finishSearch(labels.nothingFound(found.ended, found.scope, states, depth) + judged, false);
     }
     const { scenario } = this.#session.run.peek();
     const run = appendActions(newRun(scenario), found.actions);
@@ -104,8 +104,9 @@ export class ViolationSearch {
     this.#player.stop();
     batch(() => {
       this.#session.replace(withCursorAt(run, 0));
-      if (found.kind === "violation") this.#end(labels.found(length, states, isPlayed), true, found.words, wrongAt);
-      else this.#end(labels.foundFailure(found.message), false);
+      if (found.kind === "violation")
+        this.#finishSearch(labels.found(length, states, isPlayed), true, found.words, wrongAt);
+      else this.#finishSearch(labels.foundFailure(found.message), false);
     });
     if (isPlayed) this.#player.toggle({ kind: "branch" });
   }
@@ -113,11 +114,11 @@ export class ViolationSearch {
   #findDivergence(scenario: Scenario, actions: readonly Action[]): number | undefined {
     const right = compileScenario({ ...scenario, texts: { ...scenario.texts, engine: this.#correctEngine() } });
     if (right.kind === "problems") return undefined;
-    const place = firstDifference(this.#session.compiled.peek(), right.compiled, actions);
+    const place = findFirstDifference(this.#session.compiled.peek(), right.compiled, actions);
     return place === undefined ? undefined : place + 1;
   }
 
-  #end(text: string, isViolation: boolean, detail?: string, wrongAt?: number): void {
+  #finishSearch(text: string, isViolation: boolean, detail?: string, wrongAt?: number): void {
     this.state.value = { kind: "ended", words: text, detail, isViolation, wrongAt };
     announce(text);
   }

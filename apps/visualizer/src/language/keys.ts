@@ -54,7 +54,7 @@ export function threadKey(thread: Thread): string {
  */
 export function valueKey(value: Value): string {
   let budget: number = limits.threadSize;
-  const write = (part: Value, depth: number): string => {
+  const serialize = (part: Value, depth: number): string => {
     budget -= 1;
     if (budget < 0) throw new ValueError(errorMessages.tooLargeValue(limits.threadSize));
     if (!isContainer(part)) return primitiveKey(part);
@@ -62,13 +62,13 @@ export function valueKey(value: Value): string {
     if (isFunctionValue(part)) return `F${part.code};`;
     let key = "";
     if (Array.isArray(part)) {
-      for (const element of part) key += write(element, depth + 1);
+      for (const element of part) key += serialize(element, depth + 1);
       return `[${key}]`;
     }
-    for (const name in part) key += `${name.length}:${name}${write(part[name], depth + 1)}`;
+    for (const name in part) key += `${name.length}:${name}${serialize(part[name], depth + 1)}`;
     return `{${key}}`;
   };
-  return write(value, 0);
+  return serialize(value, 0);
 }
 
 /** Whether two values are structurally equal. Values that have no `valueKey` are compared as object graphs. */

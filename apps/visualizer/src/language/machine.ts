@@ -35,22 +35,22 @@ export interface Machine {
  * Deducts `count` elements that an operation reads or allocates from the step's budget. Throws LimitReached if the
  * budget is exhausted.
  */
-export function charge(machine: Machine, count: number): void {
+export function consumeBudget(machine: Machine, count: number): void {
   machine.budget -= count;
   machine.thread.allocated += count;
   if (machine.budget < 0) throw new LimitReached(errorMessages.tooLongStep);
 }
 
 /** Checks the length of a new array against the limit, and deducts it from the step's budget. */
-export function chargeList(machine: Machine, length: number): void {
+export function accountForArray(machine: Machine, length: number): void {
   if (length > limits.arrayLength) throw new LimitReached(errorMessages.listTooLong(limits.arrayLength));
-  charge(machine, length);
+  consumeBudget(machine, length);
 }
 
 /** Checks the length of a new string against the limit, and deducts it from the step's budget. */
-export function chargeText(machine: Machine, length: number): void {
+export function accountForString(machine: Machine, length: number): void {
   if (length > limits.textLength) throw new LimitReached(errorMessages.textTooLong(limits.textLength));
-  charge(machine, length >> 4);
+  consumeBudget(machine, length >> 4);
 }
 
 /** Fails if the container is part of a constant. */

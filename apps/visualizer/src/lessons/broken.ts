@@ -1,4 +1,4 @@
-import { deliver, exchange, drop, pressPage, press, rejectedExchange } from "./instructions.ts";
+import { deliver, deliverRoundTrip, drop, pressPage, pressButtons, deliverRejections } from "./instructions.ts";
 import type { Lesson, LessonView } from "./types.ts";
 import { completedOperations, hasSentRequests, countOutcomes, hasEnded, countDelivered } from "./views.ts";
 
@@ -15,11 +15,11 @@ const quorumOfOne: Lesson = {
       words:
         "So far, a quorum has been a majority. This faulty engine treats any single acceptor as a quorum. Lee completes both phases with A0 alone.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 100", "Lee", "A0"),
-        ...press("Lee", next),
-        ...exchange("accept 100", "Lee", "A0"),
-        ...press("Lee", next),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("accept 100", "Lee", "A0"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => hasEnded(view, "Lee"),
     },
@@ -27,11 +27,11 @@ const quorumOfOne: Lesson = {
       words:
         "Ross uses only A1, which has never seen Lee's value. The page checks that the results are linearizable: that they could have come from running the operations one at a time, in an order consistent with real time.",
       instructions: [
-        ...press("Ross", "Start", next),
-        ...exchange("prepare 101", "Ross", "A1"),
-        ...press("Ross", next),
-        ...exchange("accept 101", "Ross", "A1"),
-        ...press("Ross", next),
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRoundTrip("prepare 101", "Ross", "A1"),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("accept 101", "Ross", "A1"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => hasEnded(view, "Ross"),
     },
@@ -72,11 +72,11 @@ const ballotReused: Lesson = {
     {
       words: "Lee's first order is chosen normally, and the acceptors promise ballot 200 for his second order.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...exchange("accept 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("accept 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => completedOperations(view, "Lee").length > 0 && hasSentRequests(view, "Lee", "accept", 2),
     },
@@ -86,23 +86,23 @@ const ballotReused: Lesson = {
       instructions: [
         ...deliver("accept 200 · Lee → A0"),
         ...drop("accept 200 · Lee → A1", "accept 200 · Lee → A2"),
-        ...press("Lee", "Time out", next),
+        ...pressButtons("Lee", "Time out", next),
       ],
       isDone: (view) => countDelivered(view, "accept", "Lee", "A0") > 1 && hasSentRequests(view, "Lee", "accept", 3),
     },
     {
       words:
         "The third order, “attack”, is sent with ballot 200 again. A1 and A2 accept it, so the write is acknowledged to Lee.",
-      instructions: [...exchange("accept 200", "Lee", "A1", "A2"), ...press("Lee", next)],
+      instructions: [...deliverRoundTrip("accept 200", "Lee", "A1", "A2"), ...pressButtons("Lee", next)],
       isDone: (view) => hasEnded(view, "Lee"),
     },
     {
       words:
         "Two different lists now have the same ballot. A0 and A1 refuse Ross's first prepare, so he retries with a higher ballot.",
       instructions: [
-        ...press("Ross", "Start", next),
-        ...rejectedExchange("prepare 101", "Ross", "A0", "A1"),
-        ...press("Ross", next),
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRejections("prepare 101", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) =>
         countOutcomes(view, "Ross", "promise", "refused") > 0 && hasSentRequests(view, "Ross", "promise", 2),
@@ -111,10 +111,10 @@ const ballotReused: Lesson = {
       words:
         "Both acceptors report a value accepted at ballot 200, but the lists differ. Ross takes the first one, and the order “attack” is lost.",
       instructions: [
-        ...exchange("prepare 501", "Ross", "A0", "A1"),
-        ...press("Ross", next),
-        ...exchange("accept 501", "Ross", "A0", "A1"),
-        ...press("Ross", next),
+        ...deliverRoundTrip("prepare 501", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("accept 501", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => hasEnded(view, "Ross"),
     },

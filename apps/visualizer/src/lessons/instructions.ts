@@ -9,16 +9,16 @@ export type Instruction =
 
 /** An instruction as the label of the lesson's main button. Different instructions have different labels. */
 export function instructionLabel(instruction: Instruction): string {
-  const { press } = instruction;
+  const { press: pressButtons } = instruction;
   switch (instruction.kind) {
     case "general":
-      return generalActions[press]?.(instruction.general) ?? `${press} ${instruction.general}`;
+      return generalActions[pressButtons]?.(instruction.general) ?? `${pressButtons} ${instruction.general}`;
     case "message":
-      return `${press} ${instruction.title}`;
+      return `${pressButtons} ${instruction.title}`;
     case "acceptor":
-      return press.replace(/^\w+/, `$& ${instruction.acceptor}`);
+      return pressButtons.replace(/^\w+/, `$& ${instruction.acceptor}`);
     case "page":
-      return press === "To the end" ? "Go to the end of the run" : press;
+      return pressButtons === "To the end" ? "Go to the end of the run" : pressButtons;
   }
 }
 
@@ -29,7 +29,7 @@ const generalActions: Readonly<Record<string, (name: string) => string>> = {
 };
 
 /** The instructions to press buttons on the card of a general (a proposer), in order. */
-export function press(general: string, ...buttons: readonly string[]): readonly Instruction[] {
+export function pressButtons(general: string, ...buttons: readonly string[]): readonly Instruction[] {
   return buttons.map((button) => ({ kind: "general", general, press: button }));
 }
 
@@ -37,7 +37,11 @@ export function press(general: string, ...buttons: readonly string[]): readonly 
  * The instructions to deliver a request to each given acceptor, and each response back. `request` has the form `prepare
  * 100`.
  */
-export function exchange(request: string, general: string, ...acceptors: readonly string[]): readonly Instruction[] {
+export function deliverRoundTrip(
+  request: string,
+  general: string,
+  ...acceptors: readonly string[]
+): readonly Instruction[] {
   return acceptors.flatMap((acceptor) => [
     ...deliver(`${request} · ${general} → ${acceptor}`),
     ...deliver(`${responseNameOf(request)} · ${acceptor} → ${general}`),
@@ -45,7 +49,7 @@ export function exchange(request: string, general: string, ...acceptors: readonl
 }
 
 /** The instructions to deliver a request to acceptors that reject it, and each rejection back. */
-export function rejectedExchange(
+export function deliverRejections(
   request: string,
   general: string,
   ...acceptors: readonly string[]

@@ -1,4 +1,4 @@
-import { deliver, exchange, press, rejectedExchange } from "./instructions.ts";
+import { deliver, deliverRoundTrip, pressButtons, deliverRejections } from "./instructions.ts";
 import type { Lesson } from "./types.ts";
 import {
   completedOperations,
@@ -20,12 +20,12 @@ const flatBallots: Lesson = {
     {
       words: "Lee signs off. A0, A1 and A2 all accept his value.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...exchange("accept 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("accept 100", "Lee", "A0", "A1"),
         ...deliver("accept 100 · Lee → A2"),
-        ...press("Lee", next),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => hasEnded(view, "Lee") && countDelivered(view, "accept", "Lee", "A2") > 0,
     },
@@ -33,11 +33,11 @@ const flatBallots: Lesson = {
       words:
         "Grant signs off with the higher ballot 102. His accept request reaches only A2, and then he crashes. His write is never acknowledged.",
       instructions: [
-        ...press("Grant", "Start", next),
-        ...exchange("prepare 102", "Grant", "A0", "A2"),
-        ...press("Grant", next),
+        ...pressButtons("Grant", "Start", next),
+        ...deliverRoundTrip("prepare 102", "Grant", "A0", "A2"),
+        ...pressButtons("Grant", next),
         ...deliver("accept 102 · Grant → A2"),
-        ...press("Grant", "Crash"),
+        ...pressButtons("Grant", "Crash"),
       ],
       isDone: (view) =>
         countDelivered(view, "accept", "Grant", "A2") > 0 && generalOf(view, "Grant").phase === "crashed",
@@ -45,18 +45,21 @@ const flatBallots: Lesson = {
     {
       words:
         "Ross replaces A0 with A3. This starts epoch 2, which requires a majority of both sets. A0 and A1 adopt it for the old set, and A1 and A3 for the new set.",
-      instructions: [...press("Ross", "Start", next), ...exchange("adopt epoch 2", "Ross", "A0", "A1", "A3")],
+      instructions: [
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRoundTrip("adopt epoch 2", "Ross", "A0", "A1", "A3"),
+      ],
       isDone: (view) => countOutcomes(view, "Ross", "adopt", "quorum") > 0,
     },
     {
       words:
         "Ross copies the latest value that he has seen to a majority of the new set. From epoch 3, the new set decides alone. A2 also adopts epoch 3.",
       instructions: [
-        ...press("Ross", next),
-        ...exchange("install", "Ross", "A1", "A3"),
-        ...press("Ross", next),
-        ...exchange("adopt epoch 3", "Ross", "A1", "A3"),
-        ...press("Ross", next),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("install", "Ross", "A1", "A3"),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("adopt epoch 3", "Ross", "A1", "A3"),
+        ...pressButtons("Ross", next),
         ...deliver("adopt epoch 3 · Ross → A2"),
       ],
       isDone: (view) => hasSentRequests(view, "Ross", "promise") && countDelivered(view, "adopt", "Ross", "A2") > 0,
@@ -64,10 +67,10 @@ const flatBallots: Lesson = {
     {
       words: "Now Ross signs off. A1 and A3 never promised Grant's ballot, so they accept ballot 101.",
       instructions: [
-        ...exchange("prepare 101", "Ross", "A1", "A3"),
-        ...press("Ross", next),
-        ...exchange("accept 101", "Ross", "A1", "A3"),
-        ...press("Ross", next),
+        ...deliverRoundTrip("prepare 101", "Ross", "A1", "A3"),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("accept 101", "Ross", "A1", "A3"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => completedOperations(view, "Ross").length > 0 && hasEnded(view, "Ross"),
     },
@@ -75,13 +78,13 @@ const flatBallots: Lesson = {
       words:
         "Ross's sign-off has been acknowledged. Lee now repeats his own. The old members refer him to the new set, where A2 still holds Grant's value at ballot 102.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...rejectedExchange("prepare 200", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...exchange("prepare 300", "Lee", "A2", "A3"),
-        ...press("Lee", next),
-        ...exchange("accept 300", "Lee", "A2", "A3"),
-        ...press("Lee", next),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRejections("prepare 200", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("prepare 300", "Lee", "A2", "A3"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("accept 300", "Lee", "A2", "A3"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => completedOperations(view, "Lee").length > 1,
     },
@@ -103,42 +106,45 @@ const joint: Lesson = {
       words:
         "Lee signs off while the cluster has three acceptors. A0 and A1 accept his value. The first digit of his ballot, 10100, is the epoch: the version of the membership.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 10100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...exchange("accept 10100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 10100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("accept 10100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => hasEnded(view, "Lee"),
     },
     {
       words:
         "Ross adds A3 and A4. Epoch 2 is a joint configuration: a write needs a majority of the old set and a majority of the new set. An acceptor that adopts the new epoch refuses requests from the old one.",
-      instructions: [...press("Ross", "Start", next), ...exchange("adopt epoch 2", "Ross", "A0", "A1", "A3")],
+      instructions: [
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRoundTrip("adopt epoch 2", "Ross", "A0", "A1", "A3"),
+      ],
       isDone: (view) => countOutcomes(view, "Ross", "adopt", "quorum") > 0,
     },
     {
       words:
         "The responses contain the values that the old set has accepted. Ross copies the latest one to a majority of the new set: three of five.",
-      instructions: [...press("Ross", next), ...exchange("install", "Ross", "A2", "A3", "A4")],
+      instructions: [...pressButtons("Ross", next), ...deliverRoundTrip("install", "Ross", "A2", "A3", "A4")],
       isDone: (view) => countOutcomes(view, "Ross", "install", "quorum") > 0,
     },
     {
       words: "Now the new set can safely decide alone. A majority of it adopts this configuration as epoch 3.",
       instructions: [
-        ...press("Ross", next),
-        ...exchange("adopt epoch 3", "Ross", "A2", "A3", "A4"),
-        ...press("Ross", next),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("adopt epoch 3", "Ross", "A2", "A3", "A4"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => countOutcomes(view, "Ross", "adopt", "quorum") > 1 && hasSentRequests(view, "Ross", "promise"),
     },
     {
       words: "Ross signs off using three acceptors that took no part in Lee's write. They still return Lee's sign-off.",
       instructions: [
-        ...exchange("prepare 30101", "Ross", "A2", "A3", "A4"),
-        ...press("Ross", next),
-        ...exchange("accept 30101", "Ross", "A2", "A3", "A4"),
-        ...press("Ross", next),
+        ...deliverRoundTrip("prepare 30101", "Ross", "A2", "A3", "A4"),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("accept 30101", "Ross", "A2", "A3", "A4"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => hasEnded(view, "Ross"),
     },

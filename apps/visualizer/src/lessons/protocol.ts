@@ -1,4 +1,4 @@
-import { pressAcceptor, deliver, exchange, drop, press, rejectedExchange } from "./instructions.ts";
+import { pressAcceptor, deliver, deliverRoundTrip, drop, pressButtons, deliverRejections } from "./instructions.ts";
 import { firstQuestions } from "./questions.ts";
 import type { Lesson } from "./types.ts";
 import { completedOperations, hasSentRequests, countOutcomes, generalOf, hasEnded, countDelivered } from "./views.ts";
@@ -14,25 +14,25 @@ const oneProposer: Lesson = {
     {
       words:
         "General Lee wants to sign off on a launch. He is a proposer, and the sign-offs are stored on three acceptors. First he sends each acceptor a prepare request with a ballot, the number of this attempt. It asks them to promise to refuse all lower ballots.",
-      instructions: press("Lee", "Start", next),
+      instructions: pressButtons("Lee", "Start", next),
       isDone: (view) => hasSentRequests(view, "Lee", "promise"),
     },
     {
       words:
         "Lee cannot continue without promises. He needs a quorum: a majority, here two of the three acceptors. The third acceptor may be slow or down.",
-      instructions: exchange("prepare 100", "Lee", "A0", "A1"),
+      instructions: deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
       isDone: (view) => countOutcomes(view, "Lee", "promise", "quorum") > 0,
     },
     {
       words:
         "A majority has promised, and none of them has accepted a value yet. Lee therefore starts from the empty state, adds his sign-off, and asks the acceptors to accept the result.",
-      instructions: press("Lee", next),
+      instructions: pressButtons("Lee", next),
       isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
     {
       words:
         "Each acceptor writes the value to disk before it responds. As soon as a majority has done so, the value is chosen, even if Lee never receives the responses.",
-      instructions: [...exchange("accept 100", "Lee", "A0", "A1"), ...press("Lee", next)],
+      instructions: [...deliverRoundTrip("accept 100", "Lee", "A0", "A1"), ...pressButtons("Lee", next)],
       isDone: (view) => hasEnded(view, "Lee"),
     },
   ],
@@ -50,9 +50,9 @@ const conflict: Lesson = {
       words:
         "Lee collects promises for ballot 100, which means attempt 1 of proposer 0. Two proposers never use the same ballot.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
@@ -60,32 +60,32 @@ const conflict: Lesson = {
       words:
         "Before Lee's accept requests arrive, Ross sends prepare with the higher ballot 101. The same two acceptors promise it.",
       instructions: [
-        ...press("Ross", "Start", next),
-        ...exchange("prepare 101", "Ross", "A0", "A1"),
-        ...press("Ross", next),
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRoundTrip("prepare 101", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => hasSentRequests(view, "Ross", "accept"),
     },
     {
       words:
         "Lee's accept requests arrive too late: A0 and A1 refuse every ballot below 101. A2 could still accept Lee's value, and another proposer could build on it. The outcome is unknown to Lee, so he retries.",
-      instructions: [...rejectedExchange("accept 100", "Lee", "A0", "A1"), ...press("Lee", next)],
+      instructions: [...deliverRejections("accept 100", "Lee", "A0", "A1"), ...pressButtons("Lee", next)],
       isDone: (view) =>
         countOutcomes(view, "Lee", "accept", "refused") > 0 && hasSentRequests(view, "Lee", "promise", 2),
     },
     {
       words: "Ross still has the highest ballot at A0 and A1, so they accept his value.",
-      instructions: [...exchange("accept 101", "Ross", "A0", "A1"), ...press("Ross", next)],
+      instructions: [...deliverRoundTrip("accept 101", "Ross", "A0", "A1"), ...pressButtons("Ross", next)],
       isDone: (view) => hasEnded(view, "Ross"),
     },
     {
       words:
         "Lee retries with ballot 200. The promises return the accepted value, a list with Ross's name, and Lee adds his own. The replicated variable that holds the list is called a register. Each write computes its new value from the previous one.",
       instructions: [
-        ...exchange("prepare 200", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...exchange("accept 200", "Lee", "A0", "A1"),
-        ...press("Lee", next),
+        ...deliverRoundTrip("prepare 200", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("accept 200", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => hasEnded(view, "Lee"),
     },
@@ -106,9 +106,9 @@ const lostAccept: Lesson = {
     {
       words: "Lee collects promises and sends his accept requests.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
@@ -118,7 +118,7 @@ const lostAccept: Lesson = {
       instructions: [
         ...deliver("accept 100 · Lee → A0"),
         ...drop("accept 100 · Lee → A1", "accept 100 · Lee → A2"),
-        ...press("Lee", "Crash"),
+        ...pressButtons("Lee", "Crash"),
       ],
       isDone: (view) =>
         countDelivered(view, "accept", "Lee", "A0") > 0 &&
@@ -129,15 +129,15 @@ const lostAccept: Lesson = {
       words:
         "Ross sends prepare to all acceptors. A0 and A1 promise 101, and A0 also reports Lee's value, accepted at ballot 100. Ross cannot tell whether that value was chosen, so he must build on it.",
       instructions: [
-        ...press("Ross", "Start", next),
-        ...exchange("prepare 101", "Ross", "A0", "A1"),
-        ...press("Ross", next),
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRoundTrip("prepare 101", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => hasSentRequests(view, "Ross", "accept"),
     },
     {
       words: "Ross's new value includes Lee's sign-off, so both sign-offs are chosen together.",
-      instructions: [...exchange("accept 101", "Ross", "A0", "A1"), ...press("Ross", next)],
+      instructions: [...deliverRoundTrip("accept 101", "Ross", "A0", "A1"), ...pressButtons("Ross", next)],
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
@@ -159,22 +159,22 @@ const duel: Lesson = {
       words:
         "Both generals collect promises, Lee first. Ross has the higher ballot, so the acceptors will refuse Lee's accept requests.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...press("Ross", "Start", next),
-        ...exchange("prepare 101", "Ross", "A0", "A1"),
-        ...press("Ross", next),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRoundTrip("prepare 101", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => hasSentRequests(view, "Lee", "accept") && hasSentRequests(view, "Ross", "accept"),
     },
     {
       words: "Lee is refused and retries with ballot 200, which is higher than Ross's. The acceptors promise it.",
       instructions: [
-        ...rejectedExchange("accept 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...exchange("prepare 200", "Lee", "A0", "A1"),
-        ...press("Lee", next),
+        ...deliverRejections("accept 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("prepare 200", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => hasSentRequests(view, "Lee", "accept", 2),
     },
@@ -182,17 +182,17 @@ const duel: Lesson = {
       words:
         "Now Ross is refused, and retries with an even higher ballot. This can repeat forever: no data is lost, but neither proposer makes progress. It is called livelock.",
       instructions: [
-        ...rejectedExchange("accept 101", "Ross", "A0", "A1"),
-        ...press("Ross", next),
-        ...exchange("prepare 301", "Ross", "A0", "A1"),
-        ...press("Ross", next),
+        ...deliverRejections("accept 101", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("prepare 301", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => hasSentRequests(view, "Ross", "accept", 2),
     },
     {
       words:
         "The duel ends when one proposer completes both phases without interruption. Let Ross finish before Lee retries.",
-      instructions: [...exchange("accept 301", "Ross", "A0", "A1"), ...press("Ross", next)],
+      instructions: [...deliverRoundTrip("accept 301", "Ross", "A0", "A1"), ...pressButtons("Ross", next)],
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
@@ -217,22 +217,22 @@ const oneRoundTrip: Lesson = {
       words:
         "Lee issues three orders. The first takes the usual two round trips: prepare and promise, then accept and accepted.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...exchange("accept 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("accept 100", "Lee", "A0", "A1"),
       ],
       isDone: (view) => countOutcomes(view, "Lee", "accept", "quorum") > 0,
     },
     {
       words:
         "This engine has an optimization: when A0 and A1 accepted ballot 100, they also promised ballot 200, as their disks show. Lee already knows the latest value, because he wrote it. His second order can skip the prepare phase.",
-      instructions: press("Lee", next),
+      instructions: pressButtons("Lee", next),
       isDone: (view) => hasSentRequests(view, "Lee", "accept", 2),
     },
     {
       words: "The second order is chosen after a single round trip.",
-      instructions: [...exchange("accept 200", "Lee", "A0", "A1"), ...press("Lee", next)],
+      instructions: [...deliverRoundTrip("accept 200", "Lee", "A0", "A1"), ...pressButtons("Lee", next)],
       isDone: (view) => completedOperations(view, "Lee").length >= 2,
     },
   ],
@@ -251,16 +251,16 @@ const minority: Lesson = {
   steps: [
     {
       words: "A2 crashes. The two remaining acceptors are still a majority.",
-      instructions: [...pressAcceptor("A2", "Crash"), ...press("Lee", "Start", next)],
+      instructions: [...pressAcceptor("A2", "Crash"), ...pressButtons("Lee", "Start", next)],
       isDone: (view) => view.world.acceptors[2]?.isUp === false && hasSentRequests(view, "Lee", "promise"),
     },
     {
       words: "Lee completes both phases with A0 and A1. The failure does not affect him.",
       instructions: [
-        ...exchange("prepare 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
-        ...exchange("accept 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
+        ...deliverRoundTrip("accept 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
       ],
       isDone: (view) => hasEnded(view, "Lee"),
     },
@@ -269,8 +269,8 @@ const minority: Lesson = {
         "Now A1 crashes too. A0 refuses Ross's prepare, because it promised ballot 200 when it accepted Lee's value. One refusal is not decisive, since the other two acceptors could still promise. Ross cannot tell a crashed acceptor from a slow one, so he waits.",
       instructions: [
         ...pressAcceptor("A1", "Crash"),
-        ...press("Ross", "Start", next),
-        ...rejectedExchange("prepare 101", "Ross", "A0"),
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRejections("prepare 101", "Ross", "A0"),
       ],
       isDone: (view) =>
         view.world.acceptors[1]?.isUp === false && generalOf(view, "Ross").pendingRequest?.answers.length === 1,
@@ -278,17 +278,20 @@ const minority: Lesson = {
     {
       words:
         "Before Ross times out, A1 restarts. Its promise and its accepted value are still on disk, so it also refuses. Ross now knows that he needs a higher ballot.",
-      instructions: [...pressAcceptor("A1", "Restart with its disk"), ...rejectedExchange("prepare 101", "Ross", "A1")],
+      instructions: [
+        ...pressAcceptor("A1", "Restart with its disk"),
+        ...deliverRejections("prepare 101", "Ross", "A1"),
+      ],
       isDone: (view) => countOutcomes(view, "Ross", "promise", "refused") > 0,
     },
     {
       words: "Ross retries with ballot 301, which is higher than 200, and succeeds.",
       instructions: [
-        ...press("Ross", next),
-        ...exchange("prepare 301", "Ross", "A0", "A1"),
-        ...press("Ross", next),
-        ...exchange("accept 301", "Ross", "A0", "A1"),
-        ...press("Ross", next),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("prepare 301", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
+        ...deliverRoundTrip("accept 301", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
       ],
       isDone: (view) => hasEnded(view, "Ross"),
     },

@@ -1,4 +1,4 @@
-import { deliver, exchange, press } from "./instructions.ts";
+import { deliver, deliverRoundTrip, pressButtons } from "./instructions.ts";
 import type { Lesson } from "./types.ts";
 import { completedOperations, hasSentRequests, generalOf, hasEnded, readDisk, countDelivered } from "./views.ts";
 
@@ -13,9 +13,9 @@ const learner: Lesson = {
     {
       words: "Lee signs off, but so far only A0 has received his accept request.",
       instructions: [
-        ...press("Lee", "Start", next),
-        ...exchange("prepare 100", "Lee", "A0", "A1"),
-        ...press("Lee", next),
+        ...pressButtons("Lee", "Start", next),
+        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
+        ...pressButtons("Lee", next),
         ...deliver("accept 100 · Lee → A0"),
       ],
       isDone: (view) => countDelivered(view, "accept", "Lee", "A0") > 0,
@@ -23,7 +23,11 @@ const learner: Lesson = {
     {
       words:
         "Ross is a learner, the third Paxos role. He only asks the acceptors what they have accepted. A0 reports Lee's value and A1 reports none. One acceptor is not a majority, so Ross asks again.",
-      instructions: [...press("Ross", "Start", next), ...exchange("tell", "Ross", "A0", "A1"), ...press("Ross", next)],
+      instructions: [
+        ...pressButtons("Ross", "Start", next),
+        ...deliverRoundTrip("tell", "Ross", "A0", "A1"),
+        ...pressButtons("Ross", next),
+      ],
       isDone: (view) => hasSentRequests(view, "Ross", "tell", 2),
     },
     {
@@ -33,7 +37,7 @@ const learner: Lesson = {
     },
     {
       words: "Two of the three acceptors now report the same ballot, so Ross learns the chosen value before Lee does.",
-      instructions: [...exchange("tell", "Ross", "A0", "A1"), ...press("Ross", next)],
+      instructions: [...deliverRoundTrip("tell", "Ross", "A0", "A1"), ...pressButtons("Ross", next)],
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
@@ -53,29 +57,29 @@ const swaps: Lesson = {
     {
       words:
         "Registers a, b and c hold an apple, bread and cheese. Ross wants to swap b and c, and Lee wants to swap a and b. Each swap must be atomic. Ross starts by locking b. From here on, one action runs both phases of Paxos.",
-      instructions: press("Ross", call),
+      instructions: pressButtons("Ross", call),
       isDone: (view) => completedOperations(view, "Ross").length > 0,
     },
     {
       words:
         "Lee locks a, then finds that Ross has locked b. Waiting while holding a lock could cause a deadlock, so Lee releases a.",
-      instructions: press("Lee", call, call, call),
+      instructions: pressButtons("Lee", call, call, call),
       isDone: (view) => completedOperations(view, "Lee").length > 2,
     },
     {
       words:
         "Ross locks c. A single write to b then commits the swap: it stores the cheese and a commit record saying that c is owed the bread. If Ross crashed now, another client could finish the swap from that record. (This example omits that recovery.)",
-      instructions: press("Ross", call, call),
+      instructions: pressButtons("Ross", call, call),
       isDone: (view) => completedOperations(view, "Ross").length > 2,
     },
     {
       words: "Ross completes the swap by writing the bread to c.",
-      instructions: press("Ross", call, next),
+      instructions: pressButtons("Ross", call, next),
       isDone: (view) => hasEnded(view, "Ross"),
     },
     {
       words: "Lee retries. Register b is now unlocked, so he locks both registers, commits on a, and then updates b.",
-      instructions: press("Lee", call, call, call, call, next),
+      instructions: pressButtons("Lee", call, call, call, call, next),
       isDone: (view) => hasEnded(view, "Lee"),
     },
   ],
@@ -101,19 +105,19 @@ const fence: Lesson = {
     {
       words:
         "Only the lock holder may paint the wall. Lee acquires the lock and receives the number 1 as his fencing token. Then his process pauses.",
-      instructions: press("Lee", call),
+      instructions: pressButtons("Lee", call),
       isDone: (view) => completedOperations(view, "Lee").length > 0,
     },
     {
       words:
         "Lee's lease on the lock expires. Other clients cannot tell whether he has crashed or is only paused. Ross acquires the lock, receives token 2, and paints the wall.",
-      instructions: press("Ross", call, call, next),
+      instructions: pressButtons("Ross", call, call, next),
       isDone: (view) => hasEnded(view, "Ross"),
     },
     {
       words:
         "Lee resumes. He is unaware of the pause and believes that he still holds the lock. He tries to paint the wall with token 1.",
-      instructions: press("Lee", call, next),
+      instructions: pressButtons("Lee", call, next),
       isDone: (view) => hasEnded(view, "Lee"),
     },
   ],
@@ -134,17 +138,17 @@ const log: Lesson = {
     {
       words:
         "Most consensus systems replicate a log: a sequence of entries that are each written once. Here each entry is a register. Lee writes his order to the first entry.",
-      instructions: press("Lee", call, next),
+      instructions: pressButtons("Lee", call, next),
       isDone: (view) => hasEnded(view, "Lee"),
     },
     {
       words: "Ross tries the first entry and finds Lee's order already there.",
-      instructions: press("Ross", call),
+      instructions: pressButtons("Ross", call),
       isDone: (view) => completedOperations(view, "Ross").length > 0,
     },
     {
       words: "Ross moves on and writes his order to the second entry.",
-      instructions: press("Ross", call, next),
+      instructions: pressButtons("Ross", call, next),
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],

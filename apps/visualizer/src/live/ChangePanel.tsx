@@ -3,7 +3,7 @@ import { Panel } from "../ui/controls.tsx";
 import { timeOfDay } from "./format.ts";
 import type { ChangeProgress } from "./node-api.ts";
 import type { LiveState } from "./state.ts";
-import { keysCopied, phaseRows, describeObservedConfiguration } from "./views.ts";
+import { describeKeysCopied, phaseRows, describeObservedConfiguration } from "./views.ts";
 import { labels } from "./labels.ts";
 
 /** Shows the progress of a membership change and the preceding configurations. */
@@ -34,7 +34,7 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
 
 function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element {
   const { change: text } = labels;
-  const keys = keysCopied(change);
+  const keys = describeKeysCopied(change);
   return (
     <>
       <p>{text.target(change.target.join(", "))}</p>

@@ -7,7 +7,7 @@ import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } f
 import { browserHost } from "./polling.ts";
 import { usePolled } from "./use-polled.ts";
 import { labels } from "./labels.ts";
-import { failedCall } from "./work-text.ts";
+import { describeFailedCall } from "./work-text.ts";
 
 const text = labels.failures;
 const kinds = ["", "alarm", "message", "effect"];
@@ -98,7 +98,7 @@ interface FailureRowProps {
 function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
   const [step, setStep] = useState<"idle" | "confirming" | "busy">("idle");
   const { machine, id, kind, reason, message, failedAtMs, count } = failure;
-  const run = (action: FailureAction): void => {
+  const runAction = (action: FailureAction): void => {
     setStep("busy");
     void onAction(action).then(() => setStep("idle"));
   };
@@ -112,7 +112,7 @@ function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
         {machine}/{id}
       </th>
       <td role="cell" data-name={text.work} class="live-long">
-        {kind} <span class="mono">{failedCall(failure)}</span>
+        {kind} <span class="mono">{describeFailedCall(failure)}</span>
       </td>
       <td role="cell" data-name={text.cause} class="live-long">
         {message}
@@ -128,7 +128,7 @@ function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
         <Button
           {...buttonProps(isConfirming ? text.confirm : text.retry)}
           kind={isConfirming ? "danger" : "plain"}
-          onPress={() => run(isConfirming ? "discard" : "retry")}
+          onPress={() => runAction(isConfirming ? "discard" : "retry")}
         />
         <Button
           {...buttonProps(isConfirming ? text.cancel : text.discard)}

@@ -5,7 +5,7 @@ import { type Instance, fetchPendingWork } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
 import { usePolled } from "./use-polled.ts";
 import { labels } from "./labels.ts";
-import { type WorkLine, workLines } from "./work-text.ts";
+import { type WorkLine, describePendingWork } from "./work-text.ts";
 
 const text = labels.instances;
 const stateLengthMax = 20_000;
@@ -40,7 +40,7 @@ function PendingLists({ base, machine, instance: { id } }: Subject): JSX.Element
   const { value, problem } = usePolled(JSON.stringify([base, machine, id]), (signal) =>
     fetchPendingWork(base, machine, id, signal),
   );
-  const lines = value && workLines(value, browserHost.now());
+  const lines = value && describePendingWork(value, browserHost.now());
   return (
     <>
       <Problem problem={problem} />

@@ -28,23 +28,23 @@ export function fieldsOf(value: unknown, path = "the response"): Fields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new StrangeAnswer(`${path} must be an object`);
   const record = value as Readonly<Record<string, unknown>>;
-  function typedField<Type>(name: string, is: (field: unknown) => field is Type, kind: string): Type {
+  function requireField<Type>(name: string, is: (field: unknown) => field is Type, kind: string): Type {
     const field = record[name];
     if (is(field)) return field;
     throw new StrangeAnswer(`${path}: "${name}" must be a ${kind}`);
   }
   return {
-    text: (name) => typedField(name, isText, "string"),
-    textOrNull: (name) => typedField(name, orNull(isText), "string"),
-    number: (name) => typedField(name, isNumber, "number"),
-    numberOrNull: (name) => typedField(name, orNull(isNumber), "number"),
-    flag: (name) => typedField(name, (field) => typeof field === "boolean", "boolean"),
+    text: (name) => requireField(name, isText, "string"),
+    textOrNull: (name) => requireField(name, orNull(isText), "string"),
+    number: (name) => requireField(name, isNumber, "number"),
+    numberOrNull: (name) => requireField(name, orNull(isNumber), "number"),
+    flag: (name) => requireField(name, (field) => typeof field === "boolean", "boolean"),
     json: (name) => record[name],
     has: (name) => record[name] !== undefined && record[name] !== null,
-    texts: (name) => typedField(name, (field) => Array.isArray(field) && field.every(isText), "list of strings"),
+    texts: (name) => requireField(name, (field) => Array.isArray(field) && field.every(isText), "list of strings"),
     fields: (name) => fieldsOf(record[name], name),
     fieldsOrNull: (name) => (record[name] === null ? null : fieldsOf(record[name], name)),
-    list: (name) => typedField(name, Array.isArray, "list").map((each: unknown) => fieldsOf(each, name)),
+    list: (name) => requireField(name, Array.isArray, "list").map((each: unknown) => fieldsOf(each, name)),
   };
 }
 

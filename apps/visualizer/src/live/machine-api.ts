@@ -136,12 +136,12 @@ function decodePage<Item>(fields: Fields, name: string, decodeItem: (item: Field
 function decodeInstance(fields: Fields): Instance {
   // A voter with an older release does not report the counts.
   const counts = fields.has("pending") ? fields.fields("pending") : undefined;
-  const count = (name: string): number => counts?.number(name) ?? 0;
+  const readCount = (name: string): number => counts?.number(name) ?? 0;
   return {
     id: fields.text("id"),
     state: fields.json("state"),
     version: fields.number("version"),
-    pending: { alarms: count("alarms"), messages: count("messages"), effects: count("effects") },
+    pending: { alarms: readCount("alarms"), messages: readCount("messages"), effects: readCount("effects") },
   };
 }
 

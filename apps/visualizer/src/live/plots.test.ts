@@ -5,12 +5,12 @@ import type { DataPoint } from "./readings.ts";
 
 const none = { p50: null, p99: null };
 const rates = { changes: 0, reads: 1, refused: 0, unknown: 0, syncs: 5, frames: 6, messages: 7, conflicts: 0 };
-const dataPoint = (atMs: number, changes: number | null): DataPoint => ({
+const createDataPoint = (atMs: number, changes: number | null): DataPoint => ({
   atMs,
   rates: changes === null ? null : { ...rates, changes },
   durations: { change: { p50: 0.0021, p99: 0.25 }, read: none, sync: none },
 });
-const dataPoints = [dataPoint(1_000, 12), dataPoint(2_000, null), dataPoint(3_000, 1_234.5)];
+const dataPoints = [createDataPoint(1_000, 12), createDataPoint(2_000, null), createDataPoint(3_000, 1_234.5)];
 
 describe("live plots", () => {
   it("have a time column in seconds and one column per series, with gaps for missing data", () => {

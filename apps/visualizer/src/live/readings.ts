@@ -89,19 +89,23 @@ function isContinuation(before: Reading, { atMs, counters }: Reading): boolean {
 
 function dataPointOf(oldest: Reading, before: Reading, { atMs, counters, durations }: Reading): DataPoint {
   const seconds = (atMs - before.atMs) / 1_000;
-  const rate = (name: Counter): readonly [Counter, number] => [
+  const computeRate = (name: Counter): readonly [Counter, number] => [
     name,
     (counters[name] - before.counters[name]) / seconds,
   ];
-  const quantiles = (name: Duration): Quantiles => ({
+  const computeQuantiles = (name: Duration): Quantiles => ({
     p50: quantileBetween(oldest.durations[name], durations[name], 0.5),
     p99: quantileBetween(oldest.durations[name], durations[name], 0.99),
   });
   const isRead = counters.reads > oldest.counters.reads;
   return {
     atMs,
-    rates: Object.fromEntries(counterNames(counters).map(rate)) as Record<Counter, number>,
-    durations: { change: quantiles("change"), read: isRead ? quantiles("read") : none, sync: quantiles("sync") },
+    rates: Object.fromEntries(counterNames(counters).map(computeRate)) as Record<Counter, number>,
+    durations: {
+      change: computeQuantiles("change"),
+      read: isRead ? computeQuantiles("read") : none,
+      sync: computeQuantiles("sync"),
+    },
   };
 }
 

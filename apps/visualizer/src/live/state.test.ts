@@ -5,7 +5,7 @@ import { type LiveState, reduceLiveState, initialState, allMembersOf } from "./s
 import {
   laggingMembersWarning,
   describeConfiguration,
-  keysCopied,
+  describeKeysCopied,
   lostMajorityWarnings,
   memberRows,
   phaseRows,
@@ -16,20 +16,26 @@ import {
   suspendedVoterWarning,
 } from "./views.ts";
 
-const ok = <Value>(value: Value): ApiResponse<Value> => ({ kind: "ok", value });
-const member = (name: string, store = `store-${name}`) => ({ name, storeId: store, peerUrl: `http://${name}:1` });
+const okResponse = <Value>(value: Value): ApiResponse<Value> => ({ kind: "ok", value });
+const createMember = (name: string, store = `store-${name}`) => ({ name, storeId: store, peerUrl: `http://${name}:1` });
 
-const stable = (epoch: number, ...names: readonly string[]): Membership => ({
+const stableMembership = (epoch: number, ...names: readonly string[]): Membership => ({
   epoch,
   joint: false,
-  members: names.map((name) => member(name)),
+  members: names.map((name) => createMember(name)),
   joining: [],
 });
 const joint: Membership = {
   epoch: 2,
   joint: true,
-  members: [member("n1"), member("n2"), member("n3")],
-  joining: [member("n2"), member("n3"), member("n4"), member("n5"), member("n1", "store-new")],
+  members: [createMember("n1"), createMember("n2"), createMember("n3")],
+  joining: [
+    createMember("n2"),
+    createMember("n3"),
+    createMember("n4"),
+    createMember("n5"),
+    createMember("n1", "store-new"),
+  ],
 };
 
 const statusText = {
@@ -60,43 +66,48 @@ const status: NodeStatus = decodeStatus(fieldsOf(statusText));
 const metrics = 'quorate_network_peer_up{peer="http://n2:1"} 1\nquorate_network_peer_up{peer="http://n3:1"} 0';
 
 const pollResult = (parts: Partial<PollResult> = {}): PollResult => ({
-  status: ok(status),
-  membership: ok(stable(1, "n1", "n2", "n3", "n4")),
-  metrics: ok(metrics),
+  status: okResponse(status),
+  membership: okResponse(stableMembership(1, "n1", "n2", "n3", "n4")),
+  metrics: okResponse(metrics),
   ...parts,
 });
-const afterPoll = (state: LiveState, atMs: number, parts: Partial<PollResult> = {}) =>
+const applyPoll = (state: LiveState, atMs: number, parts: Partial<PollResult> = {}) =>
   reduceLiveState(state, { kind: "looked", look: pollResult(parts), atMs });
-const afterFailure = (state: LiveState, atMs: number, error: unknown = new TypeError("no connection")) =>
+const applyFailure = (state: LiveState, atMs: number, error: unknown = new TypeError("no connection")) =>
   reduceLiveState(state, { kind: "failed", error, atMs });
 
 describe("live view of a cluster with a witness", () => {
-  const withRoles = (...roles: readonly string[]) => roles.map((role, index) => ({ ...member(`n${index + 1}`), role }));
-  const stateOf = (membership: Membership, n2: number, n3: number): LiveState =>
-    afterPoll(initialState, 0, {
-      membership: ok(membership),
-      metrics: ok(
+  const membersWithRoles = (...roles: readonly string[]) =>
+    roles.map((role, index) => ({ ...createMember(`n${index + 1}`), role }));
+  const createState = (membership: Membership, n2: number, n3: number): LiveState =>
+    applyPoll(initialState, 0, {
+      membership: okResponse(membership),
+      metrics: okResponse(
         `quorate_network_peer_up{peer="http://n2:1"} ${n2}\nquorate_network_peer_up{peer="http://n3:1"} ${n3}`,
       ),
     });
-  const healthy = { ...stable(3), members: withRoles("voter", "voter", "witness") };
+  const healthy = { ...stableMembership(3), members: membersWithRoles("voter", "voter", "witness") };
 
   it("shows a quorum of two voters, and no warning while a failover is possible", () => {
     expect(quorumSetsOf(healthy).map(({ label }) => label)).toEqual(["2 of 2"]);
-    expect(lostMajorityWarnings(stateOf(healthy, 0, 1))).toEqual([]);
-    expect(lostMajorityWarnings(stateOf(healthy, 0, 0))).toHaveLength(1);
-    expect(suspendedVoterWarning(stateOf(healthy, 1, 1))).toBeUndefined();
+    expect(lostMajorityWarnings(createState(healthy, 0, 1))).toEqual([]);
+    expect(lostMajorityWarnings(createState(healthy, 0, 0))).toHaveLength(1);
+    expect(suspendedVoterWarning(createState(healthy, 1, 1))).toBeUndefined();
   });
 
   it("reports unavailability if the only active voter is unreachable, although two of three members are reachable", () => {
-    const state = stateOf({ ...stable(4), members: withRoles("suspended", "voter", "witness") }, 0, 1);
+    const state = createState(
+      { ...stableMembership(4), members: membersWithRoles("suspended", "voter", "witness") },
+      0,
+      1,
+    );
     expect(lostMajorityWarnings(state)).toEqual([expect.stringContaining("0 of 1 reachable")]);
     expect(suspendedVoterWarning(state)).toMatch(/^n1 is suspended, and n2 has the only current copy/);
   });
 
   it("shows a returning voter as suspended until the change is committed", () => {
-    const members = withRoles("voter", "suspended", "witness");
-    const rows = memberRows(stateOf({ epoch: 5, joint: true, members, joining: healthy.members }, 1, 1));
+    const members = membersWithRoles("voter", "suspended", "witness");
+    const rows = memberRows(createState({ epoch: 5, joint: true, members, joining: healthy.members }, 1, 1));
     expect(rows.map((row) => `${roleText(row)}: ${row.data}`)).toEqual([
       "voter, staying: up to date",
       "suspended, staying: stale",
@@ -107,19 +118,19 @@ describe("live view of a cluster with a witness", () => {
 
 describe("live page warnings", () => {
   const peerMetrics = (...up: readonly number[]) =>
-    ok(up.map((value, index) => `quorate_network_peer_up{peer="http://n${index + 2}:1"} ${value}`).join("\n"));
+    okResponse(up.map((value, index) => `quorate_network_peer_up{peer="http://n${index + 2}:1"} ${value}`).join("\n"));
 
   it("report a lost majority only if enough members are known to be unreachable", () => {
-    const three = { membership: ok(stable(1, "n1", "n2", "n3")) };
-    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peerMetrics(1, 0) }))).toEqual([]);
-    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peerMetrics(0) }))).toEqual([]);
-    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peerMetrics(0, 0) }))).toEqual([
+    const three = { membership: okResponse(stableMembership(1, "n1", "n2", "n3")) };
+    expect(lostMajorityWarnings(applyPoll(initialState, 1, { ...three, metrics: peerMetrics(1, 0) }))).toEqual([]);
+    expect(lostMajorityWarnings(applyPoll(initialState, 1, { ...three, metrics: peerMetrics(0) }))).toEqual([]);
+    expect(lostMajorityWarnings(applyPoll(initialState, 1, { ...three, metrics: peerMetrics(0, 0) }))).toEqual([
       "No majority: 1 of 3 reachable, 2 needed. Reads and writes are unavailable.",
     ]);
   });
 
   it("name the members that are lagging", () => {
-    expect(laggingMembersWarning(afterPoll(initialState, 1))).toBe(
+    expect(laggingMembersWarning(applyPoll(initialState, 1))).toBe(
       "Lagging members: n2. One more failure may make reads and writes unavailable.",
     );
   });
@@ -127,47 +138,48 @@ describe("live page warnings", () => {
 
 describe("live page state", () => {
   it("keeps the last status when the node stops responding, and records the time of its last response", () => {
-    const before = afterPoll(initialState, 1_000);
-    const after = afterFailure(afterFailure(before, 2_000), 3_000);
+    const before = applyPoll(initialState, 1_000);
+    const after = applyFailure(applyFailure(before, 2_000), 3_000);
     expect(after).toMatchObject({ status, failure: { kind: "silent", sinceMs: 1_000, detail: "no connection" } });
     expect(after.membership).toEqual(before.membership);
-    expect(afterPoll(after, 4_000).failure).toBeUndefined();
+    expect(applyPoll(after, 4_000).failure).toBeUndefined();
   });
 
   it("distinguishes a node that never responded from a server that is not a node", () => {
-    expect(afterFailure(afterFailure(initialState, 5_000), 6_000).failure).toMatchObject({
+    expect(applyFailure(applyFailure(initialState, 5_000), 6_000).failure).toMatchObject({
       kind: "silent",
       sinceMs: 5_000,
     });
-    const strange = afterFailure(initialState, 5_000, new StrangeAnswer("no node"));
+    const strange = applyFailure(initialState, 5_000, new StrangeAnswer("no node"));
     expect(strange).toMatchObject({ status: undefined, failure: { kind: "stranger" } });
   });
 
   it("keeps the status and shows the node's error if only the membership request fails", () => {
     const detail = "n1 belongs to no cluster yet";
-    const state = afterPoll(initialState, 1_000, { membership: { kind: "refused", reason: "NOT_READY", detail } });
+    const state = applyPoll(initialState, 1_000, { membership: { kind: "refused", reason: "NOT_READY", detail } });
     expect(state).toMatchObject({ status, membership: undefined, refusal: detail, failure: undefined });
-    expect(afterPoll(state, 2_000).refusal).toBeUndefined();
+    expect(applyPoll(state, 2_000).refusal).toBeUndefined();
   });
 
   it("lists the observed configurations newest first, up to 20", () => {
-    let state = afterPoll(initialState, 1_000, { membership: ok(stable(1, "n1")) });
-    state = afterPoll(state, 2_000, { membership: ok(stable(1, "n1")) });
-    state = afterPoll(state, 3_000, { membership: ok(joint) });
-    state = afterPoll(state, 4_000, { membership: ok(stable(3, "n2")) });
+    let state = applyPoll(initialState, 1_000, { membership: okResponse(stableMembership(1, "n1")) });
+    state = applyPoll(state, 2_000, { membership: okResponse(stableMembership(1, "n1")) });
+    state = applyPoll(state, 3_000, { membership: okResponse(joint) });
+    state = applyPoll(state, 4_000, { membership: okResponse(stableMembership(3, "n2")) });
     expect(state.seen.map((each) => [each.atMs, each.epoch, describeObservedConfiguration(each)])).toEqual([
       [4_000, 3, "n2"],
       [3_000, 2, "n1, n2, n3 and n2, n3, n4, n5, n1"],
       [1_000, 1, "n1"],
     ]);
-    for (let epoch = 4; epoch < 100; epoch++) state = afterPoll(state, epoch, { membership: ok(stable(epoch, "n1")) });
+    for (let epoch = 4; epoch < 100; epoch++)
+      state = applyPoll(state, epoch, { membership: okResponse(stableMembership(epoch, "n1")) });
     expect(state.seen.length).toBeLessThanOrEqual(20);
   });
 });
 
 describe("live members table", () => {
   it("shows whether each member is reachable from this node", () => {
-    const rows = memberRows(afterPoll(initialState, 1_000));
+    const rows = memberRows(applyPoll(initialState, 1_000));
     expect(rows.map(({ name, part, reach }) => [name, part, reach])).toEqual([
       ["n1", "member", "self"],
       ["n2", "member", "up"],
@@ -178,7 +190,7 @@ describe("live members table", () => {
   });
 
   it("shows the replication lag of each member", () => {
-    expect(memberRows(afterPoll(initialState, 1_000)).map(({ name, data }) => [name, data])).toEqual([
+    expect(memberRows(applyPoll(initialState, 1_000)).map(({ name, data }) => [name, data])).toEqual([
       ["n1", "up to date"],
       ["n2", "catching up, 12 registers missing"],
       ["n3", "unknown"],
@@ -198,12 +210,12 @@ describe("live members table", () => {
   });
 
   it("shows one quorum set for a stable configuration and two for a joint one", () => {
-    expect(quorumSetsOf(stable(1, "n1", "n2", "n3", "n4"))).toMatchObject([{ label: "3 of 4" }]);
+    expect(quorumSetsOf(stableMembership(1, "n1", "n2", "n3", "n4"))).toMatchObject([{ label: "3 of 4" }]);
     const [old, next] = quorumSetsOf(joint);
     expect(old).toMatchObject({ label: "old: 2 of 3" });
     expect(next).toMatchObject({ label: "new: 3 of 5" });
     expect([...(old?.stores ?? [])]).toEqual(["store-n1", "store-n2", "store-n3"]);
-    expect(describeConfiguration(stable(7, "n1", "n2", "n3"))).toBe("Epoch 7, stable: quorum is 2 of 3.");
+    expect(describeConfiguration(stableMembership(7, "n1", "n2", "n3"))).toBe("Epoch 7, stable: quorum is 2 of 3.");
     expect(describeConfiguration(joint)).toContain("Epoch 2, joint");
   });
 });
@@ -224,9 +236,9 @@ describe("membership change progress", () => {
   });
 
   it("shows the number of copied keys, even if it exceeds the estimated total", () => {
-    expect(keysCopied({ ...change, phase: "CATCH_UP" })).toEqual({ done: 30, all: 40 });
-    expect(keysCopied({ ...change, phase: "CATCH_UP", keysDone: 50 })).toEqual({ done: 50, all: 50 });
-    expect(keysCopied({ ...change, phase: "PROBING", keysDone: 0, keysTotal: 0 })).toBeUndefined();
+    expect(describeKeysCopied({ ...change, phase: "CATCH_UP" })).toEqual({ done: 30, all: 40 });
+    expect(describeKeysCopied({ ...change, phase: "CATCH_UP", keysDone: 50 })).toEqual({ done: 50, all: 50 });
+    expect(describeKeysCopied({ ...change, phase: "PROBING", keysDone: 0, keysTotal: 0 })).toBeUndefined();
   });
 });
 

@@ -156,7 +156,7 @@ export function phaseRows({ phase }: ChangeProgress): readonly PhaseRow[] {
 }
 
 /** The keys copied so far; undefined if there is nothing to copy. The total is an estimate and may be exceeded. */
-export function keysCopied({ keysDone, keysTotal }: ChangeProgress): { done: number; all: number } | undefined {
+export function describeKeysCopied({ keysDone, keysTotal }: ChangeProgress): { done: number; all: number } | undefined {
   const all = Math.max(keysDone, keysTotal);
   return all === 0 ? undefined : { done: keysDone, all };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { jsonText } from "./format.ts";
 import type { PendingWork } from "./machine-api.ts";
-import { workLines } from "./work-text.ts";
+import { describePendingWork } from "./work-text.ts";
 
 const effect = {
   name: "mail",
@@ -21,12 +21,14 @@ it.each<[Partial<PendingWork["effects"][number]>, string]>([
   [{ attempt: 5, atMs: -1 }, "attempt 5 of 5 has ended"],
 ])("a pending effect with the fields %j is displayed with the status %j", (fields, status) => {
   const effects = [{ ...effect, attempt: 0, atMs: 0, ...fields }];
-  expect(workLines({ alarms: [], messages: [], effects }, 0).effects).toEqual([{ call: "mail: email()", status }]);
+  expect(describePendingWork({ alarms: [], messages: [], effects }, 0).effects).toEqual([
+    { call: "mail: email()", status },
+  ]);
 });
 
 it("an effect is displayed as queued while an earlier effect in its queue is pending", () => {
   const effects = ["a", "b", "a"].map((queue, index) => ({ ...effect, name: `e${index}`, queue, attempt: 0, atMs: 0 }));
-  const statuses = workLines({ alarms: [], messages: [], effects }, 0).effects.map(({ status }) => status);
+  const statuses = describePendingWork({ alarms: [], messages: [], effects }, 0).effects.map(({ status }) => status);
   const waiting = "attempt 1 of 5 is waiting for a worker";
   expect(statuses).toEqual([waiting, waiting, "queued behind e0"]);
 });

@@ -10,7 +10,7 @@ export interface WorkLine {
 }
 
 /** Describes the pending work of an instance at the time `nowMs`. */
-export function workLines(
+export function describePendingWork(
   { alarms, messages, effects }: PendingWork,
   nowMs: number,
 ): Readonly<Record<keyof PendingWork, readonly WorkLine[]>> {
@@ -35,7 +35,7 @@ export function workLines(
 }
 
 /** Describes the work that failed, in the form of {@link WorkLine.call}. */
-export function failedCall({ name, to, type, transition, input }: WorkFailure): string {
+export function describeFailedCall({ name, to, type, transition, input }: WorkFailure): string {
   const subject = to === undefined ? name : `${to.machine}/${to.id}`;
   const call = callText(transition ?? type ?? "", input);
   return subject === undefined ? call : `${subject}: ${call}`;

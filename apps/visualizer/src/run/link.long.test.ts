@@ -46,7 +46,7 @@ const anyRun: fc.Arbitrary<Run> = fc
     return withCursorAt(run, cursor % run.moments.length);
   });
 
-function linkOf(fields: unknown): Promise<string> {
+function packPayload(fields: unknown): Promise<string> {
   return pack(typeof fields === "string" ? fields : JSON.stringify(fields));
 }
 
@@ -73,7 +73,7 @@ describe("link to a run", () => {
   });
 
   it("decodes a hand-written payload into the expected run tree", async () => {
-    const run = await decodeRun(await linkOf(validPayload), presets);
+    const run = await decodeRun(await packPayload(validPayload), presets);
     expect(run.moments.map(({ parent }) => parent)).toEqual([undefined, 0, 1, 2, 3, 1]);
     expect(run.moments.at(-1)?.action).toEqual({ kind: "deliver", message: 4 });
     expect(run.heads).toEqual([1, 5, 3, 4, -1, -1]);
@@ -119,7 +119,7 @@ describe("link to a run", () => {
     ["a branch that is not a pair", validPayload.with(7, [7]), "a branch is 7"],
     ["an object instead of the list of branches", validPayload.with(7, {}), "the list of branches is {}"],
   ])("is rejected if it contains %s", async (_, fields, message) => {
-    const link = await linkOf(fields);
+    const link = await packPayload(fields);
     await expect(decodeRun(link, presets)).rejects.toThrow(RunLinkError);
     await expect(decodeRun(link, presets)).rejects.toThrow(message);
   });

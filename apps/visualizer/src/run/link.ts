@@ -3,7 +3,7 @@ import { PackingError, pack, unpack } from "../ui/packing.ts";
 import { type Action, type Scenario, bounds } from "../world/index.ts";
 import { RunLinkError } from "./errors.ts";
 import { releasedSums } from "./released-sums.ts";
-import { decodeMoments, encodeMoments } from "./steps-text.ts";
+import { decodeTree, encodeTree } from "./steps-text.ts";
 import type { Moment, Run } from "./types.ts";
 import { labels } from "./labels.ts";
 
@@ -37,7 +37,7 @@ export async function encodeRun(run: Run, presets: readonly Texts[] = allPresets
     encodeSource(presets, "machine", texts.machine),
     generals,
     acceptors,
-    encodeMoments(run.moments),
+    encodeTree(run.moments),
     run.cursor,
     run.heads.flatMap((child, parent) => (child === newest[parent] ? [] : [[parent, child] as const])),
   ];
@@ -59,7 +59,7 @@ export async function decodeRun(text: string, presets: readonly Texts[] = allPre
     acceptors: requireInRange("the number of acceptors", acceptors, bounds.acceptors),
   };
   if (typeof steps !== "string") throw new RunLinkError(labels.link.wrong("the list of steps", steps));
-  const moments = decodeMoments(steps);
+  const moments = decodeTree(steps);
   for (const { action } of moments) if (action !== undefined) checkAction(action, scenario);
   return {
     scenario,

@@ -90,12 +90,12 @@ describe("ReplayCache", () => {
     };
     const last = run.moments.length - 1;
     expect(countReplayedActions(() => replayCache.worldAt(run, last))).toBe(last);
-    const scrub = (): void => {
+    const seekBackAndForth = (): void => {
       for (let id = last; id >= 0; id -= 10) replayCache.worldAt(run, id);
       for (let id = 0; id <= last; id += 10) replayCache.worldAt(run, id);
     };
     // Each lookup replays fewer actions than the distance between two checkpoints.
-    expect(countReplayedActions(scrub)).toBeLessThan((2 * last * 25) / 10);
+    expect(countReplayedActions(seekBackAndForth)).toBeLessThan((2 * last * 25) / 10);
     const stepBackwards = (): void => {
       for (let id = 3_000; id > 2_900; id--) replayCache.worldAt(run, id);
     };

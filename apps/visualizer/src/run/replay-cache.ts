@@ -33,9 +33,9 @@ export class ReplayCache {
     const missing: Moment[] = [];
     let world = this.#start;
     for (let moment = momentOf(run, id); moment.parent !== undefined; moment = momentOf(run, moment.parent)) {
-      const cached = this.#cached(moment);
-      if (cached !== undefined) {
-        world = cached;
+      const lookUp = this.#lookUp(moment);
+      if (lookUp !== undefined) {
+        world = lookUp;
         break;
       }
       missing.push(moment);
@@ -51,13 +51,13 @@ export class ReplayCache {
   eventsAt(run: Pick<Run, "moments">, id: number): readonly WorldEvent[] {
     const moment = momentOf(run, id);
     if (moment.parent === undefined) return [];
-    const cached = this.#events.get(moment);
-    if (cached !== undefined) return cached;
+    const lookUp = this.#events.get(moment);
+    if (lookUp !== undefined) return lookUp;
     this.worldAt(run, id);
     return this.#events.get(moment) ?? [];
   }
 
-  #cached(moment: Moment): World | undefined {
+  #lookUp(moment: Moment): World | undefined {
     const checkpoint = this.#checkpoints.get(moment);
     if (checkpoint !== undefined) return checkpoint;
     const recent = this.#recent.get(moment);

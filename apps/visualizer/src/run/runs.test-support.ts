@@ -68,20 +68,20 @@ export class RunBuilder {
 
   /** Delivers the oldest message from one process to another. */
   deliver(from: string, to: string): this {
-    this.perform({ kind: "deliver", message: this.message(from, to) });
+    this.perform({ kind: "deliver", message: this.findMessage(from, to) });
     const receiver = this.world.generals.findIndex(({ name }) => name === to);
     return receiver < 0 ? this : this.runUntilBlocked(receiver);
   }
 
   /** Delivers a proposer's oldest request to each of the acceptors, and their responses to the proposer. */
-  exchange(general: string, acceptors: readonly string[]): this {
+  deliverRoundTrip(general: string, acceptors: readonly string[]): this {
     for (const acceptor of acceptors) this.deliver(general, acceptor);
     for (const acceptor of acceptors) this.deliver(acceptor, general);
     return this;
   }
 
-  message(from: string, to: string): number {
-    const found = this.world.network.find((message) => message.from === from && message.to === to);
+  findMessage(from: string, to: string): number {
+    const found = this.world.network.find((findMessage) => findMessage.from === from && findMessage.to === to);
     if (found === undefined) throw new Error(`nothing is in flight from ${from} to ${to}`);
     return found.id;
   }

@@ -25,8 +25,8 @@ describe("the space-time diagram of a run", () => {
   });
 
   it("marks the call, disk writes, quorums and result of a complete round", () => {
-    const player = new RunBuilder(compiled).start(0).exchange("Lee", ["A0", "A2"]);
-    player.deliver("Lee", "A1").exchange("Lee", ["A0", "A2"]);
+    const player = new RunBuilder(compiled).start(0).deliverRoundTrip("Lee", ["A0", "A2"]);
+    player.deliver("Lee", "A1").deliverRoundTrip("Lee", ["A0", "A2"]);
     expect(marksOf(player.run)).toEqual([
       "Lee started: starts",
       'Lee called: calls sign("Lee") on launch',
@@ -46,8 +46,8 @@ describe("the space-time diagram of a run", () => {
 
   it("draws an arrow for each delivered, lost, in-flight and duplicated message", () => {
     const player = new RunBuilder(compiled).start(0).deliver("Lee", "A0").deliver("A0", "Lee");
-    player.perform({ kind: "lose", message: player.message("Lee", "A1") });
-    player.perform({ kind: "duplicate", message: player.message("Lee", "A2") });
+    player.perform({ kind: "lose", message: player.findMessage("Lee", "A1") });
+    player.perform({ kind: "duplicate", message: player.findMessage("Lee", "A2") });
     const { diagram } = diagramOf(player.run);
     const arrows = diagram.arrows.map(({ from, fromAt, to, toAt, label, state }) => [
       from,
@@ -70,7 +70,7 @@ describe("the space-time diagram of a run", () => {
   it("marks late responses and rejections", () => {
     const player = new RunBuilder(compiled).start(0).start(1);
     player.deliver("Ross", "A0").deliver("Lee", "A0").deliver("A0", "Lee");
-    player.exchange("Lee", ["A1", "A2"]).deliver("Ross", "A1").deliver("A0", "Ross").deliver("A1", "Ross");
+    player.deliverRoundTrip("Lee", ["A1", "A2"]).deliver("Ross", "A1").deliver("A0", "Ross").deliver("A1", "Ross");
     player.deliver("Ross", "A2");
     player.deliver("A2", "Ross");
     const { arrows } = diagramOf(player.run).diagram;

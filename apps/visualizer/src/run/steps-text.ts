@@ -8,7 +8,7 @@ import { labels } from "./labels.ts";
  * Encodes a run tree as a sequence of actions. `@id` attaches the next action to that node instead of the previous one,
  * and `*count` repeats an action.
  */
-export function encodeMoments(moments: readonly Moment[]): string {
+export function encodeTree(moments: readonly Moment[]): string {
   const tokens: string[] = [];
   let last = "";
   let count = 0;
@@ -31,7 +31,7 @@ export function encodeMoments(moments: readonly Moment[]): string {
 /**
  * Decodes the nodes of a run tree, including the root. Throws a RunLinkError if the text is invalid or has too many.
  */
-export function decodeMoments(text: string): readonly Moment[] {
+export function decodeTree(text: string): readonly Moment[] {
   const moments: Moment[] = [{ id: 0, parent: undefined, action: undefined }];
   let parent = 0;
   for (const token of text === "" ? [] : text.split(" ")) {

@@ -16,7 +16,7 @@ import type { Run } from "./types.ts";
 
 const scenario = { texts: { engine: "e", machine: "m" }, generals: 2, acceptors: 3 };
 const start = newRun(scenario);
-const step = (general: number): Action => ({ kind: "step", general });
+const stepAction = (general: number): Action => ({ kind: "step", general });
 
 describe("run tree", () => {
   it("starts with a root that has no action", () => {
@@ -31,20 +31,20 @@ describe("run tree", () => {
   });
 
   it("appends actions at the cursor without modifying the original run", () => {
-    const run = appendActions(start, [step(0), step(1), step(0)]);
+    const run = appendActions(start, [stepAction(0), stepAction(1), stepAction(0)]);
     expect(run.moments.map(({ parent, action }) => [parent, action])).toEqual([
       [undefined, undefined],
-      [0, step(0)],
-      [1, step(1)],
-      [2, step(0)],
+      [0, stepAction(0)],
+      [1, stepAction(1)],
+      [2, stepAction(0)],
     ]);
     expect(run.cursor).toBe(3);
     expect(start.moments).toHaveLength(1);
   });
 
   it("keeps the old branch when a different action is appended at an earlier node", () => {
-    const first = appendActions(start, [step(0), step(0), step(0)]);
-    const both = appendAction(withCursorAt(first, 1), step(1));
+    const first = appendActions(start, [stepAction(0), stepAction(0), stepAction(0)]);
+    const both = appendAction(withCursorAt(first, 1), stepAction(1));
     expect(currentBranch(both)).toEqual([0, 1, 4]);
     expect(childrenOf(both, 1)).toEqual([2, 4]);
     expect(listBranches(both)).toEqual([
@@ -55,14 +55,17 @@ describe("run tree", () => {
   });
 
   it("follows the most recently visited branch forward from the cursor", () => {
-    const both = appendAction(withCursorAt(appendActions(start, [step(0), step(0), step(0)]), 1), step(1));
+    const both = appendAction(
+      withCursorAt(appendActions(start, [stepAction(0), stepAction(0), stepAction(0)]), 1),
+      stepAction(1),
+    );
     expect(currentBranch(withCursorAt(both, 0))).toEqual([0, 1, 4]);
     expect(currentBranch(withCursorAt(withCursorAt(both, 2), 0))).toEqual([0, 1, 2, 3]);
   });
 
   it("reuses an existing child for an equal action, even if it is not the newest child", () => {
-    const both = appendAction(withCursorAt(appendActions(start, [step(0), step(0)]), 1), step(1));
-    const again = appendAction(withCursorAt(both, 1), step(0));
+    const both = appendAction(withCursorAt(appendActions(start, [stepAction(0), stepAction(0)]), 1), stepAction(1));
+    const again = appendAction(withCursorAt(both, 1), stepAction(0));
     expect(again.moments).toHaveLength(4);
     expect(again.cursor).toBe(2);
     expect(currentBranch(again)).toEqual([0, 1, 2]);
@@ -72,13 +75,13 @@ describe("run tree", () => {
     const moments = Array.from({ length: momentsMax }, (_, id) => ({
       id,
       parent: id === 0 ? undefined : id - 1,
-      action: id === 0 ? undefined : step(0),
+      action: id === 0 ? undefined : stepAction(0),
     }));
     const full: Run = { scenario, moments, cursor: momentsMax - 1, heads: moments.map(({ id }) => id + 1) };
     const ended: Run = { ...full, heads: full.heads.with(momentsMax - 1, -1) };
-    expect(() => appendAction(ended, step(1))).toThrow(RunTooLongError);
-    expect(() => appendAction(ended, step(1))).toThrow("limit of 20000 events");
-    expect(appendAction(withCursorAt(ended, 5), step(0)).cursor).toBe(6);
+    expect(() => appendAction(ended, stepAction(1))).toThrow(RunTooLongError);
+    expect(() => appendAction(ended, stepAction(1))).toThrow("limit of 20000 events");
+    expect(appendAction(withCursorAt(ended, 5), stepAction(0)).cursor).toBe(6);
   });
 
   it("throws a RangeError for a node id that does not exist", () => {
@@ -93,7 +96,7 @@ describe("run tree", () => {
         let run = start;
         for (const { general, back } of steps) {
           if (back !== undefined) run = withCursorAt(run, back % run.moments.length);
-          run = appendAction(run, step(general));
+          run = appendAction(run, stepAction(general));
           const current = currentBranch(run);
           expect(current).toContain(run.cursor);
           expect(pathTo(run, run.cursor)).toEqual(current.slice(0, current.indexOf(run.cursor) + 1));

@@ -17,7 +17,7 @@ const statementsMax = 500;
  * return something else, or its acceptors write something else. Statements are not compared, because the sources
  * differ. Undefined if the engines behave the same.
  */
-export function firstDifference(
+export function findFirstDifference(
   compiled: CompiledScenario,
   other: CompiledScenario,
   actions: readonly Action[],
@@ -25,7 +25,7 @@ export function firstDifference(
   let mine = initialWorld(compiled);
   let theirs = initialWorld(other);
   for (const [index, action] of actions.entries()) {
-    const outcome = observe(compiled, mine, action);
+    const outcome = applyAndObserve(compiled, mine, action);
     if (outcome === undefined) return undefined;
     const same =
       action.kind === "step"
@@ -44,7 +44,7 @@ interface Outcome {
 }
 
 /** Applies an action; undefined if it is not possible. */
-function observe(compiled: CompiledScenario, world: World, action: Action): Outcome | undefined {
+function applyAndObserve(compiled: CompiledScenario, world: World, action: Action): Outcome | undefined {
   const applied = apply(compiled, world, action);
   if (applied.kind === "impossible") return undefined;
   return { world: applied.world, effects: observableEffectsOf(applied.events, applied.world) };
@@ -55,7 +55,7 @@ function stepUntilEffect(other: CompiledScenario, world: World, step: Action, wa
   if (wanted === "") return { world, effects: "" };
   let now = world;
   for (let count = 0; count < statementsMax; count++) {
-    const outcome = observe(other, now, step);
+    const outcome = applyAndObserve(other, now, step);
     if (outcome?.effects !== "") return outcome;
     now = outcome.world;
   }
@@ -71,7 +71,7 @@ function observeEquivalent(other: CompiledScenario, world: World, action: Action
     // The order of the message list is irrelevant.
     translated = action.kind === "move" ? { kind: "move", message, before: undefined } : { ...action, message };
   }
-  return observe(other, world, translated);
+  return applyAndObserve(other, world, translated);
 }
 
 /** Serializes the externally observable effects of events for comparison. */

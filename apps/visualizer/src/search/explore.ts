@@ -60,7 +60,7 @@ function scopesOf(options: SearchOptions): readonly [SearchOptions, ...SearchOpt
 function searchScope(compiled: CompiledScenario, options: SearchOptions, tracker: ProgressTracker): SearchResult {
   const { statesMax, depthMax, deadlineMs } = options;
   const system = new SearchSystem(compiled, options);
-  const noViolation = (ended: NoViolation["ended"]): NoViolation => {
+  const noViolationResult = (ended: NoViolation["ended"]): NoViolation => {
     const scope = labels.search.scope(compiled.scenario, options, system.prunedCount);
     const { undecided } = system;
     return { kind: "none", ended, scope, finished: undefined, undecided, progress: tracker.progress() };
@@ -68,11 +68,11 @@ function searchScope(compiled: CompiledScenario, options: SearchOptions, tracker
   try {
     const onDepth = (depth: number): void => tracker.setDepth(depth);
     const { ended, violation } = explore(tracker.instrument(system, deadlineMs), { statesMax, depthMax, onDepth });
-    if (ended !== "violation") return noViolation(ended);
+    if (ended !== "violation") return noViolationResult(ended);
     const { reason = "", steps = [] } = violation ?? {};
     return resultOf(compiled, { reason, choices: steps.map((label) => system.choiceOf(label)) }, tracker);
   } catch (error) {
-    if (error instanceof DeadlineError) return noViolation("time");
+    if (error instanceof DeadlineError) return noViolationResult("time");
     throw error;
   }
 }

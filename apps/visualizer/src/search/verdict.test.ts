@@ -146,9 +146,12 @@ describe("linearizability verdict", () => {
   });
 
   it("is linearizable for a simulated run of the correct engine", () => {
-    const player = new RunBuilder(compiled).start(0).exchange("Lee", ["A0", "A1"]).exchange("Lee", ["A0", "A1"]);
+    const player = new RunBuilder(compiled)
+      .start(0)
+      .deliverRoundTrip("Lee", ["A0", "A1"])
+      .deliverRoundTrip("Lee", ["A0", "A1"]);
     expect(checkLinearizability(compiled, player.world)).toEqual({ kind: "linearizable", order: [0] });
-    player.start(1).exchange("Ross", ["A1", "A2"]);
+    player.start(1).deliverRoundTrip("Ross", ["A1", "A2"]);
     expect(checkLinearizability(compiled, player.world)).toEqual({ kind: "linearizable", order: [0] });
   });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type KeyPress, commandOf, keyOf, keyTable } from "./keys.ts";
 import { labels } from "./labels.ts";
 
-function press(key: string, held: Partial<KeyPress> = {}): KeyPress {
+function createKeyPress(key: string, held: Partial<KeyPress> = {}): KeyPress {
   return { key, shiftKey: false, altKey: false, ctrlKey: false, metaKey: false, ...held };
 }
 
@@ -17,25 +17,25 @@ describe("keyboard shortcuts", () => {
   });
 
   it("distinguish a plain key from the same key with Shift or Alt", () => {
-    expect(commandOf(press("ArrowRight"))).toBe("step");
-    expect(commandOf(press("ArrowRight", { shiftKey: true }))).toBe("stepOver");
-    expect(commandOf(press("ArrowUp"))).toBeUndefined();
-    expect(commandOf(press("ArrowUp", { altKey: true }))).toBe("moveUp");
-    expect(commandOf(press("r"))).toBe("runGeneral");
-    expect(commandOf(press("R", { shiftKey: true }))).toBe("restart");
+    expect(commandOf(createKeyPress("ArrowRight"))).toBe("step");
+    expect(commandOf(createKeyPress("ArrowRight", { shiftKey: true }))).toBe("stepOver");
+    expect(commandOf(createKeyPress("ArrowUp"))).toBeUndefined();
+    expect(commandOf(createKeyPress("ArrowUp", { altKey: true }))).toBe("moveUp");
+    expect(commandOf(createKeyPress("r"))).toBe("runGeneral");
+    expect(commandOf(createKeyPress("R", { shiftKey: true }))).toBe("restart");
   });
 
   it("recognize the question mark with or without Shift", () => {
-    expect(commandOf(press("?", { shiftKey: true }))).toBe("help");
-    expect(commandOf(press("?"))).toBe("help");
+    expect(commandOf(createKeyPress("?", { shiftKey: true }))).toBe("help");
+    expect(commandOf(createKeyPress("?"))).toBe("help");
   });
 
   it("ignore combinations with Ctrl or Meta", () => {
-    expect(commandOf(press("c", { ctrlKey: true }))).toBeUndefined();
-    expect(commandOf(press("r", { metaKey: true }))).toBeUndefined();
+    expect(commandOf(createKeyPress("c", { ctrlKey: true }))).toBeUndefined();
+    expect(commandOf(createKeyPress("r", { metaKey: true }))).toBeUndefined();
   });
 
   it("treat a letter typed with Caps Lock as lowercase", () => {
-    expect(keyOf(press("D"))).toBe("d");
+    expect(keyOf(createKeyPress("D"))).toBe("d");
   });
 });

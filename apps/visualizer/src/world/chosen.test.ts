@@ -7,7 +7,7 @@ const engine = presetOf("launch")?.engine ?? "";
 
 describe("findChosenValues", () => {
   it("reports a value once a majority has accepted it, before its proposer knows", () => {
-    const play = new TestRun(compileWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
+    const play = new TestRun(compileWith()).start(0).deliverRoundTrip("prepare 100", "Lee", "A0", "A1").run(0);
     play.deliver("accept 100 · Lee → A0");
     expect(findChosenValues(play.compiled, play.events)).toEqual([]);
     play.deliver("accept 100 · Lee → A2");
@@ -18,8 +18,11 @@ describe("findChosenValues", () => {
 
   it("does not report a value that a broken engine accepted with a quorum of one", () => {
     const broken = replaceOnce(engine, "2 * names.length > acceptors.length", "names.length >= 1");
-    const play = new TestRun(compileWith({ engine: broken })).start(0).exchange("prepare 100", "Lee", "A0").run(0);
-    play.exchange("accept 100", "Lee", "A0").run(0);
+    const play = new TestRun(compileWith({ engine: broken }))
+      .start(0)
+      .deliverRoundTrip("prepare 100", "Lee", "A0")
+      .run(0);
+    play.deliverRoundTrip("accept 100", "Lee", "A0").run(0);
     expect(play.world.generals[0]?.phase).toBe("ended");
     expect(findChosenValues(play.compiled, play.events)).toEqual([]);
   });

@@ -13,12 +13,12 @@ export interface Draft {
 }
 
 /** The result for an action that is not currently possible. */
-export function impossible(why: string): ActionResult {
+export function impossibleResult(why: string): ActionResult {
   return { kind: "impossible", why };
 }
 
 /** Starts a pending change to the client process at an index; undefined if there is no such process. */
-export function draftOf(compiled: CompiledScenario, world: World, index: number): Draft | undefined {
+export function beginDraft(compiled: CompiledScenario, world: World, index: number): Draft | undefined {
   const general = world.generals[index];
   return general && { compiled, world, general, index, events: [] };
 }
@@ -30,7 +30,7 @@ export function commitDraft({ world, general, index, events }: Draft): ActionRes
 }
 
 /** Ends a client's program with a runtime error. */
-export function fail(draft: Draft, { message, position }: Failure): void {
+export function failProgram(draft: Draft, { message, position }: Failure): void {
   const { name, proposer } = draft.general;
   const memory = tryCopyData(draft.general.memory);
   draft.general = {

@@ -1,19 +1,19 @@
 import { type Value, cloneThread, copyValue, globalOf, start, step } from "../language/index.ts";
 import { tryCopyData } from "./data.ts";
-import { type Draft, draftOf, fail, commitDraft, impossible } from "./draft.ts";
-import { operationRecorder } from "./operations.ts";
+import { type Draft, beginDraft, failProgram, commitDraft, impossibleResult } from "./draft.ts";
+import { createOperationRecorder } from "./operations.ts";
 import { broadcastRequest } from "./requests.ts";
 import { newGeneral } from "./stage.ts";
 import type { ActionResult, CompiledScenario, World } from "./types.ts";
 
 /** Starts the program of a client process (general) that is not already running it. */
 export function startGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = draftOf(compiled, world, index);
-  if (draft === undefined) return impossible(`there is no general ${index}`);
+  const draft = beginDraft(compiled, world, index);
+  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
   const { general } = draft;
   const { name, phase, memory } = general;
-  if (phase === "crashed") return impossible(`${name} has crashed and must be restarted first`);
-  if (phase === "ready" || phase === "waiting") return impossible(`${name} is already running`);
+  if (phase === "crashed") return impossibleResult(`${name} has crashed and must be restarted first`);
+  if (phase === "ready" || phase === "waiting") return impossibleResult(`${name} is already running`);
   const globals = { self: copyValue(memory), acceptors: compiled.acceptors };
   const thread = start(compiled.program, "general", [name], globals);
   draft.general = { ...general, phase: "ready", thread, result: undefined, failure: undefined, open: undefined };
@@ -23,14 +23,14 @@ export function startGeneral(compiled: CompiledScenario, world: World, index: nu
 
 /** Executes one statement of a client's program. */
 export function stepGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = draftOf(compiled, world, index);
-  if (draft === undefined) return impossible(`there is no general ${index}`);
+  const draft = beginDraft(compiled, world, index);
+  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
   const { name, phase, thread: before } = draft.general;
-  if (phase === "waiting") return impossible(`${name} is waiting for messages`);
-  if (phase !== "ready" || before === undefined) return impossible(`${name} is not running; press Start`);
+  if (phase === "waiting") return impossibleResult(`${name} is waiting for messages`);
+  if (phase !== "ready" || before === undefined) return impossibleResult(`${name} is not running; press Start`);
   const thread = cloneThread(before);
   draft.general = { ...draft.general, thread, memory: globalOf(compiled.program, thread, "self") };
-  const result = step(compiled.program, thread, operationRecorder(draft));
+  const result = step(compiled.program, thread, createOperationRecorder(draft));
   switch (result.kind) {
     case "paused":
       break;
@@ -41,7 +41,7 @@ export function stepGeneral(compiled: CompiledScenario, world: World, index: num
       finishProgram(draft, result.value);
       break;
     case "failed":
-      fail(draft, result);
+      failProgram(draft, result);
       break;
   }
   return commitDraft(draft);
@@ -51,17 +51,18 @@ export function stepGeneral(compiled: CompiledScenario, world: World, index: num
 function finishProgram(draft: Draft, result: Value): void {
   const { general, index } = draft;
   const memory = tryCopyData(general.memory);
-  if (memory.kind === "problem") return fail(draft, { message: `\`self\`: ${memory.message}`, position: undefined });
+  if (memory.kind === "problem")
+    return failProgram(draft, { message: `\`self\`: ${memory.message}`, position: undefined });
   draft.general = { ...general, phase: "ended", memory: memory.value, thread: undefined, result };
   draft.events.push({ kind: "ended", general: index });
 }
 
 /** Crashes a client process, discarding its program, memory and pending request. */
 export function crashGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = draftOf(compiled, world, index);
-  if (draft === undefined) return impossible(`there is no general ${index}`);
+  const draft = beginDraft(compiled, world, index);
+  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
   const { general } = draft;
-  if (general.phase === "crashed") return impossible(`${general.name} has already crashed`);
+  if (general.phase === "crashed") return impossibleResult(`${general.name} has already crashed`);
   draft.general = {
     ...general,
     phase: "crashed",
@@ -76,10 +77,10 @@ export function crashGeneral(compiled: CompiledScenario, world: World, index: nu
 
 /** Restarts a crashed client as a new process with a new proposer id (R1). */
 export function restartGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = draftOf(compiled, world, index);
-  if (draft === undefined) return impossible(`there is no general ${index}`);
+  const draft = beginDraft(compiled, world, index);
+  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
   const { name, phase, attempts } = draft.general;
-  if (phase !== "crashed") return impossible(`${name} has not crashed`);
+  if (phase !== "crashed") return impossibleResult(`${name} has not crashed`);
   // The attempt counter continues, so that a response to the old process is never mistaken for one to the new process.
   draft.general = { ...newGeneral(compiled.program, name, world.nextProposer), attempts };
   draft.world = { ...world, nextProposer: world.nextProposer + 1 };

@@ -11,13 +11,13 @@ function answerFunction() { return () => 1; }
 function sign(state, name) { return name; }
 `;
 
-const machineOf = (body: string): string => `${helpers}async function general(name) {\n${body}\n}\n`;
+const machineSource = (body: string): string => `${helpers}async function general(name) {\n${body}\n}\n`;
 
 const startProgram = (body: string, engine?: string): TestRun =>
-  new TestRun(compileWith({ machine: machineOf(body), ...(engine === undefined ? {} : { engine }) }, 1)).start(0);
+  new TestRun(compileWith({ machine: machineSource(body), ...(engine === undefined ? {} : { engine }) }, 1)).start(0);
 
 /** A minimal engine with the given `execute` function. */
-const engineOf = (execute: string): string => `const proposer = { counter: 0 };\n${execute}\n`;
+const engineSource = (execute: string): string => `const proposer = { counter: 0 };\n${execute}\n`;
 
 describe("invalid user program", () => {
   it.each([
@@ -56,24 +56,24 @@ describe("invalid user program", () => {
 
   it("is rejected at compile time if the initial proposer state is not plain data", () => {
     const engine = "const proposer = { f: () => 1 };\nasync function execute() {}\n";
-    const compileResult = compileScenario({ texts: { engine, machine: machineOf("") }, generals: 1, acceptors: 3 });
+    const compileResult = compileScenario({ texts: { engine, machine: machineSource("") }, generals: 1, acceptors: 3 });
     expect(compileResult).toMatchObject({ kind: "problems", problems: [{ position: { source: "engine" } }] });
   });
 });
 
 describe("operation recording when a request is invalid", () => {
   const body = "for (const key of ['a', 'b']) { try { await execute(key, sign, name); } catch {} }";
-  const operationsOf = (execute: string) => startProgram(body, engineOf(execute)).world.operations;
+  const recordOperations = (execute: string) => startProgram(body, engineSource(execute)).world.operations;
 
   it("records a return if `execute` catches the error", () => {
-    expect(operationsOf("async function execute(key) { try { await ask(['A9']); } catch {} }")).toMatchObject([
+    expect(recordOperations("async function execute(key) { try { await ask(['A9']); } catch {} }")).toMatchObject([
       { key: "a", returned: expect.any(Number) },
       { key: "b", returned: expect.any(Number) },
     ]);
   });
 
   it("records no return if `execute` throws the error", () => {
-    expect(operationsOf("async function execute(key) { await ask(['A9']); }")).toMatchObject([
+    expect(recordOperations("async function execute(key) { await ask(['A9']); }")).toMatchObject([
       { key: "a", returned: undefined },
       { key: "b", returned: undefined },
     ]);
@@ -85,7 +85,7 @@ describe("keyOfHistory", () => {
     const body = "for (const n of [1, 2]) await execute('k', (state, m) => n, name);";
     const { operations } = startProgram(
       body,
-      engineOf("async function execute(key, action) { return 'unknown'; }"),
+      engineSource("async function execute(key, action) { return 'unknown'; }"),
     ).world;
     const [first = expect.unreachable(), second = expect.unreachable()] = operations;
     const { called, returned } = first;
@@ -98,7 +98,7 @@ describe("quorum predicate with side effects", () => {
   it("does not modify earlier states, so applying an action twice gives the same result", () => {
     const predicate = "(names) => { seen.push(names.pop()); self.seen = seen; return names.length > 1; }";
     const body = `let seen = []; await ask(acceptors, echo, {}, ${predicate});`;
-    const compiled = compileWith({ machine: machineOf(body) }, 1);
+    const compiled = compileWith({ machine: machineSource(body) }, 1);
     const play = new TestRun(compiled).start(0).deliver("echo · Lee → A0");
     const [answer] = play.world.network.filter(({ kind }) => kind === "answer");
     const action: Action = { kind: "deliver", message: answer?.id ?? 0 };

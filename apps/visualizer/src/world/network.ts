@@ -1,6 +1,6 @@
 import { type CallResult, type Value, callFunction, copyValue, valueKey } from "../language/index.ts";
 import { type Data, tryCopyData } from "./data.ts";
-import { impossible } from "./draft.ts";
+import { impossibleResult } from "./draft.ts";
 import { deliverResponse } from "./requests.ts";
 import { newAcceptor } from "./stage.ts";
 import type { Acceptor, ActionResult, Failure, WorldEvent, Message, CompiledScenario, World } from "./types.ts";
@@ -8,7 +8,7 @@ import type { Acceptor, ActionResult, Failure, WorldEvent, Message, CompiledScen
 /** Delivers an in-flight message. An acceptor serves it immediately, and a crashed process drops it. */
 export function deliver(compiled: CompiledScenario, world: World, id: number): ActionResult {
   const message = world.network.find((each) => each.id === id);
-  if (message === undefined) return impossible(`message ${id} is not in flight`);
+  if (message === undefined) return impossibleResult(`message ${id} is not in flight`);
   const rest = { ...world, network: world.network.filter((each) => each !== message) };
   const acceptor = rest.acceptors.findIndex(({ name }) => name === message.to);
   if (acceptor >= 0) return serveRequest(compiled, rest, acceptor, message);
@@ -95,7 +95,7 @@ export function slotsOf(disk: Value): Readonly<Record<string, Value>> {
 /** Drops a message permanently. */
 export function dropMessage(world: World, id: number): ActionResult {
   const message = world.network.find((each) => each.id === id);
-  if (message === undefined) return impossible(`message ${id} is not in flight`);
+  if (message === undefined) return impossibleResult(`message ${id} is not in flight`);
   return loseMessage({ ...world, network: world.network.filter((each) => each !== message) }, message, "chosen");
 }
 
@@ -103,7 +103,7 @@ export function dropMessage(world: World, id: number): ActionResult {
 export function duplicateMessage(world: World, id: number): ActionResult {
   const index = world.network.findIndex((each) => each.id === id);
   const message = world.network[index];
-  if (message === undefined) return impossible(`message ${id} is not in flight`);
+  if (message === undefined) return impossibleResult(`message ${id} is not in flight`);
   const copy: Message = { ...message, id: world.nextMessage, copyOf: message.copyOf ?? message.id };
   const network = world.network.toSpliced(index + 1, 0, copy);
   return {
@@ -116,10 +116,10 @@ export function duplicateMessage(world: World, id: number): ActionResult {
 /** Moves a message right before another one, or to the end. */
 export function moveMessage(world: World, id: number, before: number | undefined): ActionResult {
   const message = world.network.find((each) => each.id === id);
-  if (message === undefined) return impossible(`message ${id} is not in flight`);
+  if (message === undefined) return impossibleResult(`message ${id} is not in flight`);
   const rest = world.network.filter((each) => each !== message);
   const index = before === undefined ? rest.length : rest.findIndex((each) => each.id === before);
-  if (index < 0) return impossible(`message ${String(before)} must be a different message in flight`);
+  if (index < 0) return impossibleResult(`message ${String(before)} must be a different message in flight`);
   const network = rest.toSpliced(index, 0, message);
   return { kind: "applied", world: { ...world, network, moment: world.moment + 1 }, events: [] };
 }
@@ -127,8 +127,8 @@ export function moveMessage(world: World, id: number, before: number | undefined
 /** Crashes an acceptor's process. Its disk is preserved. */
 export function crashAcceptor(world: World, index: number): ActionResult {
   const acceptor = world.acceptors[index];
-  if (acceptor === undefined) return impossible(`there is no acceptor ${index}`);
-  if (!acceptor.isUp) return impossible(`${acceptor.name} has already crashed`);
+  if (acceptor === undefined) return impossibleResult(`there is no acceptor ${index}`);
+  if (!acceptor.isUp) return impossibleResult(`${acceptor.name} has already crashed`);
   const crashed = { ...acceptor, isUp: false, ran: [], failure: undefined };
   return withAcceptor(world, index, crashed, [], [{ kind: "crashed", process: acceptor.name }]);
 }
@@ -136,8 +136,8 @@ export function crashAcceptor(world: World, index: number): ActionResult {
 /** Restarts an acceptor with its existing disk or an empty one. */
 export function restartAcceptor(world: World, index: number, disk: "kept" | "wiped"): ActionResult {
   const acceptor = world.acceptors[index];
-  if (acceptor === undefined) return impossible(`there is no acceptor ${index}`);
-  if (acceptor.isUp) return impossible(`${acceptor.name} is up; crash it first`);
+  if (acceptor === undefined) return impossibleResult(`there is no acceptor ${index}`);
+  if (acceptor.isUp) return impossibleResult(`${acceptor.name} is up; crash it first`);
   const { name } = acceptor;
   const restarted = disk === "kept" ? { ...acceptor, isUp: true } : newAcceptor(name);
   return withAcceptor(world, index, restarted, [], [{ kind: "restarted", process: name, disk }]);

@@ -3,7 +3,7 @@ import { type Draft, functionNameOf } from "./draft.ts";
 import type { Operation } from "./types.ts";
 
 /** Creates an observer that records a client's operations while its program runs. */
-export function operationRecorder(draft: Draft): Watch {
+export function createOperationRecorder(draft: Draft): Watch {
   return {
     functionName: "execute",
     onCall: (args) => recordCall(draft, args),

@@ -13,8 +13,16 @@ import {
   resume,
 } from "../language/index.ts";
 import { tryCopyData } from "./data.ts";
-import { type Draft, draftOf, fail, commitDraft, globalsOf, impossible, functionNameOf } from "./draft.ts";
-import { operationRecorder } from "./operations.ts";
+import {
+  type Draft,
+  beginDraft,
+  failProgram,
+  commitDraft,
+  globalsOf,
+  impossibleResult,
+  functionNameOf,
+} from "./draft.ts";
+import { createOperationRecorder } from "./operations.ts";
 import { requestNameOf } from "./message-names.ts";
 import type { ActionResult, General, Message, PendingRequest, CompiledScenario, World } from "./types.ts";
 
@@ -57,8 +65,8 @@ export function broadcastRequest(draft: Draft, thread: Thread, args: readonly Va
 
 /** Throws a catchable error in the program. */
 function throwInProgram(draft: Draft, thread: Thread, message: string): void {
-  const result = reject(draft.compiled.program, thread, message, operationRecorder(draft));
-  if (result.kind === "failed") fail(draft, result);
+  const result = reject(draft.compiled.program, thread, message, createOperationRecorder(draft));
+  if (result.kind === "failed") failProgram(draft, result);
 }
 
 function numericField(request: Value, name: string): number | undefined {
@@ -110,7 +118,7 @@ function checkQuorum(draft: Draft): void {
     const isQuorum = copy.stack.at(-1) as FunctionValue;
     const ended = callFunction(compiled.program, isQuorum, [[...names]], globalsOf(compiled, copy));
     if (ended.kind === "returned") return Boolean(ended.value);
-    fail(draft, ended);
+    failProgram(draft, ended);
     return undefined;
   };
   const isWon = hasQuorum(agreed);
@@ -150,10 +158,10 @@ function resumeWithResponses(draft: Draft, names: readonly string[], as: "quorum
 
 /** Times out a waiting client, which continues with the responses that it has. */
 export function timeOutRequest(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = draftOf(compiled, world, index);
-  if (draft === undefined) return impossible(`there is no general ${index}`);
+  const draft = beginDraft(compiled, world, index);
+  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
   const { name, pendingRequest } = draft.general;
-  if (pendingRequest === undefined) return impossible(`${name} has no pending request`);
+  if (pendingRequest === undefined) return impossibleResult(`${name} has no pending request`);
   resumeWithResponses(
     draft,
     pendingRequest.answers.map(({ from }) => from),
@@ -169,8 +177,8 @@ export function deliverResponse(
   index: number,
   message: Message,
 ): ActionResult {
-  const draft = draftOf(compiled, world, index);
-  if (draft === undefined) return impossible(`there is no general ${index}`);
+  const draft = beginDraft(compiled, world, index);
+  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
   const { pendingRequest } = draft.general;
   const counted =
     pendingRequest !== undefined &&

@@ -67,8 +67,8 @@ export class TestRun {
   }
 
   /** The id of the first in-flight message with this title. */
-  message(title: string): number {
-    const found = this.world.network.find((message) => messageTitle(message) === title);
+  findMessageId(title: string): number {
+    const found = this.world.network.find((findMessageId) => messageTitle(findMessageId) === title);
     if (found === undefined) throw new Error(`${title} is not in flight; there are ${this.titles.join("; ")}`);
     return found.id;
   }
@@ -78,12 +78,12 @@ export class TestRun {
   }
 
   deliver(...titles: readonly string[]): this {
-    for (const title of titles) this.perform({ kind: "deliver", message: this.message(title) });
+    for (const title of titles) this.perform({ kind: "deliver", message: this.findMessageId(title) });
     return this;
   }
 
   /** Delivers a request to the acceptors, and each response back. */
-  exchange(about: string, general: string, ...acceptors: readonly string[]): this {
+  deliverRoundTrip(about: string, general: string, ...acceptors: readonly string[]): this {
     for (const acceptor of acceptors) {
       this.deliver(`${about} · ${general} → ${acceptor}`, `${responseNameOf(about)} · ${acceptor} → ${general}`);
     }

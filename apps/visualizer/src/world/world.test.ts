@@ -10,11 +10,11 @@ describe("simulated proposer", () => {
     const play = new TestRun(compileWith()).start(0);
     expect(play.titles).toStrictEqual(["prepare 100 · Lee → A0", "prepare 100 · Lee → A1", "prepare 100 · Lee → A2"]);
     expect(play.rejectionReason({ kind: "step", general: 0 })).toBe("Lee is waiting for messages");
-    play.exchange("prepare 100", "Lee", "A2");
+    play.deliverRoundTrip("prepare 100", "Lee", "A2");
     expect(play.world.generals[0]?.phase).toBe("waiting");
-    play.exchange("prepare 100", "Lee", "A0");
+    play.deliverRoundTrip("prepare 100", "Lee", "A0");
     expect(play.world.generals[0]?.phase).toBe("ready");
-    play.run(0).exchange("accept 100", "Lee", "A0", "A1").run(0);
+    play.run(0).deliverRoundTrip("accept 100", "Lee", "A0", "A1").run(0);
     expect(play.world.generals[0]).toMatchObject({ phase: "ended", result: "signed off" });
     const slot = { promised: 200, accepted: 100, value: { signed: ["Lee"], launched: false } };
     expect(play.world.acceptors.map(({ disk }) => disk)).toStrictEqual([
@@ -26,7 +26,7 @@ describe("simulated proposer", () => {
 
   it("fails the round once a quorum is impossible, and retries above the conflicting ballot", () => {
     const play = new TestRun(compileWith()).start(0).start(1);
-    play.exchange("prepare 101", "Ross", "A0", "A1").run(1);
+    play.deliverRoundTrip("prepare 101", "Ross", "A0", "A1").run(1);
     play.deliver("prepare 100 · Lee → A0", "refusal of prepare 100 · A0 → Lee");
     expect(play.world.generals[0]?.phase).toBe("waiting");
     play.deliver("prepare 100 · Lee → A1", "refusal of prepare 100 · A1 → Lee").run(0);
@@ -51,8 +51,8 @@ describe("simulated proposer", () => {
   });
 
   it("reports an unknown outcome when the accept phase times out", () => {
-    const play = new TestRun(compileWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
-    play.exchange("accept 100", "Lee", "A0").perform({ kind: "give-up", general: 0 }).run(0);
+    const play = new TestRun(compileWith()).start(0).deliverRoundTrip("prepare 100", "Lee", "A0", "A1").run(0);
+    play.deliverRoundTrip("accept 100", "Lee", "A0").perform({ kind: "give-up", general: 0 }).run(0);
     expect(play.world.operations).toMatchObject([
       { general: 0, key: "launch", action: "sign", message: "Lee", result: "unknown" },
       { general: 0, returned: undefined },
@@ -60,7 +60,7 @@ describe("simulated proposer", () => {
   });
 
   it("loses its memory in a crash and restarts with a new proposer id (R1)", () => {
-    const play = new TestRun(compileWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
+    const play = new TestRun(compileWith()).start(0).deliverRoundTrip("prepare 100", "Lee", "A0", "A1").run(0);
     play.perform({ kind: "crash-general", general: 0 });
     expect(play.rejectionReason({ kind: "start", general: 0 })).toBe("Lee has crashed and must be restarted first");
     expect(play.world.operations).toMatchObject([{ returned: undefined }]);
@@ -160,7 +160,7 @@ describe("simulation state", () => {
     const start = initialWorld(compiled);
     const text = JSON.stringify(start);
     const worlds = [1, 2].map(
-      () => new TestRun(compiled).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0).world,
+      () => new TestRun(compiled).start(0).deliverRoundTrip("prepare 100", "Lee", "A0", "A1").run(0).world,
     );
     expect(worlds[0]).toStrictEqual(worlds[1]);
     expect(JSON.stringify(initialWorld(compiled))).toBe(text);

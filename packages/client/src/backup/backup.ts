@@ -4,12 +4,12 @@ import { offAbort, onAbort } from "../abort.ts";
 import { type Call, createFailure } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
-import { headerOf, bufferOf } from "../connection/unary-call.ts";
+import { decodeHeader, asBuffer } from "../connection/unary-call.ts";
 import { type QuorateError, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptions, requireOptionsOf } from "../input/validate.ts";
-import { type ExpectedEntry, type Written, requireExpected } from "../kv.ts";
+import { invalidArgument, requireOptions, requireOptionsWith } from "../input/validate.ts";
+import { type ExpectedEntry, type Written, parseExpected } from "../kv.ts";
 import { backoffMsMax } from "../limits.ts";
 import { sleepWithBackoff } from "../operations/operation.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
@@ -61,20 +61,20 @@ export async function putState(
   { key, value, tag }: Pick<BackupEntry, "key" | "value" | "tag">,
   { expected, pendingWork, ...options }: PutStateOptions = {},
 ): Promise<Written> {
-  requireOptionsOf([...significant.write, /^pending/], options, "expected", "pendingWork");
+  requireOptionsWith([...significant.write, /^pending/], options, "expected", "pendingWork");
   if (![undefined, "restore", "discard"].includes(pendingWork)) {
     throw invalidArgument(`pendingWork must be "restore" or "discard", got ${String(pendingWork)}`);
   }
   // The state of an instance that is not stored has an undefined revision, which counts as absent.
   if (expected !== undefined && !("revision" in Object(expected) && expected.revision === undefined))
-    requireExpected(expected);
+    parseExpected(expected);
   const [namespace, machine = "", ...id] = key.split("/");
   if (namespace !== "machine")
     throw invalidArgument(`entry.key must start with "machine/", got ${JSON.stringify(key)}`);
   const request = {
     machine,
     id: id.join("/"),
-    state: bufferOf(value),
+    state: asBuffer(value),
     ...(tag === undefined ? {} : { tag }),
     ...(pendingWork && { pendingWork }),
     ...(expected && (expected.revision === undefined ? { absent: {} } : { revision: expected.revision })),
@@ -102,8 +102,8 @@ export async function startBackup(runner: Runner, options: CallOptions = {}): Pr
   requireOptions(options);
   const { stream, begin } = await startWithRetries(runner, options);
   const { takenAtMs, epoch, members, registers, level } = begin;
-  const fail = (failure: SessionFailure): QuorateError => runner.classifyNodeError(stream.endpoint, failure).error;
-  const entries = readEntries(stream, fail);
+  const toError = (failure: SessionFailure): QuorateError => runner.classifyNodeError(stream.endpoint, failure).error;
+  const entries = readEntries(stream, toError);
   const end = entries.return.bind(entries);
   // A generator that has not started, or is awaiting a part, does not run its `finally` block on return().
   entries.return = async (value) => {
@@ -153,12 +153,12 @@ async function startWithRetries(
 
 async function* readEntries(
   stream: BackupStream,
-  fail: (error: SessionFailure) => QuorateError,
+  toError: (error: SessionFailure) => QuorateError,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
   try {
     for (;;) {
       const part = await stream.next();
-      if ("kind" in part) throw fail(part);
+      if ("kind" in part) throw toError(part);
       if (part.last) return;
       yield part.entries.map(({ key, value, version, tag }) => {
         const entry = { key, value, version: parseUint64(version) };
@@ -196,7 +196,7 @@ class BackupStream {
         message: (bytes) => {
           const part = responseDeserialize(bytes);
           if (isOpen) return stream.enqueue(part);
-          stream.header = headerOf(part.header);
+          stream.header = decodeHeader(part.header);
           isOpen = true;
           settle({ kind: "answered", response: stream });
         },

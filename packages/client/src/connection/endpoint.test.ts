@@ -40,14 +40,14 @@ it("an Endpoint closes every connection when a reconnect overlaps the replacemen
   const endpoint = new Endpoint("http://node:2380", transport);
   const { signal } = new AbortController();
 
-  const connecting = endpoint.connected(1_000, signal);
+  const connecting = endpoint.waitForConnection(1_000, signal);
   attempts.at(0)!(first);
   await connecting;
-  void endpoint.operate({ kind: "get", key: "k" }, "read", 10_000, signal);
+  void endpoint.runOperation({ kind: "get", key: "k" }, "read", 10_000, signal);
   await vi.advanceTimersByTimeAsync(pingAfterMs + pingTimeoutMs);
   first.destroy();
   first.calls.at(0)!.ended(createFailure(14, "Connection dropped"));
-  const reconnecting = endpoint.connected(1_000, signal);
+  const reconnecting = endpoint.waitForConnection(1_000, signal);
   attempts.at(1)!(replacement);
   attempts.at(2)!(reconnect);
   await reconnecting;

@@ -74,7 +74,7 @@ export class Endpoint {
   }
 
   /** Waits for a connection. Resolves with `failed` if the node currently accepts no connections. */
-  async connected(limitMs: number, signal: AbortSignal): Promise<"ready" | "failed" | "late" | "stopped"> {
+  async waitForConnection(limitMs: number, signal: AbortSignal): Promise<"ready" | "failed" | "late" | "stopped"> {
     if (this.retired) return "failed";
     if (this.connection?.isOpen === true) return "ready";
     if (this.opening === undefined) {
@@ -111,7 +111,7 @@ export class Endpoint {
   }
 
   /** Runs one operation until `limitMs` expires or the signal aborts. Requires an open connection. */
-  async operate(
+  async runOperation(
     operation: SessionOperation,
     kind: OperationKind,
     limitMs: number,
@@ -169,12 +169,12 @@ export class Endpoint {
         },
       };
       const call = connection.call(path, nodeTimeoutMs(limitMs), events, traceHeadersOf(request));
-      const end = (kind: "late" | "stopped"): void => {
+      const abortCall = (kind: "late" | "stopped"): void => {
         finish(kind === "late" ? { kind } : { kind, sent: true });
         call.cancel();
       };
-      const stop = (): void => end("stopped");
-      const timer = this.platform.setTimeout(() => end("late"), Math.max(0, limitMs));
+      const stop = (): void => abortCall("stopped");
+      const timer = this.platform.setTimeout(() => abortCall("late"), Math.max(0, limitMs));
       onAbort(signal, stop);
       call.write(requestSerialize(request));
       call.end();

@@ -20,14 +20,14 @@ function dial(url: string, encryption: Encryption): ConnectAttempt {
   const ready = new Promise<Connection | undefined>((resolve) => {
     settle = resolve;
   });
-  const end = (connection: Connection | undefined): void => {
+  const finishDial = (connection: Connection | undefined): void => {
     for (const timer of timers) clearTimeout(timer);
     const others = [...attempts];
     attempts.clear();
     for (const attempt of others) attempt.cancel();
     settle(connection);
   };
-  const schedule = (delayMs: number, task: () => void): void => {
+  const startTimer = (delayMs: number, task: () => void): void => {
     const timer = setTimeout(() => {
       timers.delete(timer);
       task();
@@ -38,21 +38,21 @@ function dial(url: string, encryption: Encryption): ConnectAttempt {
     const attempt = Http2Connection.open(url, encryption);
     attempts.add(attempt);
     void attempt.ready.then((connection) => {
-      if (attempts.delete(attempt)) end(connection);
+      if (attempts.delete(attempt)) finishDial(connection);
       else connection?.destroy();
     });
     return attempt;
   };
   const startParallelAttempt = (): void => {
-    schedule(parallelDialIntervalMs, startParallelAttempt);
+    startTimer(parallelDialIntervalMs, startParallelAttempt);
     const attempt = startAttempt();
-    schedule(parallelDialTimeoutMs, () => {
+    startTimer(parallelDialTimeoutMs, () => {
       if (attempts.delete(attempt)) attempt.cancel();
     });
   };
   // The first attempt gets the whole timeout, because the latency to the node may be high.
   startAttempt();
-  schedule(parallelDialIntervalMs, startParallelAttempt);
-  schedule(dialTimeoutMs, () => end(undefined));
-  return { ready, cancel: () => end(undefined) };
+  startTimer(parallelDialIntervalMs, startParallelAttempt);
+  startTimer(dialTimeoutMs, () => finishDial(undefined));
+  return { ready, cancel: () => finishDial(undefined) };
 }

@@ -104,7 +104,7 @@ export class Session {
 
   /** Queues a call that times out after `limitMs`. The call never completes synchronously. */
   send(call: SessionCall, limitMs: number): void {
-    if (this.connection.isProxied && !this.reserve(call)) return this.moveToSuccessor(call, limitMs);
+    if (this.connection.isProxied && !this.reserveCapacity(call)) return this.moveToSuccessor(call, limitMs);
     this.usedAt = this.platform.now();
     call.id = this.nextId++;
     call.beganAt = this.usedAt;
@@ -118,7 +118,7 @@ export class Session {
     this.scheduled = true;
     this.platform.defer(() => {
       this.scheduled = false;
-      this.renewCalls();
+      this.rebuildCallMap();
       this.flush();
     });
   }
@@ -126,7 +126,7 @@ export class Session {
   /** Cancels a call. */
   stop(call: SessionCall): void {
     if (call.movedTo !== undefined && call.movedTo !== this) call.movedTo.stop(call);
-    else if (this.drop(call)) call.onFailure({ kind: "stopped", sent: call.sent });
+    else if (this.removeCall(call)) call.onFailure({ kind: "stopped", sent: call.sent });
   }
 
   /** Cancels all calls and the stream. */
@@ -141,7 +141,7 @@ export class Session {
     for (const call of this.calls.values()) {
       if (call.kind !== "read" || call.deadline <= time) continue;
       const onHedgeResponse = (answer: SessionAnswer, header: SessionHeader | null): void => {
-        if (this.drop(call)) call.onResponse(answer, header);
+        if (this.removeCall(call)) call.onResponse(answer, header);
       };
       other.send(new HedgedCall(call, onHedgeResponse), call.deadline - time);
     }
@@ -159,7 +159,7 @@ export class Session {
    * Whether the call fits into the stream. A proxy resets a stream that exceeds its body size limit, which leaves the
    * outcome of every pending write unknown. An operation above the limit gets a stream of its own.
    */
-  private reserve({ operation }: SessionCall): boolean {
+  private reserveCapacity({ operation }: SessionCall): boolean {
     // Calls that were accepted before the proxy was detected have an unknown size.
     if (!this.isOpen || (this.streamBytes === 0 && this.nextId > 1)) return false;
     const trace = traceHeadersOf(operation);
@@ -181,7 +181,7 @@ export class Session {
    * Moves the pending calls to a new Map from time to time. The old tables of a long-lived Map would keep completed
    * calls and their values alive until a full garbage collection.
    */
-  private renewCalls(): void {
+  private rebuildCallMap(): void {
     if (this.nextId - this.renewedAtId < callsPerRenewal + 2 * this.calls.size) return;
     this.calls = new Map(this.calls);
     this.renewedAtId = this.nextId;
@@ -217,7 +217,7 @@ export class Session {
     // The node would end the stream, which leaves the outcomes of all its operations unknown.
     if (bytes > requestBytesMax || elements > elementsMax) {
       this.elements = 0;
-      if (this.drop(call)) call.onFailure({ kind: "refused", error: tooLargeFailure(bytes, elements) });
+      if (this.removeCall(call)) call.onFailure({ kind: "refused", error: tooLargeFailure(bytes, elements) });
       return;
     }
     this.writer.fields(message.subarray(start));
@@ -259,7 +259,7 @@ export class Session {
     this.events.draining();
     const queue = this.queue;
     this.queue = [];
-    for (const call of queue) if (this.drop(call)) call.onFailure({ kind: "unsent" });
+    for (const call of queue) if (this.removeCall(call)) call.onFailure({ kind: "unsent" });
     this.close();
   }
 
@@ -280,7 +280,7 @@ export class Session {
   }
 
   /** Removes a call. Returns false if it was no longer pending. */
-  private drop(call: SessionCall): boolean {
+  private removeCall(call: SessionCall): boolean {
     call.isAbandoned = true;
     return this.calls.delete(call.id);
   }
@@ -311,7 +311,7 @@ export class Session {
     let isSilent = false;
     for (const call of this.calls.values()) {
       if (call.deadline <= time) {
-        this.drop(call);
+        this.removeCall(call);
         call.onFailure(call.sent ? { kind: "late" } : { kind: "unsent" });
         continue;
       }

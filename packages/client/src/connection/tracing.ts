@@ -15,7 +15,7 @@ let parents: WeakMap<object, TraceHeaders> | undefined;
 let api: typeof Api | undefined;
 
 /** Whether the program has registered a tracer provider. The OpenTelemetry API is loaded only if it has. */
-export function isTraced(): boolean {
+export function isTracingEnabled(): boolean {
   const { [registry]: registered } = globalThis as { [registry]?: { readonly trace?: unknown } };
   return registered?.trace !== undefined;
 }

@@ -11,7 +11,7 @@ export interface OperationResponse {
 }
 
 /** Converts a received header. An epoch that is not a safe integer becomes -1. */
-export function headerOf(received: ResponseHeaderReceived | null): SessionHeader | null {
+export function decodeHeader(received: ResponseHeaderReceived | null): SessionHeader | null {
   if (received === null) return null;
   const { clusterId, member, epoch } = received;
   return { clusterId, member, epoch: safeInteger(epoch) ?? -1 };
@@ -34,7 +34,7 @@ export function callUnary(
     const answer = await endpoint.unary(method, request, limitMs, signal);
     if (answer.kind !== "answered") return answer;
     const { response } = answer;
-    return { kind: "answered", response: { answer: toResult(response), header: headerOf(response.header) } };
+    return { kind: "answered", response: { answer: toResult(response), header: decodeHeader(response.header) } };
   };
   switch (operation.kind) {
     case "get":
@@ -42,11 +42,11 @@ export function callUnary(
         return { kind: "get", value, revision, version: parseUint64(version) };
       });
     case "put":
-      return send(putMethod(operation), putRequest(operation), ({ revision, version, created }) => {
+      return send(selectPutMethod(operation), toPutRequest(operation), ({ revision, version, created }) => {
         return { kind: "put", revision, version: parseUint64(version), created };
       });
     case "delete":
-      return send(KV.Delete, { key: operation.key, ...ifRevisionOf(operation) }, ({ deleted }) => {
+      return send(KV.Delete, { key: operation.key, ...toIfRevisionField(operation) }, ({ deleted }) => {
         return { kind: "delete", deleted: parseUint64(deleted) };
       });
     case "compareAndSet":
@@ -65,7 +65,7 @@ export function callUnary(
         return { kind: "readState", stateJson, revision, version: parseUint64(version) };
       });
     case "deleteState": {
-      const request = { machine: operation.machine, id: operation.id, ...ifRevisionOf(operation) };
+      const request = { machine: operation.machine, id: operation.id, ...toIfRevisionField(operation) };
       return send(Machine.Delete, request, ({ deleted }) => ({ kind: "deleteState", deleted: parseUint64(deleted) }));
     }
     case "list":
@@ -94,15 +94,15 @@ type Put = SessionOperation & { readonly kind: "put" };
  * Selects the RPC for a put. Prefers RPCs that release 0.2.0 supports, so that a rolling upgrade does not interrupt
  * writes.
  */
-function putMethod(put: Put): typeof services.KV.Write {
+function selectPutMethod(put: Put): typeof services.KV.Write {
   if (put.condition !== undefined || put.idempotencyKey !== undefined) return services.KV.Write;
   return put.expiry === undefined ? services.KV.Put : services.Lease.Put;
 }
 
-function putRequest({ key, value, condition, expiry, idempotencyKey }: Put): WriteRequest {
+function toPutRequest({ key, value, condition, expiry, idempotencyKey }: Put): WriteRequest {
   return {
     key,
-    value: bufferOf(value),
+    value: asBuffer(value),
     ...(condition && (condition.kind === "absent" ? { absent: {} } : { revision: condition.revision })),
     ...(expiry && (expiry.kind === "lease" ? { lease: expiry.lease } : { ttlMs: expiry.ttlMs })),
     ...(idempotencyKey !== undefined && { idempotencyKey }),
@@ -115,16 +115,16 @@ function withNumericVersion<Listed extends { readonly version: string }>(
   return { ...listed, version: parseUint64(listed.version) };
 }
 
-function ifRevisionOf({ ifRevision }: { readonly ifRevision: string | undefined }): { ifRevision?: string } {
+function toIfRevisionField({ ifRevision }: { readonly ifRevision: string | undefined }): { ifRevision?: string } {
   return ifRevision === undefined ? {} : { ifRevision };
 }
 
 function toCasRequest({ key, expected, value }: SessionOperation & { readonly kind: "compareAndSet" }): WriteRequest {
-  const request = { key, value: bufferOf(value) };
+  const request = { key, value: asBuffer(value) };
   return expected?.kind === "revision" ? { ...request, revision: expected.revision } : { ...request, absent: {} };
 }
 
 /** Views the bytes as a Buffer, without copying them. */
-export function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+export function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
 }

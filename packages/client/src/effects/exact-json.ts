@@ -1,4 +1,4 @@
-import { isPlain } from "../input/json.ts";
+import { isPlainObject } from "../input/json.ts";
 import { describeValue, invalidArgument } from "../input/validate.ts";
 
 /**
@@ -24,5 +24,5 @@ function isScalar(value: unknown): boolean {
 }
 
 function isContainer(value: unknown): boolean {
-  return typeof value === "object" && value !== null && (Array.isArray(value) || isPlain(value));
+  return typeof value === "object" && value !== null && (Array.isArray(value) || isPlainObject(value));
 }

@@ -77,7 +77,7 @@ export class PollingWorker implements Worker {
     this.#settings = settings;
     this.#id = runner.platform.uuid();
     this.#owner = { runner, settings, ended: this.#ended.signal };
-    this.#unregisterFromClient = runner.untilClosed("worker", () => this.#end("the client was closed"));
+    this.#unregisterFromClient = runner.addCloseListener("worker", () => this.#end("the client was closed"));
     if (settings.signal?.aborted === true) this.#end("the worker was closed");
     else onAbort(settings.signal, this.#onAbort);
     if (!this.#ended.signal.aborted) openWorkers.set(runner, (openWorkers.get(runner) ?? new Set<Worker>()).add(this));
@@ -194,7 +194,7 @@ export class PollingWorker implements Worker {
 
   #startAttempt(effect: ClaimedEffectReceived, earlier: EffectRun | undefined): void {
     const attempt = new EffectRun(this.#owner, effect, earlier);
-    const freeSlot = (): void => {
+    const releaseSlot = (): void => {
       this.#active.delete(attempt);
       if (this.#isWaitingForSlot && !this.#isClosing) this.#interrupt.abort();
     };
@@ -202,11 +202,11 @@ export class PollingWorker implements Worker {
     this.#active.add(attempt);
     // The attempt is registered before its handler starts, because a handler may close the worker.
     const finished = Promise.resolve()
-      .then(() => attempt.run(freeSlot))
+      .then(() => attempt.run(releaseSlot))
       .finally(() => {
         this.#attempts.delete(effect.claim);
         this.#claimed.delete(attempt);
-        freeSlot();
+        releaseSlot();
       });
     this.#attempts.set(effect.claim, { attempt, finished });
   }

@@ -19,10 +19,10 @@ const plaintextKey = {};
  * down. Never rejects.
  */
 export async function diagnoseUrls(urls: readonly string[], encryption: Encryption): Promise<string> {
-  return (await Promise.all(urls.map((url) => probeOnce(url, encryption)))).join("");
+  return (await Promise.all(urls.map((url) => getOrStartProbe(url, encryption)))).join("");
 }
 
-function probeOnce(url: string, encryption: Encryption): Promise<string> {
+function getOrStartProbe(url: string, encryption: Encryption): Promise<string> {
   const hasTls = url.startsWith("https:");
   const scope = hasTls ? encryption : plaintextKey;
   const own = probesInFlight.get(scope) ?? new Map<string, Promise<string>>();
@@ -40,23 +40,23 @@ function probePlaintext(url: string): Promise<string | undefined> {
   const { host, port } = hostAndPortOf(url);
   const socket = connect(port, host);
   return new Promise((resolve) => {
-    const settle = (why?: string): void => {
+    const finishProbe = (why?: string): void => {
       clearTimeout(timer);
       socket.destroy();
       resolve(why);
     };
-    const timer = setTimeout(settle, probeTimeoutMs);
+    const timer = setTimeout(finishProbe, probeTimeoutMs);
     socket.on("connect", () =>
       socket.write(`HEAD /livez HTTP/1.1\r\nhost: ${new URL(url).host}\r\nconnection: close\r\n\r\n`),
     );
     socket.on("data", (bytes) => {
       const response = bytes.toString("latin1");
-      if (!response.startsWith("HTTP/1.")) return settle();
+      if (!response.startsWith("HTTP/1.")) return finishProbe();
       // Nodes and most servers answer a plaintext request on a TLS port with a 400 that mentions HTTPS.
-      settle(/^HTTP\/1.. 400 .*https/is.test(response) ? requiresTls : noGrpc);
+      finishProbe(/^HTTP\/1.. 400 .*https/is.test(response) ? requiresTls : noGrpc);
     });
-    socket.on("error", ({ code }: NodeJS.ErrnoException) => settle(code === "ENOTFOUND" ? noHost : undefined));
-    socket.on("close", () => settle());
+    socket.on("error", ({ code }: NodeJS.ErrnoException) => finishProbe(code === "ENOTFOUND" ? noHost : undefined));
+    socket.on("close", () => finishProbe());
   });
 }
 

@@ -1,7 +1,7 @@
 import { messageOf } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/calls";
 import { QuorateError, createError } from "../error.ts";
-import { invalidArgument, requireSize } from "./validate.ts";
+import { invalidArgument, requireValidSize } from "./validate.ts";
 
 /**
  * Encodes a transition's input as JSON, or as an empty string if it is undefined. Rejects values that JSON would
@@ -16,7 +16,7 @@ export function encodeInput(input: unknown): string {
     if (cause instanceof QuorateError) throw cause;
     throw invalidArgument(`input must be JSON-serializable: ${messageOf(cause)}`);
   }
-  requireSize("input", Buffer.byteLength(text));
+  requireValidSize("input", Buffer.byteLength(text));
   return text;
 }
 
@@ -51,17 +51,17 @@ function isLossy(given: unknown, value: unknown): boolean {
   if (typeof value !== "object") return true;
   // Typed arrays and Buffers are lossy: parsing their JSON form does not restore them.
   if (ArrayBuffer.isView(given)) return true;
-  return given === value && !Array.isArray(value) && !isPlain(value) && hidesContent(value);
+  return given === value && !Array.isArray(value) && !isPlainObject(value) && hasHiddenState(value);
 }
 
 /** Checks the shape of the prototype chain, so that plain objects from another realm also count. */
-export function isPlain(value: object): boolean {
+export function isPlainObject(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
 /** Whether JSON would lose the content of an instance, such as a Promise, Map, Error or class with private fields. */
-function hidesContent(value: object): boolean {
+function hasHiddenState(value: object): boolean {
   // JSON unwraps boxed numbers, strings and booleans.
   if (typeof value.valueOf() !== "object") return false;
   const kind = Object.prototype.toString.call(value);

@@ -25,12 +25,12 @@ export function requireValue(value: unknown): Buffer {
   if (typeof value !== "string" && !(value instanceof Uint8Array)) {
     throw invalidArgument(`value must be a string or a Uint8Array, got ${typeName(value)}`);
   }
-  requireSize("value", typeof value === "string" ? Buffer.byteLength(value) : value.length);
+  requireValidSize("value", typeof value === "string" ? Buffer.byteLength(value) : value.length);
   return Buffer.from(value);
 }
 
 /** Rejects a value above the highest size limit that a node can be configured with. */
-export function requireSize(what: string, bytes: number): void {
+export function requireValidSize(what: string, bytes: number): void {
   if (bytes <= valueBytesMax) return;
   const metadata = { limit: String(valueBytesMax), actual: String(bytes) };
   throw createError("VALUE_TOO_LARGE", `${what} must be at most ${valueBytesMax} bytes, got ${bytes}`, { metadata });
@@ -60,11 +60,11 @@ export function requireSignal(signal: unknown): AbortSignal | undefined {
  * option is rejected as a possible misspelling if `names` is not empty, and is otherwise ignored with a warning.
  */
 export function requireOptions(options: unknown, ...names: readonly string[]): void {
-  requireOptionsOf(names.length === 0 ? [] : significant.all, options, ...names);
+  requireOptionsWith(names.length === 0 ? [] : significant.all, options, ...names);
 }
 
 /** Like {@link requireOptions}, but rejects exactly the unknown options that `rejected` matches. */
-export function requireOptionsOf(rejected: Significant, options: unknown, ...names: readonly string[]): void {
+export function requireOptionsWith(rejected: Significant, options: unknown, ...names: readonly string[]): void {
   if (isEmptyObject(options)) return;
   if (options === null) throw invalidArgument("options must be an object, got null");
   requireOnly(options, [...names, "timeoutMs", "signal"], rejected);
@@ -94,7 +94,7 @@ export function rejectBareTtl(options: unknown): void {
 }
 
 /** Rejects options that are not booleans: the string "false" would count as true. */
-export function requireFlags(flags: Readonly<Record<string, unknown>>): void {
+export function requireBooleans(flags: Readonly<Record<string, unknown>>): void {
   for (const [name, flag] of Object.entries(flags)) {
     if (typeof flag !== "boolean") throw invalidArgument(`${name} must be true or false, got ${typeName(flag)}`);
   }

@@ -2,7 +2,7 @@ import type { HostFactsReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
 import { parseUint64 } from "../input/integer.ts";
-import { callNode, responderOf } from "../nodes.ts";
+import { callNode, decodeResponder } from "../nodes.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** The resources that the host provides to a node. */
@@ -87,11 +87,11 @@ export interface Examined {
 }
 
 /** Requests diagnostics from one node. */
-export async function examine(runner: Runner, endpoint: string, options: CallOptions = {}): Promise<Examined> {
+export async function fetchDiagnostics(runner: Runner, endpoint: string, options: CallOptions = {}): Promise<Examined> {
   const response = await callNode(runner, "examine", endpoint, services.Maintenance.Examine, {}, options);
   const { header, host, wallMs, tookMs, certificates, ...rest } = response;
   return {
-    ...responderOf(header),
+    ...decodeResponder(header),
     ...rest,
     members: rest.members.map(memberOf),
     joining: rest.joining.map(memberOf),

@@ -2,9 +2,9 @@ import type { StoredRegisterReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
 import { parseUint64 } from "../input/integer.ts";
-import { requireOnly, requireOptionsOf, requireText, requireInstance } from "../input/validate.ts";
+import { requireOnly, requireOptionsWith, requireText, requireInstance } from "../input/validate.ts";
 import type { PendingAlarm } from "../machines.ts";
-import { callNode, responderOf } from "../nodes.ts";
+import { callNode, decodeResponder } from "../nodes.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** The target of `inspect`: a key or a state machine instance. */
@@ -74,13 +74,13 @@ export interface Inspected {
 }
 
 /** Reads a register from one node's local store. */
-export async function inspect(
+export async function inspectRegister(
   runner: Runner,
   endpoint: string,
   subject: Inspectable,
   given: InspectOptions = {},
 ): Promise<Inspected> {
-  requireOptionsOf([/^withval/], given, "withValue");
+  requireOptionsWith([/^withval/], given, "withValue");
   requireOnly(subject, "key" in subject ? ["key"] : ["machine", "id"], [/^withval/]);
   const { withValue = false, ...options } = given;
   const named =
@@ -89,7 +89,7 @@ export async function inspect(
   const response = await callNode(runner, "inspect", endpoint, services.Maintenance.Inspect, request, options);
   const { header, storeId, stage, process, joint, members, joining, register } = response;
   return {
-    ...responderOf(header),
+    ...decodeResponder(header),
     storeId,
     stage,
     process,

@@ -2,7 +2,7 @@ import { services } from "@quorate/protos/calls";
 import { QuorateError, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
-import { describeValue, invalidArgument, rejectBareTtl, requireOptionsOf } from "../input/validate.ts";
+import { describeValue, invalidArgument, rejectBareTtl, requireOptionsWith } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { Platform, Timer } from "../platform.ts";
 
@@ -56,7 +56,7 @@ function elapsedMs(platform: Platform, { monotonicMs, wallMs }: Timestamp): numb
 /** Creates a lease and starts renewing it. */
 export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}): Promise<RenewedLease> {
   rejectBareTtl(given);
-  requireOptionsOf(significant.expiry, given, "ttlMs");
+  requireOptionsWith(significant.expiry, given, "ttlMs");
   const { ttlMs = ttlMsDefault, ...options } = given;
   const sentAt = currentTimestamp(runner.platform);
   // The client chooses the ID, so that a retry refers to the same lease.
@@ -91,7 +91,7 @@ export class RenewedLease implements Lease {
     this.ttlMs = ttlMs;
     this.sentAt = sentAt;
     this.timer = this.runner.platform.setInterval(() => this.checkAndRenew(), ttlMs / checksPerTtl);
-    this.unregisterFromClient = runner.untilClosed("lease", () => this.markLost("the client was closed"));
+    this.unregisterFromClient = runner.addCloseListener("lease", () => this.markLost("the client was closed"));
     runner.renewedLeases.add(id);
   }
 

@@ -1,6 +1,6 @@
 import { type TxnStep, services } from "@quorate/protos/calls";
 import { parseUint64 } from "../input/integer.ts";
-import { invalidArgument, requireOptions, requireOptionsOf, requireText } from "../input/validate.ts";
+import { invalidArgument, requireOptions, requireOptionsWith, requireText } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { requireTtl } from "./lease.ts";
 
@@ -43,7 +43,7 @@ export interface Life {
 
 export function createLeasesApi(runner: Runner): Leases {
   const { Grant, KeepAlive, Revoke, TimeToLive, List } = services.Lease;
-  const leaseRequest = (id: string): { readonly id: string } => ({ id: requireText("lease", id) });
+  const toLeaseRequest = (id: string): { readonly id: string } => ({ id: requireText("lease", id) });
   return {
     async grant(ttlMs, options = {}) {
       requireOptions(options);
@@ -53,15 +53,15 @@ export function createLeasesApi(runner: Runner): Leases {
     },
     async keepAlive(id, options = {}) {
       requireOptions(options);
-      return parseUint64((await runner.unary("renewal", "idempotent", KeepAlive, leaseRequest(id), options)).ttlMs);
+      return parseUint64((await runner.unary("renewal", "idempotent", KeepAlive, toLeaseRequest(id), options)).ttlMs);
     },
     async revoke(id, options = {}) {
       requireOptions(options);
-      return (await runner.unary("revocation", "idempotent", Revoke, leaseRequest(id), options)).revoked;
+      return (await runner.unary("revocation", "idempotent", Revoke, toLeaseRequest(id), options)).revoked;
     },
     async status(id, options = {}) {
       requireOptions(options);
-      const request = leaseRequest(id);
+      const request = toLeaseRequest(id);
       const { ttlMs, remainingMs, keys } = await runner.unary(
         "lease status request",
         "read",
@@ -72,7 +72,7 @@ export function createLeasesApi(runner: Runner): Leases {
       return { ttlMs: parseUint64(ttlMs), remainingMs: parseUint64(remainingMs), keys };
     },
     async *list(options = {}) {
-      requireOptionsOf([/^prefix$/], options);
+      requireOptionsWith([/^prefix$/], options);
       for (let after = ""; ; ) {
         const { ids, next } = await runner.unary("leases", "read", List, { after }, options);
         yield* ids;
@@ -84,7 +84,7 @@ export function createLeasesApi(runner: Runner): Leases {
 }
 
 /** Validates the options that make a key expire. Returns undefined if neither is set. */
-export function requireExpiry({ lease, ttlMs }: Life): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
+export function parseExpiry({ lease, ttlMs }: Life): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
   if (lease === undefined) return ttlMs === undefined ? undefined : { kind: "ttlMs", ttlMs: requireTtl(ttlMs) };
   if (ttlMs !== undefined) throw invalidArgument("`lease` and `ttlMs` cannot be combined");
   return { kind: "lease", lease: requireText("lease", typeof lease === "object" && lease !== null ? lease.id : lease) };

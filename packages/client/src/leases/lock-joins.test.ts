@@ -45,26 +45,26 @@ describe("JoinLimiter", () => {
       const result = Promise.withResolvers<void>();
       await limiter.run(name, limitMs, signal, () => (started.set(id, result), result.promise)).catch(() => undefined);
     };
-    const startedAfter = async (ms: number) => {
+    const advanceAndListStarted = async (ms: number) => {
       await vi.advanceTimersByTimeAsync(ms);
       return [...started.keys()].slice(32);
     };
     for (let index = 0; index < 100; index++) void run(index);
     started.get(0)?.resolve();
-    expect(await startedAfter(0)).toEqual([32]);
+    expect(await advanceAndListStarted(0)).toEqual([32]);
     const stop = new AbortController();
     void Promise.all([run("try", 0), run("other", undefined, undefined, "b"), run("timed", 500)]);
     void run("cancelled", undefined, stop.signal);
     stop.abort();
-    expect(await startedAfter(500)).toEqual([32, "try", "other", "cancelled", "timed"]);
+    expect(await advanceAndListStarted(500)).toEqual([32, "try", "other", "cancelled", "timed"]);
     const facts = { reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 } as const;
     started.get(1)?.reject(new QuorateError("no node", facts));
     // Call 0 succeeded while call 1 was running, so the failure of call 1 does not count as an outage.
-    expect(await startedAfter(0)).toHaveLength(5);
+    expect(await advanceAndListStarted(0)).toHaveLength(5);
     started.get("try")?.reject(new QuorateError("no node", facts));
     // The delayed calls now wait only for the limit that all locks share, which the next failure lifts.
-    expect(await startedAfter(0)).toHaveLength(11);
+    expect(await advanceAndListStarted(0)).toHaveLength(11);
     started.get("other")?.reject(new QuorateError("no node", facts));
-    expect(await startedAfter(0)).toHaveLength(72);
+    expect(await advanceAndListStarted(0)).toHaveLength(72);
   });
 });

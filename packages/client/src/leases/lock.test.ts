@@ -121,8 +121,8 @@ describe("acquiring a lock", () => {
 
 describe("locks and elections during a cluster outage", () => {
   const startOutage = () => {
-    const planFailures = () => Array.from({ length: 9_999 }, () => ({ afterMs: 500, reason: "UNREACHABLE" }));
-    plans = { lease: planFailures(), lock: planFailures(), renewal: planFailures(), release: planFailures() };
+    const injectFailures = () => Array.from({ length: 9_999 }, () => ({ afterMs: 500, reason: "UNREACHABLE" }));
+    plans = { lease: injectFailures(), lock: injectFailures(), renewal: injectFailures(), release: injectFailures() };
   };
   const campaign = (options?: CallOptions) => createElection(runner, locks, "a").campaign("me", options);
 

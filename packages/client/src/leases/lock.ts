@@ -6,7 +6,7 @@ import {
   invalidArgument,
   requireOnly,
   requireOptions,
-  requireOptionsOf,
+  requireOptionsWith,
   requireText,
   typeName,
 } from "../input/validate.ts";
@@ -74,7 +74,7 @@ export class Locks {
    * outages. With `waitsForCluster` it also waits for a cluster that is unavailable from the start.
    */
   async acquire(name: string, options: LockOptions = {}, waitsForCluster = false): Promise<Lock> {
-    requireOptionsOf(significant.expiry, options, "ttlMs", "value");
+    requireOptionsWith(significant.expiry, options, "ttlMs", "value");
     const { ttlMs = ttlMsDefault, value = "", timeoutMs = Number.POSITIVE_INFINITY, signal } = options;
     requireText("name", name);
     requireTtl(ttlMs);
@@ -89,8 +89,9 @@ export class Locks {
     const endsAt = platform.now() + timeoutMs;
     const { timeoutMs: callMs } = this.runner.resolveOptions("lock", { signal });
     // With a timeout of 0 the call does not wait for the lock, but its one request still gets the default timeout.
-    const leftMs = (): number => (timeoutMs === 0 ? callMs : Math.max(0, endsAt - platform.now()) + responseMarginMs);
-    const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, leftMs()), signal });
+    const remainingTimeoutMs = (): number =>
+      timeoutMs === 0 ? callMs : Math.max(0, endsAt - platform.now()) + responseMarginMs;
+    const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, remainingTimeoutMs()), signal });
     for (let outlastsOutage = waitsForCluster; ; ) {
       let entry: QueueEntry | undefined;
       try {
@@ -134,7 +135,7 @@ async function waitUntilAcquired(
     if (turn === undefined) continue;
     entry.lease.signal.throwIfAborted();
     if (turn.acquired) return parseUint64(turn.fence);
-    if (leftMs <= 0) throw lockedError(name, turn.ahead, timeoutMs);
+    if (leftMs <= 0) throw createLockedError(name, turn.ahead, timeoutMs);
   }
 }
 
@@ -182,7 +183,7 @@ function createLockHandle(name: string, fence: number, lease: Lease, leave: () =
   };
 }
 
-function lockedError(name: string, ahead: number, timeoutMs: number): QuorateError {
+function createLockedError(name: string, ahead: number, timeoutMs: number): QuorateError {
   const state = timeoutMs === 0 ? "is already held" : `could not be acquired within ${timeoutMs} ms`;
   // `ahead` includes the holder.
   const waiting = ahead > 1 ? `; other clients waiting: ${ahead - 1}` : "";

@@ -8,7 +8,7 @@ beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
 
 /** A node that never responds to a call. A long poll on it rejects with the kind of the attempt's result. */
-function silentNode(isProxied = false) {
+function createSilentNode(isProxied = false) {
   const state = { isFrozen: false, pings: 0, waits: [] as number[], ends: [] as unknown[], abandoned: 0 };
   const ping = (onAlive: () => void): void => {
     state.pings++;
@@ -34,7 +34,7 @@ function silentNode(isProxied = false) {
 }
 
 it("long polls on one connection share its pings, and all time out when the node freezes", async () => {
-  const { state, wait } = silentNode();
+  const { state, wait } = createSilentNode();
   for (let index = 0; index < 3; index++) wait();
   await vi.advanceTimersByTimeAsync(20_000);
   expect(state).toMatchObject({ waits: [30_000, 30_000, 30_000], pings: 20, ends: [] });
@@ -45,7 +45,7 @@ it("long polls on one connection share its pings, and all time out when the node
 });
 
 it("a long poll ends when its lease is lost or the client drains", async () => {
-  const { state, runner, wait } = silentNode();
+  const { state, runner, wait } = createSilentNode();
   const loss = new AbortController();
   wait({ until: loss.signal });
   wait();
@@ -58,7 +58,7 @@ it("a long poll ends when its lease is lost or the client drains", async () => {
 });
 
 it("a long poll through a proxy lasts one second, because pings do not reach the node", () => {
-  const { state, wait } = silentNode(true);
+  const { state, wait } = createSilentNode(true);
   wait();
   expect(state.waits).toEqual([1_000]);
 });

@@ -3,7 +3,7 @@ import { offAbort, onAbort } from "../abort.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult, Method } from "../connection/method.ts";
 import type { Connection } from "../connection/transport.ts";
-import { headerOf } from "../connection/unary-call.ts";
+import { decodeHeader } from "../connection/unary-call.ts";
 import { heartbeatMs, missedHeartbeatsMax } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { Platform, Timer } from "../platform.ts";
@@ -45,7 +45,7 @@ export async function longPoll<Request, Response extends { readonly header: Resp
     if (result.kind !== "answered" && result.kind !== "unsent") wait.onAbandoned?.();
     wait.until?.throwIfAborted();
     if (result.kind !== "answered") return result;
-    return { kind: "answered", response: { header: headerOf(result.response.header), response: result.response } };
+    return { kind: "answered", response: { header: decodeHeader(result.response.header), response: result.response } };
   });
   return response;
 }

@@ -7,7 +7,7 @@ import { healthCheck } from "../connection/health.ts";
 import { connectMs, discoveryIntervalMs, discoveryTimeoutMs, livenessCheckTimeoutMs } from "../limits.ts";
 import type { EndpointPool } from "./pool.ts";
 import { parseEndpoint } from "../input/url.ts";
-import { headerOf } from "../connection/unary-call.ts";
+import { decodeHeader } from "../connection/unary-call.ts";
 
 /** The result of the liveness check that precedes a write. */
 export type LivenessResult =
@@ -69,7 +69,7 @@ export class Discovery {
   private async sendLivenessCheck(endpoint: Endpoint): Promise<LivenessResult> {
     const result = await endpoint.unary(services.Maintenance.Status, {}, livenessCheckTimeoutMs, this.closing);
     if (result.kind === "answered") {
-      const error = this.recordResponse(endpoint, headerOf(result.response.header), "read");
+      const error = this.recordResponse(endpoint, decodeHeader(result.response.header), "read");
       return error === undefined ? { kind: "alive" } : { kind: "foreign", error };
     }
     if (result.kind !== "refused" || !isFromServer(result.error)) return { kind: "silent" };
@@ -82,7 +82,7 @@ export class Discovery {
    * a rolling restart would leave all clients on one node. Never rejects.
    */
   private async tryFailback(primary: Endpoint): Promise<void> {
-    if ((await primary.connected(connectMs, this.closing)) !== "ready") return;
+    if ((await primary.waitForConnection(connectMs, this.closing)) !== "ready") return;
     const health = await primary.unary(healthCheck, null, livenessCheckTimeoutMs, this.closing);
     if (health.kind !== "answered" || health.response !== "serving") return;
     if ((await this.checkLiveness(primary)).kind !== "alive") return;

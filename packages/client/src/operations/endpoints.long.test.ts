@@ -1,9 +1,9 @@
 import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "../clock.test-support.ts";
-import { NodeRejection, neverRespond, unusedUrl } from "../fake-node.test-support.ts";
+import { NodeRejection, neverRespond, findUnusedUrl } from "../fake-node.test-support.ts";
 import type { FakeNode } from "../fake-node.test-support.ts";
-import { connectTo, rejectionOf, silentServerUrl, startFakeNodes } from "../harness.test-support.ts";
+import { connectTo, rejectionOf, startUnresponsiveServer, startFakeNodes } from "../harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -71,7 +71,7 @@ describe("endpoint selection", () => {
 
   it("fails over if a server accepts the connection but never responds", async () => {
     const [node] = await startFakeNodes(1);
-    const client = connectTo([await silentServerUrl(), node]);
+    const client = connectTo([await startUnresponsiveServer(), node]);
     expect(await measureMs(client.put("k", "v"))).toBeLessThan(2_500);
     expect(await measureMs(client.get("k"))).toBeLessThan(900);
   });
@@ -271,7 +271,7 @@ describe("member discovery", () => {
 
   it("falls back to the configured endpoints if the members' URLs are unreachable", async () => {
     const [node] = await startFakeNodes(1);
-    node.members = [{ name: "n1", peerUrl: await unusedUrl() }];
+    node.members = [{ name: "n1", peerUrl: await findUnusedUrl() }];
     const client = connectTo([node]);
     await client.get("k");
     await vi.waitFor(() => expect(client.endpoints).not.toEqual([node.url]));

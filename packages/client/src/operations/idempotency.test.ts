@@ -39,7 +39,7 @@ describe("R16: the outcome of a write with an idempotency key", () => {
 
   const lost = new NodeRejection(status.UNAVAILABLE);
   const declined = new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
-  const rejection = (reason: string, facts = {}) =>
+  const createRejection = (reason: string, facts = {}) =>
     new NodeRejection(status.FAILED_PRECONDITION, reason, "not-applied", facts);
   const rejected = "REJECTED_BY_TRANSITION";
 
@@ -47,19 +47,19 @@ describe("R16: the outcome of a write with an idempotency key", () => {
     [
       "a lost response, then a recorded rejection",
       lost,
-      rejection(rejected, { recorded: "true" }),
+      createRejection(rejected, { recorded: "true" }),
       rejected,
       "not-applied",
     ],
-    ["a lost response, then an unrecorded rejection", lost, rejection(rejected), "OUTCOME_UNKNOWN", "unknown"],
+    ["a lost response, then an unrecorded rejection", lost, createRejection(rejected), "OUTCOME_UNKNOWN", "unknown"],
     [
       "a lost response, then a revoked permission",
       lost,
-      rejection("PERMISSION_DENIED"),
+      createRejection("PERMISSION_DENIED"),
       "PERMISSION_DENIED",
       "unknown",
     ],
-    ["a NO_QUORUM error, then an unrecorded rejection", declined, rejection(rejected), rejected, "not-applied"],
+    ["a NO_QUORUM error, then an unrecorded rejection", declined, createRejection(rejected), rejected, "not-applied"],
   ])("accounts for both attempts after %s", async (_, first, second, reason, outcome) => {
     const [node] = await startFakeNodes(1);
     node.on["TxnOnce"] = () => Promise.reject(node.callCount("TxnOnce") === 1 ? first : second);

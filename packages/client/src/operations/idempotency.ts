@@ -36,7 +36,7 @@ export async function runStepAsTxn<Kind extends Write["kind"]>(
   expected?: ExpectedContent,
 ): Promise<Extract<TxnStepAnswer, { readonly kind: Kind }>> {
   const compare: readonly TxnComparison[] =
-    expected === undefined ? [] : [{ ...subjectOf(step), result: "EQUAL", target: expected }];
+    expected === undefined ? [] : [{ ...toTxnSubject(step), result: "EQUAL", target: expected }];
   const txn: Txn<TxnStep> = { kind: "txn", compare, success: [step], failure: [], preview: false };
   const { succeeded, results } = await operator.operate(name, "write", withIdempotencyKey(txn, options), options);
   if (expected !== undefined && !succeeded) throw preconditionError(step, expected);
@@ -56,7 +56,7 @@ export function runDelete(
   return runStepAsTxn(operator, "delete", { ...step, ifRevision: undefined }, options, expected);
 }
 
-function subjectOf(step: Write): Pick<TxnComparison, "key" | "machine" | "id"> {
+function toTxnSubject(step: Write): Pick<TxnComparison, "key" | "machine" | "id"> {
   return "key" in step ? { key: step.key, machine: "", id: "" } : { key: "", machine: step.machine, id: step.id };
 }
 

@@ -3,7 +3,7 @@ import { offAbort, onAbort } from "../abort.ts";
 import { isIdempotent } from "../connection/session-call.ts";
 import { QuorateError } from "../error.ts";
 import { type OperationKind, classifyFailure } from "../classify-failure.ts";
-import { reserveMs, sleepWithBackoff, type Interruption } from "./operation.ts";
+import { deadlineMarginMs, sleepWithBackoff, type Interruption } from "./operation.ts";
 import { type ResponseTo, type CallOptions, type Operator, type Runner, wrongResponseKindError } from "./runner.ts";
 import { SentAttempts } from "./sent-attempts.ts";
 
@@ -31,7 +31,7 @@ export class LocalOperator implements Operator {
     operation: Operation,
     options: CallOptions,
   ): Promise<ResponseTo<Operation>> {
-    this.runner.admit(operation);
+    this.runner.admitOperation(operation);
     const sent = isIdempotent(operation) ? new SentAttempts() : undefined;
     try {
       const answer = await this.runner.runCancellable(name, options, (timeoutMs, stop, interruption) =>
@@ -40,9 +40,9 @@ export class LocalOperator implements Operator {
       if (answer.kind !== operation.kind) throw wrongResponseKindError(operation, kind, answer);
       return answer as ResponseTo<Operation>;
     } catch (error) {
-      throw sent !== undefined && error instanceof QuorateError ? sent.finalError(name, error) : error;
+      throw sent !== undefined && error instanceof QuorateError ? sent.toFinalError(name, error) : error;
     } finally {
-      this.runner.release(operation);
+      this.runner.releaseOperation(operation);
     }
   }
 
@@ -56,7 +56,7 @@ export class LocalOperator implements Operator {
     sent: SentAttempts | undefined,
   ): Promise<SessionAnswer> {
     const deadline = this.runner.platform.now() + timeoutMs;
-    const startBy = deadline - reserveMs({ kind, startMs: timeoutMs });
+    const startBy = deadline - deadlineMarginMs({ kind, startMs: timeoutMs });
     for (let round = 0; ; round++) {
       if (stop.aborted) throw interruption("not-applied");
       const result = await raceWithAbort(this.node.operate(operation, deadline - this.runner.platform.now()), stop);

@@ -68,7 +68,7 @@ export async function runWithFailover<Response>(
   const { platform } = network.pool;
   const startedAt = firstAttempt?.startedAt ?? platform.now();
   const deadline = startedAt + operation.timeoutMs;
-  const startBy = startedAt + operation.startMs - reserveMs(operation);
+  const startBy = startedAt + operation.startMs - deadlineMarginMs(operation);
   let rejection: FailureClassification | undefined;
   let attempts = 0;
   let timeouts = 0;
@@ -79,9 +79,9 @@ export async function runWithFailover<Response>(
   for (let round = 0; ; round++) {
     const tried = new Set<Endpoint>();
     for (
-      let endpoint = first?.endpoint ?? network.pool.nextUntried(tried);
+      let endpoint = first?.endpoint ?? network.pool.nextUntriedEndpoint(tried);
       endpoint !== undefined;
-      endpoint = network.pool.nextUntried(tried)
+      endpoint = network.pool.nextUntriedEndpoint(tried)
     ) {
       if (first === undefined) {
         if (stop.aborted) throw interruption("not-applied");
@@ -104,7 +104,7 @@ export async function runWithFailover<Response>(
       }
       if (last.kind === "over") throw last.error;
       if (hasTimedOut(last, platform.now() - attemptedAt)) timeouts++;
-      rejection = mostInformativeFailure(rejection, last);
+      rejection = pickBestError(rejection, last);
       // A connection attempt that was interrupted by the deadline does not show that any endpoint is reachable.
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
       if (last.kind === "refused" && last.classification.pause) await sleepWithBackoff(platform, round, startBy, stop);
@@ -125,7 +125,7 @@ function hasTimedOut({ kind }: AttemptOutcome<unknown>, tookMs: number): boolean
 }
 
 /** Selects the error to report. An error from a node takes precedence over a later timeout or broken connection. */
-function mostInformativeFailure(
+function pickBestError(
   before: FailureClassification | undefined,
   last: AttemptOutcome<unknown>,
 ): FailureClassification | undefined {
@@ -137,7 +137,13 @@ function mostInformativeFailure(
  * The time before the deadline in which no write is sent. A write sent that late rarely succeeds, and would turn a
  * not-applied outcome into an unknown one.
  */
-export function reserveMs({ kind, startMs }: { readonly kind: OperationKind; readonly startMs: number }): number {
+export function deadlineMarginMs({
+  kind,
+  startMs,
+}: {
+  readonly kind: OperationKind;
+  readonly startMs: number;
+}): number {
   return kind === "read" ? 0 : Math.min(writeReserveMs, startMs / 5);
 }
 
@@ -159,7 +165,7 @@ async function tryEndpoint<Response>(
 ): Promise<AttemptOutcome<Response>> {
   const { startBy, stop, interruption } = context;
   const limitMs = Math.min(connectMs, startBy - endpoint.platform.now());
-  const connection = await endpoint.connected(limitMs, stop);
+  const connection = await endpoint.waitForConnection(limitMs, stop);
   if (connection !== "ready") {
     if (connection === "stopped") return { kind: "over", error: interruption("not-applied") };
     endpoint.recordFailure();

@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "../clock.test-support.ts";
-import { NodeRejection, neverRespond, unusedUrl } from "../fake-node.test-support.ts";
-import { connectTo, rejectionOf, silentServerUrl, startFakeNodes } from "../harness.test-support.ts";
+import { NodeRejection, neverRespond, findUnusedUrl } from "../fake-node.test-support.ts";
+import { connectTo, rejectionOf, startUnresponsiveServer, startFakeNodes } from "../harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -120,7 +120,7 @@ describe("a write", () => {
 
   it("skips endpoints that refuse connections", async () => {
     const [node] = await startFakeNodes(1);
-    await expect(connectTo([await unusedUrl(), await unusedUrl(), node]).put("k", "v")).resolves.toBeDefined();
+    await expect(connectTo([await findUnusedUrl(), await findUnusedUrl(), node]).put("k", "v")).resolves.toBeDefined();
   });
 
   it("waits for a node that starts listening before the deadline", async () => {
@@ -173,7 +173,9 @@ describe("a write", () => {
     node.on["Put"] = () => {
       throw new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
     };
-    const error = await rejectionOf(connectTo([node, await silentServerUrl()], { timeoutMs: 600 }).put("k", "v"));
+    const error = await rejectionOf(
+      connectTo([node, await startUnresponsiveServer()], { timeoutMs: 600 }).put("k", "v"),
+    );
     expect(error).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
   });
 

@@ -27,7 +27,7 @@ export class OwnerRoute {
   /** Returns the owner if the operation should go there and can be sent immediately. */
   endpointFor({ kind }: SessionOperation, time: number): Endpoint | undefined {
     // Transitions are excluded: the owner may lack the state machine, and then declines them when they are forwarded.
-    return kind === "put" || kind === "delete" || kind === "compareAndSet" ? this.usableOwner(time) : undefined;
+    return kind === "put" || kind === "delete" || kind === "compareAndSet" ? this.getUsableOwner(time) : undefined;
   }
 
   /** Handles a response in which an endpoint of this cluster names `url` as the owner of the keys being written. */
@@ -37,7 +37,7 @@ export class OwnerRoute {
     if (time < this.ignoreUntil) return;
     // A hint from the owner means that it now forwards most writes, so it no longer owns the keys.
     if (from === this.owner) this.owner = undefined;
-    if (from !== pool.preferredIfHealthy(time) || this.usableOwner(time) !== undefined) return;
+    if (from !== pool.getHealthyPreferred(time) || this.getUsableOwner(time) !== undefined) return;
     const owner = pool.find(parseEndpoint(url) ?? "");
     if (owner === undefined || owner === from) return;
     // A drained node is avoided until it serves again, and the hint suggests that it does. A node that failed recently
@@ -47,7 +47,7 @@ export class OwnerRoute {
     void this.followHint(owner);
   }
 
-  private usableOwner(time: number): Endpoint | undefined {
+  private getUsableOwner(time: number): Endpoint | undefined {
     const { owner } = this;
     if (owner === undefined || time >= this.followUntil || owner.avoidUntil > time) return undefined;
     return owner.readySession("write", time) === undefined ? undefined : owner;
@@ -55,7 +55,7 @@ export class OwnerRoute {
 
   /** Connects to the owner and routes writes to it if it passes a liveness check. Never rejects. */
   private async followHint(owner: Endpoint): Promise<void> {
-    if ((await owner.connected(connectMs, this.closing)) !== "ready") return;
+    if ((await owner.waitForConnection(connectMs, this.closing)) !== "ready") return;
     if ((await this.network.directory.checkLiveness(owner)).kind !== "alive") return;
     owner.recordSuccess();
     owner.openSession();

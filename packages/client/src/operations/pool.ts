@@ -42,7 +42,7 @@ export class EndpointPool {
    * Returns the best endpoint that has not been tried. The order is: the preferred endpoint, members, joining or hinted
    * nodes, configured URLs, and finally endpoints that failed recently.
    */
-  nextUntried(tried: ReadonlySet<Endpoint>): Endpoint | undefined {
+  nextUntriedEndpoint(tried: ReadonlySet<Endpoint>): Endpoint | undefined {
     const time = this.platform.now();
     const avoidMsLeft = (endpoint: Endpoint): number => Math.max(0, endpoint.avoidUntil - time);
     let best: Endpoint | undefined;
@@ -55,14 +55,14 @@ export class EndpointPool {
   }
 
   /** Returns the preferred endpoint unless it is being avoided. A fast path for {@link nextUntried}. */
-  preferredIfHealthy(time: number): Endpoint | undefined {
+  getHealthyPreferred(time: number): Endpoint | undefined {
     return this.preferred !== undefined && this.preferred.avoidUntil <= time ? this.preferred : undefined;
   }
 
   /** Records a success. The endpoint becomes the preferred one if the current one has failed. */
   recordSuccess(endpoint: Endpoint): void {
     endpoint.recordSuccess();
-    if (endpoint !== this.preferred && this.preferredIfHealthy(this.platform.now()) === undefined)
+    if (endpoint !== this.preferred && this.getHealthyPreferred(this.platform.now()) === undefined)
       this.prefer(endpoint);
   }
 

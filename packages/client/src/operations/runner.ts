@@ -6,12 +6,12 @@ import type {
   SessionOperation,
 } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
-import { isTraced, runInSpan } from "../connection/tracing.ts";
+import { isTracingEnabled, runInSpan } from "../connection/tracing.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult, Method } from "../connection/method.ts";
 import { isIdempotent, sizeOf } from "../connection/session-call.ts";
 import type { Transport } from "../connection/transport.ts";
-import { type OperationResponse, headerOf } from "../connection/unary-call.ts";
+import { type OperationResponse, decodeHeader } from "../connection/unary-call.ts";
 import { QuorateError, createError } from "../error.ts";
 import { type FailureClassification, type OperationKind, classifyFailure } from "../classify-failure.ts";
 import { requireSignal, requireTimeout } from "../input/validate.ts";
@@ -118,7 +118,7 @@ export class Runner implements DirectCallOwner, Operator {
    * Invokes the callback when the client is closed, with an error if a failure closed it. Returns a function that
    * removes the callback. Throws if the client is already closed or draining.
    */
-  untilClosed(name: string, closed: (error: QuorateError | undefined) => void): () => void {
+  addCloseListener(name: string, closed: (error: QuorateError | undefined) => void): () => void {
     const { signal } = this.closing;
     if (signal.aborted || this.drained !== undefined) throw this.cancellationError(name, "not-applied");
     const callback = (): void =>
@@ -149,7 +149,8 @@ export class Runner implements DirectCallOwner, Operator {
     operation: Operation,
     options: CallOptions,
   ): Promise<ResponseTo<Operation>> {
-    if (isTraced()) return runInSpan(name, operation, () => this.startOperation(name, kind, operation, options));
+    if (isTracingEnabled())
+      return runInSpan(name, operation, () => this.startOperation(name, kind, operation, options));
     return this.startOperation(name, kind, operation, options);
   }
 
@@ -160,9 +161,9 @@ export class Runner implements DirectCallOwner, Operator {
     options: CallOptions,
   ): Promise<ResponseTo<Operation>> {
     const resolved = this.resolveOptions(name, options);
-    this.admit(operation);
+    this.admitOperation(operation);
     const time = this.platform.now();
-    const endpoint = this.route?.endpointFor(operation, time) ?? this.pool.preferredIfHealthy(time);
+    const endpoint = this.route?.endpointFor(operation, time) ?? this.pool.getHealthyPreferred(time);
     const session = endpoint?.sessionSupports(operation) === true ? endpoint.readySession(kind, time) : undefined;
     if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true) {
       return this.runWithRetries(operation, kind, resolved) as Promise<ResponseTo<Operation>>;
@@ -185,7 +186,7 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   complete({ operation, kind, resolve, reject }: DirectCall, answer: SessionAnswer): void {
-    this.release(operation);
+    this.releaseOperation(operation);
     if (answer.kind === operation.kind) resolve(answer);
     else reject(wrongResponseKindError(operation, kind, answer));
   }
@@ -196,7 +197,7 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /** Counts an operation as in flight until it is released. Throws OVERLOADED at the limit. */
-  admit(operation: SessionOperation): void {
+  admitOperation(operation: SessionOperation): void {
     const size = sizeOf(operation);
     if (this.operations >= operationsMax || this.bytes + size > operationBytesMax) throw overloadedError();
     this.operations++;
@@ -204,7 +205,7 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /** Stops counting a finished operation. */
-  release(operation: SessionOperation): void {
+  releaseOperation(operation: SessionOperation): void {
     this.operations--;
     this.bytes -= sizeOf(operation);
   }
@@ -220,7 +221,7 @@ export class Runner implements DirectCallOwner, Operator {
       kind: isIdempotent(operation) ? "idempotent" : kind,
       // Pass an idempotent write to the session as a plain write, so that the session does not resend it without the
       // retry loop counting the attempt.
-      attempt: (endpoint, limitMs, stop) => endpoint.operate(operation, kind, limitMs, stop),
+      attempt: (endpoint, limitMs, stop) => endpoint.runOperation(operation, kind, limitMs, stop),
       header: (response) => response.header,
     };
     try {
@@ -228,7 +229,7 @@ export class Runner implements DirectCallOwner, Operator {
       if (answer.kind !== operation.kind) throw wrongResponseKindError(operation, kind, answer);
       return answer;
     } finally {
-      this.release(operation);
+      this.releaseOperation(operation);
     }
   }
 
@@ -249,9 +250,9 @@ export class Runner implements DirectCallOwner, Operator {
       this.runCall<Response>(name, options, {
         kind,
         attempt: (endpoint, limitMs, stop) => endpoint.unary(method, request, limitMs, stop),
-        header: (response) => headerOf(response.header),
+        header: (response) => decodeHeader(response.header),
       });
-    return isTraced() ? runInSpan(name, request as object, run) : run();
+    return isTracingEnabled() ? runInSpan(name, request as object, run) : run();
   }
 
   /** Runs a call with failover, until it ends or is cancelled. */
@@ -289,7 +290,7 @@ export class Runner implements DirectCallOwner, Operator {
     try {
       return await runWithFailover(this.network, asRead, stop, interruption, firstAttempt);
     } catch (error) {
-      throw error instanceof QuorateError ? sent.finalError(name, error) : error;
+      throw error instanceof QuorateError ? sent.toFinalError(name, error) : error;
     }
   }
 
@@ -326,7 +327,7 @@ export class Runner implements DirectCallOwner, Operator {
    * Runs a membership change until its progress stream ends. The client's default timeout applies to finding an
    * endpoint, and a longer one to the change itself.
    */
-  runChange<Request, Response>(
+  runMembershipChange<Request, Response>(
     name: string,
     method: Method<Request, Response>,
     request: Request,

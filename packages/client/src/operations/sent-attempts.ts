@@ -26,7 +26,7 @@ export class SentAttempts {
    * Returns the error to report to the caller: the last attempt's error, adjusted for earlier attempts that may have
    * been applied.
    */
-  finalError(name: string, error: QuorateError): QuorateError {
+  toFinalError(name: string, error: QuorateError): QuorateError {
     // A rejection that is recorded under the idempotency key is the result of every attempt.
     if (error.metadata["recorded"] === "true") return error;
     // A node that failed with a retryable error could not look up the idempotency key, so an earlier call with that key

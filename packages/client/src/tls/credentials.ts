@@ -102,14 +102,14 @@ export function pairOf(cert: Pem, key: Pem): Pair {
   }
   const chain = [texts[own], ...texts.filter((_, index) => index !== own)].join("\n");
   const pkcs8 = secret.export({ type: "pkcs8", format: "pem" }).toString();
-  return requireUsable({ certificate, origin: cert.origin, chain, key: pkcs8 });
+  return requireUsablePair({ certificate, origin: cert.origin, chain, key: pkcs8 });
 }
 
 /**
  * Loads the pair into OpenSSL to detect weak keys and signatures early. OpenSSL rejects them only on loading, and its
  * error does not name the file.
  */
-function requireUsable(pair: Pair): Pair {
+function requireUsablePair(pair: Pair): Pair {
   const { certificate, origin, chain, key } = pair;
   try {
     createSecureContext({ cert: chain, key });

@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { QuorateError, createError } from "../error.ts";
 import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptionsOf } from "../input/validate.ts";
-import { reserveMs } from "../operations/operation.ts";
+import { invalidArgument, requireOptionsWith } from "../input/validate.ts";
+import { deadlineMarginMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { sleep, waitWithTimeout } from "../wait.ts";
 import type { OnceOptions } from "../operations/idempotency.ts";
@@ -43,7 +43,7 @@ export async function retryOnConflict<Result>(
       `${name}() does not support idempotencyKey, because its callback runs in the client; use txn() instead`,
     );
   }
-  requireOptionsOf(significant.write, options);
+  requireOptionsWith(significant.write, options);
   const outer = currentRun.getStore();
   if (outer?.isOver === false && outer.operator === operator) {
     throw invalidArgument(
@@ -55,7 +55,7 @@ export async function retryOnConflict<Result>(
     const deadline = platform.now() + timeoutMs;
     // A commit that starts just before the deadline rarely succeeds, and would turn a not-applied outcome into an
     // unknown one.
-    const startBy = deadline - reserveMs({ kind: "write", startMs: timeoutMs });
+    const startBy = deadline - deadlineMarginMs({ kind: "write", startMs: timeoutMs });
     let conflicts = 0;
     const timeoutError = (): QuorateError => transactionTimeoutError(name, timeoutMs, conflicts);
     const attempt: RunContext = {

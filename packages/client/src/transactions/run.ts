@@ -5,7 +5,7 @@ import { decodeJson, encodeInput } from "../input/json.ts";
 import { type Significant, significant } from "../input/options.ts";
 import { invalidArgument, rejectBareTtl, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
-import { type Life, requireExpiry } from "../leases/leases.ts";
+import { type Life, parseExpiry } from "../leases/leases.ts";
 import { type Executed, type MachineState, decodeState } from "../machines.ts";
 
 /**
@@ -138,11 +138,11 @@ export class TransactionRun implements Transaction {
 
   get(key: string, options?: unknown): Promise<Entry | undefined> {
     return this.startOperation(options, [], async () => {
-      const access = this.accessToKey(key);
+      const access = this.getKeyAccess(key);
       const last = access.steps.at(-1);
       if (last !== undefined)
         return "value" in last ? { value: new Uint8Array(last.value), revision: "", version: 0 } : undefined;
-      const found = await this.readOnce(access);
+      const found = await this.readCached(access);
       if (found.kind !== "get" || found.value === undefined) return undefined;
       return { value: new Uint8Array(found.value), revision: found.revision, version: found.version };
     });
@@ -152,9 +152,9 @@ export class TransactionRun implements Transaction {
     return this.startOperation(undefined, [], async () => {
       rejectBareTtl(options);
       requireOnly(options, ["ttlMs", "lease"], significant.write);
-      const access = this.accessToKey(key);
+      const access = this.getKeyAccess(key);
       const put = { key, value: requireValue(value) };
-      const expiry = requireExpiry(options ?? {});
+      const expiry = parseExpiry(options ?? {});
       this.bufferWrite(
         access,
         expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry },
@@ -164,7 +164,7 @@ export class TransactionRun implements Transaction {
 
   delete(key: string, options?: unknown): Promise<void> {
     return this.startOperation(options, significant.delete, async () =>
-      this.bufferWrite(this.accessToKey(key), { kind: "delete", key, ifRevision: undefined }),
+      this.bufferWrite(this.getKeyAccess(key), { kind: "delete", key, ifRevision: undefined }),
     );
   }
 
@@ -178,7 +178,7 @@ export class TransactionRun implements Transaction {
       get: (options?: unknown) => this.startOperation(options, [], () => this.readState(name, id)),
       delete: (options?: unknown) =>
         this.startOperation(options, significant.delete, async () =>
-          this.bufferWrite(this.accessToInstance(name, id), {
+          this.bufferWrite(this.getInstanceAccess(name, id), {
             kind: "deleteState",
             machine: name,
             id,
@@ -189,7 +189,7 @@ export class TransactionRun implements Transaction {
   }
 
   private async execute(machine: string, id: string, transition: string, input: unknown): Promise<Executed<Json>> {
-    const access = this.accessToInstance(machine, id);
+    const access = this.getInstanceAccess(machine, id);
     const named = { machine, id, transition: requireText("transition", transition) };
     const step: Execute = { kind: "execute", ...named, inputJson: encodeInput(input) };
     this.bufferWrite(access, step);
@@ -205,15 +205,15 @@ export class TransactionRun implements Transaction {
   }
 
   private async readState(machine: string, id: string): Promise<MachineState<Json>> {
-    const access = this.accessToInstance(machine, id);
+    const access = this.getInstanceAccess(machine, id);
     const { steps, readStep } = access;
-    const result = steps.length === 0 ? await this.readOnce(access) : await this.dryRun(access, [...steps, readStep]);
+    const result = steps.length === 0 ? await this.readCached(access) : await this.dryRun(access, [...steps, readStep]);
     if (result?.kind !== "readState") throw mismatchedResponseError();
     return decodeState(result);
   }
 
   /** Repeatable read: every read returns the result of the first. */
-  private readOnce(access: RegisterAccess): Promise<TxnStepAnswer> {
+  private readCached(access: RegisterAccess): Promise<TxnStepAnswer> {
     const cached = access.readRevision === undefined ? this.cache.get(cacheKeyOf(access.name)) : undefined;
     if (cached !== undefined && "revision" in cached) {
       access.readRevision = cached.revision;
@@ -239,12 +239,12 @@ export class TransactionRun implements Transaction {
     this.steps.push(step);
   }
 
-  private accessToKey(key: string): RegisterAccess {
+  private getKeyAccess(key: string): RegisterAccess {
     requireText("key", key);
     return this.getOrCreateAccess({ key, machine: "", id: "" }, { kind: "get", key });
   }
 
-  private accessToInstance(machine: string, id: string): RegisterAccess {
+  private getInstanceAccess(machine: string, id: string): RegisterAccess {
     requireText("machine name", machine);
     requireText("instance id", id);
     return this.getOrCreateAccess({ key: "", machine, id }, { kind: "readState", machine, id });

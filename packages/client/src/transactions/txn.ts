@@ -4,7 +4,7 @@ import type { Txn, TxnStep } from "@quorate/protos/contract";
 import type { OperationKind } from "../classify-failure.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptionsOf, requireSize } from "../input/validate.ts";
+import { invalidArgument, requireOptionsWith, requireValidSize } from "../input/validate.ts";
 import type { CallOptions, Operator } from "../operations/runner.ts";
 import { type OnceOptions, withIdempotencyKey } from "../operations/idempotency.ts";
 
@@ -90,7 +90,7 @@ export async function runTxn(
   request: TxnRequest,
   options: CallOptions & OnceOptions = {},
 ): Promise<TxnResponse> {
-  requireOptionsOf(significant.write, options, "idempotencyKey");
+  requireOptionsWith(significant.write, options, "idempotencyKey");
   const txn = parseTxnRequest(request);
   // Even a transaction that only reads writes its idempotency record.
   const kind = options.idempotencyKey === undefined ? operationKindOf(txn) : "write";
@@ -108,7 +108,7 @@ function parseTxnRequest(request: TxnRequest): Txn<TxnStep> {
   try {
     const txn = readTxnDocument(withLeaseIds(request), encodeInput);
     const steps = [...txn.success, ...txn.failure];
-    for (const step of steps) if (step !== undefined && "value" in step) requireSize("value", step.value.length);
+    for (const step of steps) if (step !== undefined && "value" in step) requireValidSize("value", step.value.length);
     return txn;
   } catch (error) {
     throw error instanceof TxnError ? invalidArgument(error.message) : error;

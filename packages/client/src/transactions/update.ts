@@ -2,8 +2,8 @@ import type { Json } from "@quorate/machine";
 import { QuorateError } from "../error.ts";
 import { encodeInput } from "../input/json.ts";
 import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptionsOf, typeName } from "../input/validate.ts";
-import { type Life, requireExpiry } from "../leases/leases.ts";
+import { invalidArgument, requireOptionsWith, typeName } from "../input/validate.ts";
+import { type Life, parseExpiry } from "../leases/leases.ts";
 import { type Entry, KeyValue, type Written } from "../kv.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { retryOnConflict } from "./retry.ts";
@@ -30,8 +30,8 @@ export async function update<Value>(
     throw invalidArgument(
       `update requires a function such as (old) => ({ … }) as its second argument, got ${typeName(act)}`,
     );
-  requireOptionsOf(significant.write, options, "ttlMs", "lease", "idempotencyKey");
-  requireExpiry(options);
+  requireOptionsWith(significant.write, options, "ttlMs", "lease", "idempotencyKey");
+  parseExpiry(options);
   const { ttlMs, lease, ...call } = options;
   const kv = new KeyValue(operator);
   return await retryOnConflict({ runner, operator, name: "update" }, call, async (attempt) => {

@@ -97,7 +97,7 @@ export function createAuthApi(runner: Runner): Auth {
     },
     async change(change, options = {}) {
       requireOptions(options);
-      const request = requireChange(change);
+      const request = validateAuthChange(change);
       const { token, tokenId, warning } = await runner.unary("change", "write", Change, request, options);
       return { token: token || undefined, tokenId: tokenId || undefined, ...(warning && { warning }) };
     },
@@ -127,7 +127,7 @@ const significantChangeProperties = [
 /**
  * Validates a change. Protobuf encoding would silently drop unknown properties, and keep only one of several changes.
  */
-function requireChange(change: AuthChange): AuthChangeRequest {
+function validateAuthChange(change: AuthChange): AuthChangeRequest {
   requireOnly(change, changeNames, significantChangeProperties);
   const request = change as AuthChangeRequest;
   const given = Object.entries(request).flatMap(([name, value]) =>

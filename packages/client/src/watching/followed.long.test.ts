@@ -3,7 +3,7 @@ import { connectTo, startFakeNodes } from "../harness.test-support.ts";
 import type { Followed } from "./followed.ts";
 
 const longTimeout = { timeout: 15_000 };
-const textOf = (map: ReadonlyMap<string, { readonly value: Uint8Array }>) =>
+const readTestValue = (map: ReadonlyMap<string, { readonly value: Uint8Array }>) =>
   Buffer.from(map.get("a")?.value ?? []).toString();
 const currentMs = ({ currentAt }: Followed<unknown, unknown>): number => currentAt?.getTime() ?? Number.NaN;
 
@@ -28,7 +28,7 @@ describe("client.follow when its endpoint starts serving a different cluster", l
     first.clusterId = "restored";
     await connectTo([first]).put("a", "new");
     expect(await map.closed).toMatchObject({ reason: "CLUSTER_ID_MISMATCH" });
-    expect(textOf(map)).toBe("old");
+    expect(readTestValue(map)).toBe("old");
   });
 
   it("continues at a member of its own cluster if only one address was reassigned", async () => {
@@ -38,7 +38,7 @@ describe("client.follow when its endpoint starts serving a different cluster", l
     first.clusterId = "other";
     first.watches.drain();
     await connectTo([second]).put("a", "new");
-    await expect.poll(() => textOf(map), longTimeout).toBe("new");
+    await expect.poll(() => readTestValue(map), longTimeout).toBe("new");
   });
 });
 
@@ -61,11 +61,11 @@ describe("currentAt of a followed map", longTimeout, () => {
 
     node.watches.hasQuorum = false;
     await client.put("a", "1");
-    await expect.poll(() => textOf(map)).toBe("1");
+    await expect.poll(() => readTestValue(map)).toBe("1");
     const lastKnown = map.currentAt;
     vi.advanceTimersByTime(2_000);
     await client.put("a", "2");
-    await expect.poll(() => textOf(map)).toBe("2");
+    await expect.poll(() => readTestValue(map)).toBe("2");
     expect(map.currentAt).toBe(lastKnown);
 
     const recoveredAt = Date.now();

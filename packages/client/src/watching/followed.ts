@@ -135,7 +135,7 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
     const changes = group.filter((change) => change.type === "put" || this.delete(nameOf(change)));
     for (const change of changes) if (change.type === "put") this.set(nameOf(change), mapValueOf(change));
     for (const [index, change] of changes.entries()) {
-      for (const listener of this.listeners) notify(listener, withMore(change, index < changes.length - 1));
+      for (const listener of this.listeners) notify(listener, withMoreFlag(change, index < changes.length - 1));
     }
   }
 }
@@ -144,7 +144,7 @@ function nameOf(change: Change): string {
   return "id" in change ? change.id : change.key;
 }
 
-function withMore(change: Change, hasMore: boolean): Change {
+function withMoreFlag(change: Change, hasMore: boolean): Change {
   if ((change.more ?? false) === hasMore) return change;
   const { more: _, ...bare } = change;
   return hasMore ? { ...bare, more: true } : bare;

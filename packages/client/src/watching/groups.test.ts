@@ -10,7 +10,7 @@ import { Watcher } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
 
 /** Parses "a=1" as a put at revision 1, "-a" as a deletion, and a trailing "+" as `more`. */
-function parse(texts: string): Told[] {
+function parseEvents(texts: string): Told[] {
   return texts.split(" ").map((text) => {
     const [, minus, key = "", revision = "", plus] = /^(-)?([a-z]+)=?(\d*)(\+)?$/.exec(text) ?? [];
     const kind = key === "" ? (text as Told["kind"]) : minus === undefined ? "PUT" : "DELETE";
@@ -18,7 +18,7 @@ function parse(texts: string): Told[] {
   });
 }
 
-function print(events: readonly DeliverableEvent[]): string {
+function formatEvents(events: readonly DeliverableEvent[]): string {
   const name = ({ kind, key, revision }: DeliverableEvent) =>
     ({ PUT: `${key}=${revision}`, DELETE: `-${key}`, SYNCED: kind })[kind];
   return events.map((one) => name(one) + (one.more === true ? "+" : "")).join(" ");
@@ -27,22 +27,25 @@ function print(events: readonly DeliverableEvent[]): string {
 describe("a group of watch events that must be applied together (R32)", () => {
   it("ends even if its last event is a duplicate", () => {
     const deduplicator = new EventDeduplicator();
-    deduplicator.process(parse("a=1 b=1 SYNCED"));
-    expect(print(deduplicator.process(parse("a=2+ b=2+")))).toBe("a=2+");
-    expect(print(deduplicator.process(parse("-c")))).toBe("b=2");
+    deduplicator.process(parseEvents("a=1 b=1 SYNCED"));
+    expect(formatEvents(deduplicator.process(parseEvents("a=2+ b=2+")))).toBe("a=2+");
+    expect(formatEvents(deduplicator.process(parseEvents("-c")))).toBe("b=2");
   });
 
   it("continues with the differences after a failover", () => {
     const deduplicator = new EventDeduplicator();
-    deduplicator.process(parse("a=1 b=1 c=1 SYNCED"));
-    expect(print(deduplicator.process(parse("a=2+ RESET a=2 b=2")))).toBe("");
-    expect(print(deduplicator.process(parse("SYNCED")))).toBe("a=2+ -c+ b=2");
+    deduplicator.process(parseEvents("a=1 b=1 c=1 SYNCED"));
+    expect(formatEvents(deduplicator.process(parseEvents("a=2+ RESET a=2 b=2")))).toBe("");
+    expect(formatEvents(deduplicator.process(parseEvents("SYNCED")))).toBe("a=2+ -c+ b=2");
   });
 
   it("covers all unread events after a slow consumer's queue is compacted", () => {
     const queue = new WatchEventQueue();
-    for (const one of parse(`a=2+ b=2 c=1${" a=3".repeat(queuedEvents - 3)}`)) queue.push(one as DeliverableEvent);
-    expect(print(Array.from({ length: queue.length }, () => queue.shift() as DeliverableEvent))).toBe("b=2+ c=1+ a=3");
+    for (const one of parseEvents(`a=2+ b=2 c=1${" a=3".repeat(queuedEvents - 3)}`))
+      queue.push(one as DeliverableEvent);
+    expect(formatEvents(Array.from({ length: queue.length }, () => queue.shift() as DeliverableEvent))).toBe(
+      "b=2+ c=1+ a=3",
+    );
   });
 
   it("is applied by follow before any listener is called, and so are the initial contents", async () => {
@@ -54,7 +57,7 @@ describe("a group of watch events that must be applied together (R32)", () => {
     map.on("change", ({ key, more }) => {
       seen.push(`${key}${more ? "+" : ""}: ${[...map].map(([name, { revision }]) => name + revision).join(" ")}`);
     });
-    watcher.receive(parse("a=1 b=1 SYNCED -a+ b=2+ c=1 b=3 b=4+ c=2+"));
+    watcher.receive(parseEvents("a=1 b=1 SYNCED -a+ b=2+ c=1 b=3 b=4+ c=2+"));
     watcher.end(undefined);
     await map.closed;
     expect(seen).toEqual(["a+: a1 b1", "b: a1 b1", "a+: b2 c1", "b+: b2 c1", "c: b2 c1", "b: b3 c1"]);

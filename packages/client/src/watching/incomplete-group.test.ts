@@ -8,7 +8,7 @@ import type { Told } from "./source.ts";
 import { Watcher } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
 
-function event(kind: Told["kind"], key = "", more = false): Told {
+function createEvent(kind: Told["kind"], key = "", more = false): Told {
   return { kind, key, revision: "1", value: new Uint8Array(0), version: 1, position: "p", more };
 }
 
@@ -18,17 +18,17 @@ it("a followed map does not advance currentAt while it has received only part of
   const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: toKeyEvent });
   const map = createFollow((() => watcher) as unknown as Watch)({ prefix: "" });
   onTestFinished(() => map.close());
-  watcher.receive([event("SYNCED")]);
+  watcher.receive([createEvent("SYNCED")]);
   await map.ready;
   const [before, requestedAt] = [map.currentAt, new Date(Date.now() + 1_000)];
   watcher.awaitedMark = { kind: "PROGRESS", requestedAt };
-  watcher.receive([event("PUT", "a"), event("PUT", "b"), event("PROGRESS")]);
+  watcher.receive([createEvent("PUT", "a"), createEvent("PUT", "b"), createEvent("PROGRESS")]);
   // Compaction of the queue moves "b" into this group.
-  watcher.receive(Array.from({ length: queuedEvents + 1 }, (_, index) => event("PUT", `k${index}`, true)));
+  watcher.receive(Array.from({ length: queuedEvents + 1 }, (_, index) => createEvent("PUT", `k${index}`, true)));
   // The map reads the queue in microtasks.
   await setImmediate();
   expect([map.has("b"), map.currentAt]).toEqual([false, before]);
-  watcher.receive([event("PUT", "last")]);
+  watcher.receive([createEvent("PUT", "last")]);
   await setImmediate();
   expect([map.has("b"), map.currentAt]).toEqual([true, requestedAt]);
 });

@@ -42,14 +42,14 @@ export class NetworkSource implements Source, StreamEvents {
 
   add(listener: Listener): void {
     this.listeners.add(listener);
-    if (this.stream !== undefined) this.stream.create(listener);
+    if (this.stream !== undefined) this.stream.createWatch(listener);
     else if (this.search === undefined) void this.openWithRetries();
   }
 
   remove(listener: Listener): void {
     this.listeners.delete(listener);
     this.poll.remove(listener);
-    this.stream?.cancel(listener);
+    this.stream?.cancelWatch(listener);
     if (this.listeners.size > 0) return;
     // The next watch should not inherit the backoff of earlier ones.
     this.round = 0;
@@ -73,12 +73,12 @@ export class NetworkSource implements Source, StreamEvents {
     if (!shouldRetry) return listener.end(error);
     listener.lastError = error;
     if (endpoint !== "fine") return this.failOver(stream);
-    const timer = this.runner.platform.setTimeout(() => this.resume(listener), watchRetryMs);
+    const timer = this.runner.platform.setTimeout(() => this.resumeWatch(listener), watchRetryMs);
     timer.unref();
   }
 
   onBufferFull(listener: Listener, hasSpace: Promise<void>): void {
-    void hasSpace.then(() => this.resume(listener));
+    void hasSpace.then(() => this.resumeWatch(listener));
   }
 
   onEnded(stream: WatchStream, why: "draining" | "broken"): void {
@@ -87,8 +87,8 @@ export class NetworkSource implements Source, StreamEvents {
     this.failOver(stream);
   }
 
-  private resume(listener: Listener): void {
-    if (this.listeners.has(listener)) this.stream?.create(listener);
+  private resumeWatch(listener: Listener): void {
+    if (this.listeners.has(listener)) this.stream?.createWatch(listener);
   }
 
   /** Closes this stream and fails over to another node. */
@@ -114,7 +114,7 @@ export class NetworkSource implements Source, StreamEvents {
     }
     this.search = undefined;
     this.openedAt = this.runner.platform.now();
-    for (const listener of this.listeners) this.stream?.create(listener);
+    for (const listener of this.listeners) this.stream?.createWatch(listener);
   }
 
   private async findStream(signal: AbortSignal): Promise<WatchStream | undefined> {
@@ -124,7 +124,7 @@ export class NetworkSource implements Source, StreamEvents {
         ? undefined
         : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - this.runner.platform.now());
     try {
-      const stream = await this.runner.openStream("watch", { timeoutMs, signal }, this.openAt.bind(this));
+      const stream = await this.runner.openStream("watch", { timeoutMs, signal }, this.openStreamAt.bind(this));
       if (stream.header?.clusterId) this.foreign = undefined;
       return stream;
     } catch (error) {
@@ -153,7 +153,7 @@ export class NetworkSource implements Source, StreamEvents {
     );
   }
 
-  private async openAt(endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<CallResult<WatchStream>> {
+  private async openStreamAt(endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<CallResult<WatchStream>> {
     const result = await WatchStream.open(endpoint, limitMs, stop, this);
     this.unsupportedUrls.delete(endpoint.url);
     if (result.kind !== "refused" || result.error.code !== status.UNIMPLEMENTED) return result;

@@ -3,7 +3,7 @@ import { services } from "@quorate/protos/calls";
 import type { Call } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
-import { headerOf } from "../connection/unary-call.ts";
+import { decodeHeader } from "../connection/unary-call.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { heartbeatMs, missedHeartbeatsMax } from "../limits.ts";
 import type { Timer } from "../platform.ts";
@@ -69,7 +69,7 @@ export class WatchStream {
   }
 
   /** Creates a watch for the listener, resuming from its position. */
-  create(listener: Listener): void {
+  createWatch(listener: Listener): void {
     if (this.ids.has(listener)) return;
     const id = this.nextId++;
     this.listeners.set(id, listener);
@@ -86,7 +86,7 @@ export class WatchStream {
     this.call?.write(requestSerialize({ progress: id }));
   }
 
-  cancel(listener: Listener): void {
+  cancelWatch(listener: Listener): void {
     const id = this.ids.get(listener);
     if (id === undefined) return;
     this.removeWatch(id, listener);
@@ -108,7 +108,7 @@ export class WatchStream {
     this.endpoint.lastMessageAt = this.endpoint.platform.now();
     const { header, watches, draining } = responseDeserialize(bytes);
     const { epoch, clusterId } = this.header ?? {};
-    this.header = headerOf(header);
+    this.header = decodeHeader(header);
     if (this.hasBegun && (this.header?.epoch !== epoch || this.header?.clusterId !== clusterId))
       this.events.onHeaderChanged(this);
     if (!this.isOpen) return;
@@ -124,7 +124,7 @@ export class WatchStream {
       }
       const hasSpace = listener.waitForSpace();
       if (hasSpace === undefined) continue;
-      this.cancel(listener);
+      this.cancelWatch(listener);
       this.events.onBufferFull(listener, hasSpace);
     }
     if (draining) this.end("draining");

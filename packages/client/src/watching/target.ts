@@ -1,6 +1,6 @@
 import type { AnyMachine } from "@quorate/machine";
 import { significant } from "../input/options.ts";
-import { invalidArgument, requireOnly, requireOptionsOf, requireText, typeName } from "../input/validate.ts";
+import { invalidArgument, requireOnly, requireOptionsWith, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import type { Target } from "./source.ts";
 
@@ -32,16 +32,16 @@ export type Watchable = string | WatchedKeys | WatchedMachines | AnyMachine;
 
 /** Validates the arguments of `watch` and converts them to a target. Throws a QuorateError if they are invalid. */
 export function parseWatchTarget(what: Watchable, options: WatchOptions): Target {
-  requireOptionsOf(significant.selection, options, "id", "prefix");
+  requireOptionsWith(significant.selection, options, "id", "prefix");
   const { id, prefix } = options;
   if (typeof what === "string") {
     return id === undefined && prefix === undefined
       ? { key: requireText("key", what) }
-      : machineTarget(what, id, prefix);
+      : parseMachineTarget(what, id, prefix);
   }
   if (typeof what !== "object" || what === null)
     throw invalidArgument(`watch target must be a key, { prefix } or a state machine, got ${typeName(what)}`);
-  if ("transitions" in what) return machineTarget(what.name, id, prefix);
+  if ("transitions" in what) return parseMachineTarget(what.name, id, prefix);
   const unknown = Object.keys(what).find((name) => !["key", "prefix", "machine", "id"].includes(name));
   if (unknown !== undefined)
     throw invalidArgument(
@@ -54,7 +54,7 @@ export function parseWatchTarget(what: Watchable, options: WatchOptions): Target
     );
     if (duplicate !== undefined)
       throw invalidArgument(`\`${duplicate}\` must be given only once, in the watch target or in the options`);
-    return machineTarget(what.machine, what.id ?? id, what.prefix ?? prefix);
+    return parseMachineTarget(what.machine, what.id ?? id, what.prefix ?? prefix);
   }
   // Unknown properties are harmless beside a key. Beside a prefix, ignoring one such as `id` would select more than was
   // meant.
@@ -67,7 +67,7 @@ export function parseWatchTarget(what: Watchable, options: WatchOptions): Target
   return { prefix: requirePrefix(what.prefix) };
 }
 
-function machineTarget(name: string, id: string | undefined, prefix: string | undefined): Target {
+function parseMachineTarget(name: string, id: string | undefined, prefix: string | undefined): Target {
   if (id !== undefined && prefix !== undefined)
     throw invalidArgument("`id` and `prefix` cannot be combined in a watch");
   return {

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "../clock.test-support.ts";
-import { NodeRejection, unusedUrl } from "../fake-node.test-support.ts";
+import { NodeRejection, findUnusedUrl } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 import type { KeyEvent, StateEvent } from "./events.ts";
 import type { Watching } from "./watcher.ts";
@@ -117,7 +117,7 @@ describe("client.watch", () => {
   it("rejects within its timeout with the reason why it cannot start", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node], { timeoutMs: 400 });
-    const unreachable = connectTo([await unusedUrl()], { timeoutMs: 400 });
+    const unreachable = connectTo([await findUnusedUrl()], { timeoutMs: 400 });
     expect(await rejectionOf(unreachable.watch("a").next())).toMatchObject({ reason: "UNREACHABLE" });
     for (const what of ["", { prefx: "a" }, { key: "a", prefix: "a" }, 7]) {
       expect(await rejectionOf(client.watch(what as string).next())).toMatchObject({ reason: "INVALID_ARGUMENT" });
@@ -186,7 +186,7 @@ describe("client.follow", () => {
   });
 
   it("rejects ready and resolves closed with the error if the cluster is unreachable", async () => {
-    const cache = connectTo([await unusedUrl()], { timeoutMs: 300 }).follow("a");
+    const cache = connectTo([await findUnusedUrl()], { timeoutMs: 300 }).follow("a");
     expect(await rejectionOf(cache.ready)).toMatchObject({ reason: "UNREACHABLE" });
     expect(await cache.closed).toMatchObject({ reason: "UNREACHABLE" });
   });

@@ -66,7 +66,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     this.deadline = options.platform.now() + timeoutMs;
     // A fallback: the source normally reports a more specific error before this fires.
     this.startTimer = options.platform.setTimeout(
-      () => this.end(this.lastError ?? startTimeoutError(timeoutMs)),
+      () => this.end(this.lastError ?? watchTimeoutError(timeoutMs)),
       timeoutMs + graceMs,
     );
     if (signal?.aborted === true) this.abort();
@@ -185,7 +185,7 @@ export function createFailedWatch(error: unknown): Watching<never> {
   return watching;
 }
 
-function startTimeoutError(timeoutMs: number): QuorateError {
+function watchTimeoutError(timeoutMs: number): QuorateError {
   return createError(
     "DEADLINE",
     `the watch did not start within ${timeoutMs} ms; the cluster may have lost its quorum`,

@@ -31,7 +31,7 @@ export function createWatch(runner: Runner, source: Source): Watch {
     try {
       const target = parseWatchTarget(what, options);
       const { timeoutMs, signal } = runner.resolveOptions("watch", options);
-      const onEnd = runner.untilClosed("watch", (error) => watcher.end(error));
+      const onEnd = runner.addCloseListener("watch", (error) => watcher.end(error));
       const eventOf = "machine" in target ? toStateEvent : toKeyEvent;
       const watcher = new Watcher<KeyEvent | StateEvent<Json>>(source, {
         target,

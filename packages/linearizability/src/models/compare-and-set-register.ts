@@ -4,7 +4,7 @@ import { fieldsOf } from "./fields.ts";
 import {
   checkInitialValue,
   type RegisterInput,
-  registerKey,
+  toStateKey,
   registerModel,
   validateRegisterOperation,
   type RegisterValue,
@@ -33,7 +33,7 @@ export function compareAndSetRegisterModel<Value extends RegisterValue>(
       if (output !== undefined && output !== isSet) return [];
       return [isSet ? input.value : state];
     },
-    stateKey: registerKey,
+    stateKey: toStateKey,
     problem: (input, output) => {
       const { kind, value, expected } = fieldsOf(input);
       if (kind === "read" || kind === "write") return validateRegisterOperation(input, output);

@@ -1,5 +1,5 @@
 import type { Model } from "../model.ts";
-import { sameData } from "../search/same-data.ts";
+import { isDeepEqual } from "../search/same-data.ts";
 import { truncate, formatValue } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 
@@ -106,5 +106,5 @@ function copyOf(value: unknown): unknown {
 
 function isSameOutput(a: MachineOutput, b: MachineOutput): boolean {
   if (a.kind === "rejected" || b.kind === "rejected") return a.kind === b.kind;
-  return sameData(a.output, b.output);
+  return isDeepEqual(a.output, b.output);
 }

@@ -24,7 +24,7 @@ export function registerModel<Value extends RegisterValue>(
       if (input.kind === "write") return [input.value];
       return output === undefined || output === state ? [state] : [];
     },
-    stateKey: registerKey,
+    stateKey: toStateKey,
     problem: validateRegisterOperation,
     isReadOnly: ({ kind }) => kind === "read",
     describeOperation: (input, output) => {
@@ -35,7 +35,7 @@ export function registerModel<Value extends RegisterValue>(
 }
 
 /** Returns a string that uniquely identifies a register value. */
-export function registerKey(value: RegisterValue): string {
+export function toStateKey(value: RegisterValue): string {
   return typeof value === "string" ? `"${value}` : String(value);
 }
 

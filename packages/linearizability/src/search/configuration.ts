@@ -21,16 +21,20 @@ export interface Configuration<State> {
 }
 
 /** Returns the configuration after linearizing one more completed (required) operation. */
-export function withRequired<State>(from: Configuration<State>, number: number, state: State): Configuration<State> {
+export function linearizeRequired<State>(
+  from: Configuration<State>,
+  number: number,
+  state: State,
+): Configuration<State> {
   const path = { kind: "required", number, state, before: from.path } as const;
   return { state, ahead: insertSorted(from.ahead, number), spent: from.spent, path };
 }
 
 /** Returns the configuration after linearizing the given read-only required operations, in order. */
-export function withReadOnly<State>(from: Configuration<State>, numbers: readonly number[]): Configuration<State> {
+export function linearizeReadOnly<State>(from: Configuration<State>, numbers: readonly number[]): Configuration<State> {
   const [only] = numbers;
   if (only === undefined) return from;
-  if (numbers.length === 1) return withRequired(from, only, from.state);
+  if (numbers.length === 1) return linearizeRequired(from, only, from.state);
   let { path } = from;
   for (const number of numbers) path = { kind: "required", number, state: from.state, before: path };
   const ahead = [...from.ahead, ...numbers].toSorted((a, b) => a - b);
@@ -38,7 +42,11 @@ export function withReadOnly<State>(from: Configuration<State>, numbers: readonl
 }
 
 /** Returns the configuration after linearizing one more optional operation, whose outcome is unknown. */
-export function withOptional<State>(from: Configuration<State>, number: number, state: State): Configuration<State> {
+export function linearizeOptional<State>(
+  from: Configuration<State>,
+  number: number,
+  state: State,
+): Configuration<State> {
   const path = { kind: "optional", number, state, before: from.path } as const;
   return { state, ahead: from.ahead, spent: insertSorted(from.spent, number), path };
 }

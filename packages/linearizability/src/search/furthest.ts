@@ -33,7 +33,7 @@ export class Furthest<State> {
   }
 
   /** Returns the result of a failed search. */
-  deadEnd(model: Pick<Model<State, unknown, unknown>, "stateKey">): DeadEnd<State> {
+  toDeadEnd(model: Pick<Model<State, unknown, unknown>, "stateKey">): DeadEnd<State> {
     const states = new Map(this.#states.map((state) => [model.stateKey(state), state]));
     return {
       decision: this.#decision,

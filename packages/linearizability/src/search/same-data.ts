@@ -3,25 +3,25 @@
  * objects are compared recursively, ignoring property order. Other values, such as Maps and class instances, are
  * compared by identity.
  */
-export function sameData(a: unknown, b: unknown): boolean {
+export function isDeepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (Array.isArray(a) && Array.isArray(b)) return sameItems(a, b);
-  return isPlain(a) && isPlain(b) && sameProperties(a, b);
+  if (Array.isArray(a) && Array.isArray(b)) return haveEqualItems(a, b);
+  return isPlainObject(a) && isPlainObject(b) && haveEqualProperties(a, b);
 }
 
-function sameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
-  return a.length === b.length && a.every((item, index) => sameData(item, b[index]));
+function haveEqualItems(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.length === b.length && a.every((item, index) => isDeepEqual(item, b[index]));
 }
 
-function sameProperties(a: Readonly<Record<string, unknown>>, b: Readonly<Record<string, unknown>>): boolean {
+function haveEqualProperties(a: Readonly<Record<string, unknown>>, b: Readonly<Record<string, unknown>>): boolean {
   const names = Object.keys(a);
   return (
     names.length === Object.keys(b).length &&
-    names.every((name) => Object.hasOwn(b, name) && sameData(a[name], b[name]))
+    names.every((name) => Object.hasOwn(b, name) && isDeepEqual(a[name], b[name]))
   );
 }
 
-function isPlain(value: unknown): value is Readonly<Record<string, unknown>> {
+function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || prototype === Object.prototype;

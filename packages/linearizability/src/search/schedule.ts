@@ -1,6 +1,6 @@
 import type { Model } from "../model.ts";
 import type { Operation } from "../operation.ts";
-import { sameData } from "./same-data.ts";
+import { isDeepEqual } from "./same-data.ts";
 
 /** An operation as the search sees it. */
 export interface Entry<Input, Output> {
@@ -36,37 +36,39 @@ export interface Schedule<Input, Output> {
 }
 
 /** Converts an applied or unknown operation to a search entry. */
-export function entryOf<Input, Output>(operation: Operation<Input, Output>): Entry<Input, Output> {
+export function toSearchEntry<Input, Output>(operation: Operation<Input, Output>): Entry<Input, Output> {
   const { input, output, call } = operation;
   const returned = operation.outcome === "applied" ? operation.return : undefined;
   return { operation, input, output, call, return: returned ?? Number.POSITIVE_INFINITY };
 }
 
 /** Orders the operations on one object. Optional read-only operations cannot affect others and are omitted. */
-export function scheduleOf<State, Input, Output>(
+export function buildSchedule<State, Input, Output>(
   model: Model<State, Input, Output>,
   entries: readonly Entry<Input, Output>[],
 ): Schedule<Input, Output> {
   const isReadOnly = ({ input, output }: Entry<Input, Output>): boolean => model.isReadOnly?.(input, output) ?? false;
   const isRequired = (entry: Entry<Input, Output>): boolean => entry.return !== Number.POSITIVE_INFINITY;
   const required = entries.filter(isRequired).toSorted((a, b) => a.return - b.return);
-  const optional = entries.filter((entry) => !isRequired(entry) && !isReadOnly(entry)).toSorted(byCall);
+  const optional = entries.filter((entry) => !isRequired(entry) && !isReadOnly(entry)).toSorted(compareCallTimes);
   return {
     required,
     optional,
     readOnly: required.map(isReadOnly),
-    callOrder: required.map((_, number) => number).toSorted((a, b) => callOf(required, a) - callOf(required, b)),
+    callOrder: required
+      .map((_, number) => number)
+      .toSorted((a, b) => callTimeOf(required, a) - callTimeOf(required, b)),
     optionalCount: countCalls(required, optional),
     previousDuplicate: findPreviousDuplicates(optional),
   };
 }
 
 /** Compares two operations by call time. */
-export function byCall(a: { readonly call: number }, b: { readonly call: number }): number {
+export function compareCallTimes(a: { readonly call: number }, b: { readonly call: number }): number {
   return a.call - b.call;
 }
 
-function callOf(entries: readonly { readonly call: number }[], number: number): number {
+function callTimeOf(entries: readonly { readonly call: number }[], number: number): number {
   return entries[number]?.call ?? Number.NaN;
 }
 
@@ -90,7 +92,7 @@ function findPreviousDuplicates<Input, Output>(optional: readonly Entry<Input, O
     buckets.set(bucket, others);
     const at = others.findIndex((other) => {
       const entry = optional[other];
-      return entry !== undefined && sameData(entry.input, input) && sameData(entry.output, output);
+      return entry !== undefined && isDeepEqual(entry.input, input) && isDeepEqual(entry.output, output);
     });
     const twin = others[at];
     if (twin === undefined) others.push(number);

@@ -3,9 +3,9 @@ import {
   contains,
   advanceDecisions,
   Visited,
-  withOptional,
-  withRequired,
-  withReadOnly,
+  linearizeOptional,
+  linearizeRequired,
+  linearizeReadOnly,
 } from "./configuration.ts";
 import { type DeadEnd, Furthest } from "./furthest.ts";
 import type { Model } from "../model.ts";
@@ -24,7 +24,7 @@ export type SearchResult<State> =
  * then after some open operations, and last after unknown ones, fewest first. Failed configurations are memoized. Stops
  * after about `stepsMax` model steps, or an equivalent amount of bookkeeping.
  */
-export function search<State, Input, Output>(
+export function findLinearization<State, Input, Output>(
   model: Model<State, Input, Output>,
   schedule: Schedule<Input, Output>,
   stepsMax: number,
@@ -82,9 +82,9 @@ class Search<State, Input, Output> {
     let configuration: Configuration<State> = { state: this.#model.initial, ahead: [], spent: [], path: undefined };
     while (decision < end) {
       this.#openCalls.moveTo(decision);
-      configuration = this.#withReads(configuration);
+      configuration = this.#linearizeReads(configuration);
       if (this.#isExhausted) return { kind: "exhausted", steps: this.#steps };
-      const count = this.#decidedCount(decision, configuration);
+      const count = this.#countLinearized(decision, configuration);
       if (count > 0) {
         configuration = advanceDecisions(configuration, count);
         decision += count;
@@ -94,7 +94,7 @@ class Search<State, Input, Output> {
       const next = this.#next();
       if (this.#isExhausted) return { kind: "exhausted", steps: this.#steps };
       if (next === undefined)
-        return { kind: "dead-end", steps: this.#steps, deadEnd: this.#furthest.deadEnd(this.#model) };
+        return { kind: "dead-end", steps: this.#steps, deadEnd: this.#furthest.toDeadEnd(this.#model) };
       ({ decision, configuration } = next);
     }
     return { kind: "ordered", steps: this.#steps };
@@ -105,7 +105,7 @@ class Search<State, Input, Output> {
   }
 
   /** The number of consecutive operations, starting at `decision`, that are already linearized. */
-  #decidedCount(decision: number, { ahead }: Configuration<State>): number {
+  #countLinearized(decision: number, { ahead }: Configuration<State>): number {
     let count = 0;
     while (ahead[count] === decision + count) count++;
     if (count > 0) this.#overhead += ahead.length;
@@ -174,7 +174,8 @@ class Search<State, Input, Output> {
     for (let number = calls.firstWrite(); number !== undefined; number = calls.nextAfter(number)) {
       this.#overhead++;
       if (number === frame.decision || contains(from.ahead, number)) continue;
-      for (const state of this.#step(from, required[number])) this.#enqueue(frame, withRequired(from, number, state));
+      for (const state of this.#step(from, required[number]))
+        this.#enqueue(frame, linearizeRequired(from, number, state));
       if (this.#isExhausted) return;
     }
   }
@@ -188,7 +189,8 @@ class Search<State, Input, Output> {
       // Identical optional operations are interchangeable, so only the earliest unused one is tried.
       const sameBefore = previousDuplicate[number] ?? -1;
       if (contains(from.spent, number) || (sameBefore >= 0 && !contains(from.spent, sameBefore))) continue;
-      for (const state of this.#step(from, optional[number])) this.#enqueue(frame, withOptional(from, number, state));
+      for (const state of this.#step(from, optional[number]))
+        this.#enqueue(frame, linearizeOptional(from, number, state));
       if (this.#isExhausted) return;
     }
   }
@@ -204,12 +206,12 @@ class Search<State, Input, Output> {
       const [entered] = frame.queue;
       if (entered !== undefined) visited.add(this.#keyOf(entered), entered);
     }
-    const settled = this.#withReads(configuration);
+    const settled = this.#linearizeReads(configuration);
     if (visited.add(this.#keyOf(settled), settled)) frame.queue.push(settled);
   }
 
   /** Linearizes every open read-only operation that is valid in this state, because deferring one never helps. */
-  #withReads(configuration: Configuration<State>): Configuration<State> {
+  #linearizeReads(configuration: Configuration<State>): Configuration<State> {
     const { required } = this.#schedule;
     const calls = this.#openCalls;
     const fitting: number[] = [];
@@ -220,7 +222,7 @@ class Search<State, Input, Output> {
       // Stopping early is safe, because a search that reached its limit is discarded.
       if (this.#isExhausted) break;
     }
-    return withReadOnly(configuration, fitting);
+    return linearizeReadOnly(configuration, fitting);
   }
 
   #step(from: Configuration<State>, entry: Entry<Input, Output> | undefined): readonly State[] {

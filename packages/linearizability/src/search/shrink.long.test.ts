@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { checkHistory } from "../check.ts";
 import { type RegisterInput, registerModel } from "../models/register.ts";
 import type { Operation } from "../operation.ts";
-import { entryOf } from "./schedule.ts";
-import { shrink } from "./shrink.ts";
+import { toSearchEntry } from "./schedule.ts";
+import { shrinkViolation } from "./shrink.ts";
 
 const of = { client: "c", outcome: "applied" } as const;
 const write = (value: number, call: number): Operation<RegisterInput<number>, number | null> => {
@@ -14,13 +14,13 @@ const entries = [
   write(2, 2),
   write(3, 4),
   { ...of, input: { kind: "read" } as const, output: 2, call: 6, return: 7 },
-].map(entryOf);
+].map(toSearchEntry);
 const stuck = entries.at(-1)!;
 
 describe("counterexample shrinking", () => {
   it("removes operations that do not contribute to the violation", () => {
     const bounds = { stepsPerAttempt: 1000, stepsMax: 10_000 };
-    expect(shrink(registerModel<number>(0), { entries, stuck, states: [3] }, bounds)).toEqual({
+    expect(shrinkViolation(registerModel<number>(0), { entries, stuck, states: [3] }, bounds)).toEqual({
       part: entries.slice(1),
       isMinimal: true,
     });
@@ -31,7 +31,7 @@ describe("counterexample shrinking", () => {
       { stepsPerAttempt: 1, stepsMax: 10_000 },
       { stepsPerAttempt: 1000, stepsMax: 0 },
     ]) {
-      expect(shrink(registerModel<number>(0), { entries, stuck, states: [3] }, bounds)).toEqual({
+      expect(shrinkViolation(registerModel<number>(0), { entries, stuck, states: [3] }, bounds)).toEqual({
         part: entries,
         isMinimal: false,
       });

@@ -1,6 +1,6 @@
 import type { Model } from "../model.ts";
-import { byCall, type Entry, scheduleOf } from "./schedule.ts";
-import { search } from "./search.ts";
+import { compareCallTimes, type Entry, buildSchedule } from "./schedule.ts";
+import { findLinearization } from "./search.ts";
 
 /** The limits on shrinking a violation, in model steps per attempt and in total. */
 export interface ShrinkBounds {
@@ -31,7 +31,7 @@ export interface ShrinkResult<Input, Output> {
  * treated as unknown: it takes effect at any time after its call, or never. That only weakens the history, so the
  * remainder is a real violation. Removing a write instead could create a spurious one.
  */
-export function shrink<State, Input, Output>(
+export function shrinkViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   contradiction: Contradiction<State, Input, Output>,
   bounds: ShrinkBounds,
@@ -67,7 +67,7 @@ class Shrinker<State, Input, Output> {
       entry.output !== undefined &&
       entry !== stuck &&
       !(entry.return === Number.POSITIVE_INFINITY && this.#isReadOnly(entry));
-    this.#fixed = new Set(entries.filter(isFixed).toSorted(byCall));
+    this.#fixed = new Set(entries.filter(isFixed).toSorted(compareCallTimes));
   }
 
   run(): ShrinkResult<Input, Output> {
@@ -76,7 +76,7 @@ class Shrinker<State, Input, Output> {
     this.#relaxEntries([...this.#fixed].filter((entry) => this.#isReadOnly(entry)));
     this.#tryLikelySubset();
     this.#relaxEntries([...this.#fixed].filter((entry) => !this.#isReadOnly(entry)));
-    return { part: [...this.#fixed, this.#contradiction.stuck].toSorted(byCall), isMinimal: this.#isMinimal };
+    return { part: [...this.#fixed, this.#contradiction.stuck].toSorted(compareCallTimes), isMinimal: this.#isMinimal };
   }
 
   /**
@@ -127,7 +127,7 @@ class Shrinker<State, Input, Output> {
     const allowed = Math.min(stepsPerAttempt, stepsMax - this.#steps);
     if (allowed <= 0) return "no budget";
     const weaker = entries.map((entry) => (entry === stuck || kept.has(entry) ? entry : relaxEntry(entry)));
-    const result = search(this.#model, scheduleOf(this.#model, weaker), allowed);
+    const result = findLinearization(this.#model, buildSchedule(this.#model, weaker), allowed);
     this.#steps += result.steps;
     if (result.kind === "dead-end") return "contradiction";
     return result.kind === "ordered" ? "order" : "undecided";

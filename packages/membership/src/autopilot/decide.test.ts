@@ -5,7 +5,7 @@ import { type ConfigurationId, enterJoint, membersOf } from "../configuration.ts
 import { attemptOutcomeOf } from "./attempts.ts";
 import { autopilotRequestOf, decideAutopilot } from "./decide.ts";
 import type { AutopilotAction, AutopilotView } from "./types.ts";
-import { type TestNode, candidateOf, parseNode, replaceAfterMs, viewOf } from "./view.test-support.ts";
+import { type TestNode, toCandidate, parseNode, replaceAfterMs, createAutopilotView } from "./view.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
 
@@ -20,8 +20,8 @@ function summarizeDecision(view: AutopilotView): string {
   return [...words, cause, remove && `-${remove.node}`, add && `+${add.node}`].filter(Boolean).join(" ");
 }
 
-function failedAttempt(node: string, ageMs: number): AutopilotView["attempts"][number] {
-  return { action: { cause: "dead", add: candidateOf({ name: node }) }, epoch: 1, outcome: "failed", ageMs };
+function createFailedAttempt(node: string, ageMs: number): AutopilotView["attempts"][number] {
+  return { action: { cause: "dead", add: toCandidate({ name: node }) }, epoch: 1, outcome: "failed", ageMs };
 }
 
 describe("autopilot decisions", () => {
@@ -29,122 +29,146 @@ describe("autopilot decisions", () => {
   const broken = ["n1", "n2", deadNode("n3")];
   const shrink = { settings: { mayShrink: true } };
   it.each<[string, AutopilotView, string]>([
-    ["does nothing in a healthy cluster", viewOf(three, ["s1"]), "healthy"],
-    ["waits until members have reported their observations", viewOf(three, ["s1"], { observations: [] }), "observing"],
-    ["replaces a dead voter", viewOf(broken, ["s1"]), "dead -n3 +s1"],
+    ["does nothing in a healthy cluster", createAutopilotView(three, ["s1"]), "healthy"],
+    [
+      "waits until members have reported their observations",
+      createAutopilotView(three, ["s1"], { observations: [] }),
+      "observing",
+    ],
+    ["replaces a dead voter", createAutopilotView(broken, ["s1"]), "dead -n3 +s1"],
     [
       "does not replace a voter that has been unreachable for less than replaceAfterMs",
-      viewOf(["n1", "n2", deadNode("n3", 59_000)], ["s1"]),
+      createAutopilotView(["n1", "n2", deadNode("n3", 59_000)], ["s1"]),
       "voter-unreachable 1000 dead -n3 +s1",
     ],
     [
       "does not replace a voter that only a minority cannot reach",
-      viewOf(["n1", "n2", { ...deadNode("n3"), unreachableFrom: ["n1"] }], ["s1"]),
+      createAutopilotView(["n1", "n2", { ...deadNode("n3"), unreachableFrom: ["n1"] }], ["s1"]),
       "degraded",
     ],
     [
       "does nothing while a majority of the voters is down",
-      viewOf(["n1", deadNode("n2"), deadNode("n3")], ["s1"]),
+      createAutopilotView(["n1", deadNode("n2"), deadNode("n3")], ["s1"]),
       "observing",
     ],
-    ["keeps a dead voter if no standby is available", viewOf(broken, []), "no-standby dead -n3"],
+    ["keeps a dead voter if no standby is available", createAutopilotView(broken, []), "no-standby dead -n3"],
     [
       "keeps a dead voter if no standby is available, even with more voters than the target",
-      viewOf([...broken, "n4"], []),
+      createAutopilotView([...broken, "n4"], []),
       "no-standby dead -n3",
     ],
     [
       "skips a standby that a majority cannot reach",
-      viewOf(broken, [{ ...deadNode("s1"), unreachableFrom: ["n2"] }, "s2"]),
+      createAutopilotView(broken, [{ ...deadNode("s1"), unreachableFrom: ["n2"] }, "s2"]),
       "dead -n3 +s2",
     ],
     [
       "skips a standby that does not run the required state machines",
-      viewOf(broken, ["s1"], { machines: ["m"] }),
+      createAutopilotView(broken, ["s1"], { machines: ["m"] }),
       "no-standby dead -n3",
     ],
     [
       "postpones a replacement that follows a recent membership change",
-      viewOf(broken, ["s1"], { settledMs: 1_000 }),
+      createAutopilotView(broken, ["s1"], { settledMs: 1_000 }),
       "rate-limited 59000 dead -n3 +s1",
     ],
     [
       "reports the planned action without starting it while paused",
-      viewOf(broken, ["s1"], { settings: { isPaused: true } }),
+      createAutopilotView(broken, ["s1"], { settings: { isPaused: true } }),
       "paused dead -n3 +s1",
     ],
     [
       "prefers a standby in a zone that has no voter",
-      viewOf(["n1@a", "n2@b", deadNode("n3@c")], ["s1@a", "s2", "s3@d"]),
+      createAutopilotView(["n1@a", "n2@b", deadNode("n3@c")], ["s1@a", "s2", "s3@d"]),
       "dead -n3 +s3",
     ],
     [
       "doubles the backoff after each consecutive failed promotion",
-      viewOf(broken, ["s1"], { attempts: [failedAttempt("s1", 1e6), failedAttempt("s1", 1_000)] }),
+      createAutopilotView(broken, ["s1"], {
+        attempts: [createFailedAttempt("s1", 1e6), createFailedAttempt("s1", 1_000)],
+      }),
       "backoff 19000 dead -n3",
     ],
     [
       "tries another standby after a failed promotion",
-      viewOf(broken, ["s1", "s2"], { attempts: [failedAttempt("s1", 1_000)] }),
+      createAutopilotView(broken, ["s1", "s2"], { attempts: [createFailedAttempt("s1", 1_000)] }),
       "dead -n3 +s2",
     ],
     [
       "backs off after consecutive failures with different standbys",
-      viewOf(broken, ["s3"], { attempts: [failedAttempt("s1", 1e6), failedAttempt("s2", 100)] }),
+      createAutopilotView(broken, ["s3"], {
+        attempts: [createFailedAttempt("s1", 1e6), createFailedAttempt("s2", 100)],
+      }),
       "backoff 400 dead -n3 +s3",
     ],
     [
       "replaces a leaving voter without waiting for the rate limit",
-      viewOf(three, ["s1"], { leaving: storeIds("n2"), settledMs: 0 }),
+      createAutopilotView(three, ["s1"], { leaving: storeIds("n2"), settledMs: 0 }),
       "leaving -n2 +s1",
     ],
     [
       "keeps a leaving voter if no standby is available",
-      viewOf(three, [], { leaving: storeIds("n2") }),
+      createAutopilotView(three, [], { leaving: storeIds("n2") }),
       "no-standby leaving -n2",
     ],
-    ["replaces a dead voter before a leaving one", viewOf(broken, ["s1"], { leaving: storeIds("n1") }), "dead -n3 +s1"],
-    ["adds a voter if the cluster is below the target size", viewOf(["n1@a"], ["s1@a", "s2@b"]), "grow +s2"],
-    ["does not grow to an even number of voters", viewOf(["n1"], ["s1"]), "too-few-standbys grow +s1"],
-    ["keeps voters that an operator added beyond the target", viewOf([...three, "n4"], []), "above-target"],
+    [
+      "replaces a dead voter before a leaving one",
+      createAutopilotView(broken, ["s1"], { leaving: storeIds("n1") }),
+      "dead -n3 +s1",
+    ],
+    [
+      "adds a voter if the cluster is below the target size",
+      createAutopilotView(["n1@a"], ["s1@a", "s2@b"]),
+      "grow +s2",
+    ],
+    ["does not grow to an even number of voters", createAutopilotView(["n1"], ["s1"]), "too-few-standbys grow +s1"],
+    [
+      "keeps voters that an operator added beyond the target",
+      createAutopilotView([...three, "n4"], []),
+      "above-target",
+    ],
     [
       "removes a voter from the most crowded zone when shrinking",
-      viewOf(["n1@a", "n2@a", "n3@b", "n4@c"], [], shrink),
+      createAutopilotView(["n1@a", "n2@a", "n3@b", "n4@c"], [], shrink),
       "shrink -n2",
     ],
-    ["removes a dead voter first when shrinking", viewOf([...broken, "n4"], ["s1"], shrink), "shrink -n3"],
+    ["removes a dead voter first when shrinking", createAutopilotView([...broken, "n4"], ["s1"], shrink), "shrink -n3"],
     [
       "swaps a voter for a standby to improve the spread over zones",
-      viewOf(["n1@a", "n2@a", "n3@b"], ["s1@b", "s2@c"]),
+      createAutopilotView(["n1@a", "n2@a", "n3@b"], ["s1@b", "s2@c"]),
       "spread -n2 +s2",
     ],
-    ["makes no swap that leaves the zone spread equally uneven", viewOf(["n1@a", "n2@a", "n3@b"], ["s1@b"]), "healthy"],
-    ["does not move a voter that has no zone", viewOf(three, ["s1@a"]), "healthy"],
+    [
+      "makes no swap that leaves the zone spread equally uneven",
+      createAutopilotView(["n1@a", "n2@a", "n3@b"], ["s1@b"]),
+      "healthy",
+    ],
+    ["does not move a voter that has no zone", createAutopilotView(three, ["s1@a"]), "healthy"],
     [
       "keeps two voters in a cluster with a witness, regardless of the target",
-      viewOf(["n1", "n2", witness], ["s1", "s2"], { settings: { voters: 5 } }),
+      createAutopilotView(["n1", "n2", witness], ["s1", "s2"], { settings: { voters: 5 } }),
       "healthy",
     ],
     [
       "avoids promoting a standby in the witness's zone",
-      viewOf(["n1@a", { ...deadNode("n2@b"), role: "suspended" }, witness], ["s1@c", "s2@d"]),
+      createAutopilotView(["n1@a", { ...deadNode("n2@b"), role: "suspended" }, witness], ["s1@c", "s2@d"]),
       "dead -n2 +s2",
     ],
     [
       "never replaces the only active voter",
-      viewOf([deadNode("n1"), { name: "n2", role: "suspended" }, witness], ["s1"]),
+      createAutopilotView([deadNode("n1"), { name: "n2", role: "suspended" }, witness], ["s1"]),
       "degraded",
     ],
     [
       "skips a standby that the remaining voter cannot reach",
-      viewOf(["n1", "n2", witness], [{ ...deadNode("s1"), unreachableFrom: ["n1"] }, "s2"], {
+      createAutopilotView(["n1", "n2", witness], [{ ...deadNode("s1"), unreachableFrom: ["n1"] }, "s2"], {
         leaving: storeIds("n2"),
       }),
       "leaving -n2 +s2",
     ],
     [
       "reports an unreachable witness",
-      viewOf(["n1", "n2", { ...witness, unreachableMs: 1e6 }], ["s1"]),
+      createAutopilotView(["n1", "n2", { ...witness, unreachableMs: 1e6 }], ["s1"]),
       "witness-unreachable",
     ],
   ])("%s", (_, view, expected) => {
@@ -152,28 +176,31 @@ describe("autopilot decisions", () => {
   });
 
   it("starts no change while another one is in progress", () => {
-    const view = viewOf(broken, ["s1"]);
+    const view = createAutopilotView(broken, ["s1"]);
     const joint = enterJoint(
       { ...view.configuration, joined: [1, 1, 1] },
       membersOf(view.configuration).slice(1),
       "j" as ConfigurationId,
     );
     expect(summarizeDecision({ ...view, configuration: joint })).toBe("change-in-progress");
-    expect(summarizeDecision({ ...view, attempts: [{ ...failedAttempt("s2", 0), outcome: "running" }] })).toBe(
+    expect(summarizeDecision({ ...view, attempts: [{ ...createFailedAttempt("s2", 0), outcome: "running" }] })).toBe(
       "change-in-progress dead +s2",
     );
   });
 
   it("builds a change request that is valid only in the epoch of the decision", () => {
-    const view = viewOf(broken, ["s1"]);
+    const view = createAutopilotView(broken, ["s1"]);
     const request = autopilotRequestOf(decideAutopilot(view).next as AutopilotAction, view.configuration);
     expect(request).toMatchObject({ expectedEpoch: 1, allowDegraded: false, replace: ["s1"] });
     expect(request.target.map(({ node }) => node)).toEqual(["n1", "n2", "s1"]);
   });
 
   it("infers whether a membership change succeeded from the configuration if its coordinator recorded no outcome", () => {
-    const attempt = { ...failedAttempt("s1", 0), outcome: "running" } as const;
-    const [before, after] = [viewOf(three, []).configuration, viewOf(["n1", "s1"], []).configuration];
+    const attempt = { ...createFailedAttempt("s1", 0), outcome: "running" } as const;
+    const [before, after] = [
+      createAutopilotView(three, []).configuration,
+      createAutopilotView(["n1", "s1"], []).configuration,
+    ];
     expect(attemptOutcomeOf(attempt, before, 1_000)).toBe("running");
     expect(attemptOutcomeOf(attempt, before, 20_000)).toBe("failed");
     expect(attemptOutcomeOf(attempt, { ...before, epoch: 3, since: 3 }, 0)).toBe("failed");
@@ -206,7 +233,7 @@ describe("autopilot on randomly generated clusters", () => {
     const all = [...members, ...standbys];
     for (let voters: readonly TestNode[] = members; steps.length < 30; ) {
       const others = all.filter((each) => !voters.includes(each));
-      const decision = decideAutopilot(viewOf(voters, others, { settings }));
+      const decision = decideAutopilot(createAutopilotView(voters, others, { settings }));
       if (decision.state !== "ready") return { steps, voters, others, reason: decision.reason };
       const { add, remove } = decision.next;
       const after = all.filter(

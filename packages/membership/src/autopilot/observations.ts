@@ -70,7 +70,7 @@ export function nodeHealthOf(
   view: { readonly configuration: Configuration; readonly observations: readonly Observation[] },
   store: StoreId,
 ): NodeHealth {
-  const contacts = decidersOf(view.configuration).map((member) => contactOf(view.observations, member.store, store));
+  const contacts = decidersOf(view.configuration).map((member) => findContact(view.observations, member.store, store));
   const needed = majority(contacts.length);
   for (const state of ["reachable", "unreachable"] as const) {
     const agreeing = contacts.flatMap((each) => (each?.isReachable === (state === "reachable") ? [each.forMs] : []));
@@ -82,9 +82,9 @@ export function nodeHealthOf(
 
 /** Returns whether an observer reached a store in its latest report. */
 export function hasReached(observations: readonly Observation[], observer: StoreId, store: StoreId): boolean {
-  return contactOf(observations, observer, store)?.isReachable === true;
+  return findContact(observations, observer, store)?.isReachable === true;
 }
 
-function contactOf(observations: readonly Observation[], observer: StoreId, store: StoreId): Contact | undefined {
+function findContact(observations: readonly Observation[], observer: StoreId, store: StoreId): Contact | undefined {
   return observations.find((each) => each.observer === observer)?.contacts.get(store);
 }

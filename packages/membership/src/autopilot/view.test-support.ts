@@ -27,14 +27,14 @@ function identityOf({ name }: TestNode): Member {
   return { node: name as NodeId, store: name as StoreId, address: name };
 }
 
-export function candidateOf(node: TestNode): Candidate {
+export function toCandidate(node: TestNode): Candidate {
   return { ...identityOf(node), zone: node.zone, machines: [] };
 }
 
 /**
  * Builds autopilot's view of a cluster whose members have not changed for a long time, with a target of three voters.
  */
-export function viewOf(
+export function createAutopilotView(
   memberList: readonly (string | TestNode)[],
   standbyList: readonly (string | TestNode)[],
   {
@@ -61,7 +61,7 @@ export function viewOf(
       members: members.map((each) => ({ ...identityOf(each), ...(each.role && { role: each.role }) })),
     },
     zones: new Map(members.flatMap(({ name, zone }) => (zone === undefined ? [] : [[name as NodeId, zone]]))),
-    candidates: standbys.map(candidateOf),
+    candidates: standbys.map(toCandidate),
     machines: [],
     leaving: [],
     observations,

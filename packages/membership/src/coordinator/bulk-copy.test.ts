@@ -4,7 +4,7 @@ import type { ChangeEvent, ChangeLimits, Effect, ScanPage } from "../change.ts";
 import { type ChangeState, progressOf, stepName } from "./change-state.ts";
 import { type ChangeStep, resumeChange, stepChange } from "./coordinator.ts";
 import { type Joint, enterJoint, membersOf } from "../configuration.ts";
-import { ballot, configurationIds, limits, member, members, stableEntry } from "./fake-cluster.test-support.ts";
+import { ballot, configurationIds, limits, member, members, createStableEntry } from "./fake-cluster.test-support.ts";
 
 const copying: ChangeLimits = { ...limits, catchUp: "copy" };
 
@@ -30,7 +30,7 @@ function beginCatchUp(
   overrides: Partial<ChangeLimits> = {},
   allowDegraded = false,
 ): Joint {
-  const { configuration } = stableEntry(old);
+  const { configuration } = createStableEntry(old);
   const joint = enterJoint(configuration, members(target), "j8" as never);
   const link = { configuration: joint, ballot: ballot(7, 1) };
   recordStep(
@@ -162,7 +162,7 @@ describe("bulk copy catch-up", () => {
 
 describe("unacknowledged copy batches", () => {
   /** Returns the times at which each batch is sent from now until `endMs`, while all members respond to heartbeats. */
-  function batchSendTimesUntil(endMs: number): ReadonlyMap<string, readonly number[]> {
+  function recordBatchSendTimes(endMs: number): ReadonlyMap<string, readonly number[]> {
     const sent = new Map<string, number[]>();
     for (; ; nowMs += 125) {
       for (const name of ["1", "2"]) sendEvent({ kind: "reached", store: member(name).store });
@@ -176,20 +176,20 @@ describe("unacknowledged copy batches", () => {
     sendScanPage("1", "a", { values: true });
     const times = [0, 500, 1_500, 3_500, 7_500, 15_500, 25_500, 35_500];
     expect(limits).toMatchObject({ retryMs: 500, reachMs: 10_000 });
-    expect(batchSendTimesUntil(40_000)).toEqual(new Map([["0: a@s2", times]]));
+    expect(recordBatchSendTimes(40_000)).toEqual(new Map([["0: a@s2", times]]));
   });
 
   it("cause the next batch to start with a slightly shorter retry interval than theirs, but at least retryMs", () => {
     beginCatchUp("1", "1 2", noRateLimit);
     sendScanPage("1", "a", { values: true, end: "a" });
-    batchSendTimesUntil(2_000);
+    recordBatchSendTimes(2_000);
     // The retry interval of the first batch is now 2 s.
     sendScanPage("1", "b", { values: true, end: "b", after: "a" });
-    expect(batchSendTimesUntil(3_625).get("1: b@s2")).toEqual([2_000, 3_500]);
+    expect(recordBatchSendTimes(3_625).get("1: b@s2")).toEqual([2_000, 3_500]);
     for (const batch of [0, 1]) acknowledgeBatch("2", batch);
     nowMs = 4_000;
     sendScanPage("1", "c", { values: true, after: "b" });
-    expect(batchSendTimesUntil(5_000).get("2: c@s2")).toEqual([4_000, 4_500]);
+    expect(recordBatchSendTimes(5_000).get("2: c@s2")).toEqual([4_000, 4_500]);
   });
 });
 

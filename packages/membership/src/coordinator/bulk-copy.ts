@@ -52,7 +52,7 @@ export function stepBulkCopy(stage: InJoint, event: EventOf<"scanned" | "filled"
     case "scanned":
       return handleScanned(stage, task, event);
     case "filled":
-      return { ...stage, task: handleFilled(task, event.store, event.batch, event.refused) };
+      return { ...stage, task: handleCopyAck(task, event.store, event.batch, event.refused) };
     case "copied":
       return task.rounds.has(event.key) ? { ...addProgress(stage, 1, 0), task: completeRound(task, event.key) } : stage;
   }
@@ -77,7 +77,7 @@ export function advanceBulkCopy(state: ChangeState, stage: InJoint, task: BulkCo
 export function bulkCopyEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readonly Effect[] {
   const { epoch } = stage.link.configuration;
   const effects: Effect[] = [];
-  for (const batch of task.batches) effects.push(...fillEffects(state, stage, batch));
+  for (const batch of task.batches) effects.push(...copyRequestEffects(state, stage, batch));
   if (task.rounds.size > 0) {
     const keys = [...task.rounds].slice(0, copyKeysMax);
     effects.push({ kind: "copy", epoch, keys, holders: requiredCopyTargets(state, stage) });
@@ -104,7 +104,7 @@ function handleScanned(stage: InJoint, task: BulkCopy, event: EventOf<"scanned">
  * Handles a store's acknowledgement of a copy batch. Keys that the store rejected must be rewritten by a Paxos round,
  * because it may have overwritten the only scanned copy (R7).
  */
-function handleFilled(task: BulkCopy, store: StoreId, number: number, refused: readonly string[]): BulkCopy {
+function handleCopyAck(task: BulkCopy, store: StoreId, number: number, refused: readonly string[]): BulkCopy {
   const batch = task.batches.find((each) => each.number === number);
   if (batch === undefined || batch.holders.has(store)) return task;
   const known = refused.length === 0 ? undefined : new Set(batch.copies.keys);
@@ -185,7 +185,7 @@ function isBatchDone(state: ChangeState, stage: InJoint, batch: CopyBatch): bool
   return batchRecipients(state, stage, batch).every(({ store }) => batch.holders.has(store));
 }
 
-function fillEffects(state: ChangeState, stage: InJoint, batch: CopyBatch): readonly Effect[] {
+function copyRequestEffects(state: ChangeState, stage: InJoint, batch: CopyBatch): readonly Effect[] {
   const { epoch } = stage.link.configuration;
   return batchRecipients(state, stage, batch).flatMap((member): Effect[] => {
     const copies = batch.lacking.get(member.store);
@@ -204,10 +204,10 @@ function batchRecipients(state: ChangeState, stage: InJoint, batch: CopyBatch): 
   const quorum = majorityOfVoters(members);
   const kept = new Set(storesIn(votersIn(stage.link.configuration.old)));
   const ageMs = nowMs - batch.sinceMs;
-  const isSpare = (store: StoreId) => kept.has(store) && batch.lacking.get(store) === batch.copies;
+  const isUnscannedMember = (store: StoreId) => kept.has(store) && batch.lacking.get(store) === batch.copies;
   const isAlive = (store: StoreId) => nowMs - lastResponseTimeMs(stage, store) < limits.graceMs;
   const required = new Set(storesIn(requiredCopyTargets(state, stage)));
-  const selected = members.filter(({ store }) => batch.lacking.has(store) && !isSpare(store));
+  const selected = members.filter(({ store }) => batch.lacking.has(store) && !isUnscannedMember(store));
   const responsive = selected.filter(({ store }) => isAlive(store));
   if (isQuorum(quorum, [...batch.holders])) {
     const isWaitedFor = (store: StoreId) => required.has(store) || (ageMs < limits.reachMs && isAlive(store));
@@ -245,9 +245,9 @@ function scanEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readon
 function selectStoresToScan({ self }: ChangeState, { link }: InJoint, task: BulkCopy): readonly StoreId[] {
   const old = votersIn(link.configuration.old);
   const staying = new Set(storesIn(link.configuration.new));
-  const rank = (store: StoreId): number =>
+  const scanPriority = (store: StoreId): number =>
     (task.slow.has(store) ? 4 : 0) + (store === self ? 0 : staying.has(store) ? 1 : 2);
-  const stores = storesIn(old).toSorted((a, b) => rank(a) - rank(b));
+  const stores = storesIn(old).toSorted((a, b) => scanPriority(a) - scanPriority(b));
   const quorum = majorityOfVoters(old);
   const count = stores.findIndex((_, index) => isQuorum(quorum, stores.slice(0, index + 1))) + 1;
   return stores.slice(0, count);

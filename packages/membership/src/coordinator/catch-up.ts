@@ -2,7 +2,7 @@ import { isQuorum } from "@quorate/synod";
 import type { EventOf, Effect, Page } from "../change.ts";
 import { type ChangeState, type InJoint, type JointTask, beginCommitting, addProgress } from "./change-state.ts";
 import { type Joint, type Member, findMember, storesIn, membersNotIn } from "../configuration.ts";
-import { compareByCodePoint, isAscending, isWithin } from "../keys.ts";
+import { compareByCodePoint, isAscending, isAtOrBelowBound } from "../keys.ts";
 import { majorityOfVoters, votersIn } from "../roles.ts";
 
 /** The maximum number of keys in one `copy` effect. */
@@ -66,7 +66,7 @@ function mergeKeyPages({ cursor, pages }: Listing): JointTask {
   const ends = [...pages.values()].flatMap(({ keys, last }) => (last ? [] : keys.slice(-1)));
   const bound = ends.toSorted(compareByCodePoint)[0];
   const named = new Set([...pages.values()].flatMap(({ keys }) => keys));
-  const keys = [...named].filter((key) => isWithin(key, bound));
+  const keys = [...named].filter((key) => isAtOrBelowBound(key, bound));
   return startNextBatch({
     kind: "copy",
     cursor,

@@ -2,18 +2,19 @@ import { type StoreId, assert } from "@quorate/synod";
 import { isValidSuccessor } from "../history.ts";
 import type { ChangeStage, ChangeState, InJoint, JointTask } from "./change-state.ts";
 import { type Configuration, assertValidConfiguration, findMember } from "../configuration.ts";
-import { isAbove } from "../keys.ts";
-import { checkUpgrading } from "./upgrading.ts";
+import { isAboveBound } from "../keys.ts";
+import { assertUpgradeInvariants } from "./upgrading.ts";
 
 /** Throws if a change violates an invariant, or if `after` is not a valid successor of `before`. Runs at every step. */
-export function checkState(before: ChangeState, after: ChangeState): void {
+export function assertInvariants(before: ChangeState, after: ChangeState): void {
   assert(after.nowMs >= before.nowMs, "time must not go backwards");
-  checkStage(after.stage);
-  if (before.stage.kind === "joint" && after.stage.kind === "joint") checkCatchUp(before.stage, after.stage);
-  if (before.stage.kind === "upgrading" && after.stage.kind === "upgrading") checkUpgrading(before.stage, after.stage);
+  assertStageInvariants(after.stage);
+  if (before.stage.kind === "joint" && after.stage.kind === "joint") assertCatchUpProgress(before.stage, after.stage);
+  if (before.stage.kind === "upgrading" && after.stage.kind === "upgrading")
+    assertUpgradeInvariants(before.stage, after.stage);
 }
 
-function checkStage(stage: ChangeStage): void {
+function assertStageInvariants(stage: ChangeStage): void {
   switch (stage.kind) {
     case "probing":
       assertValidConfiguration(stage.current.configuration);
@@ -39,12 +40,12 @@ function checkStage(stage: ChangeStage): void {
   }
 }
 
-function checkCatchUp(before: InJoint, after: InJoint): void {
+function assertCatchUpProgress(before: InJoint, after: InJoint): void {
   assert(before.link === after.link, "a membership change must keep the same joint configuration");
   const commits = after.task.kind === "commit" && before.task.kind !== "commit";
   assert(!commits || isComplete(before.task), "catch-up must be complete before the commit (rule R9)");
   if (!("cursor" in before.task && "cursor" in after.task)) return;
-  const movesBack = before.task.cursor !== undefined && isAbove(before.task.cursor, after.task.cursor);
+  const movesBack = before.task.cursor !== undefined && isAboveBound(before.task.cursor, after.task.cursor);
   assert(!movesBack, "the catch-up cursor must not move backwards (rule R5)");
 }
 

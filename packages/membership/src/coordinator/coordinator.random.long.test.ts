@@ -13,8 +13,8 @@ import {
   limits,
   member,
   members,
-  changeRequest,
-  stableEntry,
+  createChangeRequest,
+  createStableEntry,
 } from "./fake-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
@@ -83,7 +83,7 @@ class CoordinatorChecker {
       self,
       cluster,
       limits,
-      request: changeRequest(target),
+      request: createChangeRequest(target),
       version: 1,
       ids: configurationIds("0"),
       now: 0,
@@ -92,7 +92,7 @@ class CoordinatorChecker {
     this.#recordStep(step);
   }
 
-  act({ kind, pick }: Action): void {
+  performAction({ kind, pick }: Action): void {
     const effect = this.#effects[pick % Math.max(this.#effects.length, 1)];
     const event = this.#events[pick % Math.max(this.#events.length, 1)];
     switch (kind) {
@@ -281,10 +281,10 @@ const strayEvents: readonly ChangeEvent[] = [
   { kind: "copied", key: "never listed" },
   { kind: "undecided", detail: "stray" },
   { kind: "unreachable", address: "http://n99", detail: "stray" },
-  { kind: "decided", link: stableEntry("1 2 3") },
+  { kind: "decided", link: createStableEntry("1 2 3") },
   {
     kind: "decided",
-    link: { ...stableEntry("1"), configuration: { ...stableEntry("1").configuration, epoch: Number.NaN } },
+    link: { ...createStableEntry("1"), configuration: { ...createStableEntry("1").configuration, epoch: Number.NaN } },
   },
   {
     kind: "probed",
@@ -303,14 +303,14 @@ describe(`coordinator under random reordering, loss, duplication and crashes (se
       actions,
       ([present, newcomers, target], keys, pageKeysMax, steps) => {
         const world = new FakeCluster(
-          stableEntry(present),
+          createStableEntry(present),
           newcomers === "" ? [] : members(newcomers),
           [],
           pageKeysMax,
         );
         for (const [index, store] of [...world.stores.values()].entries()) store.keys = keys[index] ?? [];
         const checker = new CoordinatorChecker(world, target);
-        for (const step of steps) checker.act(step);
+        for (const step of steps) checker.performAction(step);
         checker.finish();
         expect(checker.result, "the change ends").toBeDefined();
         const { result } = checker;

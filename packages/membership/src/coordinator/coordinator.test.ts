@@ -2,21 +2,21 @@ import { describe, expect, it } from "vitest";
 import { stepNames } from "./change-state.ts";
 import type { ConfigurationEntry } from "../configuration.ts";
 import { Scenario } from "./scenario.test-support.ts";
-import { FakeCluster, member, members, stableEntry } from "./fake-cluster.test-support.ts";
+import { FakeCluster, member, members, createStableEntry } from "./fake-cluster.test-support.ts";
 
 // Each scenario's transcript is a file snapshot in `scenarios/`. Update them with `vitest -u` and review the diff.
 
 const someKeys = ["apple", "banana", "cherry", "date", "elder"];
 
 function createCluster(present: string, newcomers: string, { keys = someKeys, pageKeysMax = 3 } = {}): FakeCluster {
-  return new FakeCluster(stableEntry(present), newcomers === "" ? [] : members(newcomers), keys, pageKeysMax);
+  return new FakeCluster(createStableEntry(present), newcomers === "" ? [] : members(newcomers), keys, pageKeysMax);
 }
 
 async function expectTranscript(script: Scenario, file: string): Promise<void> {
   await expect(script.text()).toMatchFileSnapshot(`../../scenarios/${file}.txt`);
 }
 
-function currentMembers({ register }: FakeCluster): string {
+function formatCurrentMembers({ register }: FakeCluster): string {
   const { configuration } = register;
   return configuration.kind === "joint" ? "joint" : configuration.members.map(({ store }) => store).join(" ");
 }
@@ -27,7 +27,7 @@ describe("successful membership change", () => {
     const script = new Scenario(cluster, "Add one", "A cluster of one grows to two; five keys, three to a page.");
     script.begin("1 2").run();
     expect(script.result?.kind).toBe("done");
-    expect(currentMembers(cluster)).toBe("s1 s2");
+    expect(formatCurrentMembers(cluster)).toBe("s1 s2");
     await expectTranscript(script, "add-one");
   });
 
@@ -65,7 +65,7 @@ describe("successful membership change", () => {
       .run()
       .advanceTime(3_000);
     expect(script.result?.kind).toBe("done");
-    expect(currentMembers(cluster)).toBe("s1 s2 s3b");
+    expect(formatCurrentMembers(cluster)).toBe("s1 s2 s3b");
     await expectTranscript(script, "replace-one");
   });
 
@@ -81,7 +81,7 @@ describe("successful membership change", () => {
     const script = new Scenario(cluster, "Full replacement", "No member stays. The old ones are told at the very end.");
     script.begin("4 5 6").run();
     expect(script.result?.kind).toBe("done");
-    expect(currentMembers(cluster)).toBe("s4 s5 s6");
+    expect(formatCurrentMembers(cluster)).toBe("s4 s5 s6");
     await expectTranscript(script, "full-replacement");
   });
 
@@ -131,7 +131,7 @@ describe("a change request that lists the current members", () => {
     const script = new Scenario(cluster, "Unchanged", prose).begin("3 2 1").run().advanceTime(1_000);
     expect(script.result).toBeUndefined();
     cluster.store("2").epoch = 7;
-    script.note("n2 adopted").advanceTime(1_000);
+    script.addTranscriptNote("n2 adopted").advanceTime(1_000);
     expect(script.result).toEqual({ kind: "done", link: cluster.register });
     await expectTranscript(script, "unchanged");
   });
@@ -197,7 +197,7 @@ describe("a membership change that ends before its joint configuration is chosen
     const cluster = createCluster("1 2 3", "4 5");
     const script = new Scenario(cluster, "Lost race", "Another coordinator's change is chosen while this one probes.");
     script.begin("1 2 3 4").run("reconfig-decide-joint");
-    cluster.perform({ kind: "decide", from: cluster.register.configuration.id, to: competingJoint(cluster) });
+    cluster.perform({ kind: "decide", from: cluster.register.configuration.id, to: createCompetingJoint(cluster) });
     script.run();
     expect(script.result).toMatchObject({ kind: "refused", refusal: { reason: "RECONFIG_IN_PROGRESS" } });
     await expectTranscript(script, "lost-race");
@@ -246,9 +246,9 @@ describe("joint configuration proposal with an unknown outcome", () => {
     );
     script.begin("1 2 3 4").run().advanceTime(1_000);
     cluster.registerResponds = true;
-    script.note("abort on request").send({ kind: "abort" }).run();
+    script.addTranscriptNote("abort on request").send({ kind: "abort" }).run();
     expect(script.result).toMatchObject({ kind: "aborted", link: { configuration: { kind: "stable" } } });
-    expect(currentMembers(cluster)).toBe("s1 s2 s3");
+    expect(formatCurrentMembers(cluster)).toBe("s1 s2 s3");
     await expectTranscript(script, "abort-of-an-undecided-joint");
   });
 });
@@ -261,7 +261,7 @@ describe("aborting a membership change", () => {
     for (const name of ["4", "5", "6"]) cluster.store(name).isUp = false;
     script.run().advanceTime(13_000);
     expect(script.result).toMatchObject({ kind: "aborted", link: { configuration: { kind: "stable" } } });
-    expect(currentMembers(cluster)).toBe("s1 s2 s3");
+    expect(formatCurrentMembers(cluster)).toBe("s1 s2 s3");
     await expectTranscript(script, "new-set-dies");
   });
 
@@ -276,7 +276,7 @@ describe("aborting a membership change", () => {
       cluster.store("5").isUp = false;
       script.run().advanceTime(15_000);
       expect(script.result).toMatchObject({ kind: "aborted", detail: expect.stringContaining("n5 at http://n5") });
-      expect(currentMembers(cluster)).toBe("s1 s2 s3");
+      expect(formatCurrentMembers(cluster)).toBe("s1 s2 s3");
       await expectTranscript(script, `newcomer-dies-at-${step}`);
     },
   );
@@ -288,7 +288,7 @@ describe("aborting a membership change", () => {
     cluster.store("4").isUp = false;
     script.run().advanceTime(9_000);
     cluster.store("4").isUp = true;
-    script.note("n4 is back").advanceTime(1_000);
+    script.addTranscriptNote("n4 is back").advanceTime(1_000);
     expect(script.result?.kind).toBe("done");
     await expectTranscript(script, "newcomer-pauses");
   });
@@ -300,7 +300,7 @@ describe("aborting a membership change", () => {
       "Abort while copying",
       "The administrator changes their mind during catch-up.",
     );
-    script.begin("1 2 3 4").run("reconfig-copy").note("abort on request").send({ kind: "abort" }).run();
+    script.begin("1 2 3 4").run("reconfig-copy").addTranscriptNote("abort on request").send({ kind: "abort" }).run();
     expect(script.result).toMatchObject({ kind: "aborted", link: { configuration: { kind: "stable" } } });
     expect(cluster.store("4").epoch).toBe(9);
     await expectTranscript(script, "abort-while-copying");
@@ -309,7 +309,7 @@ describe("aborting a membership change", () => {
   it("aborts immediately on request if nothing has been proposed yet", async () => {
     const cluster = createCluster("1 2 3", "4");
     const script = new Scenario(cluster, "Abort while probing", "Nothing was changed, so nothing has to be undone.");
-    script.begin("1 2 3 4").note("abort on request").send({ kind: "abort" });
+    script.begin("1 2 3 4").addTranscriptNote("abort on request").send({ kind: "abort" });
     expect(script.result).toMatchObject({ kind: "aborted", link: { configuration: { kind: "stable" } } });
     await expectTranscript(script, "abort-while-probing");
   });
@@ -318,9 +318,9 @@ describe("aborting a membership change", () => {
     const cluster = createCluster("1 2 3", "4");
     const prose = "The commit is under way when the abort is asked for. The register decides between them.";
     const script = new Scenario(cluster, "Abort against commit", prose).begin("1 2 3 4");
-    script.run("reconfig-decide-stable").runTo("decide");
+    script.run("reconfig-decide-stable").runUntilEffect("decide");
     cluster.perform(script.pendingEffect("decide"));
-    script.note("the commit was chosen; abort on request").send({ kind: "abort" }).run();
+    script.addTranscriptNote("the commit was chosen; abort on request").send({ kind: "abort" }).run();
     expect(script.result?.kind).toBe("done");
     await expectTranscript(script, "abort-against-commit");
   });
@@ -344,7 +344,7 @@ describe("coordinator crash", () => {
     cluster.store("1").isUp = false;
     script.resume(joint, "2").run().advanceTime(5_000);
     expect(script.result?.kind).toBe("done");
-    expect(currentMembers(cluster)).toBe("s2 s3 s4");
+    expect(formatCurrentMembers(cluster)).toBe("s2 s3 s4");
     await expectTranscript(script, `crash-at-${step}`);
   });
 
@@ -355,11 +355,11 @@ describe("coordinator crash", () => {
       const prose = `n1 dies before it carries out anything of ${step}. n2 is asked to abort what it finds.`;
       const script = new Scenario(cluster, `Crash at ${step}`, prose).begin("2 3 4").run("reconfig-adopt-joint");
       const joint = cluster.register;
-      script.run("reconfig-copy").note("abort on request").send({ kind: "abort" }).run(step);
+      script.run("reconfig-copy").addTranscriptNote("abort on request").send({ kind: "abort" }).run(step);
       cluster.store("1").isUp = false;
       script.resume(joint, "2", true).run().advanceTime(5_000);
       expect(script.result).toMatchObject({ kind: "aborted", link: { configuration: { kind: "stable" } } });
-      expect(currentMembers(cluster)).toBe("s1 s2 s3");
+      expect(formatCurrentMembers(cluster)).toBe("s1 s2 s3");
       await expectTranscript(script, `crash-at-${step}`);
     },
   );
@@ -394,13 +394,13 @@ describe("coordinator crash", () => {
     } as const;
     cluster.perform({ kind: "decide", from: configuration.id, to });
     cluster.store("4").epoch = 9;
-    script.note("n3 commits").run();
+    script.addTranscriptNote("n3 commits").run();
     expect(script.result).toMatchObject({ kind: "done", link: { configuration: { id: "stable-x" } } });
     await expectTranscript(script, "two-coordinators");
   });
 });
 
-function competingJoint({ register }: FakeCluster): ConfigurationEntry["configuration"] & { kind: "joint" } {
+function createCompetingJoint({ register }: FakeCluster): ConfigurationEntry["configuration"] & { kind: "joint" } {
   const { configuration } = register;
   if (configuration.kind !== "stable") throw new Error("not stable");
   const id = "joint-x" as typeof configuration.id;

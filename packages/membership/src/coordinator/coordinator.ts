@@ -2,7 +2,7 @@ import { backoffMs } from "@quorate/primitives";
 import { type StoreId, assert } from "@quorate/synod";
 import { copyKeysMax } from "./catch-up.ts";
 import type { ChangeEvent, ChangeLimits, ChangeRequest, ConfigurationIds, Effect, Progress } from "../change.ts";
-import { checkState } from "./change-check.ts";
+import { assertInvariants } from "./change-check.ts";
 import {
   type RetryState,
   type ChangeStage,
@@ -14,16 +14,16 @@ import {
   progressOf,
 } from "./change-state.ts";
 import { type ConfigurationEntry, assertValidConfiguration, levelOf, membersOf } from "../configuration.ts";
-import { advanceEntering, enteringEffects, stepEntering } from "./entering.ts";
-import { advanceJoint, beginJoint, jointEffects, stepJoint } from "./in-joint.ts";
-import { advanceLeaving, leavingEffects, stepLeaving } from "./leaving.ts";
+import { advanceEntering, enteringEffects, handleEnteringEvent } from "./entering.ts";
+import { advanceJoint, beginJoint, jointEffects, handleJointEvent } from "./in-joint.ts";
+import { advanceLeaving, leavingEffects, handleLeavingEvent } from "./leaving.ts";
 import { newestLevel } from "../level.ts";
 import { discountCoordinatorPause } from "./failure-detector.ts";
 import { planChange, listsSameMembers } from "../plan.ts";
 import { suspendedIn } from "../roles.ts";
-import { advanceProbing, probingEffects, stepProbing } from "./probing.ts";
-import { advanceUpgrading, beginUpgrading, stepUpgrading, upgradingEffects } from "./upgrading.ts";
-import { finishedStage } from "./outcome.ts";
+import { advanceProbing, probingEffects, handleProbingEvent } from "./probing.ts";
+import { advanceUpgrading, beginUpgrade, handleUpgradeEvent, upgradingEffects } from "./upgrading.ts";
+import { createFinalStage } from "./outcome.ts";
 
 /** The result of one step of the coordinator. */
 export interface ChangeStep {
@@ -82,32 +82,32 @@ export interface ResumeChange extends CoordinatorOptions {
  * requested, success is still reported only after a majority confirms that it has adopted the configuration (R11).
  */
 export function beginChange(options: BeginChange): ChangeStep {
-  return startCoordinator(options, firstStageOf(options));
+  return startCoordinator(options, planFirstStage(options));
 }
 
-function firstStageOf(options: BeginChange): ChangeStage {
+function planFirstStage(options: BeginChange): ChangeStage {
   const { current: link, request, cluster, version, now } = options;
   const configuration = assertValidConfiguration(link.configuration);
   const plan = planChange(configuration, request);
   const target = request.target.map(({ node }) => node);
   const progress: Progress = { phase: "PROBING", epoch: configuration.epoch, ...zeroCounters, target };
-  if (plan.kind === "refused") return finishedStage(plan, progress);
+  if (plan.kind === "refused") return createFinalStage(plan, progress);
   // An upgrade keeps every role. Any other request for the same members restores a suspended voter (R12).
   const onlyUpgrades = request.upgrade === true && listsSameMembers(membersOf(configuration), plan.entries);
   if (onlyUpgrades && levelOf(configuration) >= newestLevel && suspendedIn(configuration) !== undefined) {
-    return finishedStage({ kind: "done", link }, progress);
+    return createFinalStage({ kind: "done", link }, progress);
   }
   const isUnchanged = plan.kind === "unchanged";
   if (request.upgrade === true && configuration.kind === "stable" && levelOf(configuration) < newestLevel) {
     if (onlyUpgrades) {
       const current: StableEntry = { configuration, ballot: link.ballot };
-      return beginUpgrading(options, current, request.dryRun);
+      return beginUpgrade(options, current, request.dryRun);
     }
     const detail = "the format level and the members cannot change in the same request; change one, then the other";
-    return finishedStage({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress);
+    return createFinalStage({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress);
   }
   if ((isUnchanged && request.dryRun) || configuration.kind !== "stable") {
-    return finishedStage({ kind: "done", link }, progress);
+    return createFinalStage({ kind: "done", link }, progress);
   }
   const current: StableEntry = { configuration, ballot: link.ballot };
   return {
@@ -140,7 +140,7 @@ export function resumeChange(options: ResumeChange): ChangeStep {
  */
 export function stepChange(state: ChangeState, event: ChangeEvent, now: number): ChangeStep {
   if (state.stage.kind === "finished") return { state, effects: [] };
-  checkState(state, state);
+  assertInvariants(state, state);
   const nowMs = Math.max(state.nowMs, now);
   const at: ChangeState = {
     ...state,
@@ -148,7 +148,7 @@ export function stepChange(state: ChangeState, event: ChangeEvent, now: number):
     stage: discountCoordinatorPause(state.stage, nowMs - state.nowMs, state.limits),
   };
   const after = { ...at, stage: applyEvent(at, event) };
-  checkState(state, after);
+  assertInvariants(state, after);
   return emitEffects(advance(after));
 }
 
@@ -157,7 +157,7 @@ function startCoordinator(options: BeginChange | ResumeChange, stage: ChangeStag
   const { allowDegraded = false } = "request" in options ? options.request : options;
   const asked = new Map<string, RetryState>();
   const state: ChangeState = { stage, self, ids, limits, allowDegraded, nowMs: now, asked, reported: undefined };
-  checkState(state, state);
+  assertInvariants(state, state);
   return emitEffects(advance(state));
 }
 
@@ -165,15 +165,15 @@ function applyEvent(state: ChangeState, event: ChangeEvent): ChangeStage {
   const { stage } = state;
   switch (stage.kind) {
     case "probing":
-      return stepProbing(state, stage, event);
+      return handleProbingEvent(state, stage, event);
     case "entering":
-      return stepEntering(state, stage, event);
+      return handleEnteringEvent(state, stage, event);
     case "joint":
-      return stepJoint(state, stage, event);
+      return handleJointEvent(state, stage, event);
     case "leaving":
-      return stepLeaving(stage, event);
+      return handleLeavingEvent(stage, event);
     case "upgrading":
-      return stepUpgrading(state, stage, event);
+      return handleUpgradeEvent(state, stage, event);
     case "finished":
       return stage;
   }
@@ -186,7 +186,7 @@ function advance(state: ChangeState): ChangeState {
     const stage = advanceOnce(before);
     if (stage === before.stage) return before;
     const after = { ...before, stage };
-    checkState(before, after);
+    assertInvariants(before, after);
     before = after;
   }
 }

@@ -2,18 +2,18 @@ import type { ChangeEvent, Effect } from "../change.ts";
 import type { ChangeStage, ChangeState, Entering } from "./change-state.ts";
 import { type ConfigurationEntry, validateConfiguration } from "../configuration.ts";
 import { beginJoint } from "./in-joint.ts";
-import { beginLeaving, successorOf } from "./leaving.ts";
-import { concurrentChangeRejection, finishChange, finishOvertaken, rejectChange, finishUnchanged } from "./outcome.ts";
+import { beginLeaving, asJointSuccessor } from "./leaving.ts";
+import { concurrentChangeRejection, finishChange, finishAsUnknown, rejectChange, finishUnchanged } from "./outcome.ts";
 
 /** Handles one event while the joint configuration is being proposed. */
-export function stepEntering(state: ChangeState, stage: Entering, event: ChangeEvent): ChangeStage {
+export function handleEnteringEvent(state: ChangeState, stage: Entering, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
       // The joint configuration may already have been accepted, so read the configuration register before reporting an
       // abort.
       return { ...stage, aborting: true };
     case "decided":
-      return handleDecided(state, stage, event.link);
+      return handleChosenValue(state, stage, event.link);
     default:
       return stage;
   }
@@ -39,7 +39,7 @@ export function enteringEffects(stage: Entering): readonly Effect[] {
 
 const abortOnRequest = { kind: "abort", reason: "on request" } as const;
 
-function handleDecided(
+function handleChosenValue(
   state: ChangeState,
   stage: Entering,
   { configuration, ballot }: ConfigurationEntry,
@@ -54,10 +54,10 @@ function handleDecided(
   if (configuration.id === joint.id && configuration.kind === "joint") {
     return beginJoint(state.nowMs, { configuration: joint, ballot }, aborting ? abortOnRequest : { kind: "adopt" });
   }
-  const successor = successorOf(joint, { configuration, ballot });
+  const successor = asJointSuccessor(joint, { configuration, ballot });
   if (successor !== undefined) return beginLeaving(joint, successor, "by another coordinator");
   // If the members have not changed since `current`, no joint configuration was chosen, however many epochs have passed.
   const hasSameMembers = configuration.since !== undefined && configuration.since <= current.configuration.epoch;
-  if (configuration.epoch > joint.epoch + 1 && !hasSameMembers) return finishOvertaken(state, configuration);
+  if (configuration.epoch > joint.epoch + 1 && !hasSameMembers) return finishAsUnknown(state, configuration);
   return rejectChange(state, concurrentChangeRejection(configuration));
 }

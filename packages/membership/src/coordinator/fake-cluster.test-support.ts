@@ -41,7 +41,7 @@ export function members(names: string): readonly Member[] {
 }
 
 /** Returns the history entry of a stable configuration at epoch 7. */
-export function stableEntry(names: string): ConfigurationEntry {
+export function createStableEntry(names: string): ConfigurationEntry {
   const configuration: Stable = {
     kind: "stable",
     epoch: 7,
@@ -58,11 +58,15 @@ export function ballot(epoch: number, counter: number): Ballot {
 
 /** Returns the configuration ids for one coordinator. */
 export function configurationIds(name: string): ConfigurationIds {
-  const id = (kind: string): ConfigurationId => `${kind}-${name}` as ConfigurationId;
-  return { joint: id("joint"), stable: id("stable"), aborted: id("aborted") };
+  const toConfigurationId = (kind: string): ConfigurationId => `${kind}-${name}` as ConfigurationId;
+  return {
+    joint: toConfigurationId("joint"),
+    stable: toConfigurationId("stable"),
+    aborted: toConfigurationId("aborted"),
+  };
 }
 
-export function changeRequest(names: string, overrides: Partial<ChangeRequest> = {}): ChangeRequest {
+export function createChangeRequest(names: string, overrides: Partial<ChangeRequest> = {}): ChangeRequest {
   const target = members(names).map(({ node, address }) => ({ node, address }));
   return { target, replace: [], dryRun: false, expectedEpoch: undefined, ...overrides };
 }

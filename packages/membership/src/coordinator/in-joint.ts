@@ -21,9 +21,9 @@ import {
   findMember,
   membersOf,
 } from "../configuration.ts";
-import { beginLeaving, successorOf } from "./leaving.ts";
+import { beginLeaving, asJointSuccessor } from "./leaving.ts";
 import { awaitedMembers, recordResponse, findAbortReason } from "./failure-detector.ts";
-import { finishOvertaken } from "./outcome.ts";
+import { finishAsUnknown } from "./outcome.ts";
 
 /** Enters the joint stage. Once the joint configuration is chosen, only a successor can end the change. */
 export function beginJoint(nowMs: number, link: JointEntry, task: JointTask): InJoint {
@@ -40,12 +40,12 @@ export function beginJoint(nowMs: number, link: JointEntry, task: JointTask): In
 }
 
 /** Handles one event in the joint stage. */
-export function stepJoint(state: ChangeState, stage: InJoint, event: ChangeEvent): ChangeStage {
+export function handleJointEvent(state: ChangeState, stage: InJoint, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
       return { ...stage, task: taskAfterAbortRequest(stage.task, event.reason ?? "on request") };
     case "decided":
-      return handleDecided(state, stage, event.link);
+      return handleChosenValue(state, stage, event.link);
     case "adopted":
       return handleAdopted(recordResponse(state, stage, event.store), event.store, event.epoch);
     case "reached":
@@ -126,14 +126,14 @@ function abortReason(task: JointTask): string | undefined {
   return task.kind === "abort" ? task.reason : undefined;
 }
 
-function handleDecided(state: ChangeState, stage: InJoint, link: ConfigurationEntry): ChangeStage {
+function handleChosenValue(state: ChangeState, stage: InJoint, link: ConfigurationEntry): ChangeStage {
   const { configuration } = stage.link;
-  const successor = successorOf(configuration, link);
+  const successor = asJointSuccessor(configuration, link);
   if (successor !== undefined) {
     const reason = successor.configuration.id === state.ids.aborted ? abortReason(stage.task) : undefined;
     return beginLeaving(configuration, successor, reason ?? "by another coordinator", stage);
   }
-  if (link.configuration.epoch > configuration.epoch + 1) return finishOvertaken(state, link.configuration);
+  if (link.configuration.epoch > configuration.epoch + 1) return finishAsUnknown(state, link.configuration);
   if (stage.task.kind !== "consult" || link.configuration.id !== configuration.id) return stage;
   const { abort } = stage.task;
   return { ...stage, task: abort === undefined ? { kind: "adopt" } : { kind: "abort", reason: abort } };

@@ -1,17 +1,17 @@
 import type { ProposerId } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { enterJoint, leaveJoint } from "../index.ts";
-import { id, parseMembers, stableWith, storeOf } from "../roles.test-support.ts";
+import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "../roles.test-support.ts";
 import type { ChangeState } from "./change-state.ts";
 import { advanceLeaving, beginLeaving } from "./leaving.ts";
 
 it("waits for a majority of two voters and a witness to adopt the commit before it retires the old members", () => {
-  const joint = enterJoint(stableWith("a b c"), parseMembers("a b w:witness"), id("c8"));
+  const joint = enterJoint(createStableConfig("a b c"), parseMembers("a b w:witness"), toConfigurationId("c8"));
   const ballot = { epoch: 8, counter: 1, proposer: "p" as ProposerId };
-  const leaving = beginLeaving(joint, { configuration: leaveJoint(joint, id("c9")), ballot }, "");
+  const leaving = beginLeaving(joint, { configuration: leaveJoint(joint, toConfigurationId("c9")), ballot }, "");
   const afterGracePeriod = { nowMs: 1_000, limits: { graceMs: 100 } } as ChangeState;
-  const stageAfter = (adopted: readonly string[]) =>
+  const stageAfterAdoption = (adopted: readonly string[]) =>
     advanceLeaving(afterGracePeriod, { ...leaving, step: "adopt", sinceMs: 0, adopted: new Set(adopted.map(storeOf)) });
-  expect(stageAfter(["a"])).toMatchObject({ step: "adopt" });
-  expect(stageAfter(["a", "w"])).toMatchObject({ step: "retire" });
+  expect(stageAfterAdoption(["a"])).toMatchObject({ step: "adopt" });
+  expect(stageAfterAdoption(["a", "w"])).toMatchObject({ step: "retire" });
 });

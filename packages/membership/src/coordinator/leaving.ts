@@ -21,10 +21,10 @@ import {
   membersNotIn,
 } from "../configuration.ts";
 import { canFailOver, majorityOfVoters, votersIn } from "../roles.ts";
-import { finishAdopted, finishedStage } from "./outcome.ts";
+import { finishSuccessfully, createFinalStage } from "./outcome.ts";
 
 /** Returns the entry if it commits or aborts this joint configuration. */
-export function successorOf(joint: Joint, { configuration, ballot }: ConfigurationEntry): StableEntry | undefined {
+export function asJointSuccessor(joint: Joint, { configuration, ballot }: ConfigurationEntry): StableEntry | undefined {
   return configuration.kind === "stable" && isValidSuccessor(joint, configuration)
     ? { configuration, ballot }
     : undefined;
@@ -57,7 +57,7 @@ export function beginLeaving(
 }
 
 /** Handles one event while the configuration that ends the joint phase is distributed to the members. */
-export function stepLeaving(stage: Leaving, event: ChangeEvent): Leaving {
+export function handleLeavingEvent(stage: Leaving, event: ChangeEvent): Leaving {
   if (event.kind !== "installed" && event.kind !== "adopted") return stage;
   if (findMember(stage.joint, event.store) === undefined) return stage;
   const installed = new Set(stage.installed).add(event.store);
@@ -79,7 +79,7 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
       return isMajority(stores, stage.installed) ? { ...stage, step: "adopt" } : stage;
     case "adopt": {
       if (!isMajority(stores, stage.adopted)) return stage;
-      if (!canServe(stage)) return stage;
+      if (!canServeData(stage)) return stage;
       if (stage.sinceMs === undefined) return { ...stage, sinceMs: state.nowMs };
       const waited = stores.every((store) => stage.adopted.has(store)) || isGracePeriodOver(state, stage.sinceMs);
       return waited ? { ...stage, step: "retire", sinceMs: state.nowMs } : stage;
@@ -120,16 +120,16 @@ function finishLeaving(state: ChangeState, stage: Leaving): ChangeStage {
   const own = leavingMembersOf(stage).find(({ store }) => store === state.self);
   const farewell: Effect | undefined = own && { kind: "adopt", link, member: own };
   const late = membersNotIn(link.configuration.members, stage.adopted);
-  if (aborted === undefined) return finishAdopted(state, link, late, farewell);
+  if (aborted === undefined) return finishSuccessfully(state, link, late, farewell);
   const detail = `the membership change was aborted ${aborted}; the cluster keeps its previous members`;
-  return finishedStage({ kind: "aborted", link, detail }, { ...progressOf(state), phase: "ABORTED" }, farewell);
+  return createFinalStage({ kind: "aborted", link, detail }, { ...progressOf(state), phase: "ABORTED" }, farewell);
 }
 
 /**
  * Returns whether the stores that adopted the successor can serve data (R11). In a cluster of two voters and a witness,
  * one voter is enough because it fails over if the other is down. Waiting for both could block forever.
  */
-function canServe({ link, adopted }: Leaving): boolean {
+function canServeData({ link, adopted }: Leaving): boolean {
   const { members } = link.configuration;
   return canFailOver(members) || isQuorum(majorityOfVoters(votersIn(members)), [...adopted]);
 }

@@ -1,6 +1,6 @@
 import { type Ballot, type StoreId, compareBallots, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Copies, ScanPage } from "../change.ts";
-import { compareByCodePoint, isAbove, isAscending, isWithin } from "../keys.ts";
+import { compareByCodePoint, isAboveBound, isAscending, isAtOrBelowBound } from "../keys.ts";
 
 /** The merged pages of a majority of the old members, up to the lowest end of any page (R5). */
 export interface MergedRange {
@@ -42,8 +42,8 @@ export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>): MergedRan
   const copies = emptyColumns();
   const rounds: string[] = [];
   let bytes = 0;
-  for (let key = lowestKey(cursors); key !== undefined && isWithin(key, bound); key = lowestKey(cursors)) {
-    const { ballot, value } = highestAccepted(cursors, key);
+  for (let key = lowestKey(cursors); key !== undefined && isAtOrBelowBound(key, bound); key = lowestKey(cursors)) {
+    const { ballot, value } = findHighestAccepted(cursors, key);
     if (value === undefined) rounds.push(key);
     else {
       append(copies, key, ballot, value);
@@ -72,7 +72,8 @@ export function isValidScanPage(page: ScanPage, after: string | undefined, epoch
   if (!hasMatchingLengths || !Number.isSafeInteger(total) || total < 0) return false;
   if (!isAscending(keys, after)) return false;
   // A page that makes no progress would be requested forever.
-  if (end !== undefined && !(keys.length === 0 ? isAbove(end, after) : isWithin(keys.at(-1) ?? "", end))) return false;
+  if (end !== undefined && !(keys.length === 0 ? isAboveBound(end, after) : isAtOrBelowBound(keys.at(-1) ?? "", end)))
+    return false;
   return ballots.every((ballot) => ballot.epoch > 0 && ballot.epoch <= epoch);
 }
 
@@ -95,7 +96,7 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
   return lowest;
 }
 
-function highestAccepted(
+function findHighestAccepted(
   cursors: readonly Cursor[],
   key: string,
 ): { readonly ballot: Ballot; readonly value: Uint8Array | undefined } {

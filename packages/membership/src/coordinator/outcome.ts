@@ -3,7 +3,7 @@ import type { Configuration, ConfigurationEntry, Member } from "../configuration
 import { type ChangeState, type Finished, progressOf } from "./change-state.ts";
 
 /** Returns the final stage of a change. A change that succeeded is in the phase DONE. */
-export function finishedStage(result: ChangeResult, progress: Progress, farewell?: Effect): Finished {
+export function createFinalStage(result: ChangeResult, progress: Progress, farewell?: Effect): Finished {
   return {
     kind: "finished",
     result,
@@ -13,7 +13,7 @@ export function finishedStage(result: ChangeResult, progress: Progress, farewell
 }
 
 export function finishChange(state: ChangeState, result: ChangeResult): Finished {
-  return finishedStage(result, progressOf(state));
+  return createFinalStage(result, progressOf(state));
 }
 
 export function rejectChange(state: ChangeState, refusal: ChangeRejection): Finished {
@@ -26,18 +26,18 @@ export function finishUnchanged(state: ChangeState, link: ConfigurationEntry): F
 }
 
 /** Ends a change that a majority has adopted, and reports the `late` members that have not (R11). */
-export function finishAdopted(
+export function finishSuccessfully(
   state: ChangeState,
   link: ConfigurationEntry,
   late: readonly Member[],
   farewell?: Effect,
 ): Finished {
   const silent = late.length === 0 ? {} : { silent: late.map(({ node }) => node) };
-  return finishedStage({ kind: "done", link }, { ...progressOf(state), ...silent }, farewell);
+  return createFinalStage({ kind: "done", link }, { ...progressOf(state), ...silent }, farewell);
 }
 
 /** Ends a change whose outcome is unknown, because the cluster is already several epochs ahead. */
-export function finishOvertaken(state: ChangeState, { epoch }: Configuration): Finished {
+export function finishAsUnknown(state: ChangeState, { epoch }: Configuration): Finished {
   return finishChange(state, { kind: "unknown", detail: `the cluster has already advanced to epoch ${epoch}` });
 }
 

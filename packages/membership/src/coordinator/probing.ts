@@ -1,12 +1,7 @@
 import { type StoreId, isQuorum, majority, quorumOf } from "@quorate/synod";
 import type { Target, ChangeEvent, EventOf, Effect, ChangeRejection } from "../change.ts";
 import { type ChangeStage, type ChangeState, type Probing, progressOf } from "./change-state.ts";
-import {
-  type HeartbeatResponses,
-  type MemberSets,
-  missingForFaultTolerance,
-  joiningMembersOf,
-} from "../commit-rule.ts";
+import { type HeartbeatResponses, type MemberSets, findMissingMembers, joiningMembersOf } from "../commit-rule.ts";
 import { type Member, enterJoint, validateMembers, storesIn, membersNotIn } from "../configuration.ts";
 import { noFaultToleranceMessage } from "./failure-detector.ts";
 import { validateProbeResponse, keepsAllMembers } from "../plan.ts";
@@ -14,7 +9,7 @@ import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
 import { concurrentChangeRejection, finishChange, formatNodes, rejectChange, finishUnchanged } from "./outcome.ts";
 
 /** Handles one event in the probing stage. */
-export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEvent): ChangeStage {
+export function handleProbingEvent(state: ChangeState, stage: Probing, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
       return finishUnchanged(state, stage.current);
@@ -27,7 +22,7 @@ export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEve
         : stage;
     }
     case "probed":
-      return handleProbed(state, stage, event);
+      return handleProbeResponse(state, stage, event);
     case "unreachable":
       return isProbedAddress(stage, event.address)
         ? { ...stage, silences: new Map(stage.silences).set(event.address, event.detail) }
@@ -68,7 +63,7 @@ export function probingEffects(state: ChangeState, stage: Probing): readonly Eff
   return [...probes, ...announcements];
 }
 
-function handleProbed(state: ChangeState, stage: Probing, { address, answer }: EventOf<"probed">): ChangeStage {
+function handleProbeResponse(state: ChangeState, stage: Probing, { address, answer }: EventOf<"probed">): ChangeStage {
   const entry = stage.entries.find((each) => each.kind === "probe" && each.target.address === address);
   if (entry?.kind !== "probe") return stage;
   const { cluster, version } = stage;
@@ -102,7 +97,7 @@ function checkRequiredResponses(stage: Probing): ChangeRejection | undefined {
   if (!hasBothQuorums(old, [...stage.reached])) {
     const unresponsive = membersNotIn(old, stage.reached);
     const detail = `no majority of the current members answered; unreachable: ${formatNodes(unresponsive, stage.silences)}`;
-    return { reason: "NO_QUORUM", detail: isUnchanged(stage) ? `${unconfirmedMessage(stage)}: ${detail}` : detail };
+    return { reason: "NO_QUORUM", detail: isUnchanged(stage) ? `${formatUnconfirmedError(stage)}: ${detail}` : detail };
   }
   const unresponsive = unansweredTargets(stage);
   if (unresponsive.length > 0)
@@ -131,7 +126,7 @@ function checkRequiredResponses(stage: Probing): ChangeRejection | undefined {
 function checkFaultTolerance(stage: Probing, hasTimedOut: boolean): ChangeRejection | undefined {
   const sets = { old: stage.current.configuration.members, new: targetMembers(stage) };
   const responded = new Set([...stage.reached, ...storesIn([...stage.joining.values()])]);
-  const missed = missingForFaultTolerance(sets, { responded, hasTimedOut });
+  const missed = findMissingMembers(sets, { responded, hasTimedOut });
   if (missed.length === 0) return checkWritableFaultTolerance(stage, sets, { responded, hasTimedOut });
   const detail = `${noFaultToleranceMessage}: no answer from ${formatNodes(missed, stage.silences)}; remove or replace the unreachable members first`;
   return { reason: "UNSAFE_RECONFIG", detail };
@@ -167,7 +162,7 @@ function isUnchanged({ entries, current }: Probing): boolean {
 }
 
 /** Explains that success cannot be reported before a majority has adopted the requested members (R11). */
-function unconfirmedMessage({ current }: Probing): string {
+function formatUnconfirmedError({ current }: Probing): string {
   const { epoch } = current.configuration;
   return `the requested members are already configured at epoch ${epoch}, but no majority of them has confirmed it; try again`;
 }

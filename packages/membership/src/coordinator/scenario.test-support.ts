@@ -8,7 +8,7 @@ import {
   configurationIds,
   limits,
   member,
-  changeRequest,
+  createChangeRequest,
 } from "./fake-cluster.test-support.ts";
 
 const stepsMax = 5_000;
@@ -38,7 +38,7 @@ export class Scenario {
     return this.#ended;
   }
 
-  note(text: string): this {
+  addTranscriptNote(text: string): this {
     this.#lines.push("", `# ${text}`);
     return this;
   }
@@ -54,11 +54,18 @@ export class Scenario {
   ): this {
     const more = `${dryRun ? ", dry run" : ""}${allowDegraded ? ", degraded if need be" : ""}`;
     const what = upgrade ? "upgrade of" : "change to";
-    this.note(`${what} ${joinStoreIds}${more}${replace.length > 0 ? `, replacing ${replace.join(" ")}` : ""}`);
+    this.addTranscriptNote(
+      `${what} ${joinStoreIds}${more}${replace.length > 0 ? `, replacing ${replace.join(" ")}` : ""}`,
+    );
     return this.#recordStep(
       beginChange({
         current: this.#world.register,
-        request: changeRequest(joinStoreIds, { replace: replace as readonly NodeId[], dryRun, allowDegraded, upgrade }),
+        request: createChangeRequest(joinStoreIds, {
+          replace: replace as readonly NodeId[],
+          dryRun,
+          allowDegraded,
+          upgrade,
+        }),
         cluster,
         version: 1,
         self: member("1").store,
@@ -72,7 +79,9 @@ export class Scenario {
   /** Starts another coordinator on the store of `self`, which takes over the joint configuration. */
   resume(joint: ConfigurationEntry, self: string, abort = false): this {
     this.#queue = [];
-    this.note(`${member(self).node} ${abort ? "aborts" : "resumes"} ${formatConfiguration(joint.configuration)}`);
+    this.addTranscriptNote(
+      `${member(self).node} ${abort ? "aborts" : "resumes"} ${formatConfiguration(joint.configuration)}`,
+    );
     const options = { joint, self: member(self).store, ids: configurationIds("b"), limits, now: this.#nowMs, abort };
     return this.#recordStep(resumeChange(options));
   }
@@ -91,7 +100,7 @@ export class Scenario {
   }
 
   /** Performs effects until one of the given kind is queued, and leaves that one pending. */
-  runTo(kind: Effect["kind"]): this {
+  runUntilEffect(kind: Effect["kind"]): this {
     while (!this.#queue.some((effect) => effect.kind === kind)) {
       const effect = this.#queue.shift();
       if (effect === undefined) throw new Error(`no ${kind} comes`);

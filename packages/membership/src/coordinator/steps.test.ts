@@ -10,13 +10,13 @@ import {
   limits,
   member,
   members,
-  changeRequest,
-  stableEntry,
+  createChangeRequest,
+  createStableEntry,
 } from "./fake-cluster.test-support.ts";
 
 // Tests of individual coordinator steps that the scenario transcripts do not cover well.
 
-const current = stableEntry("1 2 3");
+const current = createStableEntry("1 2 3");
 const joint: ConfigurationEntry = {
   configuration: enterJoint(current.configuration, members("1 2 3 4"), "joint-a" as ConfigurationId),
   ballot: ballot(7, 2),
@@ -24,12 +24,12 @@ const joint: ConfigurationEntry = {
 const self = member("1").store;
 const common = { self, ids: configurationIds("a"), limits, now: 0 };
 
-function begin(names: string): ChangeStep {
-  return beginChange({ ...common, current, request: changeRequest(names), cluster, version: 1 });
+function beginChangeTo(names: string): ChangeStep {
+  return beginChange({ ...common, current, request: createChangeRequest(names), cluster, version: 1 });
 }
 
 /** Resumes a change whose joint configuration is chosen, and has the named stores adopt it. */
-function resumeAdoptedBy(names: string): ChangeStep {
+function resumeAndAdopt(names: string): ChangeStep {
   const step = resumeChange({ ...common, joint, abort: false });
   return sendAdopted(stepChange(step.state, { kind: "decided", link: joint }, 0), names);
 }
@@ -52,24 +52,24 @@ function copiedKeysIn(effects: readonly Effect[]): readonly (readonly string[])[
 
 describe("catching up new members by rewriting each key in a Paxos round (R5)", () => {
   it("starts only after majorities of both sets and the coordinator have adopted the joint configuration", () => {
-    expect(stepName(resumeAdoptedBy("1 2").state)).toBe("reconfig-adopt-joint");
-    expect(stepName(resumeAdoptedBy("2 3 4").state)).toBe("reconfig-adopt-joint");
-    expect(stepName(resumeAdoptedBy("1 2 4").state)).toBe("reconfig-list");
+    expect(stepName(resumeAndAdopt("1 2").state)).toBe("reconfig-adopt-joint");
+    expect(stepName(resumeAndAdopt("2 3 4").state)).toBe("reconfig-adopt-joint");
+    expect(stepName(resumeAndAdopt("1 2 4").state)).toBe("reconfig-list");
   });
 
   it("copies keys only up to the lowest end of the majority's pages", () => {
-    const half = sendPage(resumeAdoptedBy("1 2 3 4"), "1", { keys: ["a", "d"], last: false, total: 9 });
+    const half = sendPage(resumeAndAdopt("1 2 3 4"), "1", { keys: ["a", "d"], last: false, total: 9 });
     const step = sendPage(half, "2", { keys: ["b", "c", "e"], last: false, total: 9 });
     expect(copiedKeysIn(step.effects)).toEqual([["a", "b", "c", "d"]]);
   });
 
   it("copies all listed keys if every store has returned its last page", () => {
-    const step = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "3", { keys: ["b"] }), "2", { keys: ["a", "c"] });
+    const step = sendPage(sendPage(resumeAndAdopt("1 2 3 4"), "3", { keys: ["b"] }), "2", { keys: ["a", "c"] });
     expect(copiedKeysIn(step.effects)).toEqual([["a", "b", "c"]]);
   });
 
   it("ignores pages from joining members, pages of another range, unsorted pages and duplicates", () => {
-    let step = sendPage(resumeAdoptedBy("1 2 3 4"), "1", { keys: ["a"] });
+    let step = sendPage(resumeAndAdopt("1 2 3 4"), "1", { keys: ["a"] });
     step = sendPage(step, "4", { keys: ["x"] });
     step = sendPage(step, "2", { keys: ["x"] }, "a");
     step = sendPage(step, "2", { keys: ["y", "x"] });
@@ -80,7 +80,7 @@ describe("catching up new members by rewriting each key in a Paxos round (R5)", 
 
   it("copies at most 256 keys at a time, and reports each batch", () => {
     const keys = Array.from({ length: 300 }, (_, index) => `k${String(index).padStart(3, "0")}`);
-    let step = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "1", { keys, total: 300 }), "2", { keys, total: 300 });
+    let step = sendPage(sendPage(resumeAndAdopt("1 2 3 4"), "1", { keys, total: 300 }), "2", { keys, total: 300 });
     expect(copiedKeysIn(step.effects)).toEqual([keys.slice(0, 256)]);
     for (const key of keys.slice(0, 256)) step = stepChange(step.state, { kind: "copied", key }, 0);
     expect(copiedKeysIn(step.effects)).toEqual([keys.slice(256)]);
@@ -90,7 +90,7 @@ describe("catching up new members by rewriting each key in a Paxos round (R5)", 
   });
 
   it("retries only the unfinished keys, and only after retryMs", () => {
-    let step = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "1", { keys: ["a", "b"] }), "2", { keys: ["a", "b"] });
+    let step = sendPage(sendPage(resumeAndAdopt("1 2 3 4"), "1", { keys: ["a", "b"] }), "2", { keys: ["a", "b"] });
     step = stepChange(step.state, { kind: "copied", key: "a" }, 100);
     expect(copiedKeysIn(step.effects)).toEqual([]);
     expect(copiedKeysIn(stepChange(step.state, { kind: "tick" }, limits.retryMs - 1).effects)).toEqual([]);
@@ -102,7 +102,7 @@ describe("commit proposal (R31)", () => {
   it("waits until the joining member responds to a heartbeat sent after the catch-up", () => {
     const proposesSuccessor = ({ effects }: ChangeStep) => effects.some(({ kind }) => kind === "decide");
     const { store } = member("4");
-    let caughtUp = sendPage(sendPage(resumeAdoptedBy("1 2 3 4"), "1", {}), "2", {});
+    let caughtUp = sendPage(sendPage(resumeAndAdopt("1 2 3 4"), "1", {}), "2", {});
     expect(stepName(caughtUp.state)).toBe("reconfig-decide-stable");
     for (const present of members("1 2 3")) {
       caughtUp = stepChange(caughtUp.state, { kind: "reached", store: present.store, phase: "COMMITTING" }, 0);
@@ -116,7 +116,7 @@ describe("commit proposal (R31)", () => {
 
 describe("unresponsive new members (R10)", () => {
   it("cause an abort if only a minority of them responds for reachMs", () => {
-    let step = resumeAdoptedBy("1 2 3");
+    let step = resumeAndAdopt("1 2 3");
     const wide: ConfigurationEntry = {
       ...joint,
       configuration: enterJoint(current.configuration, members("4 5 6"), "joint-a" as ConfigurationId),
@@ -131,7 +131,7 @@ describe("unresponsive new members (R10)", () => {
   });
 
   it("cause no abort while a majority of them responds", () => {
-    let step = resumeAdoptedBy("1 2 4");
+    let step = resumeAndAdopt("1 2 4");
     for (let now = 0; now <= 3 * limits.reachMs; now += limits.reachMs - 1) {
       for (const name of ["1", "2", "4"])
         step = stepChange(step.state, { kind: "reached", store: member(name).store }, now);
@@ -142,7 +142,7 @@ describe("unresponsive new members (R10)", () => {
 
 describe("handling the value chosen in the configuration register (R9)", () => {
   const deciding = ((): ChangeStep => {
-    let step = begin("1 2 3 4");
+    let step = beginChangeTo("1 2 3 4");
     const answer = {
       node: member("4").node,
       store: member("4").store,
@@ -181,14 +181,16 @@ describe("handling the value chosen in the configuration register (R9)", () => {
   });
 
   it("rejects with EPOCH_MISMATCH many epochs later if the members are unchanged, else reports unknown (T4)", () => {
-    const resultAfter = (since: number) => {
+    const resultForSinceEpoch = (since: number) => {
       const lineage = { level: 4, since, joined: [7, 7, 7] };
       const configuration = { ...current.configuration, ...lineage, epoch: 500, id: "s-x" as ConfigurationId };
       const link = { configuration, ballot: ballot(499, 1) };
       return findFinishEffect(stepChange(deciding.state, { kind: "decided", link }, 0));
     };
-    expect(resultAfter(7)).toMatchObject({ result: { kind: "refused", refusal: { reason: "EPOCH_MISMATCH" } } });
-    expect(resultAfter(9)).toMatchObject({ result: { kind: "unknown" } });
+    expect(resultForSinceEpoch(7)).toMatchObject({
+      result: { kind: "refused", refusal: { reason: "EPOCH_MISMATCH" } },
+    });
+    expect(resultForSinceEpoch(9)).toMatchObject({ result: { kind: "unknown" } });
   });
 
   it("reports an unknown outcome if the cluster is past the last epoch of this change", () => {
@@ -202,7 +204,7 @@ describe("handling the value chosen in the configuration register (R9)", () => {
     expect(findFinishEffect(stepChange(deciding.state, { kind: "decided", link }, 0))).toMatchObject({
       result: { kind: "unknown" },
     });
-    expect(findFinishEffect(stepChange(resumeAdoptedBy("1").state, { kind: "decided", link }, 0))).toMatchObject({
+    expect(findFinishEffect(stepChange(resumeAndAdopt("1").state, { kind: "decided", link }, 0))).toMatchObject({
       result: { kind: "unknown" },
     });
   });
@@ -221,17 +223,17 @@ describe("membership change coordinator", () => {
     const dryRun = beginChange({
       ...common,
       current,
-      request: changeRequest("3 2 1", { dryRun: true }),
+      request: createChangeRequest("3 2 1", { dryRun: true }),
       cluster,
       version: 1,
     });
     expect(dryRun.effects).toContainEqual({ kind: "finish", result: { kind: "done", link: current } });
-    const second = beginChange({ ...common, current: joint, request: changeRequest("1"), cluster, version: 1 });
+    const second = beginChange({ ...common, current: joint, request: createChangeRequest("1"), cluster, version: 1 });
     expect(second.effects).toMatchObject([{ kind: "finish", result: { refusal: { reason: "RECONFIG_IN_PROGRESS" } } }]);
   });
 
   it("ignores events after it has finished", () => {
-    const { state } = stepChange(begin("1 2").state, { kind: "abort" }, 0);
+    const { state } = stepChange(beginChangeTo("1 2").state, { kind: "abort" }, 0);
     expect(stepName(state)).toBe("reconfig-done");
     expect(stepChange(state, { kind: "tick" }, 99_999)).toEqual({ state, effects: [] });
   });

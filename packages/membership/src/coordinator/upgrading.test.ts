@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { type ConfigurationId, enterJoint, leaveJoint, levelOf, withLevel } from "../configuration.ts";
 import { newestLevel } from "../level.ts";
 import { Scenario } from "./scenario.test-support.ts";
-import { FakeCluster, ballot, member, members, stableEntry } from "./fake-cluster.test-support.ts";
+import { FakeCluster, ballot, member, members, createStableEntry } from "./fake-cluster.test-support.ts";
 
 const upgrade = { upgrade: true };
 
 function createCluster(present = "1 2 3"): FakeCluster {
-  return new FakeCluster(stableEntry(present), [], [], 1);
+  return new FakeCluster(createStableEntry(present), [], [], 1);
 }
 
 function clusterLevelOf({ register }: FakeCluster): number {
@@ -111,7 +111,7 @@ describe("format level upgrade (R26)", () => {
   });
 
   it("rejects joining nodes that do not support the level, and keeps the level across membership changes", () => {
-    const cluster = new FakeCluster(stableEntry("1 2 3"), members("4"), [], 1);
+    const cluster = new FakeCluster(createStableEntry("1 2 3"), members("4"), [], 1);
     new Scenario(cluster, "", "").begin("1 2 3", upgrade).run();
     cluster.store("4").level = 1;
     const refused = new Scenario(cluster, "", "").begin("1 2 3 4").run();

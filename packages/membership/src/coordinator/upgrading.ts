@@ -14,10 +14,10 @@ import { newestLevel } from "../level.ts";
 import { outdatedReleaseMessage } from "../plan.ts";
 import {
   concurrentChangeRejection,
-  finishAdopted,
+  finishSuccessfully,
   finishChange,
-  finishOvertaken,
-  finishedStage,
+  finishAsUnknown,
+  createFinalStage,
   formatNodes,
   rejectChange,
 } from "./outcome.ts";
@@ -25,7 +25,7 @@ import {
 type Task<Kind extends UpgradeTask["kind"]> = Extract<UpgradeTask, { readonly kind: Kind }>;
 
 /** Starts an upgrade to the newest format level (R26). The local node supports it, so it is not queried. */
-export function beginUpgrading(
+export function beginUpgrade(
   { self, ids, now, since }: Pick<ChangeState, "self" | "ids"> & { readonly now: number; readonly since?: number },
   current: StableEntry,
   asksOnly: boolean,
@@ -36,7 +36,7 @@ export function beginUpgrading(
 }
 
 /** Handles one event during an upgrade. */
-export function stepUpgrading(state: ChangeState, stage: Upgrading, event: ChangeEvent): ChangeStage {
+export function handleUpgradeEvent(state: ChangeState, stage: Upgrading, event: ChangeEvent): ChangeStage {
   const { task, current } = stage;
   switch (event.kind) {
     case "abort": {
@@ -44,10 +44,10 @@ export function stepUpgrading(state: ChangeState, stage: Upgrading, event: Chang
       // continues.
       if (task.kind === "decide" || task.kind === "adopt") return stage;
       const detail = `aborted on request; the format level stays ${levelOf(current.configuration)}`;
-      return finishedStage({ kind: "aborted", link: current, detail }, { ...progressOf(state), phase: "ABORTED" });
+      return createFinalStage({ kind: "aborted", link: current, detail }, { ...progressOf(state), phase: "ABORTED" });
     }
     case "probed":
-      return task.kind === "ask" ? { ...stage, task: handleProbed(stage, task, event) } : stage;
+      return task.kind === "ask" ? { ...stage, task: handleProbeResponse(stage, task, event) } : stage;
     case "unreachable": {
       if (task.kind !== "ask") return stage;
       return { ...stage, task: { ...task, silences: new Map(task.silences).set(event.address, event.detail) } };
@@ -56,7 +56,7 @@ export function stepUpgrading(state: ChangeState, stage: Upgrading, event: Chang
       if (task.kind !== "note" || event.level < levelOf(stage.next)) return stage;
       return { ...stage, task: { ...task, noted: new Set(task.noted).add(event.store) } };
     case "decided":
-      return handleDecided(state, stage, event.link);
+      return handleChosenValue(state, stage, event.link);
     case "adopted":
       if (task.kind !== "adopt" || event.epoch < stage.next.epoch) return stage;
       return { ...stage, task: { ...task, adopted: new Set(task.adopted).add(event.store) } };
@@ -116,14 +116,18 @@ export function upgradingEffects({ current, next, task }: Upgrading): readonly E
 }
 
 /** Throws if the new epoch is proposed before every member has recorded its level (R26). */
-export function checkUpgrading(before: Upgrading, after: Upgrading): void {
+export function assertUpgradeInvariants(before: Upgrading, after: Upgrading): void {
   if (after.task.kind !== "decide" || before.task.kind === "decide") return;
   const { members } = before.current.configuration;
   const isRecorded = before.task.kind === "note" && membersNotIn(members, before.task.noted).length === 0;
   assert(isRecorded, "every member must record the new format level before it is proposed (rule R26)");
 }
 
-function handleProbed({ current }: Upgrading, task: Task<"ask">, { address, answer }: EventOf<"probed">): Task<"ask"> {
+function handleProbeResponse(
+  { current }: Upgrading,
+  task: Task<"ask">,
+  { address, answer }: EventOf<"probed">,
+): Task<"ask"> {
   const member = current.configuration.members.find((each) => each.address === address);
   if (member === undefined) return task;
   if (answer.store === member.store) {
@@ -162,7 +166,7 @@ function levelNotRecordedRejection({ current, next }: Upgrading, missing: readon
   return { reason: "MEMBER_UNREACHABLE", detail };
 }
 
-function handleDecided(
+function handleChosenValue(
   state: ChangeState,
   stage: Upgrading,
   { configuration, ballot }: ConfigurationEntry,
@@ -175,7 +179,7 @@ function handleDecided(
     const link = { configuration, ballot };
     return { ...stage, task: { kind: "adopt", link, adopted: new Set(), majorityAtMs: undefined } };
   }
-  if (task.kind === "decide" && configuration.epoch > next.epoch) return finishOvertaken(state, configuration);
+  if (task.kind === "decide" && configuration.epoch > next.epoch) return finishAsUnknown(state, configuration);
   return rejectChange(state, concurrentChangeRejection(configuration));
 }
 
@@ -186,5 +190,5 @@ function advanceAdoption(state: ChangeState, stage: Upgrading, task: Task<"adopt
   if (!isQuorum(quorumOf(storesIn(members)), [...task.adopted])) return stage;
   if (task.majorityAtMs === undefined) return { ...stage, task: { ...task, majorityAtMs: state.nowMs } };
   if (late.length > 0 && state.nowMs - task.majorityAtMs < state.limits.graceMs) return stage;
-  return finishAdopted(state, task.link, late);
+  return finishSuccessfully(state, task.link, late);
 }

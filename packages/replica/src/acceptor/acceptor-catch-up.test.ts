@@ -1,6 +1,6 @@
 import { absurdJump, zeroBallot } from "@quorate/synod";
 import { beforeEach, describe, expect, it } from "vitest";
-import { ballotOf, changeTo, cluster, memberOf, startMember } from "../test-support/acceptor.test-support.ts";
+import { ballotOf, buildChangeEntries, cluster, memberOf, startMember } from "../test-support/acceptor.test-support.ts";
 import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { configurationKey } from "../encoding/keys.ts";
@@ -12,7 +12,7 @@ type Test = Awaited<ReturnType<typeof startMember>>;
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(3) });
 const [old, other] = [Uint8Array.of(1), Uint8Array.of(2)];
 
-function fillRequest(
+function createCopyRequest(
   ...entries: readonly (readonly [key: string, ballot: ReturnType<typeof ballotOf>, value: Uint8Array])[]
 ): FencedBody {
   return {
@@ -25,15 +25,15 @@ function fillRequest(
   };
 }
 
-const scanRequest = (values: boolean, after?: string): FencedBody => ({ kind: "scan", after, values });
+const createScanRequest = (values: boolean, after?: string): FencedBody => ({ kind: "scan", after, values });
 
 let test: Test;
 /** The configuration entries of the membership change. The joint one has epoch 2. */
-let links: ReturnType<typeof changeTo>;
+let links: ReturnType<typeof buildChangeEntries>;
 
 beforeEach(async () => {
   test = await startMember();
-  links = changeTo(test.first, [memberOf("a"), memberOf("b")]);
+  links = buildChangeEntries(test.first, [memberOf("a"), memberOf("b")]);
 });
 
 async function send(
@@ -60,7 +60,7 @@ describe("R7: a value copied to a new member, with a ballot from an older epoch"
     await send({ kind: "prepare", key: "k", ballot: ballotOf(50) }, test.first);
     await adoptJoint();
     await send({ kind: "prepare", key: "l", ballot: ballotOf(9, 2) });
-    expect(await send(fillRequest(["k", ballotOf(5), old], ["l", ballotOf(5), old]))).toEqual({
+    expect(await send(createCopyRequest(["k", ballotOf(5), old], ["l", ballotOf(5), old]))).toEqual({
       kind: "filled",
       refused: [],
     });
@@ -72,8 +72,8 @@ describe("R7: a value copied to a new member, with a ballot from an older epoch"
     await send({ kind: "accept", key: "k", ballot: ballotOf(7), value: other, next: undefined }, test.first);
     await adoptJoint();
     const batches = test.store.batches.length;
-    expect(await send(fillRequest(["k", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
-    expect(await send(fillRequest(["k", ballotOf(7), other]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(createCopyRequest(["k", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(createCopyRequest(["k", ballotOf(7), other]))).toEqual({ kind: "filled", refused: [] });
     expect(test.store.batches).toHaveLength(batches);
     expect(await readStored("k")).toMatchObject({ accepted: ballotOf(7), value: other });
   });
@@ -82,7 +82,7 @@ describe("R7: a value copied to a new member, with a ballot from an older epoch"
     await send({ kind: "accept", key: "k", ballot: ballotOf(20), value: tombstone, next: undefined }, test.first);
     await send({ kind: "collect", key: "k", ballot: ballotOf(20) }, test.first);
     await adoptJoint();
-    expect(await send(fillRequest(["k", ballotOf(5), tombstone]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(createCopyRequest(["k", ballotOf(5), tombstone]))).toEqual({ kind: "filled", refused: [] });
     expect(await readStored("k")).toEqual({ promised: ballotOf(20), accepted: ballotOf(5), value: tombstone });
   });
 });
@@ -92,7 +92,7 @@ describe("R7: a value copied to a new member, with a ballot from the current epo
     await adoptJoint();
     await send({ kind: "prepare", key: "k", ballot: ballotOf(9, 2) });
     expect(
-      await send(fillRequest(["j", ballotOf(3), old], ["k", ballotOf(4, 2), old], ["l", ballotOf(4, 2), old])),
+      await send(createCopyRequest(["j", ballotOf(3), old], ["k", ballotOf(4, 2), old], ["l", ballotOf(4, 2), old])),
     ).toEqual({
       kind: "filled",
       refused: ["k"],
@@ -104,8 +104,8 @@ describe("R7: a value copied to a new member, with a ballot from the current epo
   it("is rejected if a higher ballot was accepted, and acknowledged if its own ballot was", async () => {
     await adoptJoint();
     await send({ kind: "accept", key: "k", ballot: ballotOf(9, 2), value: other, next: ballotOf(10, 2) });
-    expect(await send(fillRequest(["k", ballotOf(4, 2), old]))).toEqual({ kind: "filled", refused: ["k"] });
-    expect(await send(fillRequest(["k", ballotOf(9, 2), other]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(createCopyRequest(["k", ballotOf(4, 2), old]))).toEqual({ kind: "filled", refused: ["k"] });
+    expect(await send(createCopyRequest(["k", ballotOf(9, 2), other]))).toEqual({ kind: "filled", refused: [] });
     expect(await readStored("k")).toEqual({ promised: ballotOf(10, 2), accepted: ballotOf(9, 2), value: other });
   });
 });
@@ -115,7 +115,10 @@ describe("a value copied to a new member during a membership change", () => {
     await adoptJoint();
     const batches = test.store.batches.length;
     const release = test.store.block("write");
-    const response = test.request(fillRequest(["k", ballotOf(4), old], ["l", ballotOf(5), tombstone]), links.joint);
+    const response = test.request(
+      createCopyRequest(["k", ballotOf(4), old], ["l", ballotOf(5), tombstone]),
+      links.joint,
+    );
     await test.clock.settle();
     expect(response).toEqual([]);
     release();
@@ -127,13 +130,13 @@ describe("a value copied to a new member during a membership change", () => {
   });
 
   it("is rejected unless it is sent in the joint configuration that the store has adopted (R2)", async () => {
-    expect(await send(fillRequest(["k", ballotOf(0), old]), test.first)).toMatchObject({
+    expect(await send(createCopyRequest(["k", ballotOf(0), old]), test.first)).toMatchObject({
       kind: "refused",
       why: "wrong-epoch",
     });
-    expect(await send(fillRequest(["k", ballotOf(4), old]))).toMatchObject({ kind: "refused", why: "behind" });
+    expect(await send(createCopyRequest(["k", ballotOf(4), old]))).toMatchObject({ kind: "refused", why: "behind" });
     await adoptJoint();
-    expect(await send(fillRequest(["k", ballotOf(4), old]), test.first)).toMatchObject({
+    expect(await send(createCopyRequest(["k", ballotOf(4), old]), test.first)).toMatchObject({
       kind: "refused",
       why: "stale",
     });
@@ -142,8 +145,11 @@ describe("a value copied to a new member during a membership change", () => {
 
   it("is rejected and not written if its ballot has a future epoch or an implausible counter (R1, R20)", async () => {
     await adoptJoint();
-    expect(await send(fillRequest(["k", ballotOf(1, 3), old]))).toMatchObject({ kind: "refused", why: "wrong-epoch" });
-    expect(await send(fillRequest(["k", ballotOf(absurdJump * 2), old]))).toMatchObject({
+    expect(await send(createCopyRequest(["k", ballotOf(1, 3), old]))).toMatchObject({
+      kind: "refused",
+      why: "wrong-epoch",
+    });
+    expect(await send(createCopyRequest(["k", ballotOf(absurdJump * 2), old]))).toMatchObject({
       kind: "refused",
       why: "absurd-counter",
     });
@@ -153,7 +159,7 @@ describe("a value copied to a new member during a membership change", () => {
   it("never overwrites the configuration register", async () => {
     await adoptJoint();
     const before = await readStored(configurationKey);
-    expect(await send(fillRequest([configurationKey, ballotOf(900), old]))).toEqual({
+    expect(await send(createCopyRequest([configurationKey, ballotOf(900), old]))).toEqual({
       kind: "filled",
       refused: [configurationKey],
     });
@@ -163,7 +169,7 @@ describe("a value copied to a new member during a membership change", () => {
   it("is not cached, so that it does not evict the keys that clients use", async () => {
     await adoptJoint();
     await send({ kind: "accept", key: "hot", ballot: ballotOf(4, 2), value: other, next: undefined });
-    await send(fillRequest(["hot", ballotOf(5), old], ["cold", ballotOf(5), old]));
+    await send(createCopyRequest(["hot", ballotOf(5), old], ["cold", ballotOf(5), old]));
     const release = test.store.block("get");
     const hot = test.request({ kind: "read", key: "hot" }, links.joint);
     await test.clock.settle();
@@ -179,10 +185,10 @@ describe("a value copied to a new member during a membership change", () => {
 
 describe("R5: a scan request", () => {
   it("is served only while the request's configuration is the durably adopted one", async () => {
-    expect(await send(scanRequest(true))).toMatchObject({ kind: "refused", why: "behind" });
+    expect(await send(createScanRequest(true))).toMatchObject({ kind: "refused", why: "behind" });
     await adoptJoint();
-    expect(await send(scanRequest(true))).toMatchObject({ kind: "scanned" });
-    expect(await send(scanRequest(true), test.first)).toMatchObject({ kind: "refused", why: "stale" });
+    expect(await send(createScanRequest(true))).toMatchObject({ kind: "scanned" });
+    expect(await send(createScanRequest(true), test.first)).toMatchObject({ kind: "refused", why: "stale" });
   });
 
   it("returns accepted values and tombstones, and skips registers that hold only a promise", async () => {
@@ -191,8 +197,11 @@ describe("R5: a scan request", () => {
     await send({ kind: "prepare", key: "c", ballot: ballotOf(6) }, test.first);
     await adoptJoint();
     const page = { keys: ["a", "b"], ballots: [ballotOf(4), ballotOf(5)], end: undefined, total: 3 };
-    expect(await send(scanRequest(true))).toEqual({ kind: "scanned", page: { ...page, values: [other, tombstone] } });
-    expect(await send(scanRequest(false))).toEqual({ kind: "scanned", page: { ...page, values: undefined } });
-    expect(await send(scanRequest(false, "a"))).toMatchObject({ page: { keys: ["b"], end: undefined } });
+    expect(await send(createScanRequest(true))).toEqual({
+      kind: "scanned",
+      page: { ...page, values: [other, tombstone] },
+    });
+    expect(await send(createScanRequest(false))).toEqual({ kind: "scanned", page: { ...page, values: undefined } });
+    expect(await send(createScanRequest(false, "a"))).toMatchObject({ page: { keys: ["b"], end: undefined } });
   });
 });

@@ -3,12 +3,12 @@ import { describe, expect, it } from "vitest";
 import {
   type TestHost,
   ballotOf,
-  changeTo,
+  buildChangeEntries,
   cluster,
   memberOf,
   startMember,
 } from "../test-support/acceptor.test-support.ts";
-import { identityMeta, readDurableState } from "../encoding/durable-state.ts";
+import { encodeIdentityMeta, readDurableState } from "../encoding/durable-state.ts";
 import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { configurationKey } from "../encoding/keys.ts";
@@ -50,7 +50,7 @@ describe("R14: an acceptor that is asked to garbage-collect a tombstone", () => 
     const batch = test.store.batches.at(-1);
     expect(batch).toMatchObject({ registers: [["key", undefined]], registersTotal: before });
     const meta = new Map(batch?.meta.map(([name, value]) => [name, value ?? new Uint8Array()]));
-    const identity = identityMeta(test.host.state.identity);
+    const identity = encodeIdentityMeta(test.host.state.identity);
     expect(readDurableState({ meta: new Map([...meta, identity]) })?.floor).toEqual(ballotOf(5));
   });
 
@@ -113,7 +113,7 @@ describe("R14: an acceptor that is asked to garbage-collect a tombstone", () => 
   it("rejects the request in a joint configuration or from an older configuration", async () => {
     const test = await startMember();
     await sendEach(test, accept(5, tombstone));
-    const { joint } = changeTo(test.first, [test.self, memberOf("b")]);
+    const { joint } = buildChangeEntries(test.first, [test.self, memberOf("b")]);
     void test.host.adopt(cluster, [test.first, joint]);
     await test.clock.settle();
     const [inJoint, stale] = [
@@ -200,7 +200,7 @@ describe("R14: registers that hold only a promise", () => {
   it("are also removed in a joint configuration", async () => {
     const test = await startMember();
     await sendEach(test, prepare(10));
-    void test.host.adopt(cluster, [test.first, changeTo(test.first, [test.self, memberOf("b")]).joint]);
+    void test.host.adopt(cluster, [test.first, buildChangeEntries(test.first, [test.self, memberOf("b")]).joint]);
     void test.host.dropPromises(new Map([["key", ballotOf(10)]]));
     await test.clock.settle();
     expect(test.host.state.floor).toEqual(ballotOf(10));

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import {
   type TestHost,
   ballotOf,
-  changeTo,
+  buildChangeEntries,
   cluster,
   memberOf,
   startMember,
@@ -111,7 +111,7 @@ describe("R18: group commit", () => {
     await test.clock.settle();
     expect(test.request({ kind: "read", key: "key" }, test.first)).toMatchObject([{ value: bytes(5) }]);
     // A synchronous read is also fenced by epoch (R2).
-    const { joint } = changeTo(test.first, [memberOf("b")]);
+    const { joint } = buildChangeEntries(test.first, [memberOf("b")]);
     expect(test.request({ kind: "read", key: "key" }, joint)).toMatchObject([{ kind: "refused", why: "behind" }]);
     expect(test.request({ kind: "read", key: "missing" }, test.first)).toEqual([]);
     // The cache miss started a batch, so this read is queued.
@@ -288,7 +288,7 @@ describe("AcceptorHost.promisedOf", () => {
     test.request(accept("accepted", 6), test.first);
     test.request({ ...accept("next", 7), next: ballotOf(8) } as FencedBody, test.first);
     await test.clock.settle();
-    const promises = ["absent", "promised", "accepted", "next"].map((key) => test.host.promisedOf(key));
+    const promises = ["absent", "promised", "accepted", "next"].map((key) => test.host.cachedPromiseOf(key));
     expect(promises).toEqual([undefined, undefined, undefined, ballotOf(8)]);
   });
 });
@@ -346,7 +346,7 @@ describe("AcceptorHost limits", () => {
     for (const { store } of [b, nonMember]) recordSighting(store, 7);
     recordSighting(b.store, 6);
     expect([b, nonMember].map(({ store }) => test.host.sightingsOf(store))).toEqual([[{ process, durable: 7 }], []]);
-    const { joint, last } = changeTo(test.last, [test.self, memberOf("c")]);
+    const { joint, last } = buildChangeEntries(test.last, [test.self, memberOf("c")]);
     test.request({ kind: "adopt", links: [joint, last] });
     await test.clock.settle();
     expect(test.host.sightingsOf(b.store)).toEqual([]);

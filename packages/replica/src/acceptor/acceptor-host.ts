@@ -1,9 +1,14 @@
 import { type Configuration, type Copies, type ConfigurationEntry, findMember } from "@quorate/membership";
 import { toError } from "@quorate/primitives";
 import { type Ballot, type Register, type StoreId, assert, compareBallots, isAbsent } from "@quorate/synod";
-import { adopt, handleFormatLevel, reserve } from "./adoption.ts";
+import { adopt, handleFormatLevel, reserveForBootstrap } from "./adoption.ts";
 import type { Ballots } from "./ballots.ts";
-import { type DurableState, type Identity, adoptedConfiguration, identityMeta } from "../encoding/durable-state.ts";
+import {
+  type DurableState,
+  type Identity,
+  adoptedConfiguration,
+  encodeIdentityMeta,
+} from "../encoding/durable-state.ts";
 import { OperationError } from "../api/error.ts";
 import { Fence } from "./fence.ts";
 import { type RepairResult, applyRepairCopies } from "./copies.ts";
@@ -20,7 +25,7 @@ import { SeenBatches } from "./seen-batches.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
 import { PendingBatch } from "./pending-batch.ts";
-import { type Vote, bytesOf, dropUnusedPromises, isReadOnlyRequest, serveRead, vote } from "./vote.ts";
+import { type Vote, estimateRequestBytes, dropUnusedPromises, isReadOnlyRequest, serveRead, vote } from "./vote.ts";
 import {
   type QueuedPeerRequest,
   type QueueEntry,
@@ -177,7 +182,7 @@ export class AcceptorHost {
    * Returns the key's promise if it is above the accepted ballot and the register is cached. This is only a hint, so
    * the disk is not read. A promise without a value is ignored, because it may be removed at any time (R14).
    */
-  promisedOf(key: string): Ballot | undefined {
+  cachedPromiseOf(key: string): Ballot | undefined {
     const register = this.#cache.get(key);
     if (register === undefined || isAbsent(register)) return undefined;
     const { promised, accepted } = register;
@@ -198,7 +203,7 @@ export class AcceptorHost {
    * Returns a key's register, loading it through the queue if it is not cached. Undefined if it is absent or the host
    * stops.
    */
-  registerOf(key: string): Promise<Register | undefined> {
+  loadRegister(key: string): Promise<Register | undefined> {
     if (this.#cache.has(key)) return Promise.resolve(this.#cache.get(key));
     return new Promise((resolve) => {
       // This resolves before the batch is durable, which is safe: other requests for this key can only come from a
@@ -222,8 +227,15 @@ export class AcceptorHost {
     const configuration = adoptedConfiguration(this.#state);
     this.#seen.record(store, sighting, configuration);
     if (!this.#seen.needsOwnBatch(this.#state.identity.store, configuration) || this.isFull) return;
-    const record = (pending: PendingBatch) => pending.putMeta(this.#seen.take());
-    this.#enqueue({ kind: "local", keys: [], step: record, bytes: 0, abandon: () => {}, bypassesCache: false });
+    const persistSightings = (pending: PendingBatch) => pending.putMeta(this.#seen.takeRecord());
+    this.#enqueue({
+      kind: "local",
+      keys: [],
+      step: persistSightings,
+      bytes: 0,
+      abandon: () => {},
+      bypassesCache: false,
+    });
   }
 
   /**
@@ -238,7 +250,7 @@ export class AcceptorHost {
   ): void {
     const seen = this.#running || this.#stopped ? undefined : this.#tryReadFromCache(header, body);
     if (seen !== undefined) return respond(seen);
-    const bytes = bytesOf(body);
+    const bytes = estimateRequestBytes(body);
     if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes });
   }
 
@@ -246,7 +258,7 @@ export class AcceptorHost {
   updateIdentity(change: (identity: Identity) => Identity): Promise<void> {
     return this.#runLocalStep([], (pending) => {
       this.#state = { ...this.#state, identity: change(this.#state.identity) };
-      pending.putMeta(identityMeta(this.#state.identity));
+      pending.putMeta(encodeIdentityMeta(this.#state.identity));
     });
   }
 
@@ -361,7 +373,8 @@ export class AcceptorHost {
     const startedAt = clock.now();
     // Add the peers' batch numbers and this store's restart history if they are due. On a voter they are written only
     // along with other changes, never in a batch of their own (R19).
-    for (const due of [this.#seen.takeDue(), startHistory.takeDue()]) if (due !== undefined) pending.putMeta(due);
+    for (const due of [this.#seen.takeRecordIfDue(), startHistory.takeDueDeletion()])
+      if (due !== undefined) pending.putMeta(due);
     this.#registers += pending.growth;
     if (pending.floor !== this.#state.floor) this.#state = { ...this.#state, floor: pending.floor };
     const batch = { ...pending.toStoreBatch(), counter: ballots.counter, registersTotal: this.#registers };
@@ -402,7 +415,9 @@ export class AcceptorHost {
       case "note": {
         const before = this.#state;
         const { state, answer } =
-          body.kind === "note" ? handleFormatLevel(pending, before, body.level) : reserve(pending, before, body);
+          body.kind === "note"
+            ? handleFormatLevel(pending, before, body.level)
+            : reserveForBootstrap(pending, before, body);
         this.#state = state;
         return answer;
       }

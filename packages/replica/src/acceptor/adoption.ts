@@ -14,8 +14,8 @@ import {
   type DurableState,
   type Retirement,
   adoptedConfiguration,
-  identityMeta,
-  historyEntryMeta,
+  encodeIdentityMeta,
+  encodeHistoryMeta,
   historyEntryName,
   stageOf,
 } from "../encoding/durable-state.ts";
@@ -66,7 +66,7 @@ export function adopt(
   const history = state.history.length === 0 ? dropAbortedAttempts(state, extended) : extended;
   const added = history.filter(({ configuration }) => configuration.epoch > epoch);
   const entry = added.at(-1);
-  if (entry === undefined) return keepState(adoptionResponse(state));
+  if (entry === undefined) return keepState(buildAdoptionResponse(state));
 
   // A correct member never sends such an entry: all members record a level before it is used, and new members are
   // checked for it (R26).
@@ -82,11 +82,11 @@ export function adopt(
   const retained = truncateHistory(history, retainedLinks);
   replaceHistory(pending, state.history, retained);
   installConfiguration(pending, entry);
-  const retired = retirementAfter(state, history);
+  const retired = computeRetirement(state, history);
   const settled = { ...identity, cluster: offer.cluster, reservation: undefined, ...(retired && { retired }) };
-  pending.putMeta(identityMeta(settled));
+  pending.putMeta(encodeIdentityMeta(settled));
   const after = raiseFormatLevel(pending, { ...state, identity: settled, history: retained }, level);
-  return { state: after, answer: adoptionResponse(after), link: entry };
+  return { state: after, answer: buildAdoptionResponse(after), link: entry };
 }
 
 /** Writes the difference between the stored configuration history and a later one. */
@@ -95,14 +95,14 @@ function replaceHistory(pending: PendingBatch, stored: ConfigurationHistory, nex
   const retainedFrom = next[0]?.configuration.epoch ?? 0;
   for (const entry of stored)
     if (entry.configuration.epoch < retainedFrom) pending.putMeta([historyEntryName(entry), undefined]);
-  for (const entry of next) if (entry.configuration.epoch > storedUntil) pending.putMeta(historyEntryMeta(entry));
+  for (const entry of next) if (entry.configuration.epoch > storedUntil) pending.putMeta(encodeHistoryMeta(entry));
 }
 
 /**
  * Returns the store's retirement after it adopts the given untruncated history, or undefined if it may still vote
  * (R12).
  */
-function retirementAfter(state: DurableState, history: ConfigurationHistory): Retirement | undefined {
+function computeRetirement(state: DurableState, history: ConfigurationHistory): Retirement | undefined {
   const { identity } = state;
   const before = stageOf(state);
   if (before.kind === "retired") return { removed: before.removed };
@@ -146,7 +146,7 @@ function raiseFormatLevel(pending: PendingBatch, state: DurableState, level: num
  * Builds the response to an adoption. A retired store rejects it even if a later configuration includes the store
  * again. It never votes, so it must not count as having adopted (R10, R11, R12).
  */
-function adoptionResponse(state: DurableState): ResponseBody {
+function buildAdoptionResponse(state: DurableState): ResponseBody {
   const configuration = adoptedConfiguration(state);
   const { store } = state.identity;
   const isIncluded = configuration !== undefined && findMember(configuration, store) !== undefined;
@@ -187,7 +187,7 @@ function dropAbortedAttempts({ identity }: DurableState, entries: ConfigurationH
 }
 
 /** Handles a `reserve` request: a blank store promises the bootstrapping node not to form a cluster itself. */
-export function reserve(
+export function reserveForBootstrap(
   pending: PendingBatch,
   state: DurableState,
   { token, list, former }: Extract<ControlBody, { readonly kind: "reserve" }>,
@@ -202,6 +202,6 @@ export function reserve(
     return { state, answer: { kind: "refused", why: "reserved", detail } };
   }
   const reserved = { ...identity, reservation: { token, list, former } };
-  pending.putMeta(identityMeta(reserved));
+  pending.putMeta(encodeIdentityMeta(reserved));
   return { state: { ...state, identity: reserved }, answer: { kind: "reserved" } };
 }

@@ -14,7 +14,7 @@ beforeEach(async () => {
   test = await startMember();
 });
 
-async function settleAndAwait<Result>(result: Promise<Result>): Promise<Result> {
+async function runClockAndAwait<Result>(result: Promise<Result>): Promise<Result> {
   await test.clock.settle();
   return result;
 }
@@ -23,7 +23,7 @@ async function settleAndAwait<Result>(result: Promise<Result>): Promise<Result> 
 async function offerCopy(key: string, ballot: Ballot, value: Uint8Array): Promise<"taken" | "refused" | "left out"> {
   const { epoch, id } = test.first.configuration;
   const header = { cluster, to: test.self.store, epoch, configuration: id };
-  const result = await settleAndAwait(
+  const result = await runClockAndAwait(
     test.host.storeRepairCopies(header, { keys: [key], ballots: [ballot], values: [value] }),
   );
   if (result?.taken === 1) return "taken";
@@ -42,7 +42,7 @@ describe("a value that repair copies from another member", () => {
     await test.clock.settle();
     expect(await offerCopy("k", ballotOf(29), live)).toBe("refused");
     expect(await offerCopy("k", ballotOf(99, 0), live)).toBe("refused");
-    await settleAndAwait(test.host.dropPromises(new Map([["k", ballotOf(30)]])));
+    await runClockAndAwait(test.host.dropPromises(new Map([["k", ballotOf(30)]])));
     expect(await offerCopy("k", ballotOf(30), live)).toBe("refused");
     expect(await offerCopy("k", ballotOf(31), live)).toBe("taken");
   });

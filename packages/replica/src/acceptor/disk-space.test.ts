@@ -11,7 +11,9 @@ interface Disk {
 }
 
 /** Starts three members that all store one key, and returns their disks in the same order. */
-async function start(seed: number): Promise<{ readonly cluster: VirtualCluster; readonly disks: readonly Disk[] }> {
+async function startCluster(
+  seed: number,
+): Promise<{ readonly cluster: VirtualCluster; readonly disks: readonly Disk[] }> {
   const disks: Disk[] = [];
   const store = (inner: AcceptorStore): AcceptorStore => {
     const disk: Disk = { room: "ample", writes: 0 };
@@ -41,7 +43,7 @@ function setFreeSpace(disks: readonly Disk[], room: FreeSpace): void {
 
 describe("members whose disks are full", () => {
   it("reject puts with NOSPACE, serve reads and deletes, and resume once space is freed", async () => {
-    const { cluster, disks } = await start(1);
+    const { cluster, disks } = await startCluster(1);
     setFreeSpace(disks, "low");
     for (const node of cluster.nodes) {
       await expect(cluster.put(node, "key", "after")).rejects.toMatchObject(noSpace);
@@ -65,7 +67,7 @@ describe("members whose disks are full", () => {
   });
 
   it("fail a write as not applied even if the proposer did not know that they were full", async () => {
-    const { cluster, disks } = await start(2);
+    const { cluster, disks } = await startCluster(2);
     const [own, ...others] = disks;
     setFreeSpace(others, "low");
     await expect(cluster.put(cluster.node("n1"), "key", "after")).rejects.toMatchObject(noSpace);
@@ -75,7 +77,7 @@ describe("members whose disks are full", () => {
   });
 
   it("cause OUTCOME_UNKNOWN instead of NOSPACE for a delete that may have been accepted", async () => {
-    const { cluster, disks } = await start(8);
+    const { cluster, disks } = await startCluster(8);
     const n1 = cluster.node("n1");
     await cluster.put(n1, "key", "again");
     // n1 still holds a promise for its next round, so it skips the prepare phase, and its own store accepts the delete.
@@ -85,7 +87,7 @@ describe("members whose disks are full", () => {
   });
 
   it("do not block writes while the other members form a majority", async () => {
-    const { cluster, disks } = await start(3);
+    const { cluster, disks } = await startCluster(3);
     setFreeSpace(disks.slice(0, 1), "low");
     for (const node of cluster.nodes) await cluster.put(node, `by ${node.node}`, "value");
     const { registers } = await cluster.node("n1").replica.inspect({ prefix: "by", after: undefined, entriesMax: 9 });
@@ -94,7 +96,7 @@ describe("members whose disks are full", () => {
   });
 
   it("serve reads without causing a write on any member, even when they lag", async () => {
-    const { cluster, disks } = await start(6);
+    const { cluster, disks } = await startCluster(6);
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     setFreeSpace(disks.slice(1, 2), "none");
     await cluster.put(n1, "key", "after");
@@ -105,7 +107,7 @@ describe("members whose disks are full", () => {
   });
 
   it("repair the keys they missed only after space is freed", async () => {
-    const { cluster, disks } = await start(5);
+    const { cluster, disks } = await startCluster(5);
     const [n1, , n3] = cluster.nodes as [TestNode, TestNode, TestNode];
     const countValuesOnN3 = async () => {
       const { registers } = await n3.replica.inspect({ prefix: "missed", after: undefined, entriesMax: 99 });
@@ -122,7 +124,7 @@ describe("members whose disks are full", () => {
   });
 
   it("postpone removing an unused promise until there is space for the write", async () => {
-    const { cluster, disks } = await start(7);
+    const { cluster, disks } = await startCluster(7);
     const [n1] = cluster.nodes as [TestNode];
     const countRegisters = () => n1.replica.status().registers;
     const before = countRegisters();
@@ -139,7 +141,7 @@ describe("members whose disks are full", () => {
   });
 
   it("write nothing when no space is left, but still serve reads on which they agree", async () => {
-    const { cluster, disks } = await start(4);
+    const { cluster, disks } = await startCluster(4);
     for (const node of cluster.nodes) await cluster.get(node, "key");
     setFreeSpace(disks, "none");
     const before = disks.map(({ writes }) => writes);

@@ -14,11 +14,14 @@ import { configurationKey } from "../encoding/keys.ts";
 import { ballotOf, cluster, memberOf } from "../test-support/acceptor.test-support.ts";
 import { Fence } from "./fence.ts";
 
-const id = (name: string) => name as ConfigurationId;
+const toConfigurationId = (name: string) => name as ConfigurationId;
 const [a, b, w] = [memberOf("a"), memberOf("b"), { ...memberOf("w"), role: "witness" as const }];
-const pair = leaveJoint(enterJoint(initialConfiguration(a, id("c1")), [a, b, w], id("c2")), id("c3"));
-const degraded = failOver(pair, a.store, id("c4"));
-const returning = enterJoint(degraded, pair.members, id("c5"));
+const pair = leaveJoint(
+  enterJoint(initialConfiguration(a, toConfigurationId("c1")), [a, b, w], toConfigurationId("c2")),
+  toConfigurationId("c3"),
+);
+const degraded = failOver(pair, a.store, toConfigurationId("c4"));
+const returning = enterJoint(degraded, pair.members, toConfigurationId("c5"));
 
 const ballot = ballotOf(1);
 const roundRequests = (key: string): readonly FencedBody[] => [
@@ -71,7 +74,7 @@ describe("request admission by member role", () => {
     ["a witness", w.store, pair],
     ["a witness in a joint configuration", w.store, returning],
     ["a suspended voter", b.store, degraded],
-    ["a suspended voter that is being removed", b.store, enterJoint(degraded, [a, w], id("c5"))],
+    ["a suspended voter that is being removed", b.store, enterJoint(degraded, [a, w], toConfigurationId("c5"))],
   ])("on %s, rejects all data requests and admits votes on the configuration", (_, store, configuration) => {
     expect(admittedRequests(store, configuration)).toEqual(membership);
   });

@@ -1,5 +1,5 @@
 import { type Ballot, type Register, type Slot, assert, sameBallot } from "@quorate/synod";
-import { type MetaEntry, floorMeta } from "../encoding/durable-state.ts";
+import { type MetaEntry, encodeFloorMeta } from "../encoding/durable-state.ts";
 import type { StoreBatch } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
 
@@ -114,7 +114,7 @@ export class PendingBatch {
 
   /** Returns the writes to pass to the store. */
   toStoreBatch(): Pick<StoreBatch, "registers" | "meta" | "level"> {
-    const floor = sameBallot(this.#floor, this.#floorBefore) ? [] : [floorMeta(this.#floor)];
+    const floor = sameBallot(this.#floor, this.#floorBefore) ? [] : [encodeFloorMeta(this.#floor)];
     const level = this.#level === undefined ? {} : { level: this.#level };
     return { registers: [...this.#written], meta: [...this.#meta, ...floor], ...level };
   }

@@ -4,7 +4,7 @@ import { configurationKey } from "../encoding/keys.ts";
 import type { AcceptorStore } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
 import type { PendingBatch } from "./pending-batch.ts";
-import { type Vote, keysOf } from "./vote.ts";
+import { type Vote, requiredKeysOf } from "./vote.ts";
 
 /**
  * A request from a peer. It is processed in queue order, and the response is sent once every step up to it is durable.
@@ -114,7 +114,7 @@ export async function loadRegisters(
   const uncached = new Set<string>();
   for (const entry of entries) {
     const bypassesCache = entry.kind === "asked" ? entry.body.kind === "fill" : entry.bypassesCache;
-    for (const key of entry.kind === "asked" ? keysOf(entry.body) : entry.keys)
+    for (const key of entry.kind === "asked" ? requiredKeysOf(entry.body) : entry.keys)
       if (!cache.has(key)) (bypassesCache ? uncached : keys).add(key);
   }
   // Adoption writes the configuration register, although the request does not contain its key.

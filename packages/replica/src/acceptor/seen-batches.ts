@@ -1,6 +1,6 @@
 import { type Configuration, findMember } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { type MetaEntry, seenMeta } from "../encoding/durable-state.ts";
+import { type MetaEntry, encodeSightingsMeta } from "../encoding/durable-state.ts";
 import type { Sighting } from "../api/frame.ts";
 import { mayShareStart, startsMax } from "./start-history.ts";
 import type { Clock } from "../api/ports.ts";
@@ -78,14 +78,14 @@ export class SeenBatches {
    * Returns the metadata record of the peers' batch numbers to add to the current batch, or undefined if it was
    * persisted recently.
    */
-  takeDue(): MetaEntry | undefined {
-    return this.#clock.now() - this.#persistedAt < persistMs ? undefined : this.take();
+  takeRecordIfDue(): MetaEntry | undefined {
+    return this.#clock.now() - this.#persistedAt < persistMs ? undefined : this.takeRecord();
   }
 
   /** Returns the metadata record of the peers' batch numbers, which the caller must write. */
-  take(): MetaEntry {
+  takeRecord(): MetaEntry {
     this.#persistedAt = this.#clock.now();
     this.#isDirty = false;
-    return seenMeta(this.#seen);
+    return encodeSightingsMeta(this.#seen);
   }
 }

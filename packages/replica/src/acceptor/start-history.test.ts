@@ -27,7 +27,7 @@ class Disk {
 
   write(startHistory: StartHistory, batches: number): void {
     this.sequence += batches;
-    if (startHistory.takeDue() !== undefined) this.meta = new Map();
+    if (startHistory.takeDueDeletion() !== undefined) this.meta = new Map();
   }
 
   clone(): Disk {
@@ -42,7 +42,7 @@ class Disk {
 }
 
 /** Whether the history shows data loss, given that a peer saw `process` report this durable batch. */
-const isLost = (startHistory: StartHistory, process: ProposerId, durable: number) =>
+const detectsDataLoss = (startHistory: StartHistory, process: ProposerId, durable: number) =>
   durable > startHistory.batchLimitOf(process);
 
 describe("R19: disk rollback detection in a store with no earlier process starts on record", () => {
@@ -50,17 +50,17 @@ describe("R19: disk rollback detection in a store with no earlier process starts
     const disk = new Disk();
     const startHistory = disk.open();
     disk.write(startHistory, 20);
-    expect(isLost(startHistory, foreign, 10)).toBe(false);
-    expect(isLost(startHistory, foreign, 11)).toBe(true);
-    expect(isLost(startHistory, startHistory.process, disk.sequence)).toBe(false);
+    expect(detectsDataLoss(startHistory, foreign, 10)).toBe(false);
+    expect(detectsDataLoss(startHistory, foreign, 11)).toBe(true);
+    expect(detectsDataLoss(startHistory, startHistory.process, disk.sequence)).toBe(false);
   });
 
   it("keeps the first start as the baseline for the next process, although the disk has more batches by then", () => {
     const disk = new Disk();
     disk.write(disk.open(), 20);
     const next = disk.open();
-    expect(isLost(next, foreign, 10)).toBe(false);
-    expect(isLost(next, foreign, 11)).toBe(true);
+    expect(detectsDataLoss(next, foreign, 10)).toBe(false);
+    expect(detectsDataLoss(next, foreign, 11)).toBe(true);
   });
 });
 
@@ -71,10 +71,10 @@ describe("R19: disk rollback detection after a restart", () => {
     disk.write(first, 5);
     const second = disk.open();
     const third = disk.open();
-    expect(isLost(third, first.process, 16)).toBe(false);
-    expect(isLost(third, second.process, 17)).toBe(false);
-    expect(isLost(third, first.process, 17)).toBe(true);
-    expect(isLost(third, second.process, 18)).toBe(true);
+    expect(detectsDataLoss(third, first.process, 16)).toBe(false);
+    expect(detectsDataLoss(third, second.process, 17)).toBe(false);
+    expect(detectsDataLoss(third, first.process, 17)).toBe(true);
+    expect(detectsDataLoss(third, second.process, 18)).toBe(true);
   });
 
   it("detects that a predecessor's batches were lost, even after more batches were written", () => {
@@ -84,11 +84,11 @@ describe("R19: disk rollback detection after a restart", () => {
     disk.write(first, 5);
     // The batches that the first process reported are lost, and no peer reports that to the second process.
     const second = behind.open();
-    expect(isLost(second, first.process, 16)).toBe(true);
+    expect(detectsDataLoss(second, first.process, 16)).toBe(true);
     behind.write(second, 50);
     const third = behind.open();
-    expect(isLost(third, first.process, 16)).toBe(true);
-    expect(isLost(third, first.process, 11)).toBe(false);
+    expect(detectsDataLoss(third, first.process, 16)).toBe(true);
+    expect(detectsDataLoss(third, first.process, 11)).toBe(false);
   });
 
   it("detects the loss of all batches of a predecessor, including its start record", () => {
@@ -99,7 +99,7 @@ describe("R19: disk rollback detection after a restart", () => {
     for (let later = 0; later < 20; later++) {
       const startHistory = behind.open();
       behind.write(startHistory, 10);
-      expect(isLost(startHistory, lost.process, disk.sequence)).toBe(true);
+      expect(detectsDataLoss(startHistory, lost.process, disk.sequence)).toBe(true);
     }
   });
 });
@@ -108,15 +108,15 @@ describe("R19: after all other members have confirmed that the store lost no bat
   it("the next batch deletes the start record, and the next process begins a new history", () => {
     const disk = new Disk();
     const first = disk.open();
-    expect(first.takeDue()).toBeUndefined();
+    expect(first.takeDueDeletion()).toBeUndefined();
     first.markConfirmed();
     disk.write(first, 5);
     expect(disk.meta.size).toBe(0);
-    expect(first.takeDue()).toBeUndefined();
+    expect(first.takeDueDeletion()).toBeUndefined();
     const next = disk.open();
     for (const process of [first.process, foreign]) {
-      expect(isLost(next, process, 16)).toBe(false);
-      expect(isLost(next, process, 17)).toBe(true);
+      expect(detectsDataLoss(next, process, 16)).toBe(false);
+      expect(detectsDataLoss(next, process, 17)).toBe(true);
     }
   });
 
@@ -125,7 +125,7 @@ describe("R19: after all other members have confirmed that the store lost no bat
     const startHistory = disk.open();
     startHistory.markConfirmed();
     disk.write(startHistory, 5);
-    expect(isLost(startHistory, foreign, 11)).toBe(true);
+    expect(detectsDataLoss(startHistory, foreign, 11)).toBe(true);
   });
 });
 
@@ -149,8 +149,8 @@ describe("R19: a store that restarts many times while a member is down", () => {
     expect(new Set(all.map(({ process }) => process)).size).toBe(50);
     expect(new Set(all.map(({ process }) => process.length))).toEqual(new Set([24]));
     const startHistory = disk.open();
-    expect(isLost(startHistory, foreign, 10)).toBe(false);
-    expect(isLost(startHistory, foreign, 11)).toBe(true);
+    expect(detectsDataLoss(startHistory, foreign, 10)).toBe(false);
+    expect(detectsDataLoss(startHistory, foreign, 11)).toBe(true);
   });
 
   it("does not mistake a batch that one of its processes reported for data loss", () => {
@@ -158,7 +158,7 @@ describe("R19: a store that restarts many times while a member is down", () => {
       const disk = new Disk();
       const before = restartRepeatedly(disk, times);
       const startHistory = disk.open();
-      expect(before.filter(({ process, told }) => isLost(startHistory, process, told))).toEqual([]);
+      expect(before.filter(({ process, told }) => detectsDataLoss(startHistory, process, told))).toEqual([]);
     }
   });
 
@@ -169,7 +169,7 @@ describe("R19: a store that restarts many times while a member is down", () => {
       const last = disk.open();
       const behind = disk.clone();
       disk.write(last, 1);
-      expect(isLost(behind.open(), last.process, disk.sequence)).toBe(true);
+      expect(detectsDataLoss(behind.open(), last.process, disk.sequence)).toBe(true);
     }
   });
 });

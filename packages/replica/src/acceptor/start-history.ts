@@ -86,7 +86,7 @@ export class StartHistory {
   }
 
   /** Returns the deletion of the obsolete record, to be added to the next batch, or undefined if none is due. */
-  takeDue(): readonly [MetaName, undefined] | undefined {
+  takeDueDeletion(): readonly [MetaName, undefined] | undefined {
     if (!this.#isDue) return undefined;
     this.#isDue = false;
     return [startsRecordName, undefined];

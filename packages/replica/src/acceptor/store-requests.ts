@@ -1,6 +1,6 @@
 import type { Ballot } from "@quorate/synod";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
-import { compareKeys, isWithin, reservedEnd } from "../encoding/keys.ts";
+import { compareKeys, isAtOrBelow, reservedEnd } from "../encoding/keys.ts";
 import { toScanPage } from "../encoding/pages.ts";
 import type { AcceptorStore, StorePage } from "../api/ports.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
@@ -69,7 +69,7 @@ function listPage(
 async function compareRange({ after, end, digest }: CompareBody, context: StoreContext): Promise<ResponseBody> {
   const { store, pageBytesMax, total, replicationLag } = context;
   const { page, isComplete } = await readRange(store, skipReservedKeys(after), end, pageBytesMax);
-  const entries = page.entries.filter(([key]) => isWithin(key, end));
+  const entries = page.entries.filter(([key]) => isAtOrBelow(key, end));
   if (isComplete && digestOf(entries) === digest) return { kind: "same", standing: replicationLag };
   const scanned = toScanPage({ entries, last: page.last }, total(), false);
   return {

@@ -59,7 +59,7 @@ export function vote(
     case "fill":
       return storeCatchUpCopies(pending, reporters, adopted, body.copies);
     case "install":
-      return install(pending, reporters, adopted, body.link);
+      return handleInstall(pending, reporters, adopted, body.link);
     default:
       return unreachable(body);
   }
@@ -80,13 +80,13 @@ export function serveRead(register: Register | undefined, body: ReadOnlyBody): R
 }
 
 /** Returns the keys whose registers must be loaded for a request. */
-export function keysOf(body: FencedBody | ControlBody): readonly string[] {
+export function requiredKeysOf(body: FencedBody | ControlBody): readonly string[] {
   if (body.kind === "fill") return body.copies.keys;
   return "key" in body ? [body.key] : [];
 }
 
 /** Estimates the memory that a queued request occupies. */
-export function bytesOf(body: FencedBody | ControlBody): number {
+export function estimateRequestBytes(body: FencedBody | ControlBody): number {
   if (body.kind === "accept") return body.value.length;
   return body.kind === "fill" ? body.copies.values.reduce((sum, value) => sum + value.length, 0) : 0;
 }
@@ -95,7 +95,7 @@ export function bytesOf(body: FencedBody | ControlBody): number {
  * Handles a request to write the current configuration or its successor to the configuration register (R10). The ballot
  * may be from an earlier epoch, because a configuration is chosen in the epoch before its own.
  */
-function install(
+function handleInstall(
   pending: PendingBatch,
   reporters: Reporters,
   adopted: Configuration,

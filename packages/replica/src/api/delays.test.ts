@@ -19,7 +19,7 @@ async function start(lateMs: { now: number }) {
     stepMs: 10,
     onStep: (step) => void steps.push(step),
   };
-  const transport = (plain: Transport, clock: { after(ms: number, task: () => void): unknown }): Transport => ({
+  const delayTransport = (plain: Transport, clock: { after(ms: number, task: () => void): unknown }): Transport => ({
     connect: (to) => {
       const link = plain.connect(to);
       return {
@@ -29,7 +29,7 @@ async function start(lateMs: { now: number }) {
     listen: (receive) => plain.listen(receive),
     close: () => plain.close(),
   });
-  cluster = await startVirtualCluster(["a", "b", "c"], seed, { delays, transport });
+  cluster = await startVirtualCluster(["a", "b", "c"], seed, { delays, transport: delayTransport });
   return { operations, steps };
 }
 

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { BackupSnapshot } from "../api/backup-snapshot.ts";
 import { decodeContent } from "../encoding/envelope.ts";
 import { decodeText } from "../encoding/text.ts";
-import { type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
+import { type TestNode, reconfigure, toTargets } from "../test-support/cluster.test-support.ts";
 import { snapshotFailpoints } from "./snapshot-coordinator.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
@@ -13,7 +13,7 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 /** Returns each key of a snapshot with its text, or with `deleted` for a tombstone. */
-async function contentsOf(snapshot: BackupSnapshot): Promise<Record<string, string>> {
+async function readContents(snapshot: BackupSnapshot): Promise<Record<string, string>> {
   const contents: Record<string, string> = {};
   for await (const page of snapshot.pages()) {
     for (const { key, content } of page) {
@@ -35,13 +35,13 @@ describe("backup snapshot (R25)", () => {
     await cluster.put(b, "later", "2");
     expect(snapshot.members).toContain("a");
     expect(snapshot.members).toHaveLength(2);
-    const contents = await contentsOf(snapshot);
+    const contents = await readContents(snapshot);
     expect(Object.keys(contents)).toHaveLength(300);
     expect(Object.keys(contents)).toEqual(Object.keys(contents).toSorted());
     expect(contents).toMatchObject({ "key 007": "deleted", "key 008": "1" });
     expect(await cluster.get(a, "key 008")).toBe("2");
     await snapshot.close();
-    await expect(contentsOf(snapshot)).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
+    await expect(readContents(snapshot)).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
   });
 
   it("does not cause a disk write on the next read of a key", async () => {
@@ -49,11 +49,11 @@ describe("backup snapshot (R25)", () => {
     const a = cluster.node("a");
     await cluster.put(a, "key", "1");
     await (await a.replica.cut(cluster.now() + 5_000)).close();
-    const batchNumbers = () => cluster.nodes.map(({ replica }) => replica.status().durableSequence);
-    const before = batchNumbers();
+    const getDurableSequences = () => cluster.nodes.map(({ replica }) => replica.status().durableSequence);
+    const before = getDurableSequences();
     expect(await cluster.get(a, "key")).toBe("1");
     expect(await cluster.get(cluster.node("b"), "key")).toBe("1");
-    expect(batchNumbers()).toEqual(before);
+    expect(getDurableSequences()).toEqual(before);
   });
 
   it("includes writes that the coordinating member missed while it was down", async () => {
@@ -67,7 +67,7 @@ describe("backup snapshot (R25)", () => {
     await b.restart();
     const snapshot = await b.replica.cut(cluster.now() + 5_000);
     expect(b.replica.status()).toMatchObject({ registers: 3 });
-    expect(await contentsOf(snapshot)).toEqual({ changed: "2", new: "2", old: "1" });
+    expect(await readContents(snapshot)).toEqual({ changed: "2", new: "2", old: "1" });
   });
 
   it("does not prevent a concurrent membership change from completing", async () => {
@@ -85,7 +85,7 @@ describe("backup snapshot (R25)", () => {
     const snapshot = await a.replica.cut(cluster.now() + 5_000);
     taken.resolve();
     await changed;
-    expect(await contentsOf(snapshot)).toEqual({});
+    expect(await readContents(snapshot)).toEqual({});
     const { configuration } = b.replica.status();
     expect(configuration?.kind === "stable" && configuration.members.map(({ node }) => node)).toEqual(["b", "c"]);
   });
@@ -98,7 +98,7 @@ describe("backup snapshot (R25)", () => {
     await (await a.replica.cut(cluster.now() + 5_000)).close();
     expect(c.replica.status().configuration?.epoch).toBe(epoch);
     cluster.network.filter(undefined);
-    const request = { target: targets(cluster.nodes), replace: [], expectedEpoch: epoch - 1, dryRun: false };
+    const request = { target: toTargets(cluster.nodes), replace: [], expectedEpoch: epoch - 1, dryRun: false };
     const changed = c.replica.reconfigure(request, () => {}, Infinity);
     await expect(changed).rejects.toMatchObject({ reason: "EPOCH_MISMATCH", outcome: "not-applied" });
   });
@@ -108,19 +108,19 @@ describe("backup snapshot (R25)", () => {
     const [a, b, c] = [cluster.node("a"), cluster.node("b"), cluster.node("c")];
     cluster.network.filter((_, __, to) => (to === c.address ? "drop" : "deliver"));
     await (await a.replica.cut(cluster.now() + 5_000)).close();
-    const change = (nodes: readonly TestNode[]): Promise<unknown> =>
+    const reconfigureTo = (nodes: readonly TestNode[]): Promise<unknown> =>
       c.replica.reconfigure(
-        { target: targets(nodes), replace: [], expectedEpoch: undefined, dryRun: false },
+        { target: toTargets(nodes), replace: [], expectedEpoch: undefined, dryRun: false },
         () => {},
         Infinity,
       );
     let second: Promise<unknown> | undefined;
     cluster.network.filter(() => {
       // The first change has learned of the snapshot's epoch, and is fetching its configuration.
-      if (c.replica.status().lastChange !== undefined) second ??= change([b, c]);
+      if (c.replica.status().lastChange !== undefined) second ??= reconfigureTo([b, c]);
       return "deliver";
     });
-    await expect(change([a, c])).rejects.toMatchObject({ reason: "EPOCH_MISMATCH", outcome: "not-applied" });
+    await expect(reconfigureTo([a, c])).rejects.toMatchObject({ reason: "EPOCH_MISMATCH", outcome: "not-applied" });
     await second;
     const { configuration } = a.replica.status();
     expect(configuration?.kind === "stable" && configuration.members.map(({ node }) => node)).toEqual(["b", "c"]);
@@ -169,6 +169,6 @@ describe("backup snapshot (R25)", () => {
     expect(cluster.now() - begunMs).toBeLessThan(1_000);
     await c.restart();
     const snapshot = await a.replica.cut(cluster.now() + 5_000);
-    expect(await contentsOf(snapshot)).toEqual({ meanwhile: "1" });
+    expect(await readContents(snapshot)).toEqual({ meanwhile: "1" });
   });
 });

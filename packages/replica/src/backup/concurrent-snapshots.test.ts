@@ -10,9 +10,9 @@ let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 /** Starts a cluster whose stores count their open snapshots. */
-async function start(names: readonly string[], seed = 1) {
+async function startCluster(names: readonly string[], seed = 1) {
   const snapshots = { open: 0, closedWhileRead: 0 };
-  const withCounting = (snapshot: StoreSnapshot): StoreSnapshot => {
+  const trackSnapshot = (snapshot: StoreSnapshot): StoreSnapshot => {
     let reading = 0;
     snapshots.open++;
     return {
@@ -28,11 +28,11 @@ async function start(names: readonly string[], seed = 1) {
       },
     };
   };
-  const store = (inner: AcceptorStore): AcceptorStore => {
+  const wrapStore = (inner: AcceptorStore): AcceptorStore => {
     const take = (inner.snapshot as () => StoreSnapshot).bind(inner);
-    return Object.assign(inner, { snapshot: () => withCounting(take()) });
+    return Object.assign(inner, { snapshot: () => trackSnapshot(take()) });
   };
-  cluster = await startVirtualCluster(names, seed, { store });
+  cluster = await startVirtualCluster(names, seed, { store: wrapStore });
   // This wait times out long before the stores' idle timeout would free an unread snapshot.
   const waitUntilAllClosed = () => cluster.until("all snapshots are closed", () => snapshots.open === 0);
   return { snapshots, waitUntilAllClosed };
@@ -42,7 +42,7 @@ const takeSnapshotAt = ({ replica }: TestNode, isWanted?: () => boolean) =>
   replica.cut(cluster.now() + 20_000, isWanted);
 const epochOf = ({ replica }: TestNode) => replica.status().configuration?.epoch ?? 0;
 
-async function keysOf(cut: BackupSnapshot): Promise<readonly string[]> {
+async function readKeys(cut: BackupSnapshot): Promise<readonly string[]> {
   const keys: string[] = [];
   for await (const page of cut.pages()) keys.push(...page.map(({ key }) => key));
   return keys;
@@ -50,7 +50,7 @@ async function keysOf(cut: BackupSnapshot): Promise<readonly string[]> {
 
 describe("concurrent backup snapshots (R25)", () => {
   it.each([1, 2, 3, 4])("all succeed when five members each request four concurrently (seed %i)", async (seed) => {
-    const { waitUntilAllClosed } = await start(["a", "b", "c", "d", "e"], seed);
+    const { waitUntilAllClosed } = await startCluster(["a", "b", "c", "d", "e"], seed);
     await cluster.put(cluster.node("a"), "key", "1");
     const backupSnapshots = await Promise.all(
       cluster.nodes.flatMap((node) => [0, 1, 2, 3].map(() => takeSnapshotAt(node))),
@@ -58,7 +58,7 @@ describe("concurrent backup snapshots (R25)", () => {
     expect(new Set(backupSnapshots.map(({ epoch }) => epoch)).size).toBeLessThanOrEqual(10);
     // Closing a shared snapshot must not affect its other readers.
     for (const cut of backupSnapshots) {
-      expect(await keysOf(cut)).toEqual(["key"]);
+      expect(await readKeys(cut)).toEqual(["key"]);
       await cut.close();
       await cut.close();
     }
@@ -66,7 +66,7 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a request never shares a snapshot that was proposed before the request arrived", async () => {
-    await start(["a", "b"]);
+    await startCluster(["a", "b"]);
     const [taken, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const c = await cluster.add("c", async (name) => {
       if (name !== "cut-confirm") return;
@@ -79,12 +79,12 @@ describe("concurrent backup snapshots (R25)", () => {
     await cluster.put(c, "acknowledged", "1");
     const second = takeSnapshotAt(c);
     resume.resolve();
-    expect(await keysOf(await first)).toEqual([]);
-    expect(await keysOf(await second)).toEqual(["acknowledged"]);
+    expect(await readKeys(await first)).toEqual([]);
+    expect(await readKeys(await second)).toEqual(["acknowledged"]);
   });
 
   it("a snapshot is not confirmed by the store snapshots of a later epoch", async () => {
-    const { waitUntilAllClosed } = await start(["a"]);
+    const { waitUntilAllClosed } = await startCluster(["a"]);
     const [taken, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const b = await cluster.add("b", async (name) => {
       if (name !== "cut-confirm") return;
@@ -102,22 +102,22 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a request waits while the stores hold their limit of snapshots, and evicts none", async () => {
-    const { waitUntilAllClosed } = await start(["a"]);
+    const { waitUntilAllClosed } = await startCluster(["a"]);
     const a = cluster.node("a");
     await cluster.put(a, "key", "1");
     const open: BackupSnapshot[] = [];
     while (open.length < openSnapshotsMax) open.push(await takeSnapshotAt(a));
     await expect(a.replica.cut(cluster.now() + 1_000)).rejects.toThrow(`already holds ${openSnapshotsMax} snapshots`);
     const queued = takeSnapshotAt(a);
-    for (const cut of open) expect(await keysOf(cut)).toEqual(["key"]);
+    for (const cut of open) expect(await readKeys(cut)).toEqual(["key"]);
     for (const cut of open) await cut.close();
-    expect(await keysOf(await queued)).toEqual(["key"]);
+    expect(await readKeys(await queued)).toEqual(["key"]);
     await (await queued).close();
     await waitUntilAllClosed();
   });
 
   it("cancelled requests leave the queue and cause no snapshot later", async () => {
-    const { snapshots } = await start(["a", "b"]);
+    const { snapshots } = await startCluster(["a", "b"]);
     const [a, b] = [cluster.node("a"), cluster.node("b")];
     const epoch = epochOf(a);
     b.crash();
@@ -134,7 +134,7 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a snapshot is released if its request timed out while it was being taken", async () => {
-    const { waitUntilAllClosed } = await start(["a", "b"]);
+    const { waitUntilAllClosed } = await startCluster(["a", "b"]);
     const resume = Promise.withResolvers<void>();
     const c = await cluster.add("c", async (name) => (name === "cut-confirm" ? await resume.promise : undefined));
     await reconfigure(cluster.node("a"), cluster.nodes);
@@ -144,7 +144,7 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a snapshot is released only after pending page reads finish, because 0.2.0 members exit otherwise", async () => {
-    const { snapshots, waitUntilAllClosed } = await start(["a", "b", "c"]);
+    const { snapshots, waitUntilAllClosed } = await startCluster(["a", "b", "c"]);
     const a = cluster.node("a");
     await Promise.all(Array.from({ length: 600 }, (_, at) => cluster.put(a, `key ${at}`, "1")));
     for (let waitMs = 0; waitMs < 20; waitMs += 4) {

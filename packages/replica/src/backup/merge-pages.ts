@@ -1,6 +1,6 @@
 import { type Ballot, compareBallots } from "@quorate/synod";
 import type { BackupSnapshotEntry } from "../api/backup-snapshot.ts";
-import { compareKeys, isWithin } from "../encoding/keys.ts";
+import { compareKeys, isAtOrBelow } from "../encoding/keys.ts";
 
 /** One store's page of a range, as parallel arrays. It extends to `end`, or to the last key. */
 export interface SnapshotPage {
@@ -23,7 +23,7 @@ export function mergeSnapshotPages(pages: readonly SnapshotPage[]): {
   let isSorted = true;
   for (const [index, { keys, ballots, values }] of pages.entries()) {
     for (const [row, key] of keys.entries()) {
-      if (!isWithin(key, end)) break;
+      if (!isAtOrBelow(key, end)) break;
       const known = found.get(key);
       const ballot = ballots[row] as Ballot;
       if (known !== undefined && compareBallots(known.ballot, ballot) >= 0) continue;

@@ -53,7 +53,7 @@ export class SnapshotCoordinator {
 
   constructor(options: SnapshotCoordinatorOptions) {
     this.#options = options;
-    this.#queue = new SnapshotQueue({ ...options, attempt: () => this.#attempt() });
+    this.#queue = new SnapshotQueue({ ...options, attempt: () => this.#attemptSnapshot() });
     options.currentConfiguration.onAdopted(() => this.#releaseAbandoned());
   }
 
@@ -63,11 +63,11 @@ export class SnapshotCoordinator {
   }
 
   /** Takes a consistent snapshot of all registers. Implements `Replica.cut`. */
-  take(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
-    return this.#queue.take(deadline, isWanted);
+  takeSnapshot(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
+    return this.#queue.takeSnapshot(deadline, isWanted);
   }
 
-  async #attempt(): Promise<ConfirmedSnapshot> {
+  async #attemptSnapshot(): Promise<ConfirmedSnapshot> {
     const { newId, failpoint } = this.#options;
     await failpoint("cut-ask");
     const from = this.#requireStableConfiguration();
@@ -83,7 +83,7 @@ export class SnapshotCoordinator {
     const snapshot = { epoch: next.epoch, level: levelOf(next), snapshotMembers, registers };
     return {
       open: (onClosed) => new SnapshotReader({ ...this.#options, ...snapshot, onClosed }),
-      release: () => this.#release(next),
+      release: () => this.#releaseSnapshot(next),
     };
   }
 
@@ -101,7 +101,7 @@ export class SnapshotCoordinator {
       throw new SnapshotAttemptError("MEMBER_UNREACHABLE", "a member did not answer");
     }
     await failpoint("cut-confirm");
-    await this.#confirm(next);
+    await this.#confirmSnapshot(next);
   }
 
   /** Returns the current configuration. Throws if this node cannot start a backup snapshot in it. */
@@ -129,12 +129,12 @@ export class SnapshotCoordinator {
     const { currentConfiguration, self } = this.#options;
     const { quorum } = currentConfiguration.dataQuorumContext();
     const responsive = [self];
-    const isEnough = (store: StoreId, body: ResponseBody): boolean => {
+    const recordUntilQuorum = (store: StoreId, body: ResponseBody): boolean => {
       if (body.kind === "met" && !responsive.includes(store) && !isQuorum(quorum, responsive)) responsive.push(store);
       return isQuorum(quorum, responsive);
     };
     const others = votersIn(members).filter(({ store }) => store !== self);
-    if (isQuorum(quorum, responsive) || (await this.#pollMembers(others, isEnough))) return responsive;
+    if (isQuorum(quorum, responsive) || (await this.#pollMembers(others, recordUntilQuorum))) return responsive;
     throw new SnapshotAttemptError("NO_QUORUM", "no majority of the voters answered");
   }
 
@@ -142,7 +142,7 @@ export class SnapshotCoordinator {
    * Confirms that a majority is still in the snapshot's epoch after all snapshotting stores adopted it, and still has
    * its store snapshots. Otherwise a later epoch may have started rounds that only some of the snapshots contain.
    */
-  async #confirm(next: Stable): Promise<void> {
+  async #confirmSnapshot(next: Stable): Promise<void> {
     if (this.#options.currentConfiguration.configuration?.id !== next.id) throw preemptedError();
     const remained = new Set<StoreId>();
     let failure: SnapshotAttemptError | undefined;
@@ -179,14 +179,14 @@ export class SnapshotCoordinator {
       (proposal) => currentConfiguration.entryAt(proposal.epoch)?.configuration.id === proposal.id,
     );
     this.#abandoned = this.#abandoned.filter((proposal) => proposal.epoch > epoch);
-    for (const proposal of chosen) this.#release(proposal);
+    for (const proposal of chosen) this.#releaseSnapshot(proposal);
   }
 
   /**
    * Asks the members to release a snapshot. No reply is needed: a store that misses the message frees its snapshot
    * after the idle timeout.
    */
-  #release(proposal: Stable): void {
+  #releaseSnapshot(proposal: Stable): void {
     const { exchange, currentConfiguration } = this.#options;
     const body = { kind: "release", epoch: proposal.epoch } as const;
     const cancelRequest = exchange.request(snapshotMembersOf(proposal), currentConfiguration.context(), body, () => {});

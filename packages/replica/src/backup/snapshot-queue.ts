@@ -63,7 +63,7 @@ export class SnapshotQueue {
   }
 
   /** Queues a request, and resolves with a snapshot taken after this call. See `Replica.cut`. */
-  async take(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
+  async takeSnapshot(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
     const { clock } = this.#options;
     this.#dropCancelled();
     if (this.#waiting.size >= waitingMax) {
@@ -72,16 +72,16 @@ export class SnapshotQueue {
     const { promise, resolve, reject } = Promise.withResolvers<BackupSnapshot>();
     const request = { isWanted, resolve, reject };
     this.#waiting.add(request);
-    const expire = (): void => {
+    const rejectOnTimeout = (): void => {
       const { reason = "NO_QUORUM", message = "the members did not answer in time" } = this.#failure ?? {};
       this.#reject(request, notAppliedError(reason, `the backup could not start: ${message}; try again`));
     };
-    const cancelTimer = Number.isFinite(deadline) ? clock.after(deadline - clock.now(), expire) : undefined;
-    if (!this.#isRunning) void this.#run();
+    const cancelTimer = Number.isFinite(deadline) ? clock.after(deadline - clock.now(), rejectOnTimeout) : undefined;
+    if (!this.#isRunning) void this.#processQueue();
     return await promise.finally(cancelTimer);
   }
 
-  async #run(): Promise<void> {
+  async #processQueue(): Promise<void> {
     this.#isRunning = true;
     for (let failures = 0; this.#waiting.size > 0; this.#dropCancelled()) {
       // A later request must wait for the next attempt, because this snapshot may lack a write that was acknowledged

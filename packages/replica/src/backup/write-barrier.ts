@@ -42,8 +42,8 @@ export class WriteBarrier {
 
   constructor(options: WriteBarrierOptions) {
     this.#options = options;
-    this.#unsubscribe = options.currentConfiguration.onAdopted(() => this.#begin());
-    this.#begin();
+    this.#unsubscribe = options.currentConfiguration.onAdopted(() => this.#startWaiting());
+    this.#startWaiting();
   }
 
   stop(): void {
@@ -59,7 +59,7 @@ export class WriteBarrier {
     this.#requests = [];
   }
 
-  #begin(): void {
+  #startWaiting(): void {
     const { currentConfiguration, self, clock, random, roundMs, phaseMs } = this.#options;
     this.#cancelPending();
     const { adopted } = currentConfiguration;

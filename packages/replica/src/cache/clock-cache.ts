@@ -58,11 +58,11 @@ export class ClockCache<Value> {
       slot.weight = weight;
       slot.used = true;
     }
-    this.#shrink();
+    this.#evictToLimit();
   }
 
-  #shrink(): void {
-    while (this.#weight > this.#weightMax && this.#slots.size > 0) this.#evict();
+  #evictToLimit(): void {
+    while (this.#weight > this.#weightMax && this.#slots.size > 0) this.#advanceHand();
   }
 
   delete(key: string): void {
@@ -81,7 +81,7 @@ export class ClockCache<Value> {
   }
 
   /** Advances the hand by one entry, and evicts that entry unless it was used since the last sweep. */
-  #evict(): void {
+  #advanceHand(): void {
     const next = this.#hand.next();
     // Entries added during this sweep come after all older ones, and have had no chance to be used.
     if (next.done === true || next.value[1].sweep === this.#sweep) return this.#beginSweep();

@@ -25,7 +25,7 @@ export class HashIndex {
   }
 
   has(hash: number, address: number): boolean {
-    return this.#slotOf(hash, address) >= 0;
+    return this.#findSlot(hash, address) >= 0;
   }
 
   /** Adds an entry. Returns false if the probe limit was reached and the entry was not added. */
@@ -44,7 +44,7 @@ export class HashIndex {
   /** Updates the address of an existing entry. */
   move(hash: number, from: number, to: number): void {
     const slots = this.#tables[hash >>> (32 - tablesBits)] as Uint32Array;
-    slots[this.#slotOf(hash, from) + 1] = to;
+    slots[this.#findSlot(hash, from) + 1] = to;
   }
 
   /** Removes an existing entry. */
@@ -52,7 +52,7 @@ export class HashIndex {
     const table = hash >>> (32 - tablesBits);
     const slots = this.#tables[table] as Uint32Array;
     const mask = slots.length - 1;
-    let free = this.#slotOf(hash, address);
+    let free = this.#findSlot(hash, address);
     // Backward-shift deletion: move up the later entries that were displaced by this one.
     for (let slot = (free + 2) & mask; slots[slot + 1] !== 0; slot = (slot + 2) & mask) {
       const idealSlot = ((slots[slot] as number) * 2) & mask;
@@ -66,7 +66,7 @@ export class HashIndex {
   }
 
   /** Returns the slot of an entry, or -1 if it is absent. */
-  #slotOf(hash: number, address: number): number {
+  #findSlot(hash: number, address: number): number {
     const slots = this.#tables[hash >>> (32 - tablesBits)] as Uint32Array;
     const mask = slots.length - 1;
     for (let slot = (hash * 2) & mask; (slots[slot + 1] ?? 0) !== 0; slot = (slot + 2) & mask) {
@@ -94,7 +94,7 @@ export class HashIndex {
 }
 
 /** Hashes a string so that every bit of the result depends on every character. */
-export function hashOf(text: string): number {
+export function hashString(text: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);

@@ -1,4 +1,4 @@
-import { HashIndex, hashOf } from "./hash-index.ts";
+import { HashIndex, hashString } from "./hash-index.ts";
 
 /** The size of a segment, unless the map is small. */
 const segmentBytesMax = 256 * 1024;
@@ -54,23 +54,23 @@ export class PackedMap {
   }
 
   has(key: string): boolean {
-    return this.#find(key) !== 0;
+    return this.#findAddress(key) !== 0;
   }
 
   /** Returns a view of a key's value, which is valid until the map is modified. */
   get(key: string): Uint8Array | undefined {
-    const address = this.#find(key);
+    const address = this.#findAddress(key);
     if (address === 0) return undefined;
     const { words, bytes } = this.#segmentOf(address);
     const at = this.#wordOffsetOf(address);
-    const start = (at + headerWords) * 4 + keyBytesOf(words, at);
+    const start = (at + headerWords) * 4 + keySizeInBytes(words, at);
     return bytes.subarray(start, start + (words[at + 2] as number));
   }
 
   delete(key: string): void {
-    const address = this.#find(key);
+    const address = this.#findAddress(key);
     if (address === 0) return;
-    this.#drop(this.#segmentOf(address), this.#wordOffsetOf(address), address);
+    this.#dropEntry(this.#segmentOf(address), this.#wordOffsetOf(address), address);
   }
 
   /** Stores a copy of the value. The entry is silently dropped if it is too large or the index rejects it. */
@@ -80,9 +80,9 @@ export class PackedMap {
     const keyBytes = key.length * (isWide ? 2 : 1);
     const length = headerWords + Math.ceil((keyBytes + value.length) / 4);
     if (length > this.#segmentWords * entryShare) return;
-    const segment = this.#segmentWithSpace(length);
+    const segment = this.#ensureSpace(length);
     const { words, bytes, end } = segment;
-    const hash = hashOf(key);
+    const hash = hashString(key);
     if (!this.#index.add(hash, this.#current * this.#segmentWords + end)) return;
     words[end] = hash;
     words[end + 1] = keyBytes + (isWide ? wideFlag : 0);
@@ -95,9 +95,9 @@ export class PackedMap {
   }
 
   /** Returns the address of a key's entry, or 0 if it is absent. */
-  #find(key: string): number {
+  #findAddress(key: string): number {
     this.#wanted = key;
-    return this.#index.find(hashOf(key), this.#isWanted);
+    return this.#index.find(hashString(key), this.#isWanted);
   }
 
   #segmentOf(address: number): Segment {
@@ -108,18 +108,18 @@ export class PackedMap {
     return address % this.#segmentWords;
   }
 
-  #drop({ words }: Segment, at: number, address: number): void {
-    this.#liveWords -= entryWordsOf(words, at);
+  #dropEntry({ words }: Segment, at: number, address: number): void {
+    this.#liveWords -= entrySizeInWords(words, at);
     this.#index.remove(words[at] as number, address);
   }
 
   /** Returns the current segment, with space for `length` words. */
-  #segmentWithSpace(length: number): Segment {
+  #ensureSpace(length: number): Segment {
     for (let full = 0; ; full++) {
       const segment = this.#segments[this.#current];
       if (segment !== undefined && segment.end + length <= this.#segmentWords) return segment;
       const isTight = this.#liveWords >= this.#segments.length * this.#segmentWords * liveShare;
-      if (this.#segments.length < this.#segmentsMax && (isTight || full >= fullMax)) this.#grow();
+      if (this.#segments.length < this.#segmentsMax && (isTight || full >= fullMax)) this.#addSegment();
       else {
         this.#current = (this.#current + 1) % this.#segments.length;
         this.#recycleSegment(this.#segments[this.#current] as Segment, full < fullMax);
@@ -127,7 +127,7 @@ export class PackedMap {
     }
   }
 
-  #grow(): void {
+  #addSegment(): void {
     const buffer = new ArrayBuffer(this.#segmentWords * 4);
     // Word 0 stays unused, because address 0 means "absent".
     this.#segments.push({ words: new Uint32Array(buffer), bytes: new Uint8Array(buffer), end: 1 });
@@ -140,11 +140,11 @@ export class PackedMap {
     const liveMax = keepsLiveEntries ? this.#segmentsMax * this.#segmentWords * liveShare : 0;
     segment.end = 1;
     for (let at = 1, length = 0; at < end; at += length) {
-      length = entryWordsOf(words, at);
+      length = entrySizeInWords(words, at);
       const hash = words[at] as number;
       if (!this.#index.has(hash, base + at)) continue;
       if (this.#liveWords > liveMax) {
-        this.#drop(segment, at, base + at);
+        this.#dropEntry(segment, at, base + at);
         continue;
       }
       if (at === segment.end) {
@@ -158,13 +158,13 @@ export class PackedMap {
   }
 }
 
-function keyBytesOf(words: Uint32Array, at: number): number {
+function keySizeInBytes(words: Uint32Array, at: number): number {
   return (words[at + 1] as number) % wideFlag;
 }
 
 /** Returns the size of an entry in words. */
-function entryWordsOf(words: Uint32Array, at: number): number {
-  return headerWords + Math.ceil((keyBytesOf(words, at) + (words[at + 2] as number)) / 4);
+function entrySizeInWords(words: Uint32Array, at: number): number {
+  return headerWords + Math.ceil((keySizeInBytes(words, at) + (words[at + 2] as number)) / 4);
 }
 
 function hasWideCharacter(key: string): boolean {
@@ -182,7 +182,7 @@ function writeKey(bytes: Uint8Array, start: number, key: string, isWide: boolean
 
 function keyEquals({ words, bytes }: Segment, at: number, key: string): boolean {
   const isWide = (words[at + 1] as number) >= wideFlag;
-  if (keyBytesOf(words, at) !== key.length * (isWide ? 2 : 1)) return false;
+  if (keySizeInBytes(words, at) !== key.length * (isWide ? 2 : 1)) return false;
   for (let index = 0, from = (at + headerWords) * 4; index < key.length; index++) {
     const low = bytes[from++] as number;
     const unit = isWide ? low + ((bytes[from++] as number) << 8) : low;

@@ -5,7 +5,7 @@ import { RegisterCache } from "./register-cache.ts";
 const ballot = (counter: number) => ({ epoch: 2, counter, proposer: `p${counter % 3}` as ProposerId });
 
 /** Returns a register as it is after `version` writes. */
-function registerOf(version: number): Register {
+function registerAtVersion(version: number): Register {
   if (version % 9 === 0) return { promised: ballot(version), accepted: zeroBallot, value: undefined };
   return {
     promised: ballot(version + 1),
@@ -33,7 +33,7 @@ describe("RegisterCache", () => {
         expect(held?.value?.length).toBe(last?.value?.length);
         expect(held?.value?.at(-1)).toBe(last?.value?.at(-1));
       } else expect(cache.get(key)).toBeUndefined();
-      const next = randomBelow(5) === 0 ? undefined : registerOf(step);
+      const next = randomBelow(5) === 0 ? undefined : registerAtVersion(step);
       written.set(key, next);
       cache.set(key, next);
     }
@@ -43,9 +43,9 @@ describe("RegisterCache", () => {
 
   it("does not modify a returned register when its off-heap memory is reused", () => {
     const cache = new RegisterCache(0, 8 * 1024);
-    cache.set("a", registerOf(50));
+    cache.set("a", registerAtVersion(50));
     const shown = cache.get("a");
-    for (let count = 0; count < 500; count++) cache.set(`other ${count}`, registerOf(51));
-    expect([cache.has("a"), shown]).toEqual([false, registerOf(50)]);
+    for (let count = 0; count < 500; count++) cache.set(`other ${count}`, registerAtVersion(51));
+    expect([cache.has("a"), shown]).toEqual([false, registerAtVersion(50)]);
   });
 });

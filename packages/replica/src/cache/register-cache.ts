@@ -25,7 +25,8 @@ export class RegisterCache {
     this.#packed = packed;
     this.#registers = new ClockCache(bytesMax, (key, register) => {
       // Avoid copying a large value needlessly.
-      if (register !== undefined && (register.value?.length ?? 0) < entryBytesMax) packed?.set(key, pack(register));
+      if (register !== undefined && (register.value?.length ?? 0) < entryBytesMax)
+        packed?.set(key, packRegister(register));
     });
   }
 
@@ -44,7 +45,7 @@ export class RegisterCache {
     const register = this.#registers.get(key);
     if (register !== undefined || this.#registers.has(key)) return register;
     const packed = this.#packed?.get(key);
-    return packed && unpack(packed);
+    return packed && unpackRegister(packed);
   }
 
   /** Caches a register, or its absence. */
@@ -57,12 +58,12 @@ export class RegisterCache {
 
 const writer = new ByteWriter();
 
-function pack({ promised, accepted, value }: Register): Uint8Array {
+function packRegister({ promised, accepted, value }: Register): Uint8Array {
   writer.reset().ballot(promised).ballot(accepted);
   return (value === undefined ? writer.number(0) : writer.number(1).bytes(value)).written;
 }
 
-function unpack(bytes: Uint8Array): Register {
+function unpackRegister(bytes: Uint8Array): Register {
   const reader = new ByteReader(bytes);
   const [promised, accepted] = [reader.ballot(), reader.ballot()];
   // Copy the value, because the packed bytes may be overwritten by the next insert.

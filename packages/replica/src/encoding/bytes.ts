@@ -26,7 +26,7 @@ export class ByteWriter {
   #idsTotal = 0;
 
   number(value: number): this {
-    this.#reserve(8);
+    this.#ensureCapacity(8);
     // Most numbers fit in one byte.
     if (value >>> 0 === value && value < 0x80) this.#buffer[this.#length++] = value;
     else this.#length = writeVarint(this.#buffer, value, this.#length);
@@ -35,7 +35,7 @@ export class ByteWriter {
 
   bytes(value: Uint8Array): this {
     this.number(value.length);
-    this.#reserve(value.length);
+    this.#ensureCapacity(value.length);
     this.#buffer.set(value, this.#length);
     this.#length += value.length;
     return this;
@@ -44,7 +44,7 @@ export class ByteWriter {
   text(value: string): this {
     if (value.length > shortText) return this.bytes(encodeText(value));
     // Ids are short and ASCII, so write them in place and avoid the encoder's copy.
-    this.#reserve(1 + value.length);
+    this.#ensureCapacity(1 + value.length);
     const start = this.#length;
     this.#buffer[this.#length++] = value.length;
     for (let index = 0; index < value.length; index++) {
@@ -99,7 +99,7 @@ export class ByteWriter {
     return isLarge && hasLittleSpare ? written : copyOf(written);
   }
 
-  #reserve(size: number): void {
+  #ensureCapacity(size: number): void {
     if (this.#length + size <= this.#buffer.length) return;
     const grown = new Uint8Array(Math.max(this.#buffer.length * 2, this.#length + size + spareBytes));
     grown.set(this.#buffer.subarray(0, this.#length));

@@ -8,7 +8,7 @@ const modulus = 2 ** 52;
 export const emptySum = 1;
 
 /** A 52-bit hash of a key and its accepted ballot, which also identifies the value (R15). */
-export function hashOf(key: string, { epoch, counter, proposer }: Ballot): number {
+export function hashKeyAndBallot(key: string, { epoch, counter, proposer }: Ballot): number {
   const hash = new Hash();
   hash.text(key);
   hash.number(epoch);
@@ -24,7 +24,7 @@ export function addToChecksum(sum: number, hash: number): number {
 }
 
 /** A hash of a key and its revision. Unlike the accepted ballot, the revision changes only with the content. */
-export function hashOfRevision(key: string, revision: string): number {
+export function hashKeyAndRevision(key: string, revision: string): number {
   const hash = new Hash();
   hash.text(key);
   hash.text(revision);

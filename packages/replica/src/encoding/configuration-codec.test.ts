@@ -7,7 +7,7 @@ import {
   leaveJoint,
 } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
-import { growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
+import { buildGrowthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import {
   decodeConfiguration,
   decodeHistoryEntry,
@@ -16,7 +16,7 @@ import {
 } from "./configuration-codec.ts";
 import { decodeText, encodeText } from "./text.ts";
 
-const { first, joint, last } = growthHistory([memberOf("a"), memberOf("b"), memberOf("c")]);
+const { first, joint, last } = buildGrowthHistory([memberOf("a"), memberOf("b"), memberOf("c")]);
 
 /** The same data with the properties of every object in the opposite order. */
 function reverseProperties<Value>(value: Value): Value {

@@ -33,23 +33,23 @@ export class Hash {
   #low = 0x7f4a7c15;
 
   get digest(): number {
-    const high = avalanche(this.#high ^ (this.#low >>> 16));
-    const low = avalanche(this.#low ^ (this.#high >>> 13));
+    const high = mixBits(this.#high ^ (this.#low >>> 16));
+    const low = mixBits(this.#low ^ (this.#high >>> 13));
     return (high & 0x1fffff) * 2 ** 32 + low;
   }
 
   /** Adds a length-prefixed string, so that different sequences of strings have different encodings. */
   text(text: string): void {
-    this.#add(text.length);
-    for (let index = 0; index < text.length; index++) this.#add(text.charCodeAt(index));
+    this.#addWord(text.length);
+    for (let index = 0; index < text.length; index++) this.#addWord(text.charCodeAt(index));
   }
 
   number(value: number): void {
-    this.#add(value >>> 0);
-    this.#add(Math.floor(value / 2 ** 32));
+    this.#addWord(value >>> 0);
+    this.#addWord(Math.floor(value / 2 ** 32));
   }
 
-  #add(word: number): void {
+  #addWord(word: number): void {
     this.#high = Math.imul(this.#high ^ word, 0x85ebca6b);
     this.#high ^= this.#high >>> 15;
     this.#low = Math.imul(this.#low ^ word, 0xc2b2ae35);
@@ -57,7 +57,7 @@ export class Hash {
   }
 }
 
-function avalanche(word: number): number {
+function mixBits(word: number): number {
   let mixed = Math.imul(word ^ (word >>> 16), 0x21f0aaad);
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);
   return (mixed ^ (mixed >>> 15)) >>> 0;

@@ -71,11 +71,11 @@ const historyPrefix = "link/";
 /** The name and encoded value of a metadata record. */
 export type MetaEntry = readonly [MetaName, Uint8Array];
 
-export function identityMeta(identity: Identity): MetaEntry {
+export function encodeIdentityMeta(identity: Identity): MetaEntry {
   return [identityName, encodeText(JSON.stringify({ format: formatVersion, ...identity }))];
 }
 
-export function historyEntryMeta(link: ConfigurationEntry): MetaEntry {
+export function encodeHistoryMeta(link: ConfigurationEntry): MetaEntry {
   return [historyEntryName(link), encodeHistoryEntry(link)];
 }
 
@@ -83,11 +83,11 @@ export function historyEntryName({ configuration }: ConfigurationEntry): MetaNam
   return `${historyPrefix}${String(configuration.epoch).padStart(16, "0")}`;
 }
 
-export function seenMeta(seen: ReadonlyMap<StoreId, readonly Sighting[]>): MetaEntry {
+export function encodeSightingsMeta(seen: ReadonlyMap<StoreId, readonly Sighting[]>): MetaEntry {
   return [seenName, encodeText(JSON.stringify([...seen]))];
 }
 
-export function floorMeta(floor: Ballot): MetaEntry {
+export function encodeFloorMeta(floor: Ballot): MetaEntry {
   return [floorName, encodeText(JSON.stringify(floor))];
 }
 
@@ -143,7 +143,7 @@ function decodeFloor(bytes: Uint8Array | undefined): Ballot {
 }
 
 /** The state of a store that was never formatted, with its new id. */
-export function blankState(store: StoreId): DurableState {
+export function createBlankState(store: StoreId): DurableState {
   const identity = { store, cluster: undefined, forming: undefined, reservation: undefined };
   return { identity, history: [], seen: new Map(), floor: zeroBallot, level: 1 };
 }

@@ -11,13 +11,13 @@ import {
   hasTransactionState,
   isTombstone,
   originsMax,
-  presenceOf,
+  checkIfApplied,
   recordApplied,
 } from "./envelope.ts";
 
 const origin = "origin-a" as ProposerId;
 const ballot = (counter: number, epoch = 1): Ballot => ({ epoch, counter, proposer: "p" as ProposerId });
-const withEntry = (number: number, counter: number): Envelope =>
+const envelopeWithEntry = (number: number, counter: number): Envelope =>
   recordApplied(
     { ...emptyEnvelope, ballot: ballot(counter), payload: new Uint8Array([7]), version: 1 },
     {
@@ -29,15 +29,15 @@ const withEntry = (number: number, counter: number): Envelope =>
 
 describe("R17: detecting whether an in-doubt operation was applied", () => {
   const suspect = { origin, number: 5, lowerBound: ballot(10) };
-  const checkPresence = (envelope: Envelope) => presenceOf(suspect, envelope);
+  const checkPresence = (envelope: Envelope) => checkIfApplied(suspect, envelope);
 
   it("reports it as applied if the register records the same or a higher operation number for its process", () => {
-    expect(checkPresence(withEntry(5, 12))).toEqual({ kind: "in", ballot: ballot(12) });
-    expect(checkPresence(withEntry(6, 13))).toEqual({ kind: "in", ballot: ballot(13) });
+    expect(checkPresence(envelopeWithEntry(5, 12))).toEqual({ kind: "in", ballot: ballot(12) });
+    expect(checkPresence(envelopeWithEntry(6, 13))).toEqual({ kind: "in", ballot: ballot(13) });
   });
 
   it("reports it as not applied if the register records a lower operation number for its process", () => {
-    expect(checkPresence(withEntry(4, 12))).toEqual({ kind: "not-in" });
+    expect(checkPresence(envelopeWithEntry(4, 12))).toEqual({ kind: "not-in" });
   });
 
   it("reports it as not applied if it has no deduplication entry, and none that could be its own was evicted", () => {
@@ -56,7 +56,7 @@ describe("R17: detecting whether an in-doubt operation was applied", () => {
     ["the next epoch and a floor above the lower bound", 2, ballot(11), "unknown"],
     ["a later epoch", 3, zeroBallot, "unknown"],
   ])("decides from the epoch and promise floor if the register is absent: %s", (_, epoch, floor, expected) => {
-    expect(presenceOf(suspect, absentEnvelope({ floor, epoch })).kind).toBe(expected);
+    expect(checkIfApplied(suspect, absentEnvelope({ floor, epoch })).kind).toBe(expected);
   });
 
   it("evicts the origins with the lowest ballots, and records the highest evicted ballot", () => {
@@ -70,13 +70,15 @@ describe("R17: detecting whether an in-doubt operation was applied", () => {
   });
 
   it("throws if one process's operations are recorded out of order", () => {
-    expect(() => recordApplied(withEntry(5, 12), { origin, number: 5, ballot: ballot(13) })).toThrow(/sequence order/);
+    expect(() => recordApplied(envelopeWithEntry(5, 12), { origin, number: 5, ballot: ballot(13) })).toThrow(
+      /sequence order/,
+    );
   });
 });
 
 describe("the encoding of a register's value", () => {
   it("round-trips values, tombstones and deduplication entries", () => {
-    const live: Envelope = { ...withEntry(5, 12), index: 3, forgotten: ballot(2) };
+    const live: Envelope = { ...envelopeWithEntry(5, 12), index: 3, forgotten: ballot(2) };
     const tombstone: Envelope = { ...live, payload: undefined, version: 0 };
     for (const envelope of [live, tombstone, emptyEnvelope]) {
       expect(decodeEnvelope(encodeEnvelope(envelope))).toEqual(envelope);
@@ -92,7 +94,7 @@ describe("the encoding of a register's value", () => {
       { key: "d", write: undefined },
     ];
     const commitRecord = { transaction: "p.6", secondaryUpdates };
-    const deleted: Envelope = { ...withEntry(5, 12), payload: undefined, version: 0 };
+    const deleted: Envelope = { ...envelopeWithEntry(5, 12), payload: undefined, version: 0 };
     for (const transactionState of [
       { lock, commitRecord: undefined },
       { lock: undefined, commitRecord },
@@ -107,7 +109,7 @@ describe("the encoding of a register's value", () => {
   });
 
   it("round-trips a metadata tag, with or without transaction state", () => {
-    const live: Envelope = { ...withEntry(5, 12), index: 3, tag: "a lease" };
+    const live: Envelope = { ...envelopeWithEntry(5, 12), index: 3, tag: "a lease" };
     const secondaryUpdates = [{ key: "b", write: { payload: Uint8Array.of(1), tag: "another" } }];
     const transactionState = { lock: undefined, commitRecord: { transaction: "p.6", secondaryUpdates } };
     for (const envelope of [live, { ...live, transactionState }]) {
@@ -129,14 +131,14 @@ describe("the encoding of a register's value", () => {
   });
 
   it("decodes the content without the deduplication entries", () => {
-    const live: Envelope = { ...withEntry(5, 12), index: 3 };
+    const live: Envelope = { ...envelopeWithEntry(5, 12), index: 3 };
     const { entries: _, forgotten: __, ...content } = live;
     expect(decodeContent(encodeEnvelope(live))).toEqual(content);
     expect(() => decodeContent(Uint8Array.of(1, 0, 0))).toThrow("value envelope format must be between 2 and 9, got 1");
   });
 
   it("recognizes a tombstone from its first bytes", () => {
-    const live: Envelope = { ...withEntry(5, 12), index: 300, version: 200 };
+    const live: Envelope = { ...envelopeWithEntry(5, 12), index: 300, version: 200 };
     expect(isTombstone(encodeEnvelope(live))).toBe(false);
     expect(isTombstone(encodeEnvelope({ ...live, payload: new Uint8Array() }))).toBe(false);
     expect(isTombstone(encodeEnvelope({ ...live, payload: undefined, version: 0 }))).toBe(true);
@@ -147,7 +149,7 @@ describe("the encoding of a register's value", () => {
   });
 
   it("rejects a truncated record and one with trailing bytes", () => {
-    const bytes = encodeEnvelope(withEntry(5, 12));
+    const bytes = encodeEnvelope(envelopeWithEntry(5, 12));
     for (let length = 0; length < bytes.length; length++) {
       expect(() => decodeEnvelope(bytes.slice(0, length))).toThrow();
     }
@@ -155,6 +157,6 @@ describe("the encoding of a register's value", () => {
   });
 
   it("never exposes a tombstone's revision", () => {
-    expect(currentOf({ ...withEntry(5, 12), payload: undefined })).toBeUndefined();
+    expect(currentOf({ ...envelopeWithEntry(5, 12), payload: undefined })).toBeUndefined();
   });
 });

@@ -130,7 +130,7 @@ export function absentEnvelope({ floor, epoch }: { readonly floor: Ballot; reado
  * Determines whether an in-doubt operation was applied (R17). `envelope` is the value that a prepare quorum returned,
  * or {@link absentEnvelope}.
  */
-export function presenceOf(operation: InDoubtOperation, envelope: Envelope): Presence {
+export function checkIfApplied(operation: InDoubtOperation, envelope: Envelope): Presence {
   const notIn: Presence = { kind: "not-in" };
   const entry = envelope.entries.find(({ origin }) => origin === operation.origin);
   if (entry !== undefined) return entry.number >= operation.number ? { kind: "in", ballot: entry.ballot } : notIn;
@@ -206,7 +206,7 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
   const { payload, tag, stamp, entries, forgotten, transactionState } = envelope;
   // The reset also discards the partial output of an earlier encoding that threw.
   writer.reset();
-  writer.number(formatOf(envelope)).ballot(envelope.ballot).number(envelope.index);
+  writer.number(formatWithFlags(envelope)).ballot(envelope.ballot).number(envelope.index);
   writer.number(envelope.version).number(payload === undefined ? 0 : 1);
   if (payload !== undefined) writer.bytes(payload);
   if (tag !== undefined) writer.text(tag);
@@ -218,7 +218,7 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
   return writer.finish();
 }
 
-function formatOf({ transactionState, tag, stamp }: Envelope): number {
+function formatWithFlags({ transactionState, tag, stamp }: Envelope): number {
   const flags = (transactionState === undefined ? 0 : transactionStateFlag) + (tag === undefined ? 0 : taggedFlag);
   return formatVersion + flags + (stamp === undefined ? 0 : stampedFlag);
 }

@@ -23,21 +23,21 @@ export function isReserved(key: string): boolean {
 
 /** Throws unless the key is valid for a client. */
 export function checkKey(key: string, keyBytesMax: number): void {
-  const invalidKey = (detail: string) => notAppliedError("INVALID_ARGUMENT", detail);
+  const invalidKeyError = (detail: string) => notAppliedError("INVALID_ARGUMENT", detail);
   // A key with an unpaired surrogate would have the same UTF-8 bytes as another key.
   if (!key.isWellFormed())
-    throw invalidKey(`key must be well-formed Unicode, but ${JSON.stringify(key)} has an unpaired surrogate`);
+    throw invalidKeyError(`key must be well-formed Unicode, but ${JSON.stringify(key)} has an unpaired surrogate`);
   // A code unit takes at most three bytes, and most keys are short.
   if (key === "" || 3 * key.length > keyBytesMax) {
     const bytes = encodeText(key).length;
     if (bytes === 0 || bytes > keyBytesMax) {
-      throw invalidKey(`key must be 1 to ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
+      throw invalidKeyError(`key must be 1 to ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
     }
   }
-  if (isReserved(key)) throw invalidKey("this key is reserved for the cluster's internal use");
+  if (isReserved(key)) throw invalidKeyError("this key is reserved for the cluster's internal use");
 }
 
 /** Whether a key is at or below the inclusive upper bound `end`, if there is one. */
-export function isWithin(key: string, end: string | undefined): boolean {
+export function isAtOrBelow(key: string, end: string | undefined): boolean {
   return end === undefined || compareKeys(key, end) <= 0;
 }

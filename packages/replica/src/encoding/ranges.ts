@@ -7,7 +7,7 @@ const [surrogates, afterSurrogates] = [0xd800, 0xe000];
 
 /** Returns the range of all keys that start with `prefix`. */
 export function withPrefix(prefix: string): KeyRange {
-  return { from: prefix, end: afterPrefix(prefix) };
+  return { from: prefix, end: prefixUpperBound(prefix) };
 }
 
 export function isInRange(key: string, { from, end }: KeyRange): boolean {
@@ -30,7 +30,7 @@ export function textBefore(key: string): string {
 }
 
 /** Returns the exclusive upper bound of the keys with a prefix, or undefined if there is none. */
-function afterPrefix(prefix: string): string | undefined {
+function prefixUpperBound(prefix: string): string | undefined {
   const points = Array.from(prefix);
   while (points.at(-1)?.codePointAt(0) === codePointMax) points.pop();
   const point = points.pop()?.codePointAt(0);

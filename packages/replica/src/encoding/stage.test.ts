@@ -19,7 +19,7 @@ const historyOf = (...configurations: readonly Configuration[]): ConfigurationHi
 const identityOf = (name: string) => {
   return { store: member(name).store, cluster: "c", forming: undefined, reservation: undefined };
 };
-const stage = (name: string, history: ConfigurationHistory) => stageOf({ identity: identityOf(name), history });
+const computeStage = (name: string, history: ConfigurationHistory) => stageOf({ identity: identityOf(name), history });
 
 const alone = initialConfiguration(member("a"), id("1"));
 const joint = enterJoint(alone, [member("a"), member("b")], id("2"));
@@ -39,18 +39,18 @@ describe("R12: a store's membership stage", () => {
       { kind: "retired", removed: false },
     ],
   ] as const)("is %s", (_, name, history, expected) => {
-    expect(stage(name, history)).toEqual(expected);
+    expect(computeStage(name, history)).toEqual(expected);
   });
 
   it("is retired and removed once a later configuration excludes it", () => {
     const leaving = enterJoint(both, [member("a")], id("5"));
     const without = leaveJoint(leaving, id("6"));
-    expect(stage("b", historyOf(joint, both, leaving, without))).toEqual({ kind: "retired", removed: true });
+    expect(computeStage("b", historyOf(joint, both, leaving, without))).toEqual({ kind: "retired", removed: true });
   });
 
   it("stays retired even if a later configuration includes the store again", () => {
     const again = enterJoint(aborted, [member("a"), member("b")], id("7"));
-    expect(stage("b", historyOf(joint, aborted, again))).toEqual({ kind: "retired", removed: false });
+    expect(computeStage("b", historyOf(joint, aborted, again))).toEqual({ kind: "retired", removed: false });
   });
 
   it("is cached per configuration history, and recomputed if the identity changes", () => {

@@ -17,7 +17,7 @@ export function encodeText(text: string): Uint8Array {
 }
 
 /** The length of a string in UTF-8. */
-export function textBytes(text: string): number {
+export function utf8Length(text: string): number {
   return /[\u0080-\uffff]/.test(text) ? encoder.encode(text).length : text.length;
 }
 

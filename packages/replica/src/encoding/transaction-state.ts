@@ -111,14 +111,14 @@ function readCommitRecord(reader: ByteReader): CommitRecord {
     const isAssigned = code > assignedFlag;
     const updateKind = updateKinds[isAssigned ? code - assignedFlag : code];
     assert(updateKind !== undefined, "a commit record must keep, delete or write each key");
-    const write = updateKind === "keep" ? undefined : readWrite(reader, updateKind);
+    const write = updateKind === "keep" ? undefined : decodeWrite(reader, updateKind);
     const assigned = isAssigned && { ballot: reader.ballot(), index: reader.number(), version: reader.number() };
     secondaryUpdates.push({ key, write: write && assigned ? { ...write, assigned } : write });
   }
   return { transaction, secondaryUpdates };
 }
 
-function readWrite(reader: ByteReader, updateKind: (typeof updateKinds)[number]): Write {
+function decodeWrite(reader: ByteReader, updateKind: (typeof updateKinds)[number]): Write {
   if (updateKind === "delete") return { payload: undefined };
   const payload = reader.bytes();
   return updateKind === "write" ? { payload } : { payload, tag: reader.text() };

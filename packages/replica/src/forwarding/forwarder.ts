@@ -91,10 +91,10 @@ export class Forwarder {
   }
 
   /** Returns the preferred proposer of a queue's key, or undefined if this node should propose itself. */
-  ownerOf({ key, competingBallot, staysWithOwner }: KeyQueue): Owner | undefined {
+  selectOwner({ key, competingBallot, staysWithOwner }: KeyQueue): Owner | undefined {
     const { self, process, host, peers, currentConfiguration, isEnabled } = this.#options;
     if (!isEnabled) return undefined;
-    const known = host.promisedOf(key);
+    const known = host.cachedPromiseOf(key);
     // Do not forward because of a competing ballot alone, which may be just a store's promise floor. If the register is
     // absent and the operation's lower-bound ballot is below that floor, its outcome could not be determined.
     if (known === undefined) return undefined;
@@ -141,11 +141,11 @@ export class Forwarder {
     let forget = (): void => {};
     const end = new Promise<ForwardResult>((resolve) => {
       const finish = (result: ForwardResult): void => {
-        if (this.#waiting.delete(wait)) this.#addPending(wait.owner, -bytes);
+        if (this.#waiting.delete(wait)) this.#addPendingBytes(wait.owner, -bytes);
         wait.end = noop;
         resolve(result);
       };
-      const pendingBytes = this.#addPending(owner.member.store, bytes);
+      const pendingBytes = this.#addPendingBytes(owner.member.store, bytes);
       const [sentAtMs, timeouts] = [clock.now(), forwardTimeoutsFor(this.#options, owner.member.store, pendingBytes)];
       const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
       const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
@@ -224,7 +224,7 @@ export class Forwarder {
   }
 
   /** Adjusts the total size of the unanswered commands forwarded to a store, and returns the new total. */
-  #addPending(owner: StoreId, bytes: number): number {
+  #addPendingBytes(owner: StoreId, bytes: number): number {
     const total = (this.#pendingBytes.get(owner) ?? 0) + bytes;
     if (total === 0) this.#pendingBytes.delete(owner);
     else this.#pendingBytes.set(owner, total);

@@ -1,15 +1,15 @@
 import type { Ballot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { changeTo } from "../test-support/acceptor.test-support.ts";
+import { buildChangeEntries } from "../test-support/acceptor.test-support.ts";
 import { testLimits } from "../test-support/cluster.test-support.ts";
 import { encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, RequestBody } from "../api/frame.ts";
-import { type Forwarding, processOf, startForwarding } from "./forwarding.test-support.ts";
+import { type Forwarding, processOf, startForwardingNode } from "./forwarding.test-support.ts";
 import { append, rivalEnvelope } from "../proposer/proposer.test-support.ts";
 
 let node: Forwarding;
 beforeEach(async () => {
-  node = await startForwarding();
+  node = await startForwardingNode();
 });
 afterEach(() => node.replica.close());
 
@@ -74,7 +74,7 @@ describe("forwarding: a node whose rounds fail while another node holds the prom
   it("does not forward an operation that has been in doubt since an earlier epoch", async () => {
     node.startAppend("a");
     const [sent] = await node.take("forward");
-    const { joint, last } = changeTo(node.last, [node.self, node.b]);
+    const { joint, last } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, last, { kind: "adopt", links: [joint, last] });
     await node.clock.settle();
     await acceptRoundOfB({ ...node.ballotOfB(60), epoch: last.configuration.epoch }, last);

@@ -7,15 +7,21 @@ import {
   attemptedReply,
   chosenReply,
   forwardBodyOf,
-  startForwarding,
+  startForwardingNode,
 } from "./forwarding.test-support.ts";
-import { accepted, promised, proposalOf, rivalBallot, rivalEnvelope } from "../proposer/proposer.test-support.ts";
+import {
+  acceptedReply,
+  promisedReply,
+  proposalOf,
+  rivalBallot,
+  rivalEnvelope,
+} from "../proposer/proposer.test-support.ts";
 import type { Sent } from "../test-support/scripted.test-support.ts";
 import { encodeText } from "../encoding/text.ts";
 
 let node: Forwarding;
 beforeEach(async () => {
-  node = await startForwarding();
+  node = await startForwardingNode();
 });
 afterEach(() => node.replica.close());
 
@@ -39,7 +45,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     const [toB] = await node.take("accept");
     expect(proposalOf(toB).text).toBe("xa");
     expect(recordedNumbers(toB, sent)).toEqual([1]);
-    node.respondTo(toB, accepted());
+    node.respondTo(toB, acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "xa" });
   });
@@ -52,9 +58,9 @@ describe("taking over a key from the node that operations are forwarded to", () 
     await node.clock.advance(2);
     const isToC = (sent: Sent): boolean => sent.to === node.c.address;
     const prepares = await node.take("prepare");
-    node.respondTo(prepares.find(isToC), promised());
+    node.respondTo(prepares.find(isToC), promisedReply());
     const accepts = await node.take("accept");
-    node.respondTo(accepts.find(isToC), accepted());
+    node.respondTo(accepts.find(isToC), acceptedReply());
     await node.clock.settle();
     await node.prepare("k", 60);
     node.startAppend("b");
@@ -86,7 +92,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     const [toB] = await node.take("accept");
     expect(proposalOf(toB).text).toBe("x.");
     expect(recordedNumbers(toB, sent)).toEqual([1]);
-    node.respondTo(toB, accepted());
+    node.respondTo(toB, acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "closed" });
   });
@@ -105,7 +111,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     await node.reply(sent, { kind: "declined" });
     await node.promise();
     const accepts = await node.take("accept");
-    for (const each of accepts) node.respondTo(each, accepted());
+    for (const each of accepts) node.respondTo(each, acceptedReply());
     expect(recordedNumbers(accepts[0], sent)).toEqual([1]);
     expect(await change).toMatchObject({ output: "nothing", revision: undefined });
     release();
@@ -119,7 +125,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     await node.promise({ ...rivalEnvelope("xa", 25), entries: [appliedEntryOf(sent)] });
     const [toB] = await node.take("accept");
     expect(proposalOf(toB).text).toBe("xa");
-    node.respondTo(toB, accepted());
+    node.respondTo(toB, acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "told" });
   });
@@ -130,7 +136,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     await node.clock.advance(130);
     await node.reply(sent, attemptedReply(node.ballotOfB(20), "late"));
     await node.promise({ ...rivalEnvelope("xa", 25), entries: [appliedEntryOf(sent)] });
-    node.respondTo((await node.take("accept"))[0], accepted());
+    node.respondTo((await node.take("accept"))[0], acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "late" });
   });
@@ -145,7 +151,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     await node.reply(sent, attemptedReply(node.ballotOfB(20), "late"));
     await node.clock.advance(4 * testLimits.backoffMinMs);
     await node.promise(found);
-    node.respondTo((await node.take("accept"))[0], accepted());
+    node.respondTo((await node.take("accept"))[0], acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "late" });
   });
@@ -192,8 +198,8 @@ describe("taking over a key from the node that operations are forwarded to", () 
     await node.reply(sent, chosenReply(node.ballotOfB(20)));
     const [again] = await node.take("forward", "prepare");
     expect(again?.request.body.kind).toBe("prepare");
-    node.respondTo(again, promised(rivalEnvelope("x", 25)));
-    for (const each of await node.take("accept")) node.respondTo(each, accepted());
+    node.respondTo(again, promisedReply(rivalEnvelope("x", 25)));
+    for (const each of await node.take("accept")) node.respondTo(each, acceptedReply());
     await node.clock.settle();
     expect(read).toMatchObject({ payload: encodeText("x") });
   });

@@ -5,7 +5,7 @@ import type { Command, Commands } from "../api/command.ts";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { OperationError } from "../api/error.ts";
 import type { ResponseBody, ForwardBody, ForwardReply } from "../api/frame.ts";
-import { append, promised } from "../proposer/proposer.test-support.ts";
+import { append, promisedReply } from "../proposer/proposer.test-support.ts";
 import type { ReplicaLimits } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
@@ -67,7 +67,7 @@ export interface Forwarding extends ScriptedMember {
  * Starts a member that knows b as a nearby peer. Its store has accepted b's round on "k", and promised b the next one
  * at counter 20.
  */
-export async function startForwarding(limits: Partial<ReplicaLimits> = {}): Promise<Forwarding> {
+export async function startForwardingNode(limits: Partial<ReplicaLimits> = {}): Promise<Forwarding> {
   let decodedCount = 0;
   const node = await startScriptedMember(limits, undefined, (bytes) => {
     decodedCount++;
@@ -119,7 +119,7 @@ export async function startForwarding(limits: Partial<ReplicaLimits> = {}): Prom
       await clock.settle();
     },
     promise: async (envelope, floor) => {
-      for (const each of await node.take("prepare")) respondTo(each, promised(envelope, floor));
+      for (const each of await node.take("prepare")) respondTo(each, promisedReply(envelope, floor));
       await clock.settle();
     },
   };

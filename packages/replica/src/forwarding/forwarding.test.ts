@@ -6,14 +6,14 @@ import {
   attemptedReply,
   chosenReply,
   forwardBodyOf,
-  startForwarding,
+  startForwardingNode,
 } from "./forwarding.test-support.ts";
-import { accepted, promised } from "../proposer/proposer.test-support.ts";
+import { acceptedReply, promisedReply } from "../proposer/proposer.test-support.ts";
 import { decodeText } from "../encoding/text.ts";
 
 let node: Forwarding;
 beforeEach(async () => {
-  node = await startForwarding();
+  node = await startForwardingNode();
 });
 afterEach(() => node.replica.close());
 
@@ -26,7 +26,7 @@ async function respondForNewKey(floor: Ballot): Promise<void> {
     for (const sent of await node.take("forward", "prepare", "accept")) {
       const { kind } = sent.request.body;
       if (kind === "forward") await node.reply(sent, { kind: "declined" });
-      else node.respondTo(sent, kind === "prepare" ? promised(undefined, floor) : accepted());
+      else node.respondTo(sent, kind === "prepare" ? promisedReply(undefined, floor) : acceptedReply());
     }
   }
   await node.clock.settle();

@@ -8,7 +8,7 @@ import { peerProtocol } from "../api/protocol.ts";
 type StoreId = PeerChannelSenderOptions["self"];
 
 /** Sends one request with a 100 ms timeout to a coordinator that never responds, and waits for the request to end. */
-async function timeOut() {
+async function sendUntilTimeout() {
   const clock = createManualClock();
   const store = "coordinator" as StoreId;
   const peers = new Peers();
@@ -31,13 +31,13 @@ async function timeOut() {
 
 describe("a transaction coordinator that missed a request's short deadline", () => {
   it("is considered failed if it remains unresponsive", async () => {
-    const { clock, isUnresponsive } = await timeOut();
+    const { clock, isUnresponsive } = await sendUntilTimeout();
     await clock.advance(1_000);
     expect(isUnresponsive()).toBe(true);
   });
 
   it("is not considered failed if it responds to a probe", async () => {
-    const { clock, receiveFrame, isUnresponsive } = await timeOut();
+    const { clock, receiveFrame, isUnresponsive } = await sendUntilTimeout();
     receiveFrame();
     await clock.advance(1_000);
     expect(isUnresponsive()).toBe(false);

@@ -62,7 +62,7 @@ export class PeerChannelSender implements PeerChannel {
     this.#options = options;
     // If this process stalled, responses may still be unread. Using the scheduled time instead of the current time
     // gives them one more period.
-    this.#timer = new Timer(options.clock, (dueMs) => this.#expire(dueMs));
+    this.#timer = new Timer(options.clock, (dueMs) => this.#checkTimeouts(dueMs));
   }
 
   /** The number of requests that wait for a response. */
@@ -80,7 +80,7 @@ export class PeerChannelSender implements PeerChannel {
 
   isOwnedElsewhere(key: string): boolean {
     const { self, currentConfiguration, peers, host } = this.#options;
-    const promised = host.promisedOf(key);
+    const promised = host.cachedPromiseOf(key);
     if (promised === undefined || promised.epoch !== currentConfiguration.configuration?.epoch) return false;
     return (peers.storeOf(promised.proposer) ?? self) !== self;
   }
@@ -112,7 +112,7 @@ export class PeerChannelSender implements PeerChannel {
       };
       const wait: Wait = { store, sentAtMs, untilMs, end };
       this.#waiting.add(wait);
-      const forget = this.#forward(recipient, request, timeoutMs, end);
+      const forget = this.#sendRequest(recipient, request, timeoutMs, end);
       this.#timer.start(checkMs);
     });
   }
@@ -123,7 +123,7 @@ export class PeerChannelSender implements PeerChannel {
     if (recipient === undefined) return Promise.resolve(undefined);
     const timeoutMs = Math.max(0, deadline - clock.now());
     return waitForCallback<Uint8Array | undefined>(clock, timeoutMs, (end) =>
-      this.#forward(recipient, request, timeoutMs, end),
+      this.#sendRequest(recipient, request, timeoutMs, end),
     );
   }
 
@@ -159,7 +159,7 @@ export class PeerChannelSender implements PeerChannel {
   }
 
   /** Sends a request. Returns a function that stops listening for the response. */
-  #forward({ member, process }: Recipient, request: Uint8Array, timeoutMs: number, end: Wait["end"]): () => void {
+  #sendRequest({ member, process }: Recipient, request: Uint8Array, timeoutMs: number, end: Wait["end"]): () => void {
     const { exchange, currentConfiguration } = this.#options;
     const body = { kind: "relay", process, sequence: ++this.#lastSequence, timeoutMs, request } as const;
     return exchange.forward(member, currentConfiguration.context(), body, (_, reply) =>
@@ -167,7 +167,7 @@ export class PeerChannelSender implements PeerChannel {
     );
   }
 
-  #expire(nowMs: number): void {
+  #checkTimeouts(nowMs: number): void {
     const { peers, exchange, currentConfiguration, roundMs } = this.#options;
     const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
     const classifySilence = (store: StoreId, sinceMs: number): void => {

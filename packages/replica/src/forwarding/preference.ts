@@ -72,7 +72,11 @@ export interface ForwardTimeouts {
  * `pendingBytes` is the size of all unanswered batches at that owner. A takeover would transfer a large value several
  * more times, so an owner that is busy with one gets longer.
  */
-export function forwardTimeoutsOf(typicalMs: number | undefined, leastMs: number, pendingBytes = 0): ForwardTimeouts {
+export function computeForwardTimeouts(
+  typicalMs: number | undefined,
+  leastMs: number,
+  pendingBytes = 0,
+): ForwardTimeouts {
   const typical = Math.max(leastMs, typicalMs ?? leastMs);
   const most = Math.max(timeoutMsMax, 1.5 * leastMs + timeoutMsMin, 2 * typical);
   const transferMs = Math.min(transferMsMax, Math.floor(pendingBytes / bytesPerMs));
@@ -90,5 +94,5 @@ export function forwardTimeoutsFor(
   pendingBytes = 0,
 ): ForwardTimeouts {
   const { leastMs = 2 * (peers.distanceOf(owner) ?? 0), typicalMs = leastMs } = peers.forwardLatencyOf(owner);
-  return forwardTimeoutsOf(Math.min(typicalMs, roundMs), Math.min(leastMs, roundMs), pendingBytes);
+  return computeForwardTimeouts(Math.min(typicalMs, roundMs), Math.min(leastMs, roundMs), pendingBytes);
 }

@@ -47,7 +47,7 @@ async function runLoad(
   for (const { events } of nodes) events.length = 0;
   const medians = nodes.map(async ({ replica }, index) => {
     const took: number[] = [];
-    const client = async (): Promise<void> => {
+    const runClient = async (): Promise<void> => {
       while (cluster.now() < endMs) {
         const [key, startedAt] = [keyOf(), cluster.now()];
         await replica.change(key, increment, startedAt + 5_000, incrementCommand);
@@ -56,7 +56,7 @@ async function runLoad(
         await cluster.pause((2 * pauseMs * randomBelow(1_000)) / 1_000);
       }
     };
-    await Promise.all(Array.from({ length: clients[index] ?? 0 }, client));
+    await Promise.all(Array.from({ length: clients[index] ?? 0 }, runClient));
     return took.toSorted((a, b) => a - b)[took.length >> 1] ?? 0;
   });
   return Promise.all(medians);
@@ -95,9 +95,9 @@ describe("the preferred proposer for keys that several nodes write", { timeout: 
       [1.1, 0.95, 0.15],
     ];
     oneWayMs = (from, to) => waysMs[zones[from] ?? 0]?.[zones[to] ?? 0] ?? 0;
-    const mostlyHotKey = (): string => (randomBelow(3) === 0 ? `k${randomBelow(300)}` : "hot");
-    await runLoad([3, 3, 3, 3, 3, 3, 3], 700, mostlyHotKey, 3);
-    await runLoad([3, 3, 3, 3, 3, 3, 3], 1_500, mostlyHotKey, 3);
+    const pickSkewedKey = (): string => (randomBelow(3) === 0 ? `k${randomBelow(300)}` : "hot");
+    await runLoad([3, 3, 3, 3, 3, 3, 3], 700, pickSkewedKey, 3);
+    await runLoad([3, 3, 3, 3, 3, 3, 3], 1_500, pickSkewedKey, 3);
     expect(countEvents(({ kind }) => kind === "conflict")).toBeLessThan(10);
   });
 

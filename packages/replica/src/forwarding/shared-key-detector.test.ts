@@ -1,13 +1,13 @@
 import type { Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { beforeEach, describe, expect, it } from "vitest";
-import { growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
+import { buildGrowthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { SharedKeyDetector } from "./shared-key-detector.ts";
 
 // The store ids sort in the same order as the names.
 const [a, b, c] = ["a", "b", "c"].map((name) => memberOf(name)) as [Member, Member, Member];
-const { configuration } = growthHistory([a, b, c]).last;
+const { configuration } = buildGrowthHistory([a, b, c]).last;
 
 let clock: ReturnType<typeof createManualClock>;
 let distances: Map<StoreId, number>;
@@ -22,7 +22,7 @@ beforeEach(() => {
  * Returns a detector that has recorded `count` local changes, of which one in `every` followed a change by another
  * node.
  */
-function detectorAfter(count: number, every: number, self = b): SharedKeyDetector {
+function createWarmDetector(count: number, every: number, self = b): SharedKeyDetector {
   const peers = {
     distanceOf: (store: StoreId) => distances.get(store),
     isUnresponsive: (store: StoreId) => gone.has(store),
@@ -37,44 +37,44 @@ const preferredProposerOf = (sharing: SharedKeyDetector, owner: Member): string 
 
 describe("keys that several nodes write", () => {
   it("count as shared if half of the changes follow another node's, but not if a fifth do", () => {
-    expect(detectorAfter(300, 2).isShared).toBe(true);
-    expect(detectorAfter(300, 5).isShared).toBe(false);
-    expect(detectorAfter(10, 1).isShared).toBe(false);
+    expect(createWarmDetector(300, 2).isShared).toBe(true);
+    expect(createWarmDetector(300, 5).isShared).toBe(false);
+    expect(createWarmDetector(10, 1).isShared).toBe(false);
   });
 
   it("move to the nearby responsive node with the lowest store id", () => {
-    expect([preferredProposerOf(detectorAfter(300, 2), c), preferredProposerOf(detectorAfter(300, 2), a)]).toEqual([
-      "a",
-      undefined,
-    ]);
-    expect(preferredProposerOf(detectorAfter(300, 2, a), b)).toBe("a");
+    expect([
+      preferredProposerOf(createWarmDetector(300, 2), c),
+      preferredProposerOf(createWarmDetector(300, 2), a),
+    ]).toEqual(["a", undefined]);
+    expect(preferredProposerOf(createWarmDetector(300, 2, a), b)).toBe("a");
     distances.set(a.store, 8);
-    expect([preferredProposerOf(detectorAfter(300, 2), c), preferredProposerOf(detectorAfter(300, 2), a)]).toEqual([
-      "b",
-      undefined,
-    ]);
+    expect([
+      preferredProposerOf(createWarmDetector(300, 2), c),
+      preferredProposerOf(createWarmDetector(300, 2), a),
+    ]).toEqual(["b", undefined]);
     distances.set(a.store, 1);
     gone.add(a.store);
-    expect(preferredProposerOf(detectorAfter(300, 2), c)).toBe("b");
+    expect(preferredProposerOf(createWarmDetector(300, 2), c)).toBe("b");
   });
 
   it("stay with their owner if they are rarely contended or the owner is distant", () => {
-    expect(preferredProposerOf(detectorAfter(300, 5), c)).toBeUndefined();
+    expect(preferredProposerOf(createWarmDetector(300, 5), c)).toBeUndefined();
     distances.set(c.store, 8);
-    expect(preferredProposerOf(detectorAfter(300, 2), c)).toBeUndefined();
+    expect(preferredProposerOf(createWarmDetector(300, 2), c)).toBeUndefined();
   });
 
   it("are not taken over by a node that rarely writes them", () => {
     expect([
-      detectorAfter(300, 2).mayOwnSharedKeys(3),
-      detectorAfter(300, 1).mayOwnSharedKeys(3),
-      detectorAfter(300, 5).mayOwnSharedKeys(3),
+      createWarmDetector(300, 2).mayOwnSharedKeys(3),
+      createWarmDetector(300, 1).mayOwnSharedKeys(3),
+      createWarmDetector(300, 5).mayOwnSharedKeys(3),
     ]).toEqual([true, false, false]);
-    expect(preferredProposerOf(detectorAfter(300, 1, a), b)).toBeUndefined();
+    expect(preferredProposerOf(createWarmDetector(300, 1, a), b)).toBeUndefined();
   });
 
   it("are not forwarded for one second to a node that declined to take them over three times in a row", async () => {
-    const sharing = detectorAfter(300, 2, c);
+    const sharing = createWarmDetector(300, 2, c);
     const decline = (): void => sharing.recordTakeoverResponse(a.store, false);
     decline();
     decline();
@@ -91,9 +91,9 @@ describe("keys that several nodes write", () => {
   });
 
   it("need more consecutive uncontended operations before they are taken over from a nearby node", () => {
-    expect(detectorAfter(300, 5).streakMax(c.store)).toBe(3);
-    expect(detectorAfter(300, 1).streakMax(c.store)).toBe(12);
+    expect(createWarmDetector(300, 5).streakMax(c.store)).toBe(3);
+    expect(createWarmDetector(300, 1).streakMax(c.store)).toBe(12);
     distances.set(c.store, 8);
-    expect(detectorAfter(300, 1).streakMax(c.store)).toBe(3);
+    expect(createWarmDetector(300, 1).streakMax(c.store)).toBe(3);
   });
 });

@@ -72,7 +72,7 @@ export class SharedKeyDetector {
    * other all choose the same one. Returns undefined if the key should stay with its owner.
    */
   preferredProposerFor(owner: Member, configuration: Configuration): Member | undefined {
-    if (!this.isShared || !this.#isClose(owner.store)) return undefined;
+    if (!this.isShared || !this.#isNearby(owner.store)) return undefined;
     const members = votersOf(configuration);
     let first = owner;
     for (const member of members) {
@@ -83,7 +83,7 @@ export class SharedKeyDetector {
 
   /** Returns the number of consecutive local operations after which this node takes a key over from `owner`. */
   streakMax(owner: StoreId): number {
-    return this.isShared && this.#isClose(owner) ? sharedStreakMax : streakMax;
+    return this.isShared && this.#isNearby(owner) ? sharedStreakMax : streakMax;
   }
 
   /** Records whether a member agreed to become the owner of a key. */
@@ -102,13 +102,13 @@ export class SharedKeyDetector {
     this.#declined.set(store, { times: declinedMax, untilMs: this.#clock.now() + lateMs });
   }
 
-  #isClose(store: StoreId): boolean {
+  #isNearby(store: StoreId): boolean {
     return (this.#peers.distanceOf(store) ?? Number.POSITIVE_INFINITY) <= closeMs;
   }
 
   #isEligible(store: StoreId, members: number): boolean {
     if (store === this.#self) return this.mayOwnSharedKeys(members);
-    if (!this.#isClose(store) || this.#peers.isUnresponsive(store)) return false;
+    if (!this.#isNearby(store) || this.#peers.isUnresponsive(store)) return false;
     const declined = this.#declined.get(store);
     return declined === undefined || declined.untilMs <= this.#clock.now();
   }

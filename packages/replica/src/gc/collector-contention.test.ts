@@ -1,6 +1,6 @@
 import { compareBallots } from "@quorate/synod";
 import { afterEach, describe, expect, it } from "vitest";
-import { ballotOf, changeTo } from "../test-support/acceptor.test-support.ts";
+import { ballotOf, buildChangeEntries } from "../test-support/acceptor.test-support.ts";
 import {
   type CollectorFixture,
   accepted,
@@ -117,7 +117,7 @@ describe("tombstone collection during a configuration change (R14)", () => {
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
     await node.clock.advance(60_000);
     expect(node.collectionStatus().blockedBy).toEqual([node.b.node, node.c.node]);
-    const { joint, last } = changeTo(node.last, [node.self, node.b]);
+    const { joint, last } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, last, { kind: "adopt", links: [node.last, joint, last] });
     await node.clock.settle();
     expect(node.collectionStatus().blockedBy).toEqual([]);
@@ -130,7 +130,7 @@ describe("tombstone collection during a configuration change (R14)", () => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
     await node.nextRequests("prepare");
-    const { joint, last } = changeTo(node.last, [node.self, node.b]);
+    const { joint, last } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, last, { kind: "adopt", links: [node.last, joint, last] });
     await node.clock.settle();
     expect(node.collectionStatus()).toMatchObject({ waiting: 1, blockedBy: [] });
@@ -138,7 +138,7 @@ describe("tombstone collection during a configuration change (R14)", () => {
 
   it("does not run in a joint configuration", async () => {
     node = await startCollectorFixture();
-    const { joint } = changeTo(node.last, [node.self, node.b]);
+    const { joint } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, joint, { kind: "adopt", links: [node.last, joint] });
     await node.clock.settle();
     const key = node.keyOfRank(0);
@@ -154,7 +154,7 @@ describe("tombstone collection during a configuration change (R14)", () => {
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
     await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)));
     await node.respondToNext("accept", accepted);
-    const { joint } = changeTo(node.last, [node.self, node.b]);
+    const { joint } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, joint, { kind: "adopt", links: [node.last, joint] });
     await node.clock.advance(5 * settleMs);
     expect(await node.take("collect")).toEqual([]);
@@ -184,7 +184,7 @@ describe("the collect request that removes a tombstone (R14)", () => {
 
   it("is not retried after a configuration change", async () => {
     await runUntilCollectRequests();
-    const { joint } = changeTo(node.last, [node.self, node.b]);
+    const { joint } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, joint, { kind: "adopt", links: [node.last, joint] });
     await node.clock.settle();
     await node.clock.advance(5 * settleMs);

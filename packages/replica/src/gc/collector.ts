@@ -54,7 +54,7 @@ export class TombstoneCollector {
     this.#options = options;
     this.#timer = new Timer(options.clock, () => {
       this.#startDueWork();
-      if (options.tombstones.size > 0 || this.#pendingRemovals.size > 0) this.wake();
+      if (options.tombstones.size > 0 || this.#pendingRemovals.size > 0) this.startTimer();
     });
   }
 
@@ -64,7 +64,7 @@ export class TombstoneCollector {
   }
 
   /** Starts the timer that checks for due tombstones, unless it is running. */
-  wake(): void {
+  startTimer(): void {
     this.#timer.start(Math.max(1, this.#options.settleMs / 8));
   }
 
@@ -82,7 +82,7 @@ export class TombstoneCollector {
     const { clock, tombstones } = this.#options;
     this.#blockage = undefined;
     this.#requeuePendingRemovals(clock.now());
-    if (tombstones.size > 0) this.wake();
+    if (tombstones.size > 0) this.startTimer();
   }
 
   stop(): void {
@@ -132,7 +132,7 @@ export class TombstoneCollector {
     const nowMs = clock.now();
     switch (outcome.kind) {
       case "settled":
-        if (this.#blockage !== undefined) tombstones.restart(nowMs);
+        if (this.#blockage !== undefined) tombstones.restartWaits(nowMs);
         this.#blockage = undefined;
         // Wait for the settle time again, so that in-doubt operations are resolved before the store's floor ballot
         // rises above them (R17). Safety does not depend on this wait.
@@ -143,7 +143,7 @@ export class TombstoneCollector {
       case "contested":
         return tombstones.release(tombstone, nowMs);
       case "blocked":
-        this.#recordBlockage(outcome.by, wasBlocked, nowMs);
+        this.#recordBlockingMembers(outcome.by, wasBlocked, nowMs);
         return tombstones.release(tombstone, tombstone.sinceMs);
       case "suspended":
         return tombstones.release(tombstone, tombstone.sinceMs);
@@ -155,7 +155,7 @@ export class TombstoneCollector {
     this.#pendingRemovals.clear();
   }
 
-  #recordBlockage(by: readonly Member[], wasBlocked: boolean, nowMs: number): void {
+  #recordBlockingMembers(by: readonly Member[], wasBlocked: boolean, nowMs: number): void {
     // Concurrent attempts double the backoff only once.
     const before = this.#blockage?.probeMs ?? probeMsMin / 2;
     const probeMs = wasBlocked || this.#blockage === undefined ? Math.min(probeMsMax, 2 * before) : before;
@@ -170,7 +170,7 @@ export class TombstoneCollector {
       if (this.#removing >= keysMax || removal.removeAtMs > nowMs) return;
       this.#pendingRemovals.delete(removal.tombstone.key);
       this.#removing++;
-      this.#remove(removal).catch(this.#options.onFatal);
+      this.#removeTombstone(removal).catch(this.#options.onFatal);
     }
   }
 
@@ -178,7 +178,7 @@ export class TombstoneCollector {
    * Asks all members to remove the tombstone (R14, step b). Members that miss the request collect it later by
    * themselves.
    */
-  async #remove({ tombstone, ballot, quorumContext }: PendingRemoval): Promise<void> {
+  async #removeTombstone({ tombstone, ballot, quorumContext }: PendingRemoval): Promise<void> {
     const { rounds, currentConfiguration, tombstones, clock } = this.#options;
     for (let attempt = 0; attempt < removeAttemptsMax; attempt++) {
       if (currentConfiguration.context().configuration !== quorumContext.context.configuration) break;

@@ -46,14 +46,14 @@ async function waitForRegisterCount(nodes: readonly TestNode[], registers: numbe
   );
 }
 
-async function startThree(): Promise<readonly [TestNode, TestNode, TestNode]> {
+async function startThreeNodes(): Promise<readonly [TestNode, TestNode, TestNode]> {
   cluster = await startVirtualCluster(["a", "b", "c"], seed, { limits });
   return cluster.nodes as [TestNode, TestNode, TestNode];
 }
 
 describe("garbage collection of deleted and absent keys (R14)", () => {
   it("removes all registers left by deletes, no-op changes and reads of absent keys", async () => {
-    const [a, b, c] = await startThree();
+    const [a, b, c] = await startThreeNodes();
     await cluster.put(a, "kept", "value");
     const keys = Array.from({ length: 150 }, (_, index) => `key-${index}`);
     await Promise.all(keys.map((key, index) => cluster.put(nodeAt([a, b, c], index), key, "v")));
@@ -69,7 +69,7 @@ describe("garbage collection of deleted and absent keys (R14)", () => {
   });
 
   it("gives a key that is recreated after collection a higher revision and version 1", async () => {
-    const [a, b, c] = await startThree();
+    const [a, b, c] = await startThreeNodes();
     const revisions: string[] = [];
     for (const node of [a, b, c, a]) {
       const { revision, version } = await cluster.change(node, "key", append("x"));
@@ -83,7 +83,7 @@ describe("garbage collection of deleted and absent keys (R14)", () => {
   });
 
   it("keeps tombstones and reports the blocking member while it is down, and collects them when it returns", async () => {
-    const [a, b, c] = await startThree();
+    const [a, b, c] = await startThreeNodes();
     await cluster.put(a, "key", "v");
     c.crash();
     await cluster.remove(b, "key");
@@ -101,7 +101,7 @@ describe("garbage collection of deleted and absent keys (R14)", () => {
 
 describe("interrupted garbage collection (R14)", () => {
   it("is completed after all nodes restart", async () => {
-    const [a, b, c] = await startThree();
+    const [a, b, c] = await startThreeNodes();
     await cluster.put(a, "key", "v");
     let accepted = 0;
     cluster.network.filter((frame) => {
@@ -120,7 +120,7 @@ describe("interrupted garbage collection (R14)", () => {
   });
 
   it("does not affect reads and writes while one store still has the tombstone", async () => {
-    const [a, b, c] = await startThree();
+    const [a, b, c] = await startThreeNodes();
     await cluster.put(a, "key", "v");
     await cluster.put(a, "again", "old");
     cluster.network.filter((frame, _, to) => (hasBodyKind(frame, "collect") && to === c.address ? "drop" : "deliver"));
@@ -136,7 +136,7 @@ describe("interrupted garbage collection (R14)", () => {
   });
 
   it("does not resurrect deleted keys after a membership change", async () => {
-    const [a, b, c] = await startThree();
+    const [a, b, c] = await startThreeNodes();
     for (const key of ["x", "y", "z"]) await cluster.put(a, key, "old");
     cluster.network.filter((frame, _, to) => (hasBodyKind(frame, "collect") && to !== a.address ? "drop" : "deliver"));
     for (const key of ["x", "y", "z"]) await cluster.remove(b, key);
@@ -181,15 +181,15 @@ describe("replayed prepare, accept and collect messages (R14)", () => {
     }
     isRecording = false;
     expect(sent.filter(([, frame]) => hasBodyKind(frame, "collect")).length).toBeGreaterThan(0);
-    const replay = async () => {
+    const replayFrames = async () => {
       for (const [link, frame] of sent) link.send(frame);
       // Frames arrive in order, so once this write is acknowledged, all replayed frames have been processed.
       await cluster.put(b, "after", "");
     };
-    await replay();
+    await replayFrames();
     for (const node of [a, b, c]) expect(await cluster.get(node, "key")).toBeUndefined();
     await cluster.put(b, "key", "last life");
-    await replay();
+    await replayFrames();
     for (const node of [a, b, c]) expect(await cluster.get(node, "key")).toBe("last life");
     await waitForRegisterCount(cluster.nodes, 2);
   });
@@ -197,7 +197,7 @@ describe("replayed prepare, accept and collect messages (R14)", () => {
 
 describe("an in-doubt operation whose key is deleted, collected and recreated (R17)", () => {
   it("is not applied twice, although the new register has no record of it", async () => {
-    const [a, b, c] = await startThree();
+    const [a, b, c] = await startThreeNodes();
     const isNodeA = (address: string) => address === a.address;
     // Node a's change is applied, but a receives no acknowledgement, and its later requests are all dropped.
     let isSilenced = false;

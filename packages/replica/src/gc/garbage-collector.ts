@@ -4,7 +4,7 @@ import { TombstoneCollector, type TombstoneCollectorOptions } from "./collector.
 import { isTombstone } from "../encoding/envelope.ts";
 import { isReserved } from "../encoding/keys.ts";
 import { PromiseSweep } from "./promise-sweep.ts";
-import { rendezvous } from "./rendezvous.ts";
+import { createRendezvousRanker } from "./rendezvous.ts";
 import type { CollectionStatus, ReplicaLimits } from "../api/replica.ts";
 import { StoreScan } from "./store-scan.ts";
 import { Tombstones } from "./tombstones.ts";
@@ -66,14 +66,14 @@ export class GarbageCollector {
   }
 
   get status(): CollectionStatus {
-    return { waiting: this.#tombstones.size, blockedBy: this.#blockedBy(), collected: this.#collected };
+    return { waiting: this.#tombstones.size, blockedBy: this.#findBlockingMembers(), collected: this.#collected };
   }
 
   /**
    * Returns the members that block the collection of waiting tombstones: a suspended voter (W6), or unresponsive
    * voters.
    */
-  #blockedBy(): readonly NodeId[] {
+  #findBlockingMembers(): readonly NodeId[] {
     const { configuration, role } = this.#options.currentConfiguration;
     if (role !== "voter" || configuration === undefined || this.#tombstones.size === 0) return [];
     const suspended = suspendedIn(configuration);
@@ -81,7 +81,7 @@ export class GarbageCollector {
   }
 
   /** Returns the collection state of a deleted key. */
-  stateOf(key: string): "unseen" | "waiting" | "trying" {
+  collectionStateOf(key: string): "unseen" | "waiting" | "trying" {
     if (this.#tombstones.isTaken(key)) return "trying";
     return this.#tombstones.has(key) ? "waiting" : "unseen";
   }
@@ -124,7 +124,7 @@ export class GarbageCollector {
 
   #trackTombstone(key: string, accepted: Ballot): void {
     this.#rescanIfUntracked(this.#tombstones.track(key, accepted, this.#options.clock.now()));
-    this.#collector.wake();
+    this.#collector.startTimer();
   }
 
   /** If a key could not be tracked, schedules another scan to find it later. */
@@ -135,7 +135,7 @@ export class GarbageCollector {
   #updateRanks(): void {
     const { currentConfiguration, self, clock } = this.#options;
     const stores = currentConfiguration.unanimousQuorumContext()?.members.map(({ store }) => store) ?? [];
-    this.#tombstones.rank(rendezvous(stores, self), clock.now());
+    this.#tombstones.rank(createRendezvousRanker(stores, self), clock.now());
     this.#collector.restart();
   }
 }

@@ -60,31 +60,35 @@ export class PromiseSweep {
     if (this.#cancelTick !== undefined || this.#stopped) return;
     const { clock, settleMs } = this.#options;
     this.#cancelTick = clock.after(Math.max(1, settleMs / 2), () => {
-      void this.#sweep().then(() => {
+      void this.#dropExpiredPromises().then(() => {
         this.#cancelTick = undefined;
         if (this.#tracked.size > 0) this.#scheduleSweep();
       });
     });
   }
 
-  async #sweep(): Promise<void> {
-    for (let findDue = this.#findDue(); findDue.size > 0 && !this.#stopped; findDue = this.#findDue()) {
+  async #dropExpiredPromises(): Promise<void> {
+    for (
+      let findExpiredPromises = this.#findExpiredPromises();
+      findExpiredPromises.size > 0 && !this.#stopped;
+      findExpiredPromises = this.#findExpiredPromises()
+    ) {
       // Errors are ignored, because an acceptor that stops reports the reason itself.
-      await this.#options.drop(findDue).catch(() => this.stop());
+      await this.#options.drop(findExpiredPromises).catch(() => this.stop());
       // Promises that changed meanwhile were tracked again with a later time, so they stay.
-      for (const [key, promised] of findDue)
+      for (const [key, promised] of findExpiredPromises)
         if (this.#tracked.get(key)?.promised === promised) this.#tracked.delete(key);
     }
   }
 
-  #findDue(): ReadonlyMap<string, Ballot> {
+  #findExpiredPromises(): ReadonlyMap<string, Ballot> {
     const { clock, settleMs, mayDrop } = this.#options;
-    const findDue = new Map<string, Ballot>();
-    if (!mayDrop()) return findDue;
+    const findExpiredPromises = new Map<string, Ballot>();
+    if (!mayDrop()) return findExpiredPromises;
     for (const [key, { promised, sinceMs }] of this.#tracked) {
-      if (sinceMs + settleMs > clock.now() || findDue.size >= batchMax) break;
-      findDue.set(key, promised);
+      if (sinceMs + settleMs > clock.now() || findExpiredPromises.size >= batchMax) break;
+      findExpiredPromises.set(key, promised);
     }
-    return findDue;
+    return findExpiredPromises;
   }
 }

@@ -1,11 +1,11 @@
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { rendezvous } from "./rendezvous.ts";
+import { createRendezvousRanker } from "./rendezvous.ts";
 
 describe("rendezvous hashing", () => {
   it("gives each store a distinct rank for a key, and distributes first ranks evenly", () => {
     const stores = ["s1", "s2", "s3", "s4"] as StoreId[];
-    const ranks = stores.map((store) => rendezvous(stores, store));
+    const ranks = stores.map((store) => createRendezvousRanker(stores, store));
     const firsts = stores.map(() => 0);
     for (let index = 0; index < 4_000; index++) {
       const ofKey = ranks.map((rankOf) => rankOf(`orders/${index}`));

@@ -6,7 +6,7 @@ import { createMemoryDisk, createMemoryStore } from "../memory/index.ts";
 import { StoreScan } from "./store-scan.ts";
 
 /** Creates a scan of a store that has ten registers, with three per page. */
-async function start() {
+async function createScan() {
   const clock = createManualClock();
   const store = createMemoryStore(createMemoryDisk());
   await store.open();
@@ -35,7 +35,7 @@ async function start() {
 
 describe("StoreScan", () => {
   it("starts after the requested delay, and reports every register once, page by page", async () => {
-    const { clock, scan, keys, found } = await start();
+    const { clock, scan, keys, found } = await createScan();
     scan.begin(100);
     await clock.advance(99);
     expect(found).toEqual([]);
@@ -46,7 +46,7 @@ describe("StoreScan", () => {
   });
 
   it("skips a register that is written while its page is being read", async () => {
-    const { clock, store, scan, keys, found } = await start();
+    const { clock, store, scan, keys, found } = await createScan();
     const list = store.list.bind(store);
     store.list = async (...query) => {
       const page = await list(...query);
@@ -60,7 +60,7 @@ describe("StoreScan", () => {
   });
 
   it("pauses while no more keys can be tracked, and resumes at the same position", async () => {
-    const { clock, scan, keys, found, room } = await start();
+    const { clock, scan, keys, found, room } = await createScan();
     scan.begin(0);
     await clock.advance(0);
     room.isThere = false;
@@ -72,7 +72,7 @@ describe("StoreScan", () => {
   });
 
   it("runs again if another scan is requested while one is in progress", async () => {
-    const { clock, scan, keys, found } = await start();
+    const { clock, scan, keys, found } = await createScan();
     scan.begin(0);
     await clock.advance(0);
     scan.begin(0);
@@ -84,13 +84,13 @@ describe("StoreScan", () => {
   });
 
   it("reports a store failure as fatal, and reads nothing after it is stopped", async () => {
-    const { clock, store, scan, fatal, found } = await start();
+    const { clock, store, scan, fatal, found } = await createScan();
     scan.begin(0);
     await clock.advance(0);
     await store.close();
     await clock.advance(1_000);
     expect(fatal).toHaveLength(1);
-    const stopped = await start();
+    const stopped = await createScan();
     stopped.scan.begin(10);
     stopped.scan.stop();
     await stopped.clock.advance(10_000);

@@ -65,7 +65,7 @@ describe("tombstones that await garbage collection", () => {
     tombstones.untrack("1/a", 190);
     expect([200, 289, 290].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual([undefined, undefined, "1/b"]);
     trackKeys(tombstones, 300, "1/c");
-    tombstones.restart(600);
+    tombstones.restartWaits(600);
     expect([699, 700].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual([undefined, "1/c"]);
   });
 

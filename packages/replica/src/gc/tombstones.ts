@@ -130,7 +130,7 @@ export class Tombstones {
   /**
    * Restarts all waits after collection was blocked, so that members that rank before this one get their full turns.
    */
-  restart(nowMs: number): void {
+  restartWaits(nowMs: number): void {
     for (const queueOf of this.#queues) queueOf.progressAtMs = nowMs;
   }
 
@@ -139,7 +139,7 @@ export class Tombstones {
     this.#rankOf = rankOf;
     this.#queues = [];
     for (const tombstone of this.#known.values()) this.#enqueue(tombstone);
-    this.restart(nowMs);
+    this.restartWaits(nowMs);
   }
 
   #startWait(tombstone: Tombstone): void {

@@ -171,7 +171,7 @@ export class Lister {
     const current = currentOf(content);
     const keyState = {
       key,
-      current: current && withRevision(current),
+      current: current && materializeRevision(current),
       tombstone: current === undefined ? content : undefined,
     };
     this.#decodedCache.set(value, keyState);
@@ -207,7 +207,7 @@ function suspendedError(): OperationError {
 }
 
 /** Returns a copy whose revision is already computed, so that later listings need not compute it again. */
-function withRevision({ payload, revision, version, tag }: Current): Current {
+function materializeRevision({ payload, revision, version, tag }: Current): Current {
   return { payload, revision, version, tag };
 }
 

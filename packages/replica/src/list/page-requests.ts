@@ -52,7 +52,7 @@ export function requestQuorumPages(
       arePeersRequested = true;
       const others = members.filter(({ store }) => store !== self);
       const local = pages.get(self);
-      const request = local === undefined ? scanRequest(part, false) : checksumRequest(local, part);
+      const request = local === undefined ? buildScanRequest(part, false) : buildChecksumRequest(local, part);
       cancels.push(exchange.request(others, context, request, (store, body) => onResponse(store, body, local)));
     };
     const onResponse = (store: StoreId, body: ResponseBody, local?: ScanPage): void => {
@@ -69,23 +69,23 @@ export function requestQuorumPages(
     };
     cancels.push(clock.after(remainingMs, end), clock.after(remainingMs * localWaitShare, requestFromPeers));
     const local = members.filter(({ store }) => store === self);
-    cancels.push(exchange.request(local, context, scanRequest(part, true), onResponse));
+    cancels.push(exchange.request(local, context, buildScanRequest(part, true), onResponse));
     if (local.length === 0) requestFromPeers();
   });
 }
 
 type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
 
-function scanRequest({ after, end, entriesMax }: PassRequest, values: boolean): ScanBody {
+function buildScanRequest({ after, end, entriesMax }: PassRequest, values: boolean): ScanBody {
   return { kind: "scan", after, values, entriesMax, ...(end === undefined ? {} : { end }) };
 }
 
 /**
  * Builds a scan request that asks whether a store has the same keys and ballots as this page, within the page's range.
  */
-function checksumRequest({ keys, end, sum }: ScanPage, part: PassRequest): ScanBody {
+function buildChecksumRequest({ keys, end, sum }: ScanPage, part: PassRequest): ScanBody {
   const covered = { ...part, end: end === undefined ? part.end : keyAfter(end), entriesMax: Math.max(1, keys.length) };
-  return { ...scanRequest(covered, false), ...(sum === undefined ? {} : { sum }) };
+  return { ...buildScanRequest(covered, false), ...(sum === undefined ? {} : { sum }) };
 }
 
 /**

@@ -12,7 +12,10 @@ const ballotAt = (counter: number, epoch = 2): Ballot => ({ epoch, counter, prop
  * Builds a page with these keys and ballots. `end` is set unless it is the last page, and only the local store's page
  * has values.
  */
-function page(accepted: Readonly<Record<string, Ballot>>, { end, own = false }: { end?: string; own?: boolean } = {}) {
+function buildPage(
+  accepted: Readonly<Record<string, Ballot>>,
+  { end, own = false }: { end?: string; own?: boolean } = {},
+) {
   const keys = Object.keys(accepted);
   const values = own ? keys.map((key) => new TextEncoder().encode(key)) : undefined;
   return { keys, ballots: Object.values(accepted), values, end, total: 9 } satisfies ScanPage;
@@ -25,11 +28,11 @@ const mergeAndDescribe = (pages: ReadonlyMap<StoreId, ScanPage>) => {
 
 describe("merging the pages of a quorum (R21)", () => {
   it("treats a value as chosen only if a quorum accepted the same ballot since the last membership change", () => {
-    const own = page(
+    const own = buildPage(
       { k1: ballotAt(5), k2: ballotAt(5), k3: ballotAt(5, 1), k4: ballotAt(7), k5: ballotAt(4) },
       { own: true },
     );
-    const other = page({ k1: ballotAt(5), k2: ballotAt(6), k3: ballotAt(5, 1), k4: ballotAt(5), k6: ballotAt(4) });
+    const other = buildPage({ k1: ballotAt(5), k2: ballotAt(6), k3: ballotAt(5, 1), k4: ballotAt(5), k6: ballotAt(4) });
     expect(
       mergeAndDescribe(
         new Map([
@@ -44,9 +47,9 @@ describe("merging the pages of a quorum (R21)", () => {
   });
 
   it("does not treat a value as chosen if its ballot is from a later epoch than the request", () => {
-    const own = page({ k1: ballotAt(5), k2: ballotAt(5, 3) }, { own: true });
+    const own = buildPage({ k1: ballotAt(5), k2: ballotAt(5, 3) }, { own: true });
     const found = ["k1 stands", "k2 to be read"];
-    const other = page({ k1: ballotAt(5), k2: ballotAt(5, 3) });
+    const other = buildPage({ k1: ballotAt(5), k2: ballotAt(5, 3) });
     for (const theirs of [other, { ...other, keys: own.keys }]) {
       const pages = new Map([
         [a, own],
@@ -57,8 +60,8 @@ describe("merging the pages of a quorum (R21)", () => {
   });
 
   it("stops at the lowest page end, because that store may have more keys", () => {
-    const own = page({ k1: ballotAt(5), k4: ballotAt(5) }, { own: true });
-    const short = page({ k1: ballotAt(5), k2: ballotAt(5) }, { end: "k2" });
+    const own = buildPage({ k1: ballotAt(5), k4: ballotAt(5) }, { own: true });
+    const short = buildPage({ k1: ballotAt(5), k2: ballotAt(5) }, { end: "k2" });
     expect(
       mergeAndDescribe(
         new Map([
@@ -67,7 +70,7 @@ describe("merging the pages of a quorum (R21)", () => {
         ]),
       ),
     ).toEqual({ found: ["k1 stands", "k2 to be read"], upTo: "k2" });
-    const behind = page({ k1: ballotAt(5), l1: ballotAt(5) }, { end: "l1" });
+    const behind = buildPage({ k1: ballotAt(5), l1: ballotAt(5) }, { end: "l1" });
     expect(
       mergeAndDescribe(
         new Map([

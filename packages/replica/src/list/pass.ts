@@ -79,7 +79,7 @@ export function mergeQuorumPages(
     if (least !== undefined && compareKeys(key, least) > 0) break;
     const holders = cursors.filter(({ page, at }) => page.keys[at] === key);
     if (compareKeys(key, from) >= 0) {
-      found.push({ key, ballot: holders.map(ballotOf).reduce(maxBallot), value: chosenValueOf(holders, context) });
+      found.push({ key, ballot: holders.map(ballotOf).reduce(maxBallot), value: findChosenValue(holders, context) });
     }
     for (const cursor of holders) cursor.at++;
   }
@@ -130,7 +130,7 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
  * Returns the local store's value if a quorum accepted it at the highest ballot seen, and the members have not changed
  * since.
  */
-function chosenValueOf(holders: readonly Cursor[], context: Context): Uint8Array | undefined {
+function findChosenValue(holders: readonly Cursor[], context: Context): Uint8Array | undefined {
   const { self, quorum } = context;
   const local = holders.find(({ store }) => store === self);
   const ballot = local && ballotOf(local);

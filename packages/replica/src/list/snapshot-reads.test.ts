@@ -128,7 +128,7 @@ describe("snapshot read of a range (R21)", () => {
       reason: "RANGE_CHANGED",
       outcome: "not-applied",
     });
-    await expect(createFixture(states).snapshots.keys(["a"], 1e6, 9)).rejects.toMatchObject({
+    await expect(createFixture(states).snapshots.readKeys(["a"], 1e6, 9)).rejects.toMatchObject({
       reason: "RANGE_CHANGED",
     });
   });
@@ -175,9 +175,9 @@ describe("snapshot read of frequently written keys (R21)", () => {
       statesWithBusyKey(() => []),
       [a, m],
     );
-    expect(formatEntries(await snapshots.keys(["m", "x", "a"], 1e6, 9))).toEqual(["m r7", "a r100"]);
+    expect(formatEntries(await snapshots.readKeys(["m", "x", "a"], 1e6, 9))).toEqual(["m r7", "a r100"]);
     expect(locks).toEqual([["a", "m", "x"]]);
-    await expect(snapshots.keys(["m", "a"], 1, 9)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
+    await expect(snapshots.readKeys(["m", "a"], 1, 9)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
   });
 
   it("also locks a key that was created during the transaction", async () => {

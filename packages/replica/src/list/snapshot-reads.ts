@@ -5,7 +5,7 @@ import type { Contents } from "../api/transaction.ts";
 import { revisionOf } from "../encoding/envelope.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { keyAfter } from "../encoding/ranges.ts";
-import { addToChecksum, emptySum, hashOfRevision } from "../encoding/checksum.ts";
+import { addToChecksum, emptySum, hashKeyAndRevision } from "../encoding/checksum.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Deletions } from "../cache/ranges/deletions.ts";
 import type { Lister } from "./lister.ts";
@@ -17,7 +17,7 @@ export interface SnapshotReadsOptions {
   readonly deletions: Pick<Deletions, "count" | "mayHaveDeletedIn">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext" | "role">;
   /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
-  readonly readLocked: (keys: readonly string[], deadline: number) => Promise<Contents | undefined>;
+  readonly readLocked: (readKeys: readonly string[], deadline: number) => Promise<Contents | undefined>;
   readonly process: string;
   readonly clock: Clock;
 }
@@ -95,15 +95,16 @@ export class SnapshotReads {
       // Parts that have already been returned cannot be retracted, so the caller must restart.
       if (before !== undefined) throw rangeChangedError();
       const isLate = clock.now() > partialResultAtMs;
-      const locked = attempt === unlockedAttempts || isLate ? await this.#listLocked(query, deadline) : undefined;
+      const locked =
+        attempt === unlockedAttempts || isLate ? await this.#listInTransaction(query, deadline) : undefined;
       if (locked !== undefined) return { entries: locked, next: undefined, mark: undefined };
       if (attempt === attemptsMax || clock.now() > partialResultAtMs) throw rangeChangedError();
     }
   }
 
   /** Reads several keys atomically, and omits absent ones. */
-  async keys(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
-    const ranges = keys.map((key) => ({ from: key, end: keyAfter(key) }));
+  async readKeys(readKeys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
+    const ranges = readKeys.map((key) => ({ from: key, end: keyAfter(key) }));
     const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
     for (let attempt = 1; ; attempt++) {
       const token = this.#createToken();
@@ -112,8 +113,8 @@ export class SnapshotReads {
       if (first.sum === second.sum && this.#hasNoHiddenChanges(token, ranges)) return first.entries;
       const isLate = this.#options.clock.now() > partialResultAtMs;
       const isLocking = attempt >= unlockedAttempts || isLate;
-      const contents = isLocking ? await this.#options.readLocked(keys.toSorted(compareKeys), deadline) : undefined;
-      if (contents !== undefined) return checkSizeLimit(entriesOf(keys, contents), bytesMax);
+      const contents = isLocking ? await this.#options.readLocked(readKeys.toSorted(compareKeys), deadline) : undefined;
+      if (contents !== undefined) return checkSizeLimit(entriesOf(readKeys, contents), bytesMax);
       if (attempt === attemptsMax || isLate) throw rangeChangedError();
     }
   }
@@ -123,15 +124,15 @@ export class SnapshotReads {
    * a scan before it and a scan after it must agree on all other keys. Resolves with undefined if they never do, or if
    * the range needs more than one page.
    */
-  async #listLocked(query: ListQuery, deadline: number): Promise<readonly ListedEntry[] | undefined> {
+  async #listInTransaction(query: ListQuery, deadline: number): Promise<readonly ListedEntry[] | undefined> {
     const { readLocked, clock } = this.#options;
     const partialResultAtMs = (clock.now() + deadline) / 2;
-    let before = await this.#scan(query, deadline);
+    let before = await this.#scanSinglePage(query, deadline);
     const busy = new Set(before !== undefined && before.hashes.size <= lockedMax ? before.hashes.keys() : []);
     for (let attempt = 1; before !== undefined && busy.size <= lockedMax; attempt++) {
       const locked = [...busy].toSorted(compareKeys);
       const contents = await readLocked(locked, deadline);
-      const after = contents && (await this.#scan(query, deadline));
+      const after = contents && (await this.#scanSinglePage(query, deadline));
       if (contents === undefined || after === undefined) return undefined;
       const unlocked = before.entries.filter(({ key }) => !busy.has(key));
       for (const key of changedKeys(before, after)) busy.add(key);
@@ -144,10 +145,10 @@ export class SnapshotReads {
     return undefined;
   }
 
-  async #scan(query: ListQuery, deadline: number): Promise<Scan | undefined> {
+  async #scanSinglePage(query: ListQuery, deadline: number): Promise<Scan | undefined> {
     const token = this.#createToken();
     const hashes = new Map<string, number>();
-    const onKey = (listed: ListedKey): void => void hashes.set(listed.key, this.#hashOf(listed));
+    const onKey = (listed: ListedKey): void => void hashes.set(listed.key, this.#hashListedKey(listed));
     const { entries, next } = await this.#options.lister.list(query, deadline, onKey);
     return next === undefined ? { token, entries, hashes } : undefined;
   }
@@ -179,7 +180,7 @@ export class SnapshotReads {
     deadline: number,
   ): Promise<{ readonly entries: readonly ListedEntry[]; readonly next: string | undefined; readonly sum: number }> {
     let sum = before;
-    const onKey = (listed: ListedKey): void => void (sum = addToChecksum(sum, this.#hashOf(listed)));
+    const onKey = (listed: ListedKey): void => void (sum = addToChecksum(sum, this.#hashListedKey(listed)));
     const { entries, next } = await this.#options.lister.list(query, deadline, onKey);
     return { entries, next, sum };
   }
@@ -224,26 +225,26 @@ export class SnapshotReads {
     return { entries, sum };
   }
 
-  #hashOf({ key, current, tombstone }: ListedKey): number {
+  #hashListedKey({ key, current, tombstone }: ListedKey): number {
     const revision = current?.revision ?? (tombstone && revisionOf(tombstone));
     // An individual read found the key absent, which hides any further deletion. Use a unique hash, to force another
     // attempt.
-    return hashOfRevision(key, revision ?? `unsure ${++this.#unknownRevisions}`);
+    return hashKeyAndRevision(key, revision ?? `unsure ${++this.#unknownRevisions}`);
   }
 }
 
 function changedKeys(before: Scan, after: Scan): readonly string[] {
-  const keys = [...before.hashes.keys(), ...after.hashes.keys()];
-  return keys.filter((key) => before.hashes.get(key) !== after.hashes.get(key));
+  const readKeys = [...before.hashes.keys(), ...after.hashes.keys()];
+  return readKeys.filter((key) => before.hashes.get(key) !== after.hashes.get(key));
 }
 
 /** Returns the parts of a range between some of its keys, which must be sorted. */
-function rangesExcluding({ from, end }: KeyRange, keys: readonly string[]): readonly KeyRange[] {
-  return [from, ...keys.map(keyAfter)].map((start, index) => ({ from: start, end: keys[index] ?? end }));
+function rangesExcluding({ from, end }: KeyRange, readKeys: readonly string[]): readonly KeyRange[] {
+  return [from, ...readKeys.map(keyAfter)].map((start, index) => ({ from: start, end: readKeys[index] ?? end }));
 }
 
-function entriesOf(keys: readonly string[], contents: Contents): readonly ListedEntry[] {
-  return keys.flatMap((key) => {
+function entriesOf(readKeys: readonly string[], contents: Contents): readonly ListedEntry[] {
+  return readKeys.flatMap((key) => {
     const current = contents.get(key);
     return current === undefined ? [] : [{ key, current }];
   });

@@ -48,7 +48,7 @@ describe("a Paxos round that rewrites a key to copy it to a new member", () => {
     });
   });
 
-  async function copy(): Promise<readonly string[]> {
+  async function copyKey(): Promise<readonly string[]> {
     copies.copy(["k"], [newcomer]);
     await clock.advance(confirmTimeoutMs);
     return copied;
@@ -56,7 +56,7 @@ describe("a Paxos round that rewrites a key to copy it to a new member", () => {
 
   it("completes once the new member has accepted the key in the joint configuration", async () => {
     accepted = { ...ballotOf(5), epoch: 2 };
-    expect(await copy()).toEqual(["k"]);
+    expect(await copyKey()).toEqual(["k"]);
   });
 
   it.each([
@@ -65,20 +65,20 @@ describe("a Paxos round that rewrites a key to copy it to a new member", () => {
     ["does not respond", undefined],
   ])("must be repeated if the new member %s", async (_, has) => {
     accepted = has;
-    expect(await copy()).toEqual([]);
+    expect(await copyKey()).toEqual([]);
     accepted = { ...ballotOf(5), epoch: 2 };
-    expect(await copy()).toEqual(["k"]);
+    expect(await copyKey()).toEqual(["k"]);
     expect(rounds).toBe(2);
   });
 
   it("completes for a deleted key even if the new member has no value", async () => {
     [found, accepted] = [emptyEnvelope, zeroBallot];
-    expect(await copy()).toEqual(["k"]);
+    expect(await copyKey()).toEqual(["k"]);
   });
 
   it("does not complete for a deleted key whose commit record the new member lacks", async () => {
     const transactionState = { lock: undefined, commitRecord: { transaction: "t", secondaryUpdates: [] } };
     [found, accepted] = [{ ...emptyEnvelope, transactionState }, zeroBallot];
-    expect(await copy()).toEqual([]);
+    expect(await copyKey()).toEqual([]);
   });
 });

@@ -58,8 +58,9 @@ export class CopyRounds {
       missing.delete(store);
       return missing.size === 0 ? true : undefined;
     };
-    const confirm = () => requestMembers(this.#options, holders, { kind: "read", key }, confirmTimeoutMs, resultOf);
-    return holders.length === 0 || (await confirm()) === true;
+    const confirmOnNewMembers = () =>
+      requestMembers(this.#options, holders, { kind: "read", key }, confirmTimeoutMs, resultOf);
+    return holders.length === 0 || (await confirmOnNewMembers()) === true;
   }
 }
 

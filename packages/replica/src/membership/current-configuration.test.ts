@@ -7,9 +7,9 @@ import {
   get,
   put,
   reconfigure,
-  soon,
+  deadlineIn,
   startTestCluster,
-  targets,
+  toTargets,
   until,
 } from "../test-support/cluster.test-support.ts";
 import { startScriptedMember } from "../test-support/scripted.test-support.ts";
@@ -80,11 +80,11 @@ describe("progress callback of a membership change", () => {
   it("may throw without failing the change or the node", async () => {
     cluster = await startTestCluster(["a", "b"], seed);
     const [a] = cluster.nodes as [TestNode, TestNode];
-    const request = { target: targets([a]), replace: [], expectedEpoch: undefined, dryRun: false };
+    const request = { target: toTargets([a]), replace: [], expectedEpoch: undefined, dryRun: false };
     const onProgress = () => {
       throw new Error("nobody is there");
     };
-    const link = await a.replica.reconfigure(request, onProgress, soon(20_000));
+    const link = await a.replica.reconfigure(request, onProgress, deadlineIn(20_000));
     expect(link.configuration).toMatchObject({ kind: "stable", epoch: 5 });
     await put(a, "k", "v");
     expect(a.events.filter(({ kind }) => kind === "fatal")).toEqual([]);

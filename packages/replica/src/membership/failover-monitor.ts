@@ -63,9 +63,9 @@ export class FailoverMonitor {
   constructor(options: FailoverMonitorOptions) {
     this.#options = options;
     this.#state = initialFailoverState(options.clock.now());
-    options.currentConfiguration.onAdopted(() => this.#restart());
+    options.currentConfiguration.onAdopted(() => this.#restartHeartbeats());
     // The first heartbeat waits until all parts of the replica exist, because its frame is built from them.
-    if (this.#monitored !== undefined) this.#cancelTick = options.clock.after(0, () => this.#restart());
+    if (this.#monitored !== undefined) this.#cancelTick = options.clock.after(0, () => this.#restartHeartbeats());
   }
 
   /** The members that do not answer heartbeats. Undefined unless the configuration has a witness. */
@@ -103,7 +103,7 @@ export class FailoverMonitor {
 
   stop(): void {
     this.#isStopped = true;
-    this.#restart();
+    this.#restartHeartbeats();
   }
 
   /** The current configuration, if it has a witness and this node is a member. */
@@ -120,7 +120,7 @@ export class FailoverMonitor {
   };
 
   /** Restarts the heartbeats for the current epoch. Timeouts that began in an earlier epoch keep running. */
-  #restart(): void {
+  #restartHeartbeats(): void {
     const { self, currentConfiguration, exchange, clock } = this.#options;
     this.#cancelTick?.();
     for (const { cancel } of this.#heartbeats) cancel();
@@ -134,14 +134,14 @@ export class FailoverMonitor {
     const others = membersOf(configuration).filter(({ store }) => store !== self);
     this.#heartbeats = others.map((member) => exchange.open(member, currentConfiguration.context(), onResponse));
     // Defer, so that the other listeners for this configuration change run first.
-    this.#cancelTick = clock.after(0, () => this.#tick(configuration));
+    this.#cancelTick = clock.after(0, () => this.#runHeartbeatTick(configuration));
   }
 
-  #tick(configuration: Configuration): void {
+  #runHeartbeatTick(configuration: Configuration): void {
     const { self, reconfigurations, peers, limits, clock, random } = this.#options;
     // Jitter keeps two voters that cannot reach each other from competing for the register in lockstep.
     const delayMs = heartbeatMs(limits) * (0.75 + random.uint32() / 2 ** 33);
-    this.#cancelTick = clock.after(delayMs, () => this.#tick(configuration));
+    this.#cancelTick = clock.after(delayMs, () => this.#runHeartbeatTick(configuration));
     const input = {
       nowMs: clock.now(),
       self,
@@ -156,19 +156,19 @@ export class FailoverMonitor {
     this.#state = state;
     this.#answered = new Set();
     for (const { send } of this.#heartbeats) send(heartbeat);
-    if (action !== undefined) this.#start(action);
+    if (action !== undefined) this.#startAction(action);
   }
 
-  #start(action: FailoverAction): void {
+  #startAction(action: FailoverAction): void {
     const { currentConfiguration, onFatal } = this.#options;
     const { adopted } = currentConfiguration;
     // A repeated abort is not suppressed, because it may target a change that started after the previous abort.
     if (adopted === undefined || (action.kind !== "abort" && this.#running.has(action.kind))) return;
     this.#running.add(action.kind);
-    this.#perform(action, adopted).then(() => this.#running.delete(action.kind), onFatal);
+    this.#performAction(action, adopted).then(() => this.#running.delete(action.kind), onFatal);
   }
 
-  async #perform(action: FailoverAction, current: ConfigurationEntry): Promise<void> {
+  async #performAction(action: FailoverAction, current: ConfigurationEntry): Promise<void> {
     const { self, currentConfiguration, register, reconfigurations, newId } = this.#options;
     const { configuration } = current;
     if (action.kind === "return") return this.#restoreVoter(action.peer, current);

@@ -8,7 +8,7 @@ import {
   containsKind,
   epochOf,
   failoverMs,
-  layoutOf,
+  describeRoles,
   startWitnessCluster,
 } from "../test-support/witness.test-support.ts";
 
@@ -82,7 +82,7 @@ describe("failover in a cluster of two voters and a witness", () => {
     cluster.isolate(b);
     await cluster.put(a, "k", "new");
     await expect(b.replica.read("k", cluster.now() + 3 * failoverMs)).rejects.toMatchObject({ reason: "NO_QUORUM" });
-    expect(layoutOf(b)).toBe(healthy);
+    expect(describeRoles(b)).toBe(healthy);
   });
 
   it("chooses exactly one survivor, without flapping, if the voters are partitioned only from each other", async () => {
@@ -125,7 +125,7 @@ describe("failover in a cluster of two voters and a witness", () => {
     const startedAtMs = cluster.now();
     await b.replica.drain(Number.POSITIVE_INFINITY);
     b.crash();
-    expect(layoutOf(a)).toBe(withoutB);
+    expect(describeRoles(a)).toBe(withoutB);
     await cluster.put(a, "k", "1");
     expect(cluster.now() - startedAtMs).toBeLessThan(failoverMs / 2);
   });
@@ -135,7 +135,7 @@ describe("failover in a cluster of two voters and a witness", () => {
     const { a, b } = cluster;
     await Promise.all([a, b].map(({ replica }) => replica.drain(Number.POSITIVE_INFINITY)));
     await cluster.pause(failoverMs);
-    expect([a, b].map(layoutOf)).toEqual([healthy, healthy]);
+    expect([a, b].map(describeRoles)).toEqual([healthy, healthy]);
   });
 });
 
@@ -169,7 +169,7 @@ describe("return of a suspended voter", () => {
     b.crash();
     await cluster.put(a, "k", "2");
     expect(cluster.now() - crashedAtMs).toBeLessThan(1.5 * failoverMs);
-    expect(layoutOf(a)).toBe(withoutB);
+    expect(describeRoles(a)).toBe(withoutB);
   });
 
   it("is aborted after the longer timeout if the voter still sends but receives nothing", async () => {
@@ -184,7 +184,7 @@ describe("return of a suspended voter", () => {
     cluster.network.filter((_, __, to) => (to === b.address ? "drop" : "deliver"));
     await cluster.put(a, "k", "2");
     expect(cluster.now() - cutAtMs).toBeLessThan(6 * failoverMs);
-    expect(layoutOf(a)).toBe(withoutB);
+    expect(describeRoles(a)).toBe(withoutB);
   });
 
   it("succeeds at a new address, after the voter has missed more epochs than the history retains", async () => {
@@ -211,7 +211,7 @@ describe("return of a suspended voter", () => {
       await cluster.pause(3.5 * failoverMs);
     }
     // The epoch advances once for the failover, twice for restoring the voter, and once for the second failover.
-    expect([epochOf(a) - epoch, layoutOf(a)]).toEqual([4, withoutB]);
+    expect([epochOf(a) - epoch, describeRoles(a)]).toEqual([4, withoutB]);
     await cluster.untilLayout(healthy, a, b);
   });
 });

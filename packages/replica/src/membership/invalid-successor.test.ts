@@ -1,7 +1,7 @@
 import type { ConfigurationId, ConfigurationEntry } from "@quorate/membership";
 import { absurdJump } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ballotOf, changeTo, memberOf } from "../test-support/acceptor.test-support.ts";
+import { ballotOf, buildChangeEntries, memberOf } from "../test-support/acceptor.test-support.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import { type ScriptedMember, startScriptedMember } from "../test-support/scripted.test-support.ts";
@@ -16,7 +16,7 @@ const eventsOf = (kind: string) => node.events.filter((event) => event.kind === 
 /**
  * Returns a valid next change. `invalidSuccessor` returns a variant whose old members match no chosen configuration.
  */
-const nextChange = () => changeTo(node.last, [node.self, node.b]);
+const nextChange = () => buildChangeEntries(node.last, [node.self, node.b]);
 const invalidSuccessor = (): ConfigurationEntry => {
   const { joint } = nextChange();
   return { ...joint, configuration: { ...joint.configuration, old: [node.self, node.b, memberOf("x")] } };

@@ -1,7 +1,12 @@
 import { defaultRetainedEntries, newestLevel } from "@quorate/membership";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AcceptorStore } from "../api/ports.ts";
-import { type TestClusterOptions, type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
+import {
+  type TestClusterOptions,
+  type TestNode,
+  reconfigure,
+  toTargets,
+} from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
@@ -37,7 +42,7 @@ async function backUp(node: TestNode, times: number): Promise<void> {
 }
 
 async function upgrade(by: TestNode, members: readonly TestNode[]): Promise<void> {
-  const request = { target: targets(members), replace: [], expectedEpoch: undefined, dryRun: false, upgrade: true };
+  const request = { target: toTargets(members), replace: [], expectedEpoch: undefined, dryRun: false, upgrade: true };
   await by.replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
 }
 

@@ -28,11 +28,11 @@ const nameOf = (address: string) => address.replace("memory://", "");
 const fatalEventsOf = (node: TestNode) => node.events.filter(({ kind }) => kind === "fatal");
 const lost = [{ error: { message: expect.stringContaining("lost durable data") } }];
 
-function cutBothWays(...pairs: readonly string[]): void {
+function partitionPairs(...pairs: readonly string[]): void {
   for (const [a, b] of pairs) cut.add(`${a}${b}`).add(`${b}${a}`);
 }
 
-function healBothWays(...pairs: readonly string[]): void {
+function healPairs(...pairs: readonly string[]): void {
   for (const [a, b] of pairs) for (const way of [`${a}${b}`, `${b}${a}`]) cut.delete(way);
 }
 
@@ -71,15 +71,15 @@ describe("a member whose disk was rolled back to before it adopted a configurati
     const t = await cluster.add("t");
     await reconfigure(p, [p, s, t]);
     const r = await cluster.add("r");
-    cutBothWays("sp", "st", "sr");
+    partitionPairs("sp", "st", "sr");
     await reconfigure(p, [p, s, r]);
     const behind = disk.clone();
-    healBothWays("sr");
-    cutBothWays("pr");
+    healPairs("sr");
+    partitionPairs("pr");
     await cluster.put(r, "k", "acknowledged");
     s.crash();
     disk = behind;
-    healBothWays("sp", "st");
+    healPairs("sp", "st");
     return { p, s };
   }
 
@@ -92,14 +92,14 @@ describe("a member whose disk was rolled back to before it adopted a configurati
 
   it("detects the data loss after another restart, even if it has served without the new member", async () => {
     const { p, s } = await rollBackPastAdoption();
-    cutBothWays("sr");
+    partitionPairs("sr");
     await restart(s);
     for (let batch = 0; batch < 20; batch++) await cluster.put(p, `x${batch}`, "y");
     expect(fatalEventsOf(s)).toEqual([]);
     s.crash();
     await restart(s);
     await waitMs(2_000);
-    healBothWays("sr", "pr");
+    healPairs("sr", "pr");
     await cluster.until("the new member has reported the data loss", () => fatalEventsOf(s).length > 0);
     expect(fatalEventsOf(s)).toMatchObject(lost);
   });
@@ -109,15 +109,15 @@ describe("a blank store that an earlier process formatted (R12, R19)", () => {
   it("checks with the other members before it votes, because it may have lost an earlier membership", async () => {
     await start(["s", "p"]);
     const [s, p] = [cluster.node("s"), cluster.node("p")];
-    cutBothWays("pr");
+    partitionPairs("pr");
     const r = await addRollbackNode("r");
     const formatted = disk.clone();
     await reconfigure(s, [s, p, r]);
-    cutBothWays("sp");
+    partitionPairs("sp");
     await cluster.put(s, "k", "acknowledged");
     r.crash();
     disk = formatted;
-    healBothWays("pr");
+    healPairs("pr");
     await restart(r);
     expect(await readFrom(p, "k")).toBe("no answer");
     expect(fatalEventsOf(r)).toMatchObject(lost);
@@ -133,7 +133,7 @@ describe("the only member that can detect a rollback, while its outgoing message
       const s = await addRollbackNode("s");
       const q = await cluster.add("q");
       await reconfigure(p, [p, s, q]);
-      cutBothWays("qs", "qp");
+      partitionPairs("qs", "qp");
       const behind = disk.clone();
       await cluster.put(s, "k", "acknowledged");
       await cluster.until("p has seen the write", async () => {
@@ -142,7 +142,7 @@ describe("the only member that can detect a rollback, while its outgoing message
       });
       s.crash();
       disk = behind;
-      healBothWays("qs");
+      healPairs("qs");
       cut.add("ps");
       for (let life = 0; life < restarts; life++) {
         if (life > 0) s.crash();

@@ -71,11 +71,11 @@ export class MembershipMonitor {
     // Jitter keeps the members from competing for the register.
     const delayMs = watchMs * (0.5 + random.uint32() / 2 ** 32);
     this.#cancel = clock.after(delayMs, () => {
-      this.#poll().then(() => this.#schedulePoll(), onFatal);
+      this.#pollConfiguration().then(() => this.#schedulePoll(), onFatal);
     });
   }
 
-  async #poll(): Promise<void> {
+  async #pollConfiguration(): Promise<void> {
     const { currentConfiguration, reconfigurations } = this.#options;
     const { adopted } = currentConfiguration;
     if (adopted === undefined || reconfigurations.progress !== undefined) return;

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { agreedMembers, targets } from "../test-support/cluster.test-support.ts";
+import { agreedMembers, toTargets } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 let cluster: VirtualCluster | undefined;
@@ -21,7 +21,7 @@ describe("a majority of members restarted at new addresses", () => {
       ),
     );
     await put(stayed, "k", "after");
-    const request = { target: targets(nodes), replace: [], expectedEpoch: undefined, dryRun: false };
+    const request = { target: toTargets(nodes), replace: [], expectedEpoch: undefined, dryRun: false };
     await stayed.replica.reconfigure(request, () => undefined, now() + 60_000);
     await until("all members have the new configuration", () => agreedMembers(nodes).length === nodes.length);
     // From here on the member that did not move is not needed.

@@ -1,6 +1,6 @@
 import type { Progress } from "@quorate/membership";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type TestNode, reconfigure, targets, testLimits } from "../test-support/cluster.test-support.ts";
+import { type TestNode, reconfigure, toTargets, testLimits } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
@@ -35,7 +35,7 @@ const unknown = {
 };
 const isJoint = () => a.replica.status().configuration?.kind === "joint";
 const addMemberRequest = () => ({
-  target: targets([a, b, c, d]),
+  target: toTargets([a, b, c, d]),
   replace: [],
   expectedEpoch: undefined,
   dryRun: false,
@@ -87,7 +87,7 @@ describe("membership request deadlines", () => {
   it("a change that times out while queued behind another one is never started", async () => {
     const { end: first } = await commitWithoutNotifyingD();
     const second = a.replica.reconfigure(
-      { ...addMemberRequest(), target: targets([a, b]) },
+      { ...addMemberRequest(), target: toTargets([a, b]) },
       () => {},
       cluster.now() + 1,
     );

@@ -53,8 +53,15 @@ export class Reconfigurations {
   ): Promise<ChangeResult> {
     const { currentConfiguration, refreshConfiguration } = this.#options;
     const { since } = currentConfiguration.dataQuorumContext();
-    const step = beginChange({ ...this.#changeOptions(), current, since, request, cluster, version: formatVersion });
-    const result = await this.#run(step, onProgress);
+    const step = beginChange({
+      ...this.#createChangeOptions(),
+      current,
+      since,
+      request,
+      cluster,
+      version: formatVersion,
+    });
+    const result = await this.#runChange(step, onProgress);
     if (result.kind !== "refused" || result.refusal.reason !== "EPOCH_MISMATCH") return result;
     await refreshConfiguration();
     // Another change may have started in the meantime.
@@ -74,7 +81,7 @@ export class Reconfigurations {
 
   /** Takes over a membership change that another coordinator left in its joint configuration (R9). */
   resume(joint: ConfigurationEntry, abort: boolean): Promise<ChangeResult> {
-    return this.#run(resumeChange({ ...this.#changeOptions(), joint, abort }), () => {});
+    return this.#runChange(resumeChange({ ...this.#createChangeOptions(), joint, abort }), () => {});
   }
 
   /** Aborts the change that this node coordinates, and resolves with its result. Undefined if there is none. */
@@ -98,12 +105,12 @@ export class Reconfigurations {
     this.#running?.stop();
   }
 
-  #changeOptions(): Pick<Parameters<typeof beginChange>[0], "self" | "limits" | "ids" | "now"> {
+  #createChangeOptions(): Pick<Parameters<typeof beginChange>[0], "self" | "limits" | "ids" | "now"> {
     const { self, limits, clock, newId } = this.#options;
     return { self, limits, ids: { joint: newId(), stable: newId(), aborted: newId() }, now: clock.now() };
   }
 
-  async #run(step: ChangeStep, onProgress: (progress: Progress) => void): Promise<ChangeResult> {
+  async #runChange(step: ChangeStep, onProgress: (progress: Progress) => void): Promise<ChangeResult> {
     const running = new RunningReconfiguration(this.#options, step.state, onProgress);
     this.#running = running;
     running.start(step);

@@ -1,15 +1,15 @@
 import { type Configuration, type ConfigurationId, enterJoint } from "@quorate/membership";
 import { type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
+import { buildGrowthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import { Ballots } from "../acceptor/ballots.ts";
 import { decodeConfiguration, encodeConfiguration } from "../encoding/configuration-codec.ts";
 import { ConfigurationRegister } from "./register.ts";
 
-const { first, last } = growthHistory([memberOf("a"), memberOf("b")]);
+const { first, last } = buildGrowthHistory([memberOf("a"), memberOf("b")]);
 const stable = first.configuration;
 
-function jointWith(node: string, id: string): Configuration {
+function jointConfigWith(node: string, id: string): Configuration {
   return enterJoint(stable, [memberOf("a"), memberOf(node)], id as ConfigurationId);
 }
 
@@ -17,7 +17,7 @@ function jointWith(node: string, id: string): Configuration {
  * Creates a register whose quorum promises and returns this configuration. `written` collects the values sent in
  * accepts.
  */
-function registerHolding(found: Configuration): {
+function createRegisterWith(found: Configuration): {
   readonly register: ConfigurationRegister;
   readonly written: Configuration[];
 } {
@@ -47,16 +47,16 @@ function registerHolding(found: Configuration): {
 
 describe("configuration register (R9)", () => {
   it("replaces the configuration if it is the expected one", async () => {
-    const { register, written } = registerHolding(stable);
-    const mine = jointWith("b", "mine");
+    const { register, written } = createRegisterWith(stable);
+    const mine = jointConfigWith("b", "mine");
     expect(await register.decide(stable.id, mine)).toMatchObject({ kind: "chosen", link: { configuration: mine } });
     expect(written).toEqual([mine]);
   });
 
   it("completes another coordinator's possibly chosen proposal instead of overwriting it", async () => {
-    const theirs = jointWith("c", "theirs");
-    const { register, written } = registerHolding(theirs);
-    const result = await register.decide(stable.id, jointWith("b", "mine"));
+    const theirs = jointConfigWith("c", "theirs");
+    const { register, written } = createRegisterWith(theirs);
+    const result = await register.decide(stable.id, jointConfigWith("b", "mine"));
     expect(result).toMatchObject({ kind: "chosen", link: { configuration: theirs } });
     expect(written).toEqual([theirs]);
   });
@@ -72,12 +72,12 @@ describe("configuration register (R9)", () => {
       rounds: { prepare: rejectRound, accept: rejectRound, read: rejectRound },
       ballots: new Ballots("p" as ProposerId, 1, () => {}),
     });
-    expect(await register.decide(stable.id, jointWith("b", "mine"))).toEqual({ kind: "chosen", link: last });
+    expect(await register.decide(stable.id, jointConfigWith("b", "mine"))).toEqual({ kind: "chosen", link: last });
   });
 
   it("rewrites the value that it finds, unchanged, when it is consulted", async () => {
-    const theirs = jointWith("c", "theirs");
-    const { register, written } = registerHolding(theirs);
+    const theirs = jointConfigWith("c", "theirs");
+    const { register, written } = createRegisterWith(theirs);
     expect(await register.consult(stable.epoch)).toMatchObject({ kind: "chosen", link: { configuration: theirs } });
     expect(written).toEqual([theirs]);
   });

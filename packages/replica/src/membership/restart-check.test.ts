@@ -1,13 +1,13 @@
 import type { ConfigurationEntry } from "@quorate/membership";
 import { type ProposerId, zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { changeTo, memberOf } from "../test-support/acceptor.test-support.ts";
+import { buildChangeEntries, memberOf } from "../test-support/acceptor.test-support.ts";
 import { testLimits } from "../test-support/cluster.test-support.ts";
 import { createMemoryDisk } from "../memory/index.ts";
 import {
   type Scripted,
   type ScriptedMember,
-  startScripted,
+  startScriptedReplica,
   startScriptedMember,
 } from "../test-support/scripted.test-support.ts";
 
@@ -17,7 +17,7 @@ beforeEach(async () => {
   const disk = createMemoryDisk();
   before = await startScriptedMember({}, disk);
   await before.replica.close();
-  reopened = await startScripted({}, disk);
+  reopened = await startScriptedReplica({}, disk);
 });
 afterEach(() => reopened.replica.close());
 
@@ -65,7 +65,7 @@ describe("a member that has just restarted (R19)", () => {
   });
 
   it("counts a member in a later epoch only after catching up with that epoch", async () => {
-    const { joint, last } = changeTo(before.last, [reopened.self, before.b, before.c]);
+    const { joint, last } = buildChangeEntries(before.last, [reopened.self, before.b, before.c]);
     const links = [joint, last];
     const [toB, toC] = await takeCheckRequests();
     reopened.respond(toC, observed);
@@ -84,7 +84,7 @@ describe("a member that has just restarted (R19)", () => {
 
   it("also waits for members added by an adopted configuration, but for no member twice", async () => {
     const d = memberOf("d");
-    const { joint, last } = changeTo(before.last, [reopened.self, before.b, d]);
+    const { joint, last } = buildChangeEntries(before.last, [reopened.self, before.b, d]);
     await reopened.clock.advance(2 * testLimits.roundMs);
     expect(await sendRead()).toMatchObject([{ kind: "observed" }]);
     await takeCheckRequests();
@@ -97,7 +97,7 @@ describe("a member that has just restarted (R19)", () => {
   });
 
   it("waits for an added member even if the last old member responds while the adoption is being written", async () => {
-    const { joint, last } = changeTo(before.last, [reopened.self, before.b, memberOf("d")]);
+    const { joint, last } = buildChangeEntries(before.last, [reopened.self, before.b, memberOf("d")]);
     const [toB, toC] = await takeCheckRequests();
     reopened.respond(toB, observed);
     const release = reopened.store.block("write");
@@ -110,7 +110,7 @@ describe("a member that has just restarted (R19)", () => {
   });
 
   it("waits at most two round timeouts for an added member that is down", async () => {
-    const { joint, last } = changeTo(before.last, [reopened.self, before.b, memberOf("d")]);
+    const { joint, last } = buildChangeEntries(before.last, [reopened.self, before.b, memberOf("d")]);
     const [toB] = await takeCheckRequests();
     reopened.respond(toB, observed);
     reopened.request(before.b, last, { kind: "adopt", links: [joint, last] });

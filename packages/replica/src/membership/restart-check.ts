@@ -70,7 +70,7 @@ export class RestartCheck {
   startChecking(configuration: Configuration, context: Context): void {
     if (this.#isComplete) return;
     this.stop();
-    this.#retainOnly(membersOf(configuration));
+    this.#forgetNonMembers(membersOf(configuration));
     const { clock, roundMs } = this.#options;
     const endMs = clock.now() + timeoutRounds * roundMs;
     for (const { store } of this.#pendingMembersOf(configuration)) {
@@ -136,7 +136,7 @@ export class RestartCheck {
     return endMs !== undefined && endMs <= now;
   }
 
-  #retainOnly(members: readonly Member[]): void {
+  #forgetNonMembers(members: readonly Member[]): void {
     const stores = new Set(members.map(({ store }) => store));
     for (const known of [this.#responded, this.#deadlinesMs]) {
       for (const store of known.keys()) if (!stores.has(store)) known.delete(store);

@@ -1,6 +1,6 @@
 import { type ChangeLimits, type ConfigurationId, type ScanPage, resumeChange } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { ballotOf, growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
+import { ballotOf, buildGrowthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import { testLimits } from "../test-support/cluster.test-support.ts";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import { type ManualClock, createManualClock } from "../test-support/manual-clock.test-support.ts";
@@ -36,7 +36,7 @@ const [a, b] = [memberOf("a"), memberOf("b")];
 
 /** Runs a change up to the first request of its catch-up. */
 export async function startBulkCopy(limits: Partial<ChangeLimits>): Promise<BulkCopyFixture> {
-  const { joint } = growthHistory([a, b]);
+  const { joint } = buildGrowthHistory([a, b]);
   const clock = createManualClock();
   const rounds: string[] = [];
   const listened = new Set<PendingRequest>();

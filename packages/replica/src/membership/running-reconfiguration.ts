@@ -81,9 +81,9 @@ export class RunningReconfiguration {
   }
 
   /** Queues an event for the coordinator. */
-  enqueueEvent(event: ChangeEvent): void {
+  enqueueEvent(toFilledEvent: ChangeEvent): void {
     if (this.#finished) return;
-    this.#events.push(event);
+    this.#events.push(toFilledEvent);
     if (!this.#stepping) this.start(undefined);
   }
 
@@ -98,7 +98,7 @@ export class RunningReconfiguration {
   /** Performs the first step, or continues with the queued events. */
   start(first: ChangeStep | undefined): void {
     this.#stepping = true;
-    this.#run(first).then(
+    this.#processEvents(first).then(
       () => {
         this.#stepping = false;
         // These events arrived while the last step was ending.
@@ -108,14 +108,14 @@ export class RunningReconfiguration {
     );
   }
 
-  async #run(first: ChangeStep | undefined): Promise<void> {
+  async #processEvents(first: ChangeStep | undefined): Promise<void> {
     if (first !== undefined) {
       await this.#applyStep(first);
       this.#scheduleTick();
     }
-    for (let event = this.#events.shift(); event !== undefined; event = this.#events.shift()) {
+    for (let toFilledEvent = this.#events.shift(); toFilledEvent !== undefined; toFilledEvent = this.#events.shift()) {
       if (this.#finished) return;
-      await this.#applyStep(stepChange(this.#state, event, this.#options.clock.now()));
+      await this.#applyStep(stepChange(this.#state, toFilledEvent, this.#options.clock.now()));
     }
   }
 
@@ -128,16 +128,16 @@ export class RunningReconfiguration {
       this.#options.narrate(describeFailure(state) ?? name);
       await this.#options.failpoint(name);
     }
-    for (const effect of effects) if (!this.#finished) this.#perform(effect);
+    for (const effect of effects) if (!this.#finished) this.#performEffect(effect);
   }
 
-  #perform(effect: Effect): void {
+  #performEffect(effect: Effect): void {
     const { currentConfiguration, register: runRegisterRound } = this.#options;
     // The effects of a catch-up are performed only while its epoch is the current one (R2).
     if ("epoch" in effect && effect.kind !== "consult" && currentConfiguration.context().epoch !== effect.epoch) return;
     switch (effect.kind) {
       case "probe":
-        return this.#probe(effect.target.address);
+        return this.#probeNode(effect.target.address);
       case "announce":
         return this.#sendRequest(effect.member, { kind: "announce", progress: effect.progress }, (body) =>
           body.kind === "announced"
@@ -161,9 +161,9 @@ export class RunningReconfiguration {
             : undefined,
         );
       case "scan":
-        return this.#runThrottled(effect.epoch, () => this.#scan(effect));
+        return this.#runThrottled(effect.epoch, () => this.#requestScanPage(effect));
       case "fill":
-        return this.#fill(effect);
+        return this.#sendCopies(effect);
       case "note":
         return this.#sendRequest(effect.member, { kind: "note", level: effect.level }, (body) =>
           body.kind === "noted" ? { kind: "noted", store: effect.member.store, level: body.level } : undefined,
@@ -192,7 +192,7 @@ export class RunningReconfiguration {
     return this.#options.isFull?.(response.store) === true ? { ...response, isFull: true } : response;
   }
 
-  #probe(address: string): void {
+  #probeNode(address: string): void {
     const cancel = this.#options.exchange.requestAddress(address, { kind: "probe" }, (_, body) => {
       if (body.kind === "probed")
         this.enqueueEvent({ kind: "probed", address, answer: this.#withDiskState(body.answer) });
@@ -220,18 +220,18 @@ export class RunningReconfiguration {
   #sendRequest(
     member: Member,
     body: FencedBody | ControlBody,
-    event: (body: ResponseBody) => ChangeEvent | undefined,
+    toFilledEvent: (body: ResponseBody) => ChangeEvent | undefined,
     batch?: number,
   ): void {
     const { exchange, currentConfiguration } = this.#options;
     const cancel = exchange.request([member], currentConfiguration.context(), body, (_, response) => {
-      const mapped = event(response);
+      const mapped = toFilledEvent(response);
       if (mapped !== undefined) this.enqueueEvent(mapped);
     });
     this.#requests.track(`${body.kind} ${member.store}`, cancel, batch);
   }
 
-  #scan({ member, after, values }: Extract<Effect, { readonly kind: "scan" }>): void {
+  #requestScanPage({ member, after, values }: Extract<Effect, { readonly kind: "scan" }>): void {
     const { store } = member;
     const { clock, currentConfiguration } = this.#options;
     const sentAtMs = clock.now();
@@ -246,16 +246,16 @@ export class RunningReconfiguration {
     });
   }
 
-  #fill({ member, copies, batch }: Extract<Effect, { readonly kind: "fill" }>): void {
+  #sendCopies({ member, copies, batch }: Extract<Effect, { readonly kind: "fill" }>): void {
     const { store } = member;
     const { clock } = this.#options;
     const sentAtMs = clock.now();
-    const event = (body: ResponseBody): ChangeEvent | undefined => {
+    const toFilledEvent = (body: ResponseBody): ChangeEvent | undefined => {
       if (body.kind !== "filled") return undefined;
       this.#sizer.recordAcknowledgement(store, clock.now() - sentAtMs);
       return { kind: "filled", store, batch, refused: body.refused };
     };
-    this.#sendRequest(member, { kind: "fill", copies }, event, batch);
+    this.#sendRequest(member, { kind: "fill", copies }, toFilledEvent, batch);
   }
 
   #runRegisterRound(name: string, round: () => Promise<RegisterResult>): void {

@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
 import { defaultReplicaLimits } from "../default-limits.ts";
-import { slowLinkTo } from "../test-support/slow-link.test-support.ts";
-import { epochOf, layoutOf, startWitnessCluster } from "../test-support/witness.test-support.ts";
+import { createSlowLink } from "../test-support/slow-link.test-support.ts";
+import { epochOf, describeRoles, startWitnessCluster } from "../test-support/witness.test-support.ts";
 
 const healthy = "a b w:witness";
 const dataKibibytes = 8 * 1024;
 
 /** Restores a voter behind a slow link while a client writes. Returns the epochs used and the longest write latency. */
 async function restoreOverSlowLink(megabytesPerSecond: number, valueKibibytes: number) {
-  const link = slowLinkTo("memory://b", megabytesPerSecond * 1_000_000);
+  const link = createSlowLink("memory://b", megabytesPerSecond * 1_000_000);
   const cluster = await startWitnessCluster(1, { limits: defaultReplicaLimits, transport: link.transport });
   const { a, b } = cluster;
   b.crash();
@@ -25,7 +25,7 @@ async function restoreOverSlowLink(megabytesPerSecond: number, valueKibibytes: n
     latencyMs = Math.max(latencyMs, cluster.now() - startedAtMs);
     await cluster.pause(100);
   }
-  return { layout: layoutOf(a), latencyMs };
+  return { layout: describeRoles(a), latencyMs };
 }
 
 it.each([

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
+import { type TestNode, reconfigure, toTargets } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 // Tests R11 for a request whose member list another node has already committed.
@@ -26,7 +26,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-const sameMembersRequest = () => ({ target: targets(cluster.nodes), replace: [], expectedEpoch: undefined });
+const sameMembersRequest = () => ({ target: toTargets(cluster.nodes), replace: [], expectedEpoch: undefined });
 
 it("a request for the current members succeeds only after a majority has adopted them", async () => {
   await expect(

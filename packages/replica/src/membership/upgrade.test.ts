@@ -1,6 +1,6 @@
 import { levelOf, newestLevel, upgradeStepNames } from "@quorate/membership";
 import { afterEach, describe, expect, it } from "vitest";
-import { type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
+import { type TestNode, reconfigure, toTargets } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
@@ -17,7 +17,7 @@ function levelsOf({ replica }: TestNode): readonly (number | undefined)[] {
 
 async function upgrade(by: TestNode): Promise<void> {
   const request = {
-    target: targets(cluster.nodes),
+    target: toTargets(cluster.nodes),
     replace: [],
     expectedEpoch: undefined,
     dryRun: false,

@@ -7,10 +7,10 @@ import { type TestNode, testLimits } from "../test-support/cluster.test-support.
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import {
   containsKind,
-  changeTo,
+  changeMembersTo,
   epochOf,
   failoverMs,
-  layoutOf,
+  describeRoles,
   startWitnessCluster,
   untilLayout,
   withRole,
@@ -54,16 +54,19 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
     cluster.network.cut(a.address, b.address);
     await cluster.put(a, "secret/first", "secret/first");
     cluster.network.heal();
-    const keys = ["secret/first", ...(await writeDuring(cluster, b, changeTo(a, [a, b, withRole(w, "witness")])))];
+    const keys = [
+      "secret/first",
+      ...(await writeDuring(cluster, b, changeMembersTo(a, [a, b, withRole(w, "witness")]))),
+    ];
     a.crash();
     await untilLayout(cluster, "a:suspended b w:witness", b);
     expect(await readAll(cluster, b, keys)).toEqual(keys);
     await a.restart();
     keys.push(...(await writeDuring(cluster, b, untilLayout(cluster, healthy, a, b, w))));
     const d = await cluster.add("d");
-    keys.push(...(await writeDuring(cluster, a, changeTo(b, [a, b, d]))));
+    keys.push(...(await writeDuring(cluster, a, changeMembersTo(b, [a, b, d]))));
     b.crash();
-    expect([layoutOf(d), await readAll(cluster, d, keys)]).toEqual(["a b d", keys]);
+    expect([describeRoles(d), await readAll(cluster, d, keys)]).toEqual(["a b d", keys]);
     expect(leaked).toEqual([]);
     expect(w.replica.status()).toMatchObject({ registers: 1, role: undefined, stage: { kind: "retired" } });
   });
@@ -80,8 +83,8 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
       return "deliver";
     });
     cluster.network.heal();
-    await changeTo(a, [b, w]);
-    expect([layoutOf(b), await cluster.get(b, "k"), scanned]).toEqual(["b w:witness", "1", []]);
+    await changeMembersTo(a, [b, w]);
+    expect([describeRoles(b), await cluster.get(b, "k"), scanned]).toEqual(["b w:witness", "1", []]);
   });
 });
 
@@ -90,10 +93,10 @@ describe("a membership change with a witness", () => {
     const cluster = await startWitnessCluster(3);
     const { a, b, w } = cluster;
     w.crash();
-    await changeTo(a, [a, b, withRole(await cluster.add("x"), "witness")]);
+    await changeMembersTo(a, [a, b, withRole(await cluster.add("x"), "witness")]);
     a.crash();
     await cluster.put(b, "k", "1");
-    expect(layoutOf(b)).toBe("a:suspended b x:witness");
+    expect(describeRoles(b)).toBe("a:suspended b x:witness");
   });
 
   it("replaces a wiped witness and restores a voter that has only just restarted, without suspending it again", async () => {
@@ -105,8 +108,8 @@ describe("a membership change with a witness", () => {
     w.disk = createMemoryDisk();
     await Promise.all([w.restart(), b.restart()]);
     const epoch = epochOf(a);
-    await changeTo(a, [a, b, w], { replace: [w.node] });
-    expect([layoutOf(a), epochOf(a)]).toEqual([healthy, epoch + 2]);
+    await changeMembersTo(a, [a, b, w], { replace: [w.node] });
+    expect([describeRoles(a), epochOf(a)]).toEqual([healthy, epoch + 2]);
     a.crash();
     expect(await cluster.get(b, "k")).toBe("1");
   });
@@ -117,7 +120,7 @@ describe("a membership change with a witness", () => {
     b.crash();
     await cluster.untilLayout(withoutB, a);
     const epoch = epochOf(a);
-    await changeTo(a, [a, b, w], { upgrade: true });
+    await changeMembersTo(a, [a, b, w], { upgrade: true });
     expect(epochOf(a)).toBe(epoch);
   });
 
@@ -127,9 +130,9 @@ describe("a membership change with a witness", () => {
     await cluster.put(a, "k", "1");
     const c = await cluster.add("c");
     b.crash();
-    await changeTo(a, [a, c, w], { expectedEpoch: epochOf(a) });
+    await changeMembersTo(a, [a, c, w], { expectedEpoch: epochOf(a) });
     a.crash();
-    expect([await cluster.get(c, "k"), layoutOf(c)]).toEqual(["1", "a:suspended c w:witness"]);
+    expect([await cluster.get(c, "k"), describeRoles(c)]).toEqual(["1", "a:suspended c w:witness"]);
   });
 
   it("is rejected if it keeps a suspended voter that does not answer", async () => {
@@ -138,7 +141,7 @@ describe("a membership change with a witness", () => {
     b.crash();
     await cluster.untilLayout(withoutB, a);
     const epoch = epochOf(a);
-    await expect(changeTo(a, [a, b, await cluster.add("c")], { allowDegraded: true })).rejects.toMatchObject({
+    await expect(changeMembersTo(a, [a, b, await cluster.add("c")], { allowDegraded: true })).rejects.toMatchObject({
       reason: "MEMBER_UNREACHABLE",
       message: expect.stringContaining("must restore or remove the suspended voter"),
     });
@@ -150,13 +153,13 @@ describe("a membership change with a witness", () => {
     const { a, b } = cluster;
     await cluster.put(a, "k", "1");
     cluster.network.filter((frame) => (containsKind(frame, "fill") ? "drop" : "deliver"));
-    const change = changeTo(b, [a, b, await cluster.add("c")]).catch((error: unknown) => error);
+    const change = changeMembersTo(b, [a, b, await cluster.add("c")]).catch((error: unknown) => error);
     await cluster.untilLayout("joint", a);
     const crashedAtMs = cluster.now();
     b.crash();
     await cluster.put(a, "k", "2");
     expect(cluster.now() - crashedAtMs).toBeLessThan(1.5 * failoverMs);
-    expect([layoutOf(a), await change]).toMatchObject([withoutB, { outcome: "unknown" }]);
+    expect([describeRoles(a), await change]).toMatchObject([withoutB, { outcome: "unknown" }]);
   });
 
   it("completes if a voter dies between the commit and its adoption", async () => {
@@ -167,16 +170,16 @@ describe("a membership change with a witness", () => {
       if (containsKind(frame, "install")) b.crash();
       return "deliver";
     });
-    await changeTo(cluster.node("c"), [a, b, withRole(w, "witness")], {}, cluster.now() + 5_000);
+    await changeMembersTo(cluster.node("c"), [a, b, withRole(w, "witness")], {}, cluster.now() + 5_000);
     await cluster.put(a, "k", "1");
-    expect(layoutOf(a)).toBe(withoutB);
+    expect(describeRoles(a)).toBe(withoutB);
   });
 
   it("is never taken over by the witness, which would have to read the data", async () => {
     const cluster = await startWitnessCluster(8);
     const { a, b, w } = cluster;
     cluster.network.filter((frame) => (containsKind(frame, "scan") ? "drop" : "deliver"));
-    const change = changeTo(a, [a, b, await cluster.add("c")]).catch((error: unknown) => error);
+    const change = changeMembersTo(a, [a, b, await cluster.add("c")]).catch((error: unknown) => error);
     await cluster.untilLayout("joint", w);
     for (const voter of [a, b, cluster.node("c")]) voter.crash();
     await Promise.all([change, cluster.pause(10 * testLimits.watchMs)]);
@@ -192,7 +195,7 @@ describe("a node that was started as a witness", () => {
     const noBootstrap = { message: expect.stringContaining("a witness cannot be an initial member") };
     await expect(w.replica.form()).rejects.toMatchObject(noBootstrap);
     await expect(b.replica.formWith({ members: [b, w], token: "t" })).rejects.toMatchObject(noBootstrap);
-    await expect(changeTo(a, [a, w])).rejects.toMatchObject({
+    await expect(changeMembersTo(a, [a, w])).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
       message: expect.stringContaining("was started as a witness"),
     });
@@ -213,6 +216,6 @@ describe("a voter whose disk was rolled back", () => {
     await Promise.all([w.restart(), a.restart()]);
     await cluster.pause(5 * failoverMs);
     expect(a.events).toContainEqual({ kind: "fatal", error: expect.any(LostDataError) });
-    expect(layoutOf(w)).toBe(healthy);
+    expect(describeRoles(w)).toBe(healthy);
   });
 });

@@ -1,12 +1,12 @@
 import { membersOf, newestLevel } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
-import { changeTo, layoutOf, startWitnessCluster } from "../test-support/witness.test-support.ts";
+import { changeMembersTo, describeRoles, startWitnessCluster } from "../test-support/witness.test-support.ts";
 
 const withoutB = "a b:suspended w:witness";
 
 function upgrade(by: TestNode): Promise<void> {
-  return changeTo(by, membersOf(by.replica.status().configuration!), { upgrade: true });
+  return changeMembersTo(by, membersOf(by.replica.status().configuration!), { upgrade: true });
 }
 
 /** Returns the fields of a node's configuration that an upgrade must preserve. */
@@ -50,8 +50,8 @@ describe("R26: an upgrade from format level 4 with a witness", () => {
     b.crash();
     await cluster.untilLayout(withoutB, a, w);
     await expect(upgrade(a)).rejects.toThrow("b at memory://b does not answer; start this suspended voter, or remove");
-    await changeTo(a, [a, w]);
+    await changeMembersTo(a, [a, w]);
     await upgrade(a);
-    expect([layoutOf(a), a.replica.status().level]).toEqual(["a w:witness", newestLevel]);
+    expect([describeRoles(a), a.replica.status().level]).toEqual(["a w:witness", newestLevel]);
   });
 });

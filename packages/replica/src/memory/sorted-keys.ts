@@ -14,7 +14,7 @@ export class SortedKeys {
 
   /** Inserts a key, which must be absent. */
   add(key: string): void {
-    const index = Math.max(0, this.#runIndex(key));
+    const index = Math.max(0, this.#findRunIndex(key));
     const run = this.#runs[index];
     if (run === undefined) {
       this.#runs.push([key]);
@@ -26,7 +26,7 @@ export class SortedKeys {
 
   /** Removes a key, which must be present. */
   remove(key: string): void {
-    const index = this.#runIndex(key);
+    const index = this.#findRunIndex(key);
     const run = this.#runs[index];
     if (run === undefined) return;
     run.splice(firstIndexAbove(run, key) - 1, 1);
@@ -37,8 +37,8 @@ export class SortedKeys {
    * Yields the keys above `after` in order, or all keys if it is undefined. The set must not change during the
    * iteration.
    */
-  *above(after: string | undefined): Generator<string> {
-    let index = after === undefined ? 0 : Math.max(0, this.#runIndex(after));
+  *keysAbove(after: string | undefined): Generator<string> {
+    let index = after === undefined ? 0 : Math.max(0, this.#findRunIndex(after));
     let at = after === undefined ? 0 : firstIndexAbove(this.#runs[index] ?? [], after);
     for (let run = this.#runs[index]; run !== undefined; run = this.#runs[++index]) {
       for (; at < run.length; at++) yield run[at] as string;
@@ -47,7 +47,7 @@ export class SortedKeys {
   }
 
   /** Returns the index of the last run that starts at or below the key, or -1 if there is none. */
-  #runIndex(key: string): number {
+  #findRunIndex(key: string): number {
     return findFirstIndex(this.#runs.length, (index) => compareKeys(this.#runs[index]?.[0] as string, key) > 0) - 1;
   }
 }

@@ -89,7 +89,7 @@ class MemoryStore implements AcceptorStore {
     const { registers } = this.#requireOpenDisk();
     return keys.map((key) => {
       const register = registers.get(requireWellFormed(key));
-      return register === undefined ? undefined : copyOf(register);
+      return register === undefined ? undefined : cloneRegister(register);
     });
   }
 
@@ -99,12 +99,12 @@ class MemoryStore implements AcceptorStore {
     assertCount("bytesMax", bytesMax, 0);
     const entries: (readonly [string, Register])[] = [];
     let bytes = 0;
-    for (const key of keys.above(after === undefined ? undefined : requireWellFormed(after))) {
+    for (const key of keys.keysAbove(after === undefined ? undefined : requireWellFormed(after))) {
       const register = registers.get(key) as Register;
       bytes += key.length + (register.value?.length ?? 0) + ballotsBytes;
       const isFull = entries.length === entriesMax || bytes > bytesMax;
       if (isFull && entries.length > 0) return { entries, last: false };
-      entries.push([key, copyOf(register)]);
+      entries.push([key, cloneRegister(register)]);
     }
     return { entries, last: true };
   }
@@ -138,7 +138,7 @@ class MemoryStore implements AcceptorStore {
     // Validate everything before changing anything, so that the batch is atomic.
     for (const [key] of registers) requireWellFormed(key);
     for (const [name] of meta) requireWellFormed(name);
-    for (const [key, register] of registers) disk.set(key, register && copyOf(register));
+    for (const [key, register] of registers) disk.set(key, register && cloneRegister(register));
     for (const [name, value] of meta) {
       if (value === undefined) disk.meta.delete(name);
       else disk.meta.set(name, value.slice());
@@ -166,7 +166,7 @@ class MemoryStore implements AcceptorStore {
 }
 
 /** Bytes are copied in and out, so that callers cannot mutate the stored data. */
-function copyOf({ promised, accepted, value }: Register): Register {
+function cloneRegister({ promised, accepted, value }: Register): Register {
   return { promised: { ...promised }, accepted: { ...accepted }, value: value?.slice() };
 }
 

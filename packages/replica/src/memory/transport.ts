@@ -83,10 +83,10 @@ class Network implements MemoryNetwork {
 
   post(delivery: Delivery): void {
     this.#deliveries.push(delivery);
-    if (this.#deliveries.length === 1) this.#clock.defer(() => this.#deliver());
+    if (this.#deliveries.length === 1) this.#clock.defer(() => this.#deliverFrames());
   }
 
-  #deliver(): void {
+  #deliverFrames(): void {
     const deliveries = this.#deliveries;
     this.#deliveries = [];
     for (const { frame, from, to } of deliveries) {

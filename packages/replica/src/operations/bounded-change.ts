@@ -35,7 +35,7 @@ export function valueLimitOf({ payloadBytesMax, payloadBytesMaxOf }: Bounds, key
  * on the key are unaffected. The caller gets a copy of the payload, because the next round may reuse the original bytes
  * (R15). The payload that it writes is copied into the envelope synchronously.
  */
-export function boundChange<Output>(
+export function enforceLimits<Output>(
   change: Change<Output>,
   bounds: Bounds,
   payloadBytesMax: number = bounds.payloadBytesMax,
@@ -105,7 +105,7 @@ class CopyOnReadCurrent implements Current {
   }
 }
 
-export function outdatedError(): OperationError {
+export function memberOutdatedError(): OperationError {
   const detail =
     "the cluster's format level does not support transactions, alarms or machine versions; run quorate upgrade";
   return notAppliedError("MEMBER_OUTDATED", detail);
@@ -129,7 +129,7 @@ export function unwrapResult<Output>(applied: Applied<Bounded<Output>>, payloadB
     case "no-space":
       throw noSpaceError();
     case "outdated":
-      throw outdatedError();
+      throw memberOutdatedError();
     case "threw": {
       const detail = `the change function failed, so nothing was changed: ${messageOf(output.error)}`;
       throw notAppliedError("INTERNAL", detail);

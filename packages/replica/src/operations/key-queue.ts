@@ -140,20 +140,20 @@ export function closeOpenForwards(queue: KeyQueue): void {
 }
 
 /** Removes operations from a queue, so that no later round carries them. */
-export function withdraw(queue: KeyQueue, isOver: (operation: Operation) => boolean): readonly Operation[] {
+export function removeOperations(queue: KeyQueue, isOver: (operation: Operation) => boolean): readonly Operation[] {
   const withdrawn = queue.operations.filter(isOver);
   if (withdrawn.length > 0) queue.operations = queue.operations.filter((operation) => !isOver(operation));
   return withdrawn;
 }
 
 /** Removes the operations of a round from the queue. They are nearly always at its front. */
-export function withdrawAll(queue: KeyQueue, operations: readonly Operation[]): void {
+export function removeRoundOperations(queue: KeyQueue, operations: readonly Operation[]): void {
   if (operations.every((operation, index) => queue.operations[index] === operation)) {
     queue.operations = queue.operations.slice(operations.length);
     return;
   }
   const done = new Set(operations);
-  withdraw(queue, (operation) => done.has(operation));
+  removeOperations(queue, (operation) => done.has(operation));
 }
 
 /**
@@ -169,7 +169,7 @@ export function moveInDoubtToFront(queue: KeyQueue): void {
 }
 
 /** Returns the forwarding codec for a size-checked change. The other node applies the same limits. */
-export function forwardingCodecOf<Output>(command: Command<Output>): ForwardingCodec {
+export function createForwardingCodec<Output>(command: Command<Output>): ForwardingCodec {
   return {
     encode: () => command.encode(),
     decode: (output): Bounded<Output> => {

@@ -13,14 +13,18 @@ const append =
     return { kind: "write", payload: new TextEncoder().encode(text), output: text };
   };
 const newAppend = (letter: string): QueuedOperation => ({ change: append(letter), doubt: undefined });
-const run = (operations: readonly QueuedOperation[], envelope: Envelope | undefined, counter: number, lastNumber = 0) =>
-  applyOperations(operations, { envelope, floor: zeroBallot, ballot: ballot(counter), origin, lastNumber });
+const applyAtBallot = (
+  operations: readonly QueuedOperation[],
+  envelope: Envelope | undefined,
+  counter: number,
+  lastNumber = 0,
+) => applyOperations(operations, { envelope, floor: zeroBallot, ballot: ballot(counter), origin, lastNumber });
 const textOf = ({ payload }: Envelope) => new TextDecoder().decode(payload);
 const doubtOf = (step: { kind: string; doubt?: InDoubtState } | undefined): InDoubtState => step?.doubt;
 
 describe("applyOperations", () => {
   it("applies each operation to the result of the previous one, with increasing revisions", () => {
-    const { envelope, steps } = run([newAppend("a"), newAppend("b"), newAppend("c")], undefined, 4);
+    const { envelope, steps } = applyAtBallot([newAppend("a"), newAppend("b"), newAppend("c")], undefined, 4);
     expect(textOf(envelope)).toBe("abc");
     expect(envelope.version).toBe(3);
     expect(steps.map((step) => step.kind === "answer" && step.answer)).toEqual([
@@ -35,62 +39,72 @@ describe("applyOperations", () => {
       change: (current) => ({ kind: "keep", output: current?.version }),
       doubt: undefined,
     };
-    const { envelope, steps, changed, lastNumber } = run([keep], emptyEnvelope, 4);
+    const { envelope, steps, changed, lastNumber } = applyAtBallot([keep], emptyEnvelope, 4);
     expect({ changed, lastNumber, envelope }).toEqual({ changed: false, lastNumber: 0, envelope: emptyEnvelope });
     expect(doubtOf(steps[0])).toBeUndefined();
   });
 
   it("restarts the version at 1 after a delete", () => {
     const remove: QueuedOperation = { change: () => ({ kind: "delete", output: undefined }), doubt: undefined };
-    const { envelope, steps } = run([newAppend("a"), remove, newAppend("b")], undefined, 4);
+    const { envelope, steps } = applyAtBallot([newAppend("a"), remove, newAppend("b")], undefined, 4);
     expect(textOf(envelope)).toBe("b");
     expect(steps.map((step) => step.kind === "answer" && step.answer.version)).toEqual([1, 0, 1]);
   });
 });
 
 describe("R17: a retry never applies an operation twice", () => {
-  const first = run([newAppend("a")], undefined, 4);
+  const first = applyAtBallot([newAppend("a")], undefined, 4);
   const retriedAppend = (doubt: InDoubtState): QueuedOperation => ({ change: append("a"), doubt });
 
   it("returns the result of the attempt that was applied, without applying the operation again", () => {
-    const again = run([retriedAppend(doubtOf(first.steps[0])), newAppend("b")], first.envelope, 9, first.lastNumber);
+    const again = applyAtBallot(
+      [retriedAppend(doubtOf(first.steps[0])), newAppend("b")],
+      first.envelope,
+      9,
+      first.lastNumber,
+    );
     expect(textOf(again.envelope)).toBe("ab");
     expect(again.steps[0]).toMatchObject({ kind: "answer", answer: { output: "a", revision: "1.4.origin-a.0" } });
   });
 
   it("keeps the first attempt's lower-bound ballot, because an evicted entry may belong to that attempt", () => {
-    const [second] = run([retriedAppend(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber).steps;
+    const [second] = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber).steps;
     const evicted: Envelope = { ...emptyEnvelope, payload: first.envelope.payload, forgotten: ballot(4) };
-    const [third] = run([retriedAppend(doubtOf(second))], evicted, 20, first.lastNumber).steps;
+    const [third] = applyAtBallot([retriedAppend(doubtOf(second))], evicted, 20, first.lastNumber).steps;
     expect(third).toEqual({ kind: "unknown" });
   });
 
   it("applies the operation under its original number if the value shows that it was not applied", () => {
-    const again = run([retriedAppend(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber);
+    const again = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber);
     expect(textOf(again.envelope)).toBe("a");
     expect(again.envelope.entries).toEqual([{ origin, number: 1, ballot: ballot(9) }]);
   });
 
   it("returns the original results if a retry that was itself in doubt turns out to be chosen", () => {
-    const second = run([retriedAppend(doubtOf(first.steps[0])), newAppend("b")], first.envelope, 9, first.lastNumber);
+    const second = applyAtBallot(
+      [retriedAppend(doubtOf(first.steps[0])), newAppend("b")],
+      first.envelope,
+      9,
+      first.lastNumber,
+    );
     const operations = second.steps.map((step, index) => ({ change: append("ab"[index] ?? ""), doubt: doubtOf(step) }));
-    const third = run(operations, second.envelope, 12, second.lastNumber);
+    const third = applyAtBallot(operations, second.envelope, 12, second.lastNumber);
     expect(textOf(third.envelope)).toBe("ab");
     expect(third.steps.map((step) => step.kind === "answer" && step.answer.output)).toEqual(["a", "ab"]);
   });
 
   it("returns the result of the applied first attempt, even if a later attempt had another result", () => {
     const others: Envelope = { ...emptyEnvelope, payload: new TextEncoder().encode("x"), version: 1 };
-    const [second] = run([retriedAppend(doubtOf(first.steps[0]))], others, 9, first.lastNumber).steps;
+    const [second] = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], others, 9, first.lastNumber).steps;
     expect(second).toMatchObject({ kind: "answer", answer: { output: "xa" } });
-    const [third] = run([retriedAppend(doubtOf(second))], first.envelope, 12, first.lastNumber).steps;
+    const [third] = applyAtBallot([retriedAppend(doubtOf(second))], first.envelope, 12, first.lastNumber).steps;
     expect(third).toMatchObject({ kind: "answer", answer: { output: "a", revision: "1.4.origin-a.0" } });
   });
 
   it("reports unknown if the round that applied the operation is not among its attempts", () => {
     const doubt: InDoubtState = { number: 1, lowerBound: ballot(3), attempts: [], wasForwarded: false };
     const appliedAt = first.envelope.ballot;
-    expect(run([retriedAppend(doubt)], first.envelope, 9, 1).steps).toEqual([{ kind: "unknown", appliedAt }]);
+    expect(applyAtBallot([retriedAppend(doubt)], first.envelope, 9, 1).steps).toEqual([{ kind: "unknown", appliedAt }]);
   });
 
   it("reports unknown and changes nothing if the register is absent two epochs later", () => {
@@ -114,7 +128,7 @@ describe("R17: a retry never applies an operation twice", () => {
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = run([retriedAppend(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
+    const again = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
     expect(again).toMatchObject({ changed: false, steps: [{ kind: "unknown" }] });
   });
 
@@ -126,7 +140,7 @@ describe("R17: a retry never applies an operation twice", () => {
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = run([retriedAppend(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
+    const again = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
     expect(textOf(again.envelope)).toBe("newa");
   });
 
@@ -156,16 +170,21 @@ describe("R17: a retry never applies an operation twice", () => {
       current === undefined
         ? { kind: "write", payload: new Uint8Array([1]), output: "made" }
         : { kind: "keep", output: "there" };
-    const made = run([{ change: createIfAbsent, doubt: undefined }], undefined, 4);
+    const made = applyAtBallot([{ change: createIfAbsent, doubt: undefined }], undefined, 4);
     // The first attempt was lost, another node created the key, and the retry is a no-op.
     const other: Envelope = { ...emptyEnvelope, ballot: ballot(6), payload: new Uint8Array([2]), version: 1 };
-    const kept = run(
+    const kept = applyAtBallot(
       [{ change: createIfAbsent, doubt: doubtOf(made.steps[0]) }, newAppend("b")],
       other,
       8,
       made.lastNumber,
     );
-    const third = run([{ change: createIfAbsent, doubt: doubtOf(kept.steps[0]) }], kept.envelope, 11, kept.lastNumber);
+    const third = applyAtBallot(
+      [{ change: createIfAbsent, doubt: doubtOf(kept.steps[0]) }],
+      kept.envelope,
+      11,
+      kept.lastNumber,
+    );
     expect(third.steps[0]).toMatchObject({ kind: "answer", answer: { output: "there" } });
   });
 });

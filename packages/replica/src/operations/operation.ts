@@ -5,7 +5,7 @@ import {
   type Envelope,
   absentEnvelope,
   currentOf,
-  presenceOf,
+  checkIfApplied,
   recordApplied,
   revisionOf,
 } from "../encoding/envelope.ts";
@@ -133,10 +133,10 @@ export function applyOperations(operations: readonly QueuedOperation[], input: O
   const found = input.envelope ?? absentEnvelope({ floor: input.floor, epoch: ballot.epoch });
   let envelope = found;
   let lastNumber = input.lastNumber;
-  const apply = (operation: QueuedOperation, index: number): Step | PendingDecision => {
+  const applyOperation = (operation: QueuedOperation, index: number): Step | PendingDecision => {
     const { doubt } = operation;
     if (doubt !== undefined) {
-      const presence = presenceOf({ origin, number: doubt.number, lowerBound: doubt.lowerBound }, found);
+      const presence = checkIfApplied({ origin, number: doubt.number, lowerBound: doubt.lowerBound }, found);
       if (presence.kind === "unknown") return { kind: "unknown" };
       if (presence.kind === "in") {
         const attempt = doubt.attempts.find((each) => sameBallot(each.ballot, presence.ballot));
@@ -145,7 +145,7 @@ export function applyOperations(operations: readonly QueuedOperation[], input: O
         return { kind: "answer", answer: attempt.result, doubt: withAttempt(doubt, ballot, attempt.result) };
       }
     }
-    const decision = decide(operation, envelope, ballot, index);
+    const decision = evaluateOperation(operation, envelope, ballot, index);
     if (decision instanceof PendingDecision) return decision;
     if (decision.kind === "keep") {
       // Record the number, or a delayed duplicate of the forwarded operation could still change the register.
@@ -168,7 +168,7 @@ export function applyOperations(operations: readonly QueuedOperation[], input: O
   const steps: Step[] = [];
   let pending: PendingDecision | undefined;
   for (const operation of operations) {
-    const step = apply(operation, steps.length);
+    const step = applyOperation(operation, steps.length);
     if (step instanceof PendingDecision) {
       pending = step;
       break;
@@ -178,7 +178,7 @@ export function applyOperations(operations: readonly QueuedOperation[], input: O
   return { envelope, changed: envelope !== found, steps, pending, lastNumber };
 }
 
-function decide(
+function evaluateOperation(
   { change, transactionStep }: QueuedOperation,
   envelope: Envelope,
   ballot: Ballot,

@@ -3,7 +3,7 @@ import { messageOf } from "@quorate/primitives";
 import { type Ballot, type ProposerId, compareBallots, maxBallot, zeroBallot } from "@quorate/synod";
 import type { Bounded } from "./bounded-change.ts";
 import type { Change } from "../api/change.ts";
-import { type Envelope, type Presence, currentOf, presenceOf, recordApplied } from "../encoding/envelope.ts";
+import { type Envelope, type Presence, currentOf, checkIfApplied, recordApplied } from "../encoding/envelope.ts";
 import type { ForwardReply, ForwardedResult, ForwardedOutput } from "../api/frame.ts";
 import { toApplied, applyWrite } from "./operation.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
@@ -62,7 +62,7 @@ export function applyReceivedBatches(batches: readonly ReceivedBatch[], input: B
   const { ballot, resultsBytesMax } = input;
   let { envelope, index } = input;
   const apply = (batch: ReceivedBatch): BatchStep | PendingBatchStep => {
-    const presence = presenceOfBatch(envelope, batch);
+    const presence = checkBatchApplied(envelope, batch);
     if (presence.kind === "in") return { kind: "covered", batch, ballot: presence.ballot };
     const applied = presence.kind === "not-in" ? applyReceivedBatch(batch, envelope, { ballot, index }) : undefined;
     if (applied?.kind === "unready") return applied;
@@ -116,14 +116,14 @@ export function estimateResultBytes({ output, tag = "" }: ForwardedResult): numb
 }
 
 /** Duplicate detection for a batch (R17): "in" only if all its changes were applied, "not-in" only if none was. */
-function presenceOfBatch(envelope: Envelope, { origin, lowerBound, operations }: ReceivedBatch): Presence {
+function checkBatchApplied(envelope: Envelope, { origin, lowerBound, operations }: ReceivedBatch): Presence {
   const numbers = operations.flatMap(({ number, change }) => (change === undefined ? [] : [number]));
   const [first, last] = [numbers[0], numbers.at(-1)];
   // Reads have no number, because repeating them is harmless.
   if (first === undefined || last === undefined) return { kind: "not-in" };
-  const presence = presenceOf({ origin, number: first, lowerBound }, envelope);
+  const presence = checkIfApplied({ origin, number: first, lowerBound }, envelope);
   return presence.kind === "in"
-    ? requireFullyApplied(presenceOf({ origin, number: last, lowerBound }, envelope))
+    ? requireFullyApplied(checkIfApplied({ origin, number: last, lowerBound }, envelope))
     : presence;
 }
 

@@ -7,18 +7,18 @@ async function startCluster(settings: { readonly firstLevel?: number }) {
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1, settings);
   onTestFinished(() => cluster.close());
   const [n1] = cluster.nodes as [TestNode];
-  const tag = () =>
+  const writeTaggedValue = () =>
     n1.replica.change(
       "a",
       () => ({ kind: "write", payload: encodeText("x"), tag: "T", output: 1 }),
       cluster.now() + 10_000,
     );
-  return { cluster, n1, tag };
+  return { cluster, n1, tag: writeTaggedValue };
 }
 
 it("a watch event includes the metadata tag stored with the value", async () => {
-  const { cluster, n1, tag } = await startCluster({});
-  await tag();
+  const { cluster, n1, tag: writeTaggedValue } = await startCluster({});
+  await writeTaggedValue();
   const watch = n1.replica.watch({ from: "a", end: "b", keysOnly: false, after: undefined });
   let received: Awaited<ReturnType<typeof watch.next>>;
   void watch.next().then((events) => (received = events));
@@ -27,6 +27,6 @@ it("a watch event includes the metadata tag stored with the value", async () => 
 });
 
 it("R26: a write with a metadata tag is rejected at a format level that older releases must be able to read", async () => {
-  const { tag } = await startCluster({ firstLevel: 1 });
-  await expect(tag()).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
+  const { tag: writeTaggedValue } = await startCluster({ firstLevel: 1 });
+  await expect(writeTaggedValue()).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
 });

@@ -222,13 +222,13 @@ describe("outgoing frames", () => {
       const message = { kind: "answer", attempt: 1, process: mine, body: attemptedReply(ballot) } as const;
       outbox.post(connectionTo(address), { ...context, to: store }, message);
     }
-    const firstKinds = () => sent.map(({ frame }) => frame.messages[0]?.body.kind);
-    expect(firstKinds()).toEqual([]);
-    let inFirstTurn: ReturnType<typeof firstKinds> = [];
-    clock.defer(() => (inFirstTurn = firstKinds()));
+    const firstMessageKinds = () => sent.map(({ frame }) => frame.messages[0]?.body.kind);
+    expect(firstMessageKinds()).toEqual([]);
+    let inFirstTurn: ReturnType<typeof firstMessageKinds> = [];
+    clock.defer(() => (inFirstTurn = firstMessageKinds()));
     await clock.settle();
     expect(inFirstTurn).toEqual(["attempted", "attempted"]);
-    expect(firstKinds()).toEqual(["attempted", "attempted", "accept", "accept"]);
+    expect(firstMessageKinds()).toEqual(["attempted", "attempted", "accept", "accept"]);
   });
 
   it("are delayed by at most one tick, even if results of forwarded operations are sent in every tick", async () => {

@@ -110,10 +110,10 @@ export class Exchange {
   ): () => void {
     const { self } = this.#options;
     const stores = members.map(({ store }) => store);
-    const attempt = this.#register(context, stores, onResponse);
+    const attempt = this.#registerAttempt(context, stores, onResponse);
     const request = { kind: "question", attempt, body } as const;
     for (const member of members) {
-      if (member.store !== self) this.#post(member, this.#headerTo(member.store, context), request);
+      if (member.store !== self) this.#sendToMember(member, this.#headerTo(member.store, context), request);
     }
     // The local store comes last, so that the remote stores work in parallel with it.
     if (stores.includes(self)) this.#sendToSelf(attempt, this.#headerTo(self, context), body);
@@ -124,7 +124,7 @@ export class Exchange {
   notify(member: Member, context: Context, body: FencedBody | ControlBody): void {
     const header = { ...context, to: member.store };
     const request = { kind: "question", attempt: ++this.#lastAttempt, body } as const;
-    this.#post(member, header, request);
+    this.#sendToMember(member, header, request);
   }
 
   /**
@@ -141,13 +141,14 @@ export class Exchange {
    * Opens an attempt that can be sent to one member, and receive responses, any number of times until it is cancelled.
    */
   open(member: Member, context: Context, onResponse: OnResponse): OpenAttempt {
-    const attempt = this.#register(context, [member.store], onResponse, true);
+    const attempt = this.#registerAttempt(context, [member.store], onResponse, true);
     const header = { ...context, to: member.store };
     return {
       send: (body) => {
         // Measure the latency from the latest send.
         if (attempt > this.#lastAttempt - timedMax) this.#sentAtMs[attempt % timedMax] = this.#options.clock.now();
-        if (member.store !== this.#options.self) this.#post(member, header, { kind: "question", attempt, body });
+        if (member.store !== this.#options.self)
+          this.#sendToMember(member, header, { kind: "question", attempt, body });
         else if (body.kind !== "forward" && body.kind !== "relay") this.#sendToSelf(attempt, header, body);
       },
       cancel: () => void this.#pending.delete(attempt),
@@ -157,7 +158,7 @@ export class Exchange {
   /** Sends a request to an address whose store id is unknown. Only `probe` and `reserve` requests may do this. */
   requestAddress(address: string, body: ControlBody, onResponse: OnResponse): () => void {
     const { outbox, transport } = this.#options;
-    const attempt = this.#register(anyCluster, [""], onResponse);
+    const attempt = this.#registerAttempt(anyCluster, [""], onResponse);
     outbox.post(transport.connect(address), { ...anyCluster, to: "" }, { kind: "question", attempt, body });
     return () => void this.#pending.delete(attempt);
   }
@@ -183,7 +184,7 @@ export class Exchange {
    * goes over the connection that its frames arrive on, and also to the address if that is not connected yet. A
    * duplicate reply counts only once.
    */
-  #post(member: Member, header: FrameHeader, message: Message): void {
+  #sendToMember(member: Member, header: FrameHeader, message: Message): void {
     const direct = this.#options.transport.connect(member.address);
     const connection = this.#connectionTo(member.store, direct);
     this.#options.outbox.post(connection, header, message);
@@ -207,7 +208,7 @@ export class Exchange {
     return header;
   }
 
-  #register(context: Context, waiting: (StoreId | "")[], onResponse: OnResponse, isOpen = false): number {
+  #registerAttempt(context: Context, waiting: (StoreId | "")[], onResponse: OnResponse, isOpen = false): number {
     const attempt = ++this.#lastAttempt;
     this.#sentAtMs[attempt % timedMax] = this.#options.clock.now();
     this.#pending.set(attempt, { context, waiting, onResponse, isOpen });

@@ -17,14 +17,14 @@ const quorumContext: QuorumContext = {
 };
 
 /** Creates a `Rounds` instance that sends its requests through the given function. */
-function start(request: Exchange["request"]) {
+function createRounds(request: Exchange["request"]) {
   const clock = createManualClock();
   const ballots = new Ballots("p" as ProposerId, 0, () => {});
   return { clock, ballots, rounds: new Rounds({ exchange: { request }, ballots, clock, roundMs }) };
 }
 
 it("timeouts of garbage collection phases do not lengthen the timeout of client phases", async () => {
-  const { clock, ballots, rounds } = start(() => () => {});
+  const { clock, ballots, rounds } = createRounds(() => () => {});
   for (let time = 0; time < 50; time++) {
     const collecting = rounds.collect(quorumContext, "k", ballots.draw(1));
     await clock.advance(roundMs);
@@ -37,7 +37,7 @@ it("timeouts of garbage collection phases do not lengthen the timeout of client 
 
 it("a phase that ends while its request is still being sent leaves no pending request behind", async () => {
   let pendingRequests = 0;
-  const { rounds } = start((_, __, ___, onAnswer) => {
+  const { rounds } = createRounds((_, __, ___, onAnswer) => {
     pendingRequests++;
     onAnswer(store, { kind: "refused", why: "not-voting", detail: "just opened" });
     return () => void pendingRequests--;

@@ -1,6 +1,6 @@
 import { type Ballot, type ProposerId, absurdJump, compareBallots, zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { changeTo } from "../test-support/acceptor.test-support.ts";
+import { buildChangeEntries } from "../test-support/acceptor.test-support.ts";
 import { testLimits } from "../test-support/cluster.test-support.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
@@ -162,7 +162,7 @@ describe("R2: a phase whose configuration is superseded", () => {
   it("ends immediately and is retried in the new configuration", async () => {
     void write();
     await node.take("prepare");
-    const { joint } = changeTo(node.last, [node.self, node.b]);
+    const { joint } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, joint, { kind: "adopt", links: [joint] });
     await node.clock.settle();
     await node.clock.advance(testLimits.backoffMaxMs);

@@ -109,7 +109,7 @@ export class Rounds {
     const { deadline, cached, needsAllMembers, onResponse } = readOptions;
     const { gate } = quorumContext;
     if (gate?.isOpen === false)
-      return this.#runAfterGate(gate, deadline, () => this.read(quorumContext, key, readOptions));
+      return this.#runWhenUnblocked(gate, deadline, () => this.read(quorumContext, key, readOptions));
     const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#clock.now()));
     const rule = needsAllMembers === true ? this.#rules.thoroughRead : this.#rules.read;
     const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs };
@@ -131,7 +131,7 @@ export class Rounds {
    * Ends the phases of all other configurations without a verdict. Members that have advanced reject them, and waiting
    * for removed members would take until the timeout.
    */
-  supersede(configuration: string): void {
+  endStalePhases(configuration: string): void {
     for (const phase of this.#open.keys()) if (phase.quorumContext.context.configuration !== configuration) phase.end();
   }
 
@@ -144,7 +144,9 @@ export class Rounds {
     if (this.#stopped) return Promise.resolve<InTime<Verdict>>(late);
     const { gate } = quorumContext;
     if (gate?.isOpen === false) {
-      return this.#runAfterGate(gate, Number.POSITIVE_INFINITY, () => this.#phase(quorumContext, body, rule, options));
+      return this.#runWhenUnblocked(gate, Number.POSITIVE_INFINITY, () =>
+        this.#phase(quorumContext, body, rule, options),
+      );
     }
     return new Promise((resolve) => {
       let cancel = noop;
@@ -170,7 +172,7 @@ export class Rounds {
    * Starts a phase once all stores in a backup snapshot have adopted its epoch, or times out if that takes too long
    * (R25).
    */
-  async #runAfterGate<Verdict extends { readonly kind: string }>(
+  async #runWhenUnblocked<Verdict extends { readonly kind: string }>(
     gate: Gate,
     deadline: number,
     begin: () => Promise<InTime<Verdict>>,

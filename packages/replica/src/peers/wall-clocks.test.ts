@@ -9,8 +9,8 @@ const members = (...names: readonly string[]): Configuration => ({
   members: names.map(member),
 });
 
-function clocksAt(start: number) {
-  const state = { steady: 0, wall: start, members: members("a") };
+function createClocks(receiveFromProcess: number) {
+  const state = { steady: 0, wall: receiveFromProcess, members: members("a") };
   const clock = { now: () => state.steady, wall: () => state.wall, after: () => () => {}, defer: () => {} };
   const clocks = new WallClocks("a" as StoreId, clock, () => state.members);
   const receiveTime = (store: string, wallMs: number, agreedMs?: number) =>
@@ -23,7 +23,7 @@ function clocksAt(start: number) {
 }
 
 it("R24: the cluster time is the time that a majority of the members' clocks has reached", () => {
-  const { state, clocks, receiveTime } = clocksAt(1_000_000);
+  const { state, clocks, receiveTime } = createClocks(1_000_000);
   expect(clocks.time()).toBe(1_000_000);
   state.members = members("a", "b", "c");
   expect(clocks.time()).toBeUndefined();
@@ -41,14 +41,14 @@ it("R24: the cluster time is the time that a majority of the members' clocks has
 });
 
 it("R24: a restarted node adopts the cluster time from a member that knows all clocks", () => {
-  const knowing = clocksAt(1_000_000);
+  const knowing = createClocks(1_000_000);
   knowing.state.members = members("a", "b", "c");
   knowing.receiveTime("b", 1_600_000);
   expect(knowing.clocks.timeFieldsFor("b" as StoreId)).toEqual({ wallMs: 1_000_000 });
   knowing.receiveTime("c", 1_000_000);
   expect(knowing.clocks.timeFieldsFor("c" as StoreId)).toEqual({ wallMs: 1_000_000, agreedMs: 1_000_000 });
   // The member with the wrong clock restarts while the third member is down.
-  const { state, clocks, receiveTime } = clocksAt(1_600_000);
+  const { state, clocks, receiveTime } = createClocks(1_600_000);
   state.members = members("a", "b", "c");
   receiveTime("b", 1_000_000, 1_000_000);
   state.steady += 700;
@@ -56,7 +56,7 @@ it("R24: a restarted node adopts the cluster time from a member that knows all c
 });
 
 it("the cluster time ignores members of an older release that never report their time", () => {
-  const { state, clocks } = clocksAt(1_000_000);
+  const { state, clocks } = createClocks(1_000_000);
   state.members = members("a", "b", "c");
   const receiveTime = () => {
     for (const store of ["b", "c"]) clocks.recordFrame(store as StoreId, `${store}1` as ProposerId, {});
@@ -70,14 +70,14 @@ it("the cluster time ignores members of an older release that never report their
 });
 
 it("the time is sent to each member once a second, and immediately after that member restarts", () => {
-  const { state, clocks } = clocksAt(5);
+  const { state, clocks } = createClocks(5);
   const timeSentTo = (store: string) => clocks.timeFieldsFor(store as StoreId).wallMs;
-  const start = (process: string) => clocks.recordFrame("b" as StoreId, process as ProposerId, {});
-  start("b1");
+  const receiveFromProcess = (process: string) => clocks.recordFrame("b" as StoreId, process as ProposerId, {});
+  receiveFromProcess("b1");
   expect([timeSentTo("b"), timeSentTo("b"), timeSentTo("c"), timeSentTo("")]).toEqual([5, undefined, 5, undefined]);
-  start("b1");
+  receiveFromProcess("b1");
   expect(timeSentTo("b")).toBeUndefined();
-  start("b2");
+  receiveFromProcess("b2");
   expect(timeSentTo("b")).toBe(5);
   state.steady = 1_000;
   expect(timeSentTo("b")).toBe(5);

@@ -30,16 +30,16 @@ export function weightOf({ body }: Message): number {
     case "attempted":
       return body.answers.reduce((sum, answer) => sum + estimateResultBytes(answer), fixed);
     default:
-      return fixed + weightOfPart(body);
+      return fixed + estimatePartBytes(body);
   }
 }
 
 /** Estimates the size of any part of a message from the strings and bytes in it. */
-function weightOfPart(part: unknown): number {
+function estimatePartBytes(part: unknown): number {
   if (typeof part === "string") return 8 + 4 * part.length;
   if (part instanceof Uint8Array) return 8 + part.length;
   if (typeof part !== "object" || part === null) return 10;
   // A ballot is small, because a frame encodes each process id only once.
   if ("proposer" in part) return 24;
-  return Object.values(part).reduce<number>((sum, inner) => sum + weightOfPart(inner), 8);
+  return Object.values(part).reduce<number>((sum, inner) => sum + estimatePartBytes(inner), 8);
 }

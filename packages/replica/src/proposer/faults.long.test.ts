@@ -6,7 +6,7 @@ import {
   put,
   reconfigure,
   seededRandom,
-  soon,
+  deadlineIn,
   startTestCluster,
   testLimits,
   until,
@@ -41,7 +41,7 @@ function startAppending(nodes: () => readonly TestNode[], random: { uint32(): nu
       const node = serving[random.uint32() % serving.length];
       const tag = `t${++last}`;
       if (node === undefined) throw new Error("no node to write through");
-      const result = await node.replica.change("log", append(tag), soon(1500)).catch((error: unknown) => error);
+      const result = await node.replica.change("log", append(tag), deadlineIn(1500)).catch((error: unknown) => error);
       outcomes.set(tag, result instanceof OperationError ? result.outcome : "applied");
       await new Promise((resolve) => setTimeout(resolve, 1));
     }
@@ -123,7 +123,7 @@ describe("R10: a membership change whose new members cannot join", () => {
     await until(
       "writes resume",
       async () => {
-        const written = await b.replica.change("k", append("after"), soon(200)).catch(() => undefined);
+        const written = await b.replica.change("k", append("after"), deadlineIn(200)).catch(() => undefined);
         return written !== undefined;
       },
       testLimits.change.reachMs + 1000,
@@ -209,7 +209,7 @@ describe("concurrent membership changes", () => {
     hold = true;
     const change = reconfigure(slow, [a, b, c, slow, d]).catch((error: unknown) => error);
     await held;
-    const link = a.replica.abort(soon(20_000));
+    const link = a.replica.abort(deadlineIn(20_000));
     await until("the abort is adopted", () => a.replica.status().configuration?.kind === "stable");
     hold = false;
     expect((await link).configuration).toMatchObject({ kind: "stable" });

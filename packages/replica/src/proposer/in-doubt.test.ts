@@ -6,10 +6,10 @@ import type { Envelope } from "../encoding/envelope.ts";
 import {
   type ScriptedProposer,
   type PendingAppend,
-  accepted,
+  acceptedReply,
   append,
-  conflict,
-  promised,
+  conflictReply,
+  promisedReply,
   proposalOf,
   rivalBallot,
   startScriptedProposer,
@@ -25,9 +25,9 @@ afterEach(() => node.replica.close());
 describe("R17: an operation whose accept round failed, and which may have been applied", () => {
   /** Makes the round that carries "a" fail with conflicts, and resolves with the value it proposed. */
   async function loseRound(change: PendingAppend): Promise<Envelope> {
-    await node.promise(promised());
+    await node.promise(promisedReply());
     const [toB, toC] = await node.take("accept");
-    for (const sent of [toB, toC]) node.respond(sent, conflict(50));
+    for (const sent of [toB, toC]) node.respond(sent, conflictReply(50));
     await node.clock.advance(testLimits.backoffMaxMs);
     expect(change.result()).toBe("pending");
     return proposalOf(toB).envelope;
@@ -36,10 +36,10 @@ describe("R17: an operation whose accept round failed, and which may have been a
   it("resolves with the result of the attempt that was applied, and is not applied again", async () => {
     const change = node.startAppend("a");
     const attempt = await loseRound(change);
-    await node.promise(promised(attempt));
+    await node.promise(promisedReply(attempt));
     const [toB] = await node.take("accept");
     expect(proposalOf(toB).text).toBe("a");
-    node.respond(toB, accepted());
+    node.respond(toB, acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "a", version: 1 });
   });
@@ -47,10 +47,10 @@ describe("R17: an operation whose accept round failed, and which may have been a
   it("is retried exactly once if it was certainly not applied", async () => {
     const change = node.startAppend("a");
     await loseRound(change);
-    await node.promise(promised(rivalEnvelope("x", 60)));
+    await node.promise(promisedReply(rivalEnvelope("x", 60)));
     const [toB] = await node.take("accept");
     expect(proposalOf(toB).text).toBe("xa");
-    node.respond(toB, accepted());
+    node.respond(toB, acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "xa", version: 2 });
   });
@@ -59,7 +59,7 @@ describe("R17: an operation whose accept round failed, and which may have been a
     const change = node.startAppend("a");
     await loseRound(change);
     const forgotten: Envelope = { ...rivalEnvelope("x", 60), forgotten: rivalBallot(55) };
-    await node.promise(promised(forgotten));
+    await node.promise(promisedReply(forgotten));
     expect(await node.take("accept")).toEqual([]);
     expect(change.result()).toMatchObject({ outcome: "unknown" });
   });
@@ -69,7 +69,7 @@ describe("R17: an operation whose accept round failed, and which may have been a
     const newer = node.startAppend("b");
     await loseRound(change);
     void node.startAppend("c");
-    await node.promise(promised());
+    await node.promise(promisedReply());
     const [toB] = await node.take("accept");
     expect(proposalOf(toB).text).toBe("abc");
     expect(newer.result()).toBe("pending");
@@ -81,17 +81,17 @@ describe("R17: an operation whose accept round failed, and which may have been a
     const follower = node.replica.change("k", appendIfPresent, node.clock.now() + 10_000);
     const change = node.startAppend("a");
     await loseRound(change);
-    await node.promise(promised(rivalEnvelope("x", 60)));
+    await node.promise(promisedReply(rivalEnvelope("x", 60)));
     const [toB] = await node.take("accept");
     expect(proposalOf(toB).text).toBe("xaf");
-    node.respond(toB, accepted());
+    node.respond(toB, acceptedReply());
     expect(await follower).toMatchObject({ output: "xaf" });
   });
 
   it("has an unknown outcome if deduplication entries up to its own ballot may have been evicted", async () => {
     const change = node.startAppend("a");
     const attempt = await loseRound(change);
-    await node.promise(promised({ ...rivalEnvelope("x", 60), forgotten: attempt.ballot }));
+    await node.promise(promisedReply({ ...rivalEnvelope("x", 60), forgotten: attempt.ballot }));
     await node.clock.settle();
     expect(change.result()).toMatchObject({ outcome: "unknown" });
   });
@@ -101,7 +101,7 @@ describe("R17: an operation whose accept round failed, and which may have been a
     const attempt = await loseRound(change);
     const birth = ballotBefore(attempt.ballot);
     // An entry that was evicted at the lower bound itself cannot belong to this operation.
-    await node.promise(promised({ ...rivalEnvelope("x", 60), forgotten: birth }));
+    await node.promise(promisedReply({ ...rivalEnvelope("x", 60), forgotten: birth }));
     expect(proposalOf((await node.take("accept"))[0]).text).toBe("xa");
   });
 });

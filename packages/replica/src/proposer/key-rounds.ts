@@ -6,15 +6,15 @@ import { type Batch, type BaseState, buildBatch, isBlocked, needsRound } from ".
 import { reportSlowStep } from "../api/delays.ts";
 import { decodeEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { DominantOwner } from "./dominant-owner.ts";
-import { speculate } from "./speculative-execution.ts";
+import { runSpeculatively } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
 import {
   type KeyQueue,
   type Operation,
   hasUnknownOutcome,
   moveInDoubtToFront,
-  withdraw,
-  withdrawAll,
+  removeOperations,
+  removeRoundOperations,
 } from "../operations/key-queue.ts";
 import { PendingTransactionStep } from "../operations/operation.ts";
 import type { QuorumContext, InTime, FailedVerdict } from "../peers/phase.ts";
@@ -148,7 +148,7 @@ export class KeyRounds {
       return this.#awaitReplies(queue, unreported);
     }
     this.#options.numbers.last = round.own.lastNumber;
-    this.#failUnknown(queue, round);
+    this.#failAmbiguous(queue, round);
     this.#declineAmbiguous(queue, round);
     return needsRound(round) ? this.#propose(queue, quorumContext, base, round) : chosen;
   }
@@ -211,7 +211,7 @@ export class KeyRounds {
   async #recoverPromise({ key }: KeyQueue, { context }: QuorumContext): Promise<BaseState | undefined> {
     const { host, promises } = this.#options;
     if (!promises.isSettled(key)) return undefined;
-    const recalled = promises.recover(key, await host.registerOf(key), context.epoch);
+    const recalled = promises.recover(key, await host.loadRegister(key), context.epoch);
     return recalled && baseStateOf(recalled);
   }
 
@@ -249,7 +249,7 @@ export class KeyRounds {
     const next = ballots.draw(quorumContext.context.epoch);
     const proposal = { ballot, value: encodeEnvelope(round.envelope), next };
     const accepting = rounds.accept(quorumContext, queue.key, proposal);
-    if (queue.isSlow) speculate(queue, round, this.#options.clock);
+    if (queue.isSlow) runSpeculatively(queue, round, this.#options.clock);
     return accepting.then((verdict) => {
       queue.onArrival = undefined;
       return this.#handleVerdict(queue, { quorumContext, base, round, proposal }, verdict);
@@ -267,7 +267,7 @@ export class KeyRounds {
       const { next, value } = proposal;
       if (verdict.nextPromised) {
         const configuration = quorumContext.context.configuration as ConfigurationId;
-        const promisedHere = host.promisedOf(key);
+        const promisedHere = host.cachedPromiseOf(key);
         const isHere = promisedHere !== undefined && sameBallot(promisedHere, next);
         promises.put(key, { configuration, ballot: next, value }, isHere);
       } else promises.drop(key);
@@ -297,7 +297,7 @@ export class KeyRounds {
 
   /** Delivers the results of a chosen round (R16). */
   #deliverResults(queue: KeyQueue, { ballot, envelope }: BaseState, { operations, own, batches }: Batch): void {
-    withdrawAll(queue, operations);
+    removeRoundOperations(queue, operations);
     operations.forEach((operation, index) => {
       const step = own.steps[index];
       if (step?.kind === "answer") this.#options.settlement.settle(operation, step.answer);
@@ -309,7 +309,7 @@ export class KeyRounds {
     }
     if (batches.length === 0) return;
     const carried = new Set(batches.map(({ batch }) => batch));
-    this.#options.settlement.release(queue, (batch) => carried.has(batch));
+    this.#options.settlement.removeBatches(queue, (batch) => carried.has(batch));
     const isOnly = operations.length === 0 && batches.length === 1;
     for (const step of batches) {
       const { batch } = step;
@@ -323,11 +323,11 @@ export class KeyRounds {
    * Fails the operations for which duplicate detection was inconclusive (R17). They are never retried, and their
    * numbers are never reused.
    */
-  #failUnknown(queue: KeyQueue, { operations, own }: Batch): void {
+  #failAmbiguous(queue: KeyQueue, { operations, own }: Batch): void {
     if (!own.steps.some(({ kind }) => kind === "unknown")) return;
     const unknown = new Set(operations.filter((_, index) => own.steps[index]?.kind === "unknown"));
     const why = "later writes removed the record of this operation, so its outcome is unknown";
-    for (const each of withdraw(queue, (operation) => unknown.has(operation)))
+    for (const each of removeOperations(queue, (operation) => unknown.has(operation)))
       this.#options.settlement.abandon(each, why);
   }
 

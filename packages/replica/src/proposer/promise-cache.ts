@@ -85,7 +85,7 @@ export class PromiseCache {
     const isOwn = promisedBallot.proposer === this.#self && accepted.proposer === this.#self;
     if (!isOwn || promisedBallot.epoch !== epoch || compareBallots(promisedBallot, accepted) <= 0) return undefined;
     if (promisedBallot.counter <= this.#forgottenCounter) return undefined;
-    this.#markUnsettled(key);
+    this.#markUnrecoverable(key);
     return { ballot: promisedBallot, value };
   }
 
@@ -96,7 +96,7 @@ export class PromiseCache {
    */
   drop(key: string): void {
     this.#promises.delete(key);
-    this.#markUnsettled(key);
+    this.#markUnrecoverable(key);
   }
 
   /**
@@ -116,10 +116,10 @@ export class PromiseCache {
     const bytes = promiseBytes + 2 * key.length + promise.value.length;
     this.#promises.set(key, promise, bytes);
     if (isOnDisk) this.#unsettled.delete(key);
-    else this.#markUnsettled(key, promise.ballot);
+    else this.#markUnrecoverable(key, promise.ballot);
   }
 
-  #markUnsettled(key: string, awaited?: Ballot): void {
+  #markUnrecoverable(key: string, awaited?: Ballot): void {
     this.#unsettled.set(key, awaited);
     if (this.#unsettled.size <= this.#unsettledMax) return;
     this.#unsettled.clear();

@@ -2,13 +2,13 @@ import type { ConfigurationId } from "@quorate/membership";
 import { type ProposerId, type Register, zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { testLimits } from "../test-support/cluster.test-support.ts";
-import { startForwarding } from "../forwarding/forwarding.test-support.ts";
+import { startForwardingNode } from "../forwarding/forwarding.test-support.ts";
 import { PromiseCache } from "./promise-cache.ts";
 import {
   type ScriptedProposer,
-  accepted,
-  conflict,
-  promised,
+  acceptedReply,
+  conflictReply,
+  promisedReply,
   proposalOf,
   rivalBallot,
   startScriptedProposer,
@@ -35,7 +35,7 @@ describe("a promise that was evicted from the cache", () => {
     const accepts = await node.take("prepare", "accept");
     expect(accepts.map(({ request }) => request.body.kind)).toEqual(["accept", "accept"]);
     expect(proposalOf(accepts[0])).toMatchObject({ ballot: first.next, text: "ab" });
-    for (const sent of accepts) node.respond(sent, accepted());
+    for (const sent of accepts) node.respond(sent, acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "ab", version: 2 });
   });
@@ -56,13 +56,13 @@ describe("a promise that was evicted from the cache", () => {
   });
 
   it("is recovered only once, so operations with a higher lower bound need a new prepare", async () => {
-    const other = await startForwarding({ cachedPromisesBytesMax: 0 });
+    const other = await startForwardingNode({ cachedPromisesBytesMax: 0 });
     void other.startAppend("a", 10_000, "mine");
     await other.promise();
     const accepts = await other.take("accept");
     const birth = other.ballotOfB(proposalOf(accepts[0]).next.counter + 100);
     await other.forward({ key: "mine", birth });
-    for (const sent of accepts) other.respondTo(sent, accepted());
+    for (const sent of accepts) other.respondTo(sent, acceptedReply());
     const next = await other.take("accept", "prepare");
     expect(next.map(({ request }) => request.body.kind)).toEqual(["prepare", "prepare"]);
     await other.replica.close();
@@ -79,14 +79,14 @@ describe("a promise that was evicted from the cache", () => {
   it("is not recovered after a lost round, although the local store accepted that round's value", async () => {
     await node.write("a");
     const change = node.startAppend("b");
-    for (const sent of await node.take("accept")) node.respond(sent, conflict(50));
+    for (const sent of await node.take("accept")) node.respond(sent, conflictReply(50));
     await node.clock.advance(testLimits.backoffMaxMs);
     const prepares = await node.take("prepare", "accept");
     expect(prepares.map(({ request }) => request.body.kind)).toEqual(["prepare", "prepare"]);
     // Only the local store has the lost value, and a competing proposer has continued without it.
-    for (const sent of prepares) node.respond(sent, promised(rivalEnvelope("x", 90)));
+    for (const sent of prepares) node.respond(sent, promisedReply(rivalEnvelope("x", 90)));
     const again = await node.take("accept");
-    for (const sent of again) node.respond(sent, accepted());
+    for (const sent of again) node.respond(sent, acceptedReply());
     await node.clock.settle();
     expect(proposalOf(again[0]).text).toBe("xb");
     expect(change.result()).toMatchObject({ output: "xb" });
@@ -96,7 +96,7 @@ describe("a promise that was evicted from the cache", () => {
     await node.write("a");
     const release = node.store.block("write");
     const change = node.startAppend("b");
-    for (const sent of await node.take("accept")) node.respond(sent, accepted());
+    for (const sent of await node.take("accept")) node.respond(sent, acceptedReply());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "ab" });
     void node.startAppend("c");

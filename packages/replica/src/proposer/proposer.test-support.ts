@@ -10,16 +10,16 @@ import { decodeText, encodeText } from "../encoding/text.ts";
 /** Returns a ballot of a competing proposer. */
 export const rivalBallot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });
 
-export const promised = (envelope?: Envelope, floor: Ballot = zeroBallot): ResponseBody => ({
+export const promisedReply = (envelope?: Envelope, floor: Ballot = zeroBallot): ResponseBody => ({
   kind: "promised",
   accepted: envelope?.ballot ?? zeroBallot,
   value: envelope && encodeEnvelope(envelope),
   floor,
 });
 
-export const accepted = (nextPromised = true): ResponseBody => ({ kind: "accepted", nextPromised });
+export const acceptedReply = (nextPromised = true): ResponseBody => ({ kind: "accepted", nextPromised });
 
-export const conflict = (counter: number): ResponseBody => ({ kind: "conflict", highest: rivalBallot(counter) });
+export const conflictReply = (counter: number): ResponseBody => ({ kind: "conflict", highest: rivalBallot(counter) });
 
 /** Returns an envelope with a text that a competing proposer wrote. */
 export const rivalEnvelope = (text: string, counter: number): Envelope => ({
@@ -86,9 +86,9 @@ export async function startScriptedProposer(limits: Partial<ReplicaLimits> = {})
   };
   const write: ScriptedProposer["write"] = async (letter) => {
     const change = startAppend(letter);
-    await promise(promised());
+    await promise(promisedReply());
     const [toB] = await node.take("accept");
-    node.respond(toB, accepted());
+    node.respond(toB, acceptedReply());
     await node.clock.settle();
     const result = change.result();
     if (result === "pending" || result instanceof Error)

@@ -19,7 +19,7 @@ import {
   outcomeOf,
   createKeyQueue,
   readCodec,
-  withdraw,
+  removeOperations,
 } from "../operations/key-queue.ts";
 import { type OperationCounter, KeyRounds } from "./key-rounds.ts";
 import type { PromiseCache } from "./promise-cache.ts";
@@ -138,7 +138,7 @@ export class Proposer {
   cancel(key: string, transactionStep: WaitingTransactionStep<unknown>): void {
     const queue = this.#queues.get(key);
     if (queue === undefined) return;
-    for (const operation of withdraw(queue, (each) => each.transactionStep === transactionStep))
+    for (const operation of removeOperations(queue, (each) => each.transactionStep === transactionStep))
       this.#settlement.abandon(operation, "the transaction no longer needs this lock");
   }
 
@@ -147,7 +147,11 @@ export class Proposer {
    * have their own limit, and clients must not starve a catch-up. With `needsAllMembers`, it also finds a value that
    * only one member holds.
    */
-  identity(key: string, deadline: number, needsAllMembers = false): Promise<Applied<Current | LockedBy | undefined>> {
+  runIdentityRound(
+    key: string,
+    deadline: number,
+    needsAllMembers = false,
+  ): Promise<Applied<Current | LockedBy | undefined>> {
     return this.#submit("read", key, identityChange, { deadline, needsAllMembers });
   }
 
@@ -162,7 +166,7 @@ export class Proposer {
    * Returns whether `size` forwarded operations may join the key's next round. They may not if this node is overloaded,
    * or if it neither holds that round's promise nor takes over shared keys.
    */
-  mayJoin(key: string, size: number): boolean {
+  canAcceptBatch(key: string, size: number): boolean {
     const total = this.#settlement.all + size;
     if (this.#isClosed || this.#stopped || total > this.#options.limits.pendingOperationsMax) return false;
     const queue = this.#queues.get(key);
@@ -174,16 +178,16 @@ export class Proposer {
   /** Whether the promise for the key's next round is cached, or can be recovered from the local store. */
   #holdsPromise(key: string): boolean {
     const { promises, host, ballots } = this.#options;
-    return promises.has(key) || (promises.isSettled(key) && host.promisedOf(key)?.proposer === ballots.proposer);
+    return promises.has(key) || (promises.isSettled(key) && host.cachedPromiseOf(key)?.proposer === ballots.proposer);
   }
 
   /** Adds a forwarded batch to the key's next round. Returns false, and adds nothing, if the batch may not join. */
-  join(key: string, batch: ReceivedBatch): boolean {
-    if (!this.mayJoin(key, batch.operations.length)) return false;
+  enqueueBatch(key: string, batch: ReceivedBatch): boolean {
+    if (!this.canAcceptBatch(key, batch.operations.length)) return false;
     const queue = this.#queues.get(key);
     if (queue === undefined) this.#scheduleQueue(createKeyQueue(key, [], [batch]));
     else queue.batches.push(batch);
-    this.#settlement.admit(batch);
+    this.#settlement.trackBatch(batch);
     queue?.onArrival?.();
     return true;
   }
@@ -222,7 +226,8 @@ export class Proposer {
     this.#sweepTimer.stop();
     for (const queue of this.#queues.values()) {
       this.#settlement.decline(queue, () => true);
-      for (const operation of withdraw(queue, () => true)) this.#settlement.abandon(operation, "the node stopped");
+      for (const operation of removeOperations(queue, () => true))
+        this.#settlement.abandon(operation, "the node stopped");
     }
     this.#options.forwarder.stop();
   }
@@ -256,7 +261,7 @@ export class Proposer {
   }
 
   #enqueue(key: string, operation: Operation): void {
-    this.#settlement.begin();
+    this.#settlement.trackOperation();
     this.#sweepTimer.start(sweepMs);
     const queue = this.#queues.get(key);
     if (queue !== undefined) {
@@ -269,10 +274,10 @@ export class Proposer {
   #scheduleQueue(queue: KeyQueue): void {
     this.#queues.set(queue.key, queue);
     // Defer the start, so that all operations from this tick share the first round.
-    if (this.#starting.push(queue) === 1) this.#options.clock.defer(() => this.#startAll());
+    if (this.#starting.push(queue) === 1) this.#options.clock.defer(() => this.#startNewQueues());
   }
 
-  #startAll(): void {
+  #startNewQueues(): void {
     const queues = this.#starting;
     this.#starting = [];
     for (const queue of queues) this.#startQueue(queue);
@@ -320,7 +325,7 @@ export class Proposer {
   #planForward(queue: KeyQueue): ForwardPlan | undefined {
     if (queue.operations.length === 0 || queue.batches.length > 0 || this.#stopped) return undefined;
     const { forwarder } = this.#options;
-    const owner = forwarder.ownerOf(queue);
+    const owner = forwarder.selectOwner(queue);
     if (owner === undefined) return undefined;
     const forwardedBatch = forwarder.selectBatch(queue, owner);
     return forwardedBatch.operations.length === 0 ? undefined : { owner, forwardedBatch };
@@ -354,7 +359,7 @@ export class Proposer {
     if (end.kind !== "chosen") return false;
     if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.recordForwardedRound(owner.member);
     const results = new Map(operations.map((operation, index) => [operation, end.results[index]]));
-    withdraw(queue, (operation) => results.get(operation) !== undefined);
+    removeOperations(queue, (operation) => results.get(operation) !== undefined);
     for (const [operation, result] of results) if (result !== undefined) this.#settlement.settle(operation, result);
     return true;
   }
@@ -367,7 +372,7 @@ export class Proposer {
   #expireOperations(): void {
     const now = this.#options.clock.now();
     for (const queue of this.#queues.values()) {
-      const expired = withdraw(queue, ({ deadline }) => deadline <= now);
+      const expired = removeOperations(queue, ({ deadline }) => deadline <= now);
       for (const operation of expired) this.#settlement.settle(operation, this.#timeoutError(operation));
     }
     if (this.pending > 0) this.#sweepTimer.start(sweepMs);

@@ -18,12 +18,12 @@ const envelopeWith = (byte: number, ballot: Ballot): Envelope => ({
   version: 1,
   payload: Uint8Array.of(byte),
 });
-const observed = (envelope?: Envelope): ResponseBody => ({
+const observedReply = (envelope?: Envelope): ResponseBody => ({
   kind: "observed",
   accepted: envelope?.ballot ?? zeroBallot,
   value: envelope && encodeEnvelope(envelope),
 });
-const promised = (envelope: Envelope): ResponseBody => ({
+const promisedReply = (envelope: Envelope): ResponseBody => ({
   kind: "promised",
   accepted: envelope.ballot,
   value: encodeEnvelope(envelope),
@@ -46,7 +46,7 @@ async function store(envelope: Envelope, link = node.last): Promise<void> {
 /** Responds to the prepares and accepts of the expected identity round. */
 async function completeIdentityRound(envelope: Envelope): Promise<void> {
   for (const sent of await node.take("prepare")) {
-    if ("key" in sent.request.body && sent.request.body.key === "k") node.respond(sent, promised(envelope));
+    if ("key" in sent.request.body && sent.request.body.key === "k") node.respond(sent, promisedReply(envelope));
   }
   const accepts = await node.take("accept");
   expect(accepts).toHaveLength(2);
@@ -68,7 +68,7 @@ describe("R8: a quorum read without a write", () => {
   it("returns undefined if a quorum reports the key as absent", async () => {
     const result = read();
     const [toB] = await node.take("read");
-    node.respond(toB, observed());
+    node.respond(toB, observedReply());
     expect(await result).toBeUndefined();
     expect(await node.take("prepare", "accept")).toEqual([]);
     expect(node.replica.status().registers).toBe(1);
@@ -88,7 +88,7 @@ describe("R8: a read that falls back to a full Paxos round", () => {
   it("runs the round for a value from an older epoch, which may have been copied but never chosen", async () => {
     const older = envelopeWith(7, ballotAt(20, 1));
     const result = read();
-    for (const sent of await node.take("read")) node.respond(sent, observed(older));
+    for (const sent of await node.take("read")) node.respond(sent, observedReply(older));
     await completeIdentityRound(older);
     expect(await result).toMatchObject({ payload: Uint8Array.of(7), version: 1 });
   });
@@ -98,7 +98,7 @@ describe("R8: a read that falls back to a full Paxos round", () => {
     await store(older);
     const result = read();
     const [toB] = await node.take("confirm");
-    node.respond(toB, observed(newer));
+    node.respond(toB, observedReply(newer));
     await completeIdentityRound(newer);
     expect(await result).toMatchObject({ payload: Uint8Array.of(8) });
   });
@@ -107,7 +107,7 @@ describe("R8: a read that falls back to a full Paxos round", () => {
     const value = envelopeWith(8, ballotAt(30));
     const result = read();
     const [toB] = await node.take("read");
-    node.respond(toB, observed(value));
+    node.respond(toB, observedReply(value));
     await completeIdentityRound(value);
     expect(await result).toMatchObject({ payload: Uint8Array.of(8) });
   });
@@ -115,7 +115,7 @@ describe("R8: a read that falls back to a full Paxos round", () => {
   it("returns a copy of the payload, so that modifying it does not affect later rounds", async () => {
     const value = envelopeWith(7, ballotAt(20, 1));
     const result = read();
-    for (const sent of await node.take("read")) node.respond(sent, observed(value));
+    for (const sent of await node.take("read")) node.respond(sent, observedReply(value));
     await completeIdentityRound(value);
     (await result)?.payload.fill(99);
     const seen = node.replica.change("k", (current) => ({ kind: "keep", output: current?.payload[0] }), 1e9);
@@ -132,7 +132,7 @@ describe("the limit on pending operations", () => {
     );
     const older = envelopeWith(7, ballotAt(20, 1));
     const result = read();
-    for (const sent of await node.take("read")) node.respond(sent, observed(older));
+    for (const sent of await node.take("read")) node.respond(sent, observedReply(older));
     await completeIdentityRound(older);
     expect(await result).toMatchObject({ payload: Uint8Array.of(7) });
     await node.clock.advance(200);

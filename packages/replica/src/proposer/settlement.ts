@@ -27,7 +27,7 @@ export class Settlement {
   }
 
   /** Counts a new local operation. */
-  begin(): void {
+  trackOperation(): void {
     this.#pending++;
   }
 
@@ -49,12 +49,12 @@ export class Settlement {
   }
 
   /** Counts the operations of a new forwarded batch. */
-  admit({ operations }: ReceivedBatch): void {
+  trackBatch({ operations }: ReceivedBatch): void {
     this.#forwarded += operations.length;
   }
 
   /** Removes batches from a queue, so that no later round carries them. */
-  release(queue: KeyQueue, isOver: (batch: ReceivedBatch) => boolean): readonly ReceivedBatch[] {
+  removeBatches(queue: KeyQueue, isOver: (batch: ReceivedBatch) => boolean): readonly ReceivedBatch[] {
     if (queue.batches.length === 0) return queue.batches;
     const released = queue.batches.filter(isOver);
     if (released.length === 0) return released;
@@ -65,6 +65,6 @@ export class Settlement {
 
   /** Removes forwarded batches from a queue and notifies their senders, which then determine the outcome. */
   decline(queue: KeyQueue, isDeclined: (batch: ReceivedBatch) => boolean): void {
-    for (const { reply } of this.release(queue, isDeclined)) reply({ kind: "declined" });
+    for (const { reply } of this.removeBatches(queue, isDeclined)) reply({ kind: "declined" });
   }
 }

@@ -1,8 +1,8 @@
 import type { ScanPage } from "@quorate/membership";
 import { type Ballot, type StoreId, compareBallots } from "@quorate/synod";
-import { compareKeys, isWithin } from "../encoding/keys.ts";
+import { compareKeys, isAtOrBelow } from "../encoding/keys.ts";
 import type { StorePage } from "../api/ports.ts";
-import { type MissingRegister, differenceOf } from "./difference.ts";
+import { type MissingRegister, diffRegisters } from "./difference.ts";
 
 /** One anti-entropy pass: a comparison of this store with others, from the first key on. */
 export interface AntiEntropyPass {
@@ -26,13 +26,13 @@ export function createBackgroundPass(stores: Iterable<StoreId>): AntiEntropyPass
  */
 export function createUrgentPass(wanted: ReadonlyMap<StoreId, string | undefined>): AntiEntropyPass {
   const ends = [...wanted.values()];
-  const until = ends.reduce((a, b) => (a === undefined || b === undefined ? undefined : isWithin(a, b) ? b : a));
+  const until = ends.reduce((a, b) => (a === undefined || b === undefined ? undefined : isAtOrBelow(a, b) ? b : a));
   return { isUrgent: true, stores: new Set(wanted.keys()), after: undefined, until };
 }
 
 /** Whether a pass ends with this range. */
 export function isLastRangeOf({ until }: AntiEntropyPass, { end }: LocalRange): boolean {
-  return end === undefined || (until !== undefined && isWithin(until, end));
+  return end === undefined || (until !== undefined && isAtOrBelow(until, end));
 }
 
 /** This store's registers in a range of keys. */
@@ -58,7 +58,7 @@ export interface RangeComparison {
 }
 
 /** The range that a page of this store covers. */
-export function rangeOf(after: string | undefined, { entries, last }: StorePage): LocalRange {
+export function rangeOfPage(after: string | undefined, { entries, last }: StorePage): LocalRange {
   return { after, end: last ? undefined : entries.at(-1)?.[0], entries };
 }
 
@@ -71,7 +71,7 @@ export function compareRange(range: LocalRange, findings: ReadonlyMap<StoreId, P
   const highest = new Map<string, MissingRegister & { readonly from: StoreId }>();
   const ahead = new Map<StoreId, readonly string[]>();
   for (const [from, page] of pages) {
-    const difference = differenceOf(range.entries, page, end);
+    const difference = diffRegisters(range.entries, page, end);
     ahead.set(from, difference.ahead);
     for (const { key, ballot } of difference.lacking) {
       if (isAbove(ballot, highest.get(key)?.ballot)) highest.set(key, { key, ballot, from });
@@ -89,7 +89,7 @@ export function compareRange(range: LocalRange, findings: ReadonlyMap<StoreId, P
 /** Returns the part of a range after `end`. */
 function rangeAfter(range: LocalRange, end: string | undefined): LocalRange | undefined {
   if (end === undefined || end === range.end) return undefined;
-  return { after: end, end: range.end, entries: range.entries.filter(([key]) => !isWithin(key, end)) };
+  return { after: end, end: range.end, entries: range.entries.filter(([key]) => !isAtOrBelow(key, end)) };
 }
 
 /** Returns the lower of two upper bounds. Undefined means unbounded. */

@@ -1,6 +1,6 @@
 import type { ScanPage } from "@quorate/membership";
 import { type Ballot, type Register, compareBallots, isZeroBallot, zeroBallot } from "@quorate/synod";
-import { compareKeys, isWithin } from "../encoding/keys.ts";
+import { compareKeys, isAtOrBelow } from "../encoding/keys.ts";
 import type { StorePage } from "../api/ports.ts";
 import { isLive } from "../encoding/digest.ts";
 
@@ -22,7 +22,7 @@ export interface Difference {
  * Compares the registers of this store with a page of another one, both up to `end`, or to the last key if it is
  * undefined.
  */
-export function differenceOf(own: StorePage["entries"], page: ScanPage, end: string | undefined): Difference {
+export function diffRegisters(own: StorePage["entries"], page: ScanPage, end: string | undefined): Difference {
   const lacking: MissingRegister[] = [];
   const ahead: string[] = [];
   let [here, there] = [0, 0];
@@ -32,7 +32,7 @@ export function differenceOf(own: StorePage["entries"], page: ScanPage, end: str
     if (mine === undefined && theirs === undefined) return { lacking, ahead };
     const order = mine === undefined ? 1 : theirs === undefined ? -1 : compareKeys(mine[0], theirs);
     const key = (order <= 0 ? mine?.[0] : theirs) as string;
-    if (!isWithin(key, end)) return { lacking, ahead };
+    if (!isAtOrBelow(key, end)) return { lacking, ahead };
     const register = order <= 0 ? mine?.[1] : undefined;
     const ballot = (order >= 0 ? page.ballots[there] : undefined) ?? zeroBallot;
     const ballotOrder = compareBallots(ballot, register?.accepted ?? zeroBallot);

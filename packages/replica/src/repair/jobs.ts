@@ -7,7 +7,7 @@ import type { MissingRegister } from "./difference.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface RepairJobsOptions extends Pick<Dependencies, "self" | "host" | "clock"> {
-  readonly proposer: Pick<Proposer, "identity">;
+  readonly proposer: Pick<Proposer, "runIdentityRound">;
   readonly requests: Pick<RepairRequests, "fetch">;
 }
 
@@ -58,12 +58,12 @@ export class RepairJobs {
   copy(member: Member, context: Context, missingRegisters: readonly MissingRegister[]): void {
     // Skip keys that were written locally since the range was read.
     const keys = missingRegisters.filter((lack) => !this.#isUpToDate(lack)).map(({ key }) => key);
-    if (keys.length > 0) this.#run(keys.length, (done) => this.#copy(member, context, keys, done));
+    if (keys.length > 0) this.#runJob(keys.length, (done) => this.#copy(member, context, keys, done));
   }
 
   /** Starts identity rounds, which make every member accept the current values of these keys. */
   runIdentityRounds(keys: readonly string[]): void {
-    if (keys.length > 0) this.#run(keys.length, (done) => this.#runIdentityRounds(keys, done));
+    if (keys.length > 0) this.#runJob(keys.length, (done) => this.#runIdentityRounds(keys, done));
   }
 
   /** Resolves when another job may begin. */
@@ -82,7 +82,7 @@ export class RepairJobs {
   }
 
   /** Runs a job. Keys that it has not reported as done when it ends have failed. */
-  #run(size: number, job: (done: (count: number) => void) => Promise<void>): void {
+  #runJob(size: number, job: (done: (count: number) => void) => Promise<void>): void {
     let open = size;
     this.#open += size;
     const done = (count: number) => {
@@ -125,7 +125,7 @@ export class RepairJobs {
     while (queue.length > 0) {
       const batch = queue.splice(0, roundsMax);
       const rounds = batch.map(({ key, tries }) =>
-        proposer.identity(key, clock.now() + roundMs, tries + 1 < attemptsMax),
+        proposer.runIdentityRound(key, clock.now() + roundMs, tries + 1 < attemptsMax),
       );
       const results = await Promise.allSettled(rounds);
       const failed = batch.filter((_, index) => results[index]?.status === "rejected");

@@ -10,7 +10,7 @@ import type { MemberReplicationLag, ReplicationLag } from "../api/replication-la
 import { RepairRequests } from "./requests.ts";
 import { RepairJobs } from "./jobs.ts";
 import { LagTracker } from "./lag.ts";
-import { pauseAfterRange } from "./throttle.ts";
+import { computePauseMs } from "./throttle.ts";
 import {
   type PeerComparison,
   type LocalRange,
@@ -18,7 +18,7 @@ import {
   isLastRangeOf,
   compareRange,
   createBackgroundPass,
-  rangeOf,
+  rangeOfPage,
   createUrgentPass,
 } from "./anti-entropy-pass.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
@@ -203,12 +203,12 @@ export class Repair {
           this.#isStepping = false;
           this.#scheduleStep(this.#isWoken ? this.#options.rate.hurryMs : pauseMs);
         },
-        (error: unknown) => this.#fail(error),
+        (error: unknown) => this.#reportFatal(error),
       );
     });
   }
 
-  #fail(error: unknown): void {
+  #reportFatal(error: unknown): void {
     // Errors are expected while the store is being closed.
     if (!this.#stopped) this.#options.onFatal(error);
   }
@@ -228,17 +228,17 @@ export class Repair {
     this.#background ??= createBackgroundPass(storesIn(this.#otherVoters(quorumContext)));
     const pass = this.#urgent ?? this.#background;
     const page = await store.list(pass.after ?? reservedEnd, rate.entriesMax, pageBytesMax);
-    const range = rangeOf(pass.after, page);
+    const range = rangeOfPage(pass.after, page);
     const isLast = isLastRangeOf(pass, range);
     pass.after = range.end;
-    this.#trackComparison(this.#compare(quorumContext, pass, range));
+    this.#trackComparison(this.#compareWithPeers(quorumContext, pass, range));
     while (this.#ranges.size >= (isLast ? 1 : rangesMax)) await Promise.race(this.#ranges);
     // An urgent pass also ends if no member responds. They are compared when they respond again.
     const isPassOver = isLast || (pass.isUrgent && pass.stores.size === 0);
     const isDone = !isPassOver || (await this.#finishPass(quorumContext, pass));
     // The other members may be under more client load than this process.
     const busyMs = Math.max(lateMs, this.#excessLatencyMs);
-    return pauseAfterRange(rate, { isUrgent: pass.isUrgent && isDone, isBehind: this.#isBehind, lateMs: busyMs });
+    return computePauseMs(rate, { isUrgent: pass.isUrgent && isDone, isBehind: this.#isBehind, lateMs: busyMs });
   }
 
   /** Starts a fast catch-up comparison, unless this store may not vote yet and so could not store any copies. */
@@ -248,7 +248,7 @@ export class Repair {
     const noCopies = { keys: [], ballots: [], values: [] };
     const stored = await host.storeRepairCopies({ ...quorumContext.context, to: self }, noCopies);
     if (stored === undefined || this.#isObsolete(quorumContext)) return false;
-    this.#skipBeyondMajority(quorumContext);
+    this.#limitToMajority(quorumContext);
     this.#urgent = createUrgentPass(this.#urgentStores);
     this.#urgentStores.clear();
     this.#recheck.clear();
@@ -261,7 +261,7 @@ export class Repair {
    * from clients. The slow pass covers the skipped members later. Each member prefers those before it in the list,
    * which spreads the load.
    */
-  #skipBeyondMajority(quorumContext: QuorumContext): void {
+  #limitToMajority(quorumContext: QuorumContext): void {
     const { self, supportsDigests } = this.#options;
     const { members } = quorumContext;
     const at = members.findIndex(({ store }) => store === self);
@@ -282,13 +282,13 @@ export class Repair {
 
   #trackComparison(comparing: Promise<void>): void {
     const ended: Promise<void> = comparing
-      .catch((error: unknown) => this.#fail(error))
+      .catch((error: unknown) => this.#reportFatal(error))
       .then(() => void this.#ranges.delete(ended));
     this.#ranges.add(ended);
   }
 
   /** Compares a range with other members, part by part, and begins to copy what is missing. */
-  async #compare(quorumContext: QuorumContext, pass: AntiEntropyPass, fullRange: LocalRange): Promise<void> {
+  async #compareWithPeers(quorumContext: QuorumContext, pass: AntiEntropyPass, fullRange: LocalRange): Promise<void> {
     const { rate, clock } = this.#options;
     for (let range: LocalRange | undefined = fullRange; range !== undefined; ) {
       // The background pass includes unresponsive members, and so detects their return.

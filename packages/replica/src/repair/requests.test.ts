@@ -43,28 +43,28 @@ function createUnresponsiveFixture() {
     hasReceivedSince: () => true,
     onRetry: () => undefined,
   });
-  const wait = (): void => {
+  const advancePastTimeout = (): void => {
     nowMs += 5 * timeoutMs;
     const due = timers.filter(({ atMs }) => atMs <= nowMs);
     timers = timers.filter(({ atMs }) => atMs > nowMs);
     for (const { task } of due) task();
   };
-  return { requests, asked, member, wait };
+  return { requests, asked, member, wait: advancePastTimeout };
 }
 
 describe("a repair request that times out", () => {
   it("is retried if the member is still sending other messages", () => {
-    const { requests, asked, wait } = createUnresponsiveFixture();
+    const { requests, asked, wait: advancePastTimeout } = createUnresponsiveFixture();
     void requests.compare([member], {} as Context, range);
-    wait();
+    advancePastTimeout();
     expect(asked).toEqual(["compare", "compare"]);
   });
 
   it("is not retried if the member was downgraded to a release that would drop the frame", async () => {
-    const { requests, asked, member: state, wait } = createUnresponsiveFixture();
+    const { requests, asked, member: state, wait: advancePastTimeout } = createUnresponsiveFixture();
     const found = requests.compare([member], {} as Context, range);
     state.supportsDigests = false;
-    wait();
+    advancePastTimeout();
     expect(await found).toEqual([{ finding: "silent", standing: undefined }]);
     expect(asked).toEqual(["compare"]);
   });

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { pauseAfterRange, defaultRepairRate } from "./throttle.ts";
+import { computePauseMs, defaultRepairRate } from "./throttle.ts";
 
 const { everyMs, hurryMs } = defaultRepairRate;
 
 it("repair pauses least between ranges when the store is behind, and longest in the background pass", () => {
   const pauseFor = (isUrgent: boolean, isBehind: boolean) =>
-    pauseAfterRange(defaultRepairRate, { isUrgent, isBehind, lateMs: 1 });
+    computePauseMs(defaultRepairRate, { isUrgent, isBehind, lateMs: 1 });
   expect(pauseFor(true, true)).toBe(hurryMs);
   expect(pauseFor(true, false)).toBeGreaterThan(hurryMs);
   expect(pauseFor(false, true)).toBe(everyMs);
@@ -13,7 +13,7 @@ it("repair pauses least between ranges when the store is behind, and longest in 
 
 it("repair pauses longer under load if the store is not behind, up to a limit", () => {
   const pauseFor = (isBehind: boolean, lateMs: number) =>
-    pauseAfterRange(defaultRepairRate, { isUrgent: true, isBehind, lateMs });
+    computePauseMs(defaultRepairRate, { isUrgent: true, isBehind, lateMs });
   expect(pauseFor(false, 20)).toBeGreaterThan(4 * pauseFor(true, 20));
   expect(pauseFor(false, 60_000)).toBeLessThan(everyMs);
   expect(pauseFor(true, 60_000)).toBe(2 * hurryMs);

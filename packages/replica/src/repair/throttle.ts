@@ -15,7 +15,7 @@ const laggingPacing = { restsMin: 1, restsMax: 2, delays: 1 };
 const caughtUpPacing = { restsMin: 4, restsMax: 16, delays: 8 };
 
 /** Returns the pause after a range that was delayed by `lateMs`, locally or on a peer. */
-export function pauseAfterRange(
+export function computePauseMs(
   { everyMs, hurryMs }: RepairRate,
   { isUrgent, isBehind, lateMs }: { readonly isUrgent: boolean; readonly isBehind: boolean; readonly lateMs: number },
 ): number {

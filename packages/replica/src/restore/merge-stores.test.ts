@@ -31,7 +31,7 @@ it("merging stores splits large values across pages of bounded size", async () =
 it("merging stores yields each register once, in key order, with its highest ballot", async () => {
   const highest = new Map<string, number>();
   /** Creates a store that has every `step`th key. Some of its registers hold only a promise. */
-  const storeOf = (step: number, proposer: string): SurvivingStore => {
+  const createSparseStore = (step: number, proposer: string): SurvivingStore => {
     const registers = Array.from({ length: Math.ceil(5_000 / step) }, (_, at): readonly [string, Register] => {
       const [key, counter] = [`k${at * step}`, 1 + ((at * 7919) % 1_000)];
       if (at % 10 === 3) return [key, { promised: zeroBallot, accepted: zeroBallot, value: undefined }];
@@ -45,7 +45,7 @@ it("merging stores yields each register once, in key order, with its highest bal
     };
     return { head: { sequence: 0, registers: 0, counter: 0, meta: new Map() }, list };
   };
-  const stores = [storeOf(1, "a"), storeOf(3, "b"), storeOf(700, "c")];
+  const stores = [createSparseStore(1, "a"), createSparseStore(3, "b"), createSparseStore(700, "c")];
   const found: (readonly [string, number])[] = [];
   for await (const page of mergeStoreRegisters(stores)) {
     for (const { key, ballot, content } of page) {

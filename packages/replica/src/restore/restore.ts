@@ -6,7 +6,13 @@ import { RegisterCache } from "../cache/register-cache.ts";
 import { PendingBatch } from "../acceptor/pending-batch.ts";
 import { notAppliedError } from "../api/error.ts";
 import type { AcceptorStore, Random } from "../api/ports.ts";
-import { type DurableState, blankState, identityMeta, readDurableState, stageOf } from "../encoding/durable-state.ts";
+import {
+  type DurableState,
+  createBlankState,
+  encodeIdentityMeta,
+  readDurableState,
+  stageOf,
+} from "../encoding/durable-state.ts";
 import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { newId } from "../encoding/ids.ts";
 import { configurationKey } from "../encoding/keys.ts";
@@ -50,7 +56,7 @@ export async function restoreCluster(
   const { store } = options;
   try {
     const head = await store.open();
-    const state = readDurableState(head) ?? blankState(newId(options.random) as StoreId);
+    const state = readDurableState(head) ?? createBlankState(newId(options.random) as StoreId);
     if (stageOf(state).kind !== "blank" || state.identity.reservation !== undefined || head.registers > 0) {
       throw notAppliedError("STORE_MISMATCH", "the store must be empty to create a cluster in it");
     }
@@ -71,7 +77,7 @@ async function writeRegisters(
   pages: AsyncIterable<readonly BackupEntry[]>,
 ): Promise<number> {
   const { forgotten } = absentEnvelope({ floor: zeroBallot, epoch: firstEpoch });
-  const meta = [identityMeta(identity)];
+  const meta = [encodeIdentityMeta(identity)];
   let registersTotal = 0;
   for await (const page of pages) {
     if ((store.room?.() ?? "ample") !== "ample") {

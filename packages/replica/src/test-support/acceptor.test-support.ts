@@ -12,7 +12,7 @@ import {
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import { AcceptorHost, type AcceptorHostOptions } from "../acceptor/acceptor-host.ts";
 import { Ballots } from "../acceptor/ballots.ts";
-import { readStore } from "../core.ts";
+import { loadStoreState } from "../core.ts";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import { AcceptPublisher } from "../watch/accept-publisher.ts";
 import { ManualClock } from "./manual-clock.test-support.ts";
@@ -30,7 +30,7 @@ export function ballotOf(counter: number, epoch = 1, proposer = "p"): Ballot {
 }
 
 /** Returns the joint and the stable configuration entry of a change from `from` to these members. */
-export function changeTo(
+export function buildChangeEntries(
   from: ConfigurationEntry,
   members: readonly Member[],
 ): {
@@ -50,7 +50,7 @@ export function changeTo(
  * Returns the history of a cluster that grows from its first member (epoch 1) to all members (joint at epoch 2, stable
  * at epoch 3).
  */
-export function growthHistory(
+export function buildGrowthHistory(
   members: readonly [Member, ...Member[]],
   id: ConfigurationId = "c1" as ConfigurationId,
 ): {
@@ -60,7 +60,7 @@ export function growthHistory(
 } {
   const first = initialConfiguration(members[0], id);
   const link = { configuration: first, ballot: ballotOf(1, 0) };
-  return { first: link, ...changeTo(link, members) };
+  return { first: link, ...buildChangeEntries(link, members) };
 }
 
 type StoreMethod = "write" | "get" | "list" | "erase";
@@ -122,11 +122,11 @@ export interface TestHost {
 }
 
 /** Starts an acceptor on a newly formatted store that belongs to no cluster. */
-async function startHost(limits: PageLimits): Promise<TestHost> {
+async function startAcceptorHost(limits: PageLimits): Promise<TestHost> {
   const clock = new ManualClock();
   const store = createControlledStore();
   let drawn = 0;
-  const opened = await readStore({ store, random: { uint32: () => ++drawn } }, await store.open());
+  const opened = await loadStoreState({ store, random: { uint32: () => ++drawn } }, await store.open());
   store.batches.length = 0;
   const events: ReplicaEvent[] = [];
   const fatal: Error[] = [];
@@ -145,7 +145,7 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
     onFatal: (error) => fatal.push(error),
     mayVote: () => true,
     mayBegin: () => true,
-    onWritten: (key, register) => publisher.written(key, register),
+    onWritten: (key, register) => publisher.onWritten(key, register),
     replicationLag: () => ({ isBehind: false, missing: 0, comparedMs: undefined }),
     onAnnounce: () => {},
     onFollow: (body, from, respond) => publisher.subscribe(body, from, respond),
@@ -163,9 +163,9 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
 /** Starts an acceptor whose store is the only member of a cluster. */
 export async function startMember(
   limits: PageLimits = { pageEntriesMax: 100, pageBytesMax: 1024 },
-): Promise<TestHost & ReturnType<typeof growthHistory>> {
-  const test = await startHost(limits);
-  const growth = growthHistory([test.self, memberOf("b"), memberOf("c")]);
+): Promise<TestHost & ReturnType<typeof buildGrowthHistory>> {
+  const test = await startAcceptorHost(limits);
+  const growth = buildGrowthHistory([test.self, memberOf("b"), memberOf("c")]);
   const formed = test.host.formCluster(cluster, growth.first, undefined);
   await test.clock.settle();
   await formed;

@@ -174,17 +174,17 @@ export function agreedMembers(nodes: readonly TestNode[]): readonly TestNode[] {
   return members.every(({ replica }) => replica.status().configuration?.id === latest.id) ? members : [];
 }
 
-export function targets(nodes: readonly Pick<Member, "node" | "address">[]): readonly Target[] {
+export function toTargets(nodes: readonly Pick<Member, "node" | "address">[]): readonly Target[] {
   return nodes.map(({ node, address }) => ({ node, address }));
 }
 
 /** Changes the members to exactly these nodes, with `by` as the coordinator. */
 export function reconfigure(by: TestNode, to: readonly TestNode[], replace: readonly NodeId[] = []): Promise<void> {
-  return changeTo(by, targets(to), { replace });
+  return changeMembersTo(by, toTargets(to), { replace });
 }
 
 /** Changes the members to `target`, with `by` as the coordinator. */
-export async function changeTo(
+export async function changeMembersTo(
   by: TestNode,
   target: readonly Target[],
   options: Partial<ReconfigureRequest> = {},
@@ -195,18 +195,22 @@ export async function changeTo(
 }
 
 /** Returns a deadline that is long enough for a healthy cluster, and short enough for a test to fail quickly. */
-export function soon(ms = 5000): number {
+export function deadlineIn(ms = 5000): number {
   return realClock.now() + ms;
 }
 
 export async function put(node: TestNode, key: string, value: string): Promise<string | undefined> {
   const payload = encodeText(value);
-  const { revision } = await node.replica.change(key, () => ({ kind: "write", payload, output: undefined }), soon());
+  const { revision } = await node.replica.change(
+    key,
+    () => ({ kind: "write", payload, output: undefined }),
+    deadlineIn(),
+  );
   return revision;
 }
 
 export async function get(node: TestNode, key: string): Promise<string | undefined> {
-  const current = await node.replica.read(key, soon());
+  const current = await node.replica.read(key, deadlineIn());
   return current && decodeText(current.payload);
 }
 

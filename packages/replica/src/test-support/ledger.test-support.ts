@@ -68,8 +68,8 @@ export class Ledger {
   readonly #found = new Map<string, number>();
   /** The keys that a delete with an unknown outcome may have removed. */
   readonly #lossy = new Set<string>();
-  readonly #deleted = new Set<string>();
-  readonly #newest = new Map<string, string>();
+  readonly #recordDelete = new Set<string>();
+  readonly #newestRevision = new Map<string, string>();
   readonly #bases = new Map<string, string>();
   readonly #accepts = new Map<string, string>();
   readonly problems: string[] = [];
@@ -81,8 +81,8 @@ export class Ledger {
   }
 
   /** Returns the newest revision of a key that any client has seen. Call it before an operation starts. */
-  newest(key: string): string | undefined {
-    return this.#newest.get(key);
+  newestRevision(key: string): string | undefined {
+    return this.#newestRevision.get(key);
   }
 
   /** Records the outcome of an append. `since` is the newest revision that was known when the operation started. */
@@ -101,17 +101,17 @@ export class Ledger {
 
   /** Records that a delete is about to be sent, after which the key may be absent. */
   beginDelete(key: string): void {
-    this.#deleted.add(key);
+    this.#recordDelete.add(key);
   }
 
-  deleted(key: string, result: LedgerOutput | "unknown"): void {
+  recordDelete(key: string, result: LedgerOutput | "unknown"): void {
     if (result === "unknown") this.#lossy.add(key);
     else if (result.kind === "deleted") for (const tag of result.tags) this.#countTag(key, tag);
   }
 
   recordRead(key: string, current: Current | undefined, since: string | undefined): void {
     if (current !== undefined) this.#checkRevision(key, current.revision, since, "a read", false);
-    else if (since !== undefined && !this.#deleted.has(key)) this.problems.push(`${key}: a read found nothing`);
+    else if (since !== undefined && !this.#recordDelete.has(key)) this.problems.push(`${key}: a read found nothing`);
   }
 
   /** Checks, for every accept in a frame, that its ballot never carries two different values (R15). */
@@ -152,7 +152,8 @@ export class Ledger {
     if (order < 0 || (isNew && order === 0)) {
       this.problems.push(`${key}: ${what} has revision ${revision}, after ${since} was known`);
     }
-    const newest = this.#newest.get(key);
-    if (newest === undefined || compareRevisions(revision, newest) > 0) this.#newest.set(key, revision);
+    const newestRevision = this.#newestRevision.get(key);
+    if (newestRevision === undefined || compareRevisions(revision, newestRevision) > 0)
+      this.#newestRevision.set(key, revision);
   }
 }

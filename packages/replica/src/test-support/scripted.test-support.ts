@@ -4,7 +4,7 @@ import {
   type ControlledStore,
   cluster,
   createControlledStore,
-  growthHistory,
+  buildGrowthHistory,
   memberOf,
 } from "./acceptor.test-support.ts";
 import { testLimits } from "./cluster.test-support.ts";
@@ -47,7 +47,7 @@ export interface Scripted {
 }
 
 /** A member whose peers respond only when the test does so for them. */
-export interface ScriptedMember extends Scripted, ReturnType<typeof growthHistory> {
+export interface ScriptedMember extends Scripted, ReturnType<typeof buildGrowthHistory> {
   readonly b: Member;
   readonly c: Member;
 }
@@ -57,7 +57,7 @@ const processOf = ({ node }: Member): ProposerId => `process-of-${node}` as Prop
 /** One sequence is shared by all replicas of a test, so that no two processes have the same id (R1). */
 let drawn = 0;
 
-export async function startScripted(
+export async function startScriptedReplica(
   limits: Partial<ReplicaLimits> = {},
   disk?: MemoryDisk,
   commands?: Commands,
@@ -162,7 +162,7 @@ export async function startScriptedMember(
   disk?: MemoryDisk,
   commands?: Commands,
 ): Promise<ScriptedMember> {
-  const scripted = await startScripted(limits, disk, commands);
+  const scripted = await startScriptedReplica(limits, disk, commands);
   const { replica, self, clock, request } = scripted;
   const forming = replica.form();
   await clock.settle();
@@ -170,7 +170,7 @@ export async function startScriptedMember(
   const [b, c] = [memberOf("b"), memberOf("c")];
   const { configuration } = replica.status();
   if (configuration?.kind !== "stable") throw new Error("no cluster was formed");
-  const growth = growthHistory([self, b, c], configuration.id);
+  const growth = buildGrowthHistory([self, b, c], configuration.id);
   const adopted = request(b, growth.last, { kind: "adopt", links: [growth.first, growth.joint, growth.last] });
   await clock.settle();
   if (adopted[0]?.kind !== "adopted") throw new Error(`the configuration was not adopted: ${JSON.stringify(adopted)}`);

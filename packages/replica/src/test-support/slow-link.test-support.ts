@@ -11,12 +11,12 @@ export interface SlowLink {
   readonly sentBytes: () => number;
 }
 
-export function slowLinkTo(address: string, bytesPerSecond: number): SlowLink {
+export function createSlowLink(address: string, bytesPerSecond: number): SlowLink {
   let sentBytes = 0;
   let freeAtMs = 0;
   const throttle = (link: PeerConnection, clock: Clock): PeerConnection => ({
     send: (frame) => {
-      const bytes = bytesOf(frame);
+      const bytes = frameValueBytes(frame);
       const beginMs = Math.max(freeAtMs, clock.now());
       if (((beginMs - clock.now()) / 1_000) * bytesPerSecond + bytes > queueBytesMax) return;
       sentBytes += bytes;
@@ -43,7 +43,7 @@ export function slowLinkTo(address: string, bytesPerSecond: number): SlowLink {
 }
 
 /** Returns the size of a frame's values. The rest of the frame is negligible. */
-function bytesOf({ messages }: Frame): number {
+function frameValueBytes({ messages }: Frame): number {
   return messages.flatMap(({ body }) => valuesOf(body)).reduce((sum, { length }) => sum + length, 0);
 }
 

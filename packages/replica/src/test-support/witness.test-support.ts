@@ -1,10 +1,10 @@
 import { type Role, type Target, membersOf, roleOf } from "@quorate/membership";
 import { onTestFinished } from "vitest";
 import type { Frame } from "../api/frame.ts";
-import { type TestClusterOptions, type TestNode, changeTo, testLimits } from "./cluster.test-support.ts";
+import { type TestClusterOptions, type TestNode, changeMembersTo, testLimits } from "./cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./virtual-cluster.test-support.ts";
 
-export { changeTo };
+export { changeMembersTo };
 
 /** The failover timeout of test clusters. */
 export const failoverMs: number = testLimits.roundMs;
@@ -28,7 +28,7 @@ export async function startWitnessCluster(
   const cluster = await startVirtualCluster(["a", "b"], seed, options);
   onTestFinished(() => cluster.close());
   const [a, b, w] = [cluster.node("a"), cluster.node("b"), await cluster.add("w")];
-  await changeTo(a, [a, b, withRole(w, "witness")]);
+  await changeMembersTo(a, [a, b, withRole(w, "witness")]);
   return {
     ...cluster,
     a,
@@ -43,11 +43,11 @@ export async function startWitnessCluster(
 
 /** Waits until each of `nodes` reports these members and roles, such as "a b:suspended w:witness". */
 export function untilLayout(cluster: VirtualCluster, layout: string, ...nodes: readonly TestNode[]): Promise<void> {
-  return cluster.until(layout, () => nodes.every((node) => layoutOf(node) === layout));
+  return cluster.until(layout, () => nodes.every((node) => describeRoles(node) === layout));
 }
 
 /** Describes a node's configuration, for example "a b:suspended w:witness", or "joint". */
-export function layoutOf({ replica }: TestNode): string {
+export function describeRoles({ replica }: TestNode): string {
   const { configuration } = replica.status();
   if (configuration?.kind !== "stable") return configuration?.kind ?? "blank";
   return membersOf(configuration)

@@ -2,18 +2,18 @@
  * Throws unless the values are deeply equal, and names the path at which they differ. Byte arrays are compared by
  * content, and an undefined property equals a missing one.
  */
-export function assertSame(actual: unknown, expected: unknown, path: string): void {
+export function assertDeepEqual(actual: unknown, expected: unknown, path: string): void {
   if (Object.is(actual, expected)) return;
   if (actual instanceof Uint8Array && expected instanceof Uint8Array) {
-    assertSame(actual.length, expected.length, `${path}.length`);
+    assertDeepEqual(actual.length, expected.length, `${path}.length`);
     const index = expected.findIndex((byte, at) => actual[at] !== byte);
-    if (index >= 0) assertSame(actual[index], expected[index], `${path}[${index}]`);
+    if (index >= 0) assertDeepEqual(actual[index], expected[index], `${path}[${index}]`);
   } else if (Array.isArray(actual) && Array.isArray(expected)) {
-    assertSame(actual.length, expected.length, `${path}.length`);
-    for (const [index, item] of expected.entries()) assertSame(actual[index], item, `${path}[${index}]`);
+    assertDeepEqual(actual.length, expected.length, `${path}.length`);
+    for (const [index, item] of expected.entries()) assertDeepEqual(actual[index], item, `${path}[${index}]`);
   } else if (isRecord(actual) && isRecord(expected)) {
     for (const key of new Set([...Object.keys(actual), ...Object.keys(expected)])) {
-      assertSame(actual[key], expected[key], `${path}.${key}`);
+      assertDeepEqual(actual[key], expected[key], `${path}.${key}`);
     }
   } else {
     throw new Error(`expected ${path} to be ${JSON.stringify(expected)}, got ${JSON.stringify(actual)}`);

@@ -54,19 +54,19 @@ const links: readonly ConfigurationEntry[] = [
 
 const copies: Copies = { keys: [keys[0], keys[1]], ballots: [ballot, highBallot], values: [value, empty] };
 
-function announcement(phase: Phase): Announcement {
+function buildAnnouncement(phase: Phase): Announcement {
   const target = members.map(({ node }) => node);
   return { kind: "announce", progress: { phase, epoch: 2, keysDone: 10, keysTotal: 10_000, bytesDone: 1_440, target } };
 }
 
 const announcements: { readonly [Key in Phase]: Announcement } = {
-  PROBING: announcement("PROBING"),
-  JOINT: announcement("JOINT"),
-  CATCH_UP: announcement("CATCH_UP"),
-  COMMITTING: announcement("COMMITTING"),
-  ADOPTING: announcement("ADOPTING"),
-  DONE: announcement("DONE"),
-  ABORTED: announcement("ABORTED"),
+  PROBING: buildAnnouncement("PROBING"),
+  JOINT: buildAnnouncement("JOINT"),
+  CATCH_UP: buildAnnouncement("CATCH_UP"),
+  COMMITTING: buildAnnouncement("COMMITTING"),
+  ADOPTING: buildAnnouncement("ADOPTING"),
+  DONE: buildAnnouncement("DONE"),
+  ABORTED: buildAnnouncement("ABORTED"),
 };
 
 const behind: ReplicationLag = { isBehind: true, missing: Number.MAX_SAFE_INTEGER, comparedMs: undefined };

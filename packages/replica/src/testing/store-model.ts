@@ -1,6 +1,6 @@
 import type { Register } from "@quorate/synod";
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
-import { expect, listAllPages, registerOf, sampleKeys, sortedKeys } from "./store-samples.ts";
+import { expect, listAllPages, acceptedRegister, sampleKeys, sortedKeys } from "./store-samples.ts";
 
 const steps = 120;
 const keys: readonly string[] = sampleKeys(40);
@@ -59,7 +59,7 @@ function randomBatch(model: Model, below: (limit: number) => number): StoreBatch
   const start = below(keys.length);
   const registers = keys.slice(start, start + below(8)).map((key) => {
     const isRemoved = below(3) === 0;
-    return [key, isRemoved ? undefined : registerOf(below(1000) + 1, `${below(2 ** 30)}`)] as const;
+    return [key, isRemoved ? undefined : acceptedRegister(below(1000) + 1, `${below(2 ** 30)}`)] as const;
   });
   for (const [key, register] of registers) {
     if (register === undefined) model.registers.delete(key);

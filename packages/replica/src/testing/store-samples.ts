@@ -2,22 +2,22 @@ import type { Ballot, Register } from "@quorate/synod";
 import { compareKeys } from "../encoding/keys.ts";
 import type { AcceptorStore } from "../api/ports.ts";
 import { encodeText } from "../encoding/text.ts";
-import { assertSame } from "./same.ts";
+import { assertDeepEqual } from "./same.ts";
 
 /** Returns a register whose value was accepted at the given ballot counter. */
-export function registerOf(counter: number, value: string): Register {
+export function acceptedRegister(counter: number, value: string): Register {
   const accepted = ballotOf(counter, "p1");
   return { promised: counter % 2 === 0 ? accepted : ballotOf(counter + 1, "p2"), accepted, value: bytesOf(value) };
 }
 
 /** Returns a register that holds only a promise. */
-export function promiseOnly(counter: number): Register {
+export function promiseOnlyRegister(counter: number): Register {
   return { promised: ballotOf(counter, "p1"), accepted: { ...ballotOf(0, ""), epoch: 0 }, value: undefined };
 }
 
 /** A minimal assertion. `label` names the value in the failure message. */
 export function expect(actual: unknown, label = "the result"): { toEqual(wanted: unknown): void } {
-  return { toEqual: (wanted) => assertSame(withSortedMeta(actual), withSortedMeta(wanted), label) };
+  return { toEqual: (wanted) => assertDeepEqual(withSortedMeta(actual), withSortedMeta(wanted), label) };
 }
 
 /** The UTF-8 bytes of a text. */

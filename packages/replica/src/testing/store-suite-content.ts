@@ -1,13 +1,21 @@
-import { bytesOf, expect, listAllPages, promiseOnly, registerOf, sampleKeys, sortedKeys } from "./store-samples.ts";
+import {
+  bytesOf,
+  expect,
+  listAllPages,
+  promiseOnlyRegister,
+  acceptedRegister,
+  sampleKeys,
+  sortedKeys,
+} from "./store-samples.ts";
 import { checkAgainstModel } from "./store-model.ts";
 import type { StoreBatch } from "../api/ports.ts";
 import { type StoreTest, empty, closeAndReopen } from "./store-harness.ts";
 
 /** Tests a store's guarantees for single registers. */
-export function registerTests(test: StoreTest): void {
+export function declareRegisterTests(test: StoreTest): void {
   test("get returns registers in the order of the keys, and undefined for a missing key", async (_subject, store) => {
     await store.open();
-    const [a, b] = [registerOf(1, "a"), registerOf(2, "b")];
+    const [a, b] = [acceptedRegister(1, "a"), acceptedRegister(2, "b")];
     await store.write({
       ...empty,
       registers: [
@@ -22,10 +30,10 @@ export function registerTests(test: StoreTest): void {
 
   test("every form of register is unchanged after the store is reopened", async (subject, store) => {
     await store.open();
-    const register = registerOf(3, "value");
+    const register = acceptedRegister(3, "value");
     const high = { epoch: 2 ** 40, counter: 2 ** 52, proposer: register.promised.proposer };
     const forms = [
-      ["promise only", promiseOnly(5)],
+      ["promise only", promiseOnlyRegister(5)],
       ["promised further", { ...register, promised: high }],
       ["highest ballots", { ...register, promised: high, accepted: high }],
       ["empty value", { ...register, value: bytesOf("") }],
@@ -39,7 +47,7 @@ export function registerTests(test: StoreTest): void {
 
   test("a snapshot, if supported, returns the contents at its creation until it is closed", async (_, store) => {
     await store.open();
-    const [before, after] = [registerOf(1, "before"), registerOf(2, "after")];
+    const [before, after] = [acceptedRegister(1, "before"), acceptedRegister(2, "after")];
     const write = (...registers: StoreBatch["registers"]) => store.write({ ...empty, registers, registersTotal: 2 });
     await write(["a", before], ["b", before], ["c", before]);
     const snapshot = store.snapshot?.();
@@ -72,7 +80,7 @@ export function registerTests(test: StoreTest): void {
       "\u{10ffff}",
       "x".repeat(1024),
     ];
-    const registers = keys.map((key, index) => [key, registerOf(index + 1, key)] as const);
+    const registers = keys.map((key, index) => [key, acceptedRegister(index + 1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: keys.length });
     const again = await closeAndReopen(subject, store);
     await again.open();
@@ -87,7 +95,7 @@ export function registerTests(test: StoreTest): void {
     const meta = bytesOf("meta");
     const written = store.write({
       ...empty,
-      registers: [["key", { ...registerOf(1, ""), value }]],
+      registers: [["key", { ...acceptedRegister(1, ""), value }]],
       meta: [["m", meta]],
       registersTotal: 1,
     });
@@ -112,7 +120,7 @@ export function registerTests(test: StoreTest): void {
 }
 
 /** Tests a store's guarantees for listings. */
-export function listTests(test: StoreTest): void {
+export function declareListTests(test: StoreTest): void {
   test("keys are sorted by code point, so that those above U+FFFF come last", async (_subject, store) => {
     await store.open();
     const ordered = [
@@ -127,7 +135,7 @@ export function listTests(test: StoreTest): void {
       "\u{1f600}",
       "\u{10ffff}",
     ];
-    const registers = ordered.toReversed().map((key) => [key, registerOf(1, key)] as const);
+    const registers = ordered.toReversed().map((key) => [key, acceptedRegister(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: ordered.length });
     const { entries } = await store.list(undefined, 100, 100_000);
     expect(entries.map(([key]) => key)).toEqual(ordered);
@@ -138,10 +146,10 @@ export function listTests(test: StoreTest): void {
     await store.open();
     const keys = sampleKeys(2500);
     for (let start = 0; start < keys.length; start += 500) {
-      const registers = keys.slice(start, start + 500).map((key) => [key, registerOf(1, key)] as const);
+      const registers = keys.slice(start, start + 500).map((key) => [key, acceptedRegister(1, key)] as const);
       await store.write({ ...empty, registers, registersTotal: start + 500 });
     }
-    const wanted = sortedKeys(keys).map((key) => [key, registerOf(1, key)]);
+    const wanted = sortedKeys(keys).map((key) => [key, acceptedRegister(1, key)]);
     for (const [entriesMax, bytesMax] of [
       [1, 10 ** 6],
       [499, 10 ** 6],
@@ -158,34 +166,34 @@ export function listTests(test: StoreTest): void {
     await store.open();
     const keys = sampleKeys(20).toSorted();
     const value = new Uint8Array(1000);
-    const registers = keys.map((key) => [key, { ...registerOf(1, ""), value }] as const);
+    const registers = keys.map((key) => [key, { ...acceptedRegister(1, ""), value }] as const);
     await store.write({ ...empty, registers, registersTotal: keys.length });
-    const sizeOf = async (entriesMax: number, bytesMax: number) =>
+    const countPageEntries = async (entriesMax: number, bytesMax: number) =>
       (await store.list(undefined, entriesMax, bytesMax)).entries.length;
-    expect(await sizeOf(7, 10 ** 6)).toEqual(7);
-    expect(await sizeOf(7, 1)).toEqual(1);
-    expect(await sizeOf(7, 0)).toEqual(1);
-    const byBytes = await sizeOf(100, 5500);
+    expect(await countPageEntries(7, 10 ** 6)).toEqual(7);
+    expect(await countPageEntries(7, 1)).toEqual(1);
+    expect(await countPageEntries(7, 0)).toEqual(1);
+    const byBytes = await countPageEntries(100, 5500);
     expect(byBytes >= 4 && byBytes <= 5).toEqual(true);
   });
 
   test("a page reports whether it is the last, even if it is exactly full", async (_subject, store) => {
     await store.open();
-    const registers = ["a", "b", "c"].map((key) => [key, registerOf(1, key)] as const);
+    const registers = ["a", "b", "c"].map((key) => [key, acceptedRegister(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: 3 });
-    const lastOf = async (after: string | undefined, entriesMax: number) =>
+    const isLastPage = async (after: string | undefined, entriesMax: number) =>
       (await store.list(after, entriesMax, 10 ** 6)).last;
-    expect([await lastOf(undefined, 2), await lastOf(undefined, 3), await lastOf(undefined, 4)]).toEqual([
+    expect([await isLastPage(undefined, 2), await isLastPage(undefined, 3), await isLastPage(undefined, 4)]).toEqual([
       false,
       true,
       true,
     ]);
-    expect([await lastOf("a", 1), await lastOf("b", 1), await lastOf("z", 1)]).toEqual([false, true, true]);
+    expect([await isLastPage("a", 1), await isLastPage("b", 1), await isLastPage("z", 1)]).toEqual([false, true, true]);
   });
 
   test("a listing starts after the key `after`, even if that key is missing, and skips deleted keys", async (_subject, store) => {
     await store.open();
-    const registers = ["a", "b", "c", "d"].map((key) => [key, registerOf(1, key)] as const);
+    const registers = ["a", "b", "c", "d"].map((key) => [key, acceptedRegister(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: 4 });
     await store.write({
       ...empty,
@@ -204,7 +212,7 @@ export function listTests(test: StoreTest): void {
 
   test("a listing may stop at its upper bound, but omits no key below it", async (_subject, store) => {
     await store.open();
-    const registers = ["a", "b", "c", "d"].map((key) => [key, registerOf(1, key)] as const);
+    const registers = ["a", "b", "c", "d"].map((key) => [key, acceptedRegister(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: 4 });
     for (const end of ["b", "c", "cc", "e"]) {
       const { entries, last } = await store.list("a", 10, 10 ** 6, end);

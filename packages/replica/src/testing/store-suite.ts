@@ -1,6 +1,6 @@
 import type { TestRunner } from "./runner.ts";
-import { bytesOf, expect, registerOf, rejectionOf, sampleKeys } from "./store-samples.ts";
-import { listTests, registerTests } from "./store-suite-content.ts";
+import { bytesOf, expect, acceptedRegister, rejectionOf, sampleKeys } from "./store-samples.ts";
+import { declareListTests, declareRegisterTests } from "./store-suite-content.ts";
 import { type StoreTest, type StoreUnderTest, empty, closeAndReopen } from "./store-harness.ts";
 
 /**
@@ -18,13 +18,13 @@ export function acceptorStoreSuite(runner: TestRunner, create: () => Promise<Sto
       }
     });
   };
-  runner.describe("store lifecycle", () => lifecycleTests(test));
-  runner.describe("store batches", () => batchTests(test));
-  runner.describe("store registers", () => registerTests(test));
-  runner.describe("store listing", () => listTests(test));
+  runner.describe("store lifecycle", () => declareLifecycleTests(test));
+  runner.describe("store batches", () => declareBatchTests(test));
+  runner.describe("store registers", () => declareRegisterTests(test));
+  runner.describe("store listing", () => declareListTests(test));
 }
 
-function lifecycleTests(test: StoreTest): void {
+function declareLifecycleTests(test: StoreTest): void {
   test("a new store is empty, and opening it writes nothing", async (subject, store) => {
     const nothing = { sequence: 0, registers: 0, counter: 0, meta: new Map() };
     expect(await store.open()).toEqual(nothing);
@@ -34,7 +34,7 @@ function lifecycleTests(test: StoreTest): void {
 
   test("everything that a batch wrote persists after the store is reopened", async (subject, store) => {
     await store.open();
-    const register = registerOf(1, "value");
+    const register = acceptedRegister(1, "value");
     const meta = ["identity", bytesOf("me")] as const;
     await store.write({ registers: [["key", register]], meta: [meta], counter: 41, registersTotal: 1 });
     const again = await closeAndReopen(subject, store);
@@ -61,7 +61,7 @@ function lifecycleTests(test: StoreTest): void {
 
   test("erase durably removes all records and resets the sequence number", async (subject, store) => {
     await store.open();
-    const registers = sampleKeys(300).map((key) => [key, registerOf(1, key)] as const);
+    const registers = sampleKeys(300).map((key) => [key, acceptedRegister(1, key)] as const);
     await store.write({ registers, meta: [["identity", bytesOf("me")]], counter: 9, registersTotal: 300 });
     await store.erase();
     expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
@@ -72,19 +72,19 @@ function lifecycleTests(test: StoreTest): void {
 
   test("an erased store accepts new batches immediately, and the old data does not reappear", async (subject, store) => {
     await store.open();
-    const registers = [["old", registerOf(1, "x")]] as const;
+    const registers = [["old", acceptedRegister(1, "x")]] as const;
     await store.write({ ...empty, registers, counter: 9, registersTotal: 1 });
     const erased = store.erase();
-    const written = store.write({ ...empty, registers: [["new", registerOf(1, "x")]], registersTotal: 1 });
+    const written = store.write({ ...empty, registers: [["new", acceptedRegister(1, "x")]], registersTotal: 1 });
     const read = store.get(["old", "new"]);
     expect([await erased, await written, (await read)[0]]).toEqual([undefined, 1, undefined]);
     const again = await closeAndReopen(subject, store);
     expect(await again.open()).toEqual({ sequence: 1, registers: 1, counter: 0, meta: new Map() });
-    expect(await again.list(undefined, 10, 1000)).toEqual({ entries: [["new", registerOf(1, "x")]], last: true });
+    expect(await again.list(undefined, 10, 1000)).toEqual({ entries: [["new", acceptedRegister(1, "x")]], last: true });
   });
 }
 
-function batchTests(test: StoreTest): void {
+function declareBatchTests(test: StoreTest): void {
   test("the sequence number increases by one per batch, including empty batches and after a reopen", async (subject, store) => {
     await store.open();
     expect(await store.write(empty)).toEqual(1);
@@ -99,7 +99,7 @@ function batchTests(test: StoreTest): void {
     const calls = Array.from({ length: 100 }, (_, index) =>
       store.write({
         ...empty,
-        registers: [["key", registerOf(index + 1, `${index}`)]],
+        registers: [["key", acceptedRegister(index + 1, `${index}`)]],
         counter: index,
         registersTotal: 1,
       }),
@@ -107,7 +107,7 @@ function batchTests(test: StoreTest): void {
     expect(await Promise.all(calls)).toEqual(Array.from({ length: 100 }, (_, index) => index + 1));
     const again = await closeAndReopen(subject, store);
     expect(await again.open()).toEqual({ sequence: 100, registers: 1, counter: 99, meta: new Map() });
-    expect(await again.get(["key"])).toEqual([registerOf(100, "99")]);
+    expect(await again.get(["key"])).toEqual([acceptedRegister(100, "99")]);
   });
 
   test("close completes the pending writes first", async (subject, store) => {
@@ -120,8 +120,8 @@ function batchTests(test: StoreTest): void {
 
   test("an invalid batch is rejected as a whole, and the store remains usable", async (subject, store) => {
     await store.open();
-    const good = ["good", registerOf(1, "x")] as const;
-    const bad = ["unpaired \ud800", registerOf(1, "x")] as const;
+    const good = ["good", acceptedRegister(1, "x")] as const;
+    const bad = ["unpaired \ud800", acceptedRegister(1, "x")] as const;
     expect(await rejectionOf(store.write({ ...empty, registers: [good, bad] }))).toEqual("rejected");
     expect(await rejectionOf(store.write({ ...empty, registers: [good], counter: -1 }))).toEqual("rejected");
     expect(await rejectionOf(store.get(["unpaired \udfff"]))).toEqual("rejected");
@@ -164,16 +164,16 @@ function batchTests(test: StoreTest): void {
     await store.write({
       ...empty,
       registers: [
-        ["a", registerOf(1, "x")],
-        ["b", registerOf(1, "x")],
+        ["a", acceptedRegister(1, "x")],
+        ["b", acceptedRegister(1, "x")],
       ],
       counter: 7,
       registersTotal: 2,
     });
-    await store.write({ ...empty, registers: [["a", registerOf(2, "y")]], counter: 8, registersTotal: 2 });
+    await store.write({ ...empty, registers: [["a", acceptedRegister(2, "y")]], counter: 8, registersTotal: 2 });
     await store.write({ ...empty, registers: [["b", undefined]], counter: 2 ** 52, registersTotal: 1 });
     const again = await closeAndReopen(subject, store);
     expect(await again.open()).toEqual({ sequence: 3, registers: 1, counter: 2 ** 52, meta: new Map() });
-    expect(await again.get(["a", "b"])).toEqual([registerOf(2, "y"), undefined]);
+    expect(await again.get(["a", "b"])).toEqual([acceptedRegister(2, "y"), undefined]);
   });
 }

@@ -3,7 +3,7 @@ import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/por
 import { isReadableBy, leastPeerProtocol } from "../api/protocol.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { TestRunner } from "./runner.ts";
-import { assertSame } from "./same.ts";
+import { assertDeepEqual } from "./same.ts";
 import { frameWith, probeFrame, sampleMessages } from "./sample-frames.ts";
 
 /** An isolated network for one test. It must not lose frames while both peers are running. */
@@ -42,14 +42,14 @@ export function transportSuite(runner: TestRunner, open: () => Promise<Transport
     });
   };
   runner.describe("a transport", () => {
-    deliveryTests(test);
-    failureTests(test);
+    declareDeliveryTests(test);
+    declareFailureTests(test);
   });
 }
 
 type Test = (name: string, body: (bed: TransportBed) => Promise<void>) => void;
 
-function deliveryTests(test: Test): void {
+function declareDeliveryTests(test: Test): void {
   test("delivers a frame, and delivers the response on the same connection", async (bed) => {
     const requester = new Mailbox(bed.clock);
     const responder = new Mailbox(bed.clock);
@@ -57,18 +57,18 @@ function deliveryTests(test: Test): void {
     const peer = await bed.start(responder.receive);
     transport.connect(peer.address).send(numberedFrame(1));
     const request = await responder.next();
-    assertSame(request.frame, numberedFrame(1), "the question");
+    assertDeepEqual(request.frame, numberedFrame(1), "the question");
     request.from.send(numberedFrame(2));
     const response = await requester.next();
-    assertSame(response.frame, numberedFrame(2), "the answer");
+    assertDeepEqual(response.frame, numberedFrame(2), "the answer");
     response.from.send(numberedFrame(3));
-    assertSame((await responder.next()).frame, numberedFrame(3), "the second question");
+    assertDeepEqual((await responder.next()).frame, numberedFrame(3), "the second question");
   });
 
   test("returns the same connection for the same address", async (bed) => {
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const peer = await bed.start(new Mailbox(bed.clock).receive);
-    assertSame(transport.connect(peer.address) === transport.connect(peer.address), true, "sameness");
+    assertDeepEqual(transport.connect(peer.address) === transport.connect(peer.address), true, "sameness");
   });
 
   test("delivers many frames in order", async (bed) => {
@@ -78,7 +78,7 @@ function deliveryTests(test: Test): void {
     const count = 1_000;
     for (let number = 1; number <= count; number++) link.send(numberedFrame(number));
     for (let number = 1; number <= count; number++) {
-      assertSame((await mailbox.next()).frame.durable, number, "the frame's number");
+      assertDeepEqual((await mailbox.next()).frame.durable, number, "the frame's number");
     }
   });
 
@@ -96,7 +96,7 @@ function deliveryTests(test: Test): void {
     const messages = await supportedSamples(link, mailbox);
     for (const message of messages) link.send(frameWith([message]));
     for (const message of messages) {
-      assertSame((await mailbox.next()).frame, frameWith([message]), `${message.kind} ${message.body.kind}`);
+      assertDeepEqual((await mailbox.next()).frame, frameWith([message]), `${message.kind} ${message.body.kind}`);
     }
   });
 
@@ -106,7 +106,7 @@ function deliveryTests(test: Test): void {
     const link = transport.connect((await bed.start(mailbox.receive)).address);
     const frame = frameWith(await supportedSamples(link, mailbox));
     link.send(frame);
-    assertSame((await mailbox.next()).frame, frame, "the frame");
+    assertDeepEqual((await mailbox.next()).frame, frame, "the frame");
     await expectArrival(bed, probeFrame);
   });
 
@@ -122,11 +122,11 @@ function deliveryTests(test: Test): void {
     value.fill(9);
     messages.pop();
     const [message] = (await mailbox.next()).frame.messages;
-    assertSame(message?.body.kind === "accept" && message.body.value, Uint8Array.of(1, 2, 3), "the value");
+    assertDeepEqual(message?.body.kind === "accept" && message.body.value, Uint8Array.of(1, 2, 3), "the value");
   });
 }
 
-function failureTests(test: Test): void {
+function declareFailureTests(test: Test): void {
   test("silently drops frames for an unreachable address, and still delivers to the others", async (bed) => {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
@@ -134,7 +134,7 @@ function failureTests(test: Test): void {
     await dead.stop();
     for (let number = 1; number <= 100; number++) transport.connect(dead.address).send(numberedFrame(number));
     transport.connect((await bed.start(mailbox.receive)).address).send(numberedFrame(1));
-    assertSame((await mailbox.next()).frame, numberedFrame(1), "the frame to the living peer");
+    assertDeepEqual((await mailbox.next()).frame, numberedFrame(1), "the frame to the living peer");
   });
 
   test("reconnects to a peer after the peer restarts", async (bed) => {
@@ -150,7 +150,7 @@ function failureTests(test: Test): void {
     await bed.start(after.receive, peer.address);
     // Frames may be lost during a reconnect, so the sender retries.
     const arrived = await sendUntilArrived(bed.clock, link, after);
-    assertSame(arrived, numberedFrame(3), "a frame after the restart");
+    assertDeepEqual(arrived, numberedFrame(3), "a frame after the restart");
   });
 
   test("does not throw on a send after close", async (bed) => {
@@ -166,7 +166,7 @@ function failureTests(test: Test): void {
     from.send(numberedFrame(4));
     const other = await bed.start(new Mailbox(bed.clock).receive);
     other.transport.connect(peer.address).send(numberedFrame(5));
-    assertSame((await mailbox.next()).frame.durable, 5, "the number of the frame after the closing");
+    assertDeepEqual((await mailbox.next()).frame.durable, 5, "the number of the frame after the closing");
   });
 }
 
@@ -189,7 +189,7 @@ async function expectArrival(bed: TransportBed, frame: Frame): Promise<void> {
   const mailbox = new Mailbox(bed.clock);
   const { transport } = await bed.start(new Mailbox(bed.clock).receive);
   transport.connect((await bed.start(mailbox.receive)).address).send(frame);
-  assertSame((await mailbox.next()).frame, frame, "the frame");
+  assertDeepEqual((await mailbox.next()).frame, frame, "the frame");
 }
 
 async function sendUntilArrived(clock: Clock, link: PeerConnection, mailbox: Mailbox): Promise<Frame> {

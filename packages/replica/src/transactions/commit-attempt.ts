@@ -67,7 +67,7 @@ export class CommitAttempt {
    * Requests the locks of the primary key and of `secondaryKeys` in one round trip, without waiting for other
    * transactions. Resolves with whether the locks can be used.
    */
-  async lockTogether(secondaryKeys: readonly string[], deadline: number): Promise<boolean> {
+  async lockInOneRoundTrip(secondaryKeys: readonly string[], deadline: number): Promise<boolean> {
     const { clock, phaseMs } = this.#options;
     const { primaryKey } = this.#ownLock;
     const gate = new LockGate(clock, Math.max(gateMsMin, gatePhases * phaseMs()));
@@ -81,7 +81,7 @@ export class CommitAttempt {
   }
 
   /** Cancels the request for a key's lock, and sends no further one. A lock that is confirmed already stays. */
-  drop(key: string): void {
+  cancelLockRequest(key: string): void {
     this.#dropped.add(key);
     const request = this.#requests.get(key);
     if (request !== undefined) this.#options.proposer.cancel(key, request);
@@ -118,7 +118,7 @@ export class CommitAttempt {
   /**
    * Updates and unlocks the secondary keys after the commit. See `LockResolver.applySecondaryUpdates` for `onUnlocked`.
    */
-  async finish(onKey: OnKey, onUnlocked: () => void): Promise<void> {
+  async finishSecondaries(onKey: OnKey, onUnlocked: () => void): Promise<void> {
     const { transaction, primaryKey } = this.#ownLock;
     const secondaryUpdates = this.#secondaryUpdates;
     if (secondaryUpdates === undefined) return await this.#releaseLocks();
@@ -191,7 +191,7 @@ export class CommitAttempt {
     deadline: number,
     onProposed?: (output: Output) => void,
   ): Promise<Output> {
-    if (this.#dropped.has(key)) return Promise.reject(noQuorum());
+    if (this.#dropped.has(key)) return Promise.reject(noQuorumError());
     this.#requests.set(key, lock);
     return this.#options.proposer.runStep(key, lock, deadline, onProposed).then(outputOf);
   }
@@ -221,9 +221,9 @@ export function isOutcomeUnknown(error: unknown): boolean {
 
 /** Converts an unknown outcome to not-applied, for a step that has no visible effect. */
 export function asNotApplied(error: unknown): unknown {
-  return isOutcomeUnknown(error) ? noQuorum() : error;
+  return isOutcomeUnknown(error) ? noQuorumError() : error;
 }
 
-export function noQuorum(): OperationError {
+export function noQuorumError(): OperationError {
   return notAppliedError("NO_QUORUM", "no quorum answered in time; it is safe to try again");
 }

@@ -74,7 +74,7 @@ export class Evaluation {
       while (run.verdict === undefined && !transaction.isDone() && !this.#isOverdue()) await this.#waitForProgress(run);
       if (transaction.isDone()) continue;
       if (run.verdict === undefined) this.#detachSlowRun(transaction, run, startedAtMs);
-      else if (!this.#add(transaction, run.verdict)) {
+      else if (!this.#tryAddResult(transaction, run.verdict)) {
         // The commit record is full. Smaller groups avoid locking keys for transactions that will not fit.
         sizeMax = Math.max(1, 2 * this.results.length);
         transaction.groupSizeMax = Math.min(transaction.groupSizeMax, sizeMax);
@@ -97,7 +97,7 @@ export class Evaluation {
       const run = transaction.run(this.draft.contentsOf(transaction.keys));
       while (run.verdict === undefined && !transaction.isDone() && !this.#isOverdue()) await this.#waitForProgress(run);
       // The first result remains valid at its position if the second is late or does not fit.
-      if (run.verdict === undefined || transaction.isDone() || !this.#add(transaction, run.verdict)) continue;
+      if (run.verdict === undefined || transaction.isDone() || !this.#tryAddResult(transaction, run.verdict)) continue;
       this.results.splice(this.results.indexOf(result), 1);
     }
   }
@@ -108,9 +108,9 @@ export class Evaluation {
   }
 
   /** Adds a transaction's result. Returns false, and adds nothing, if its writes do not fit into the commit record. */
-  #add(transaction: PendingTransaction, unchecked: TransformOutcome): boolean {
+  #tryAddResult(transaction: PendingTransaction, unchecked: TransformOutcome): boolean {
     const { draft } = this;
-    const verdict = this.#validate(transaction, unchecked);
+    const verdict = this.#validateOutcome(transaction, unchecked);
     const isWriting = verdict.kind === "resolved" && verdict.resolution.writes.size > 0;
     if (isWriting) {
       // The transaction has passed the size check for a commit record that has only its own keys and writes.
@@ -127,7 +127,7 @@ export class Evaluation {
     return true;
   }
 
-  #validate({ keys }: PendingTransaction, verdict: TransformOutcome): TransformOutcome {
+  #validateOutcome({ keys }: PendingTransaction, verdict: TransformOutcome): TransformOutcome {
     try {
       if (verdict.kind === "resolved") validateResolution(verdict.resolution, keys, this.#options);
       return verdict;

@@ -88,11 +88,11 @@ describe("a group commit of conflicting transactions", () => {
   it("lets only the first of several compare-and-sets on the same revision succeed", async () => {
     const { cluster, n1, transact, commits: commitCount } = await start();
     const { revision } = await cluster.put(n1, "b", "same");
-    const swap: Transform<boolean> = (contents) => {
+    const compareAndSwap: Transform<boolean> = (contents) => {
       const isEqual = contents.get("b")?.revision === revision;
       return { writes: new Map(isEqual ? [["b", encodeText("same")]] : []), output: isEqual };
     };
-    expect(await Promise.all([1, 2, 3].map(() => transact(["a", "b"], swap)))).toEqual([true, false, false]);
+    expect(await Promise.all([1, 2, 3].map(() => transact(["a", "b"], compareAndSwap)))).toEqual([true, false, false]);
     expect(commitCount()).toBe(1);
   });
 
@@ -142,8 +142,8 @@ describe("a group commit of conflicting transactions", () => {
 
   it("does not apply a transaction that timed out between its evaluation and the commit", async () => {
     const { cluster, append, transact, texts: readTexts } = await start();
-    const slow: Transform<string[]> = (contents) => cluster.pause(15).then(() => appendToAll("2")(contents));
-    const results = await Promise.all([errorOf(append("ab", "1", 10)), transact(["a", "b"], slow)]);
+    const slowAppend: Transform<string[]> = (contents) => cluster.pause(15).then(() => appendToAll("2")(contents));
+    const results = await Promise.all([errorOf(append("ab", "1", 10)), transact(["a", "b"], slowAppend)]);
     expect(results).toMatchObject([{ outcome: "not-applied" }, ["", ""]]);
     expect(await readTexts("ab")).toEqual(["2", "2"]);
   });
@@ -181,14 +181,14 @@ describe("a group commit of conflicting transactions", () => {
   it("gives a slow transform enough time on its second run, although its keys stay busy", async () => {
     const { cluster, append, transact, texts: readTexts } = await start();
     let [runs, isOver] = [0, false];
-    const slow = transact(["a", "b"], async (contents) => {
+    const slowAppend = transact(["a", "b"], async (contents) => {
       runs++;
       await cluster.pause(300);
       return appendToAll("s")(contents);
     }).finally(() => (isOver = true));
     let expected = 1;
     for (; !isOver; expected++) await append("ab", ".").then(() => cluster.pause(20));
-    await slow;
+    await slowAppend;
     expect(runs).toBe(2);
     expect((await readTexts("a"))[0]).toMatch(/^\.{5,}s\.?$/);
     expect((await readTexts("b"))[0]).toHaveLength(expected);

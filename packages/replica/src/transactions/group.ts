@@ -69,7 +69,7 @@ export class Group implements ReadableGroup {
     this.#isChaining = isChaining;
     this.#primaryKey = first.keys[0];
     options.queue.assign(first, this);
-    this.#add(first);
+    this.#addTransaction(first);
     this.#admitWaiting();
   }
 
@@ -97,7 +97,7 @@ export class Group implements ReadableGroup {
   dropUnusedKeys(): void {
     const used = new Set(this.#transactions.flatMap((transaction) => (transaction.isDone() ? [] : transaction.keys)));
     if (used.size > 0) used.add(this.#primaryKey);
-    for (const key of this.#keys) if (!used.has(key)) this.#attempt?.drop(key);
+    for (const key of this.#keys) if (!used.has(key)) this.#attempt?.cancelLockRequest(key);
   }
 
   /**
@@ -115,7 +115,7 @@ export class Group implements ReadableGroup {
     this.#decision.resolve();
     // Locks that cannot be released now are removed by the next operation that encounters them.
     await cleanUp?.().catch(() => undefined);
-    this.#release();
+    this.#releaseKeys();
   }
 
   /** Completes or requeues every transaction, and returns the remaining cleanup. */
@@ -167,12 +167,12 @@ export class Group implements ReadableGroup {
       this.#options.onCommitted(draft, attempt.locked.keys());
     }
     for (const result of results) deliverResult(result, result.transaction !== writer);
-    return () => attempt.finish(onKey, () => this.#release());
+    return () => attempt.finishSecondaries(onKey, () => this.#releaseKeys());
   }
 
   /** Locks the keys, and keeps only the transactions whose keys are all locked. */
   async #lock(attempt: CommitAttempt): Promise<void> {
-    const isValid = await (this.#expectsConflict() ? this.#lockInOrder(attempt) : this.#lockTogether(attempt));
+    const isValid = await (this.#expectsConflict() ? this.#lockInOrder(attempt) : this.#lockInOneRoundTrip(attempt));
     const isLocked = ({ keys }: PendingTransaction) => isValid && keys.every((key) => attempt.locked.has(key));
     for (const transaction of this.#transactions) {
       const failed = transaction.keys.find((key) => attempt.failed.has(key));
@@ -192,10 +192,10 @@ export class Group implements ReadableGroup {
   }
 
   /** Locks all keys in one round trip. Resolves with whether the locks can be used. */
-  async #lockTogether(attempt: CommitAttempt): Promise<boolean> {
+  async #lockInOneRoundTrip(attempt: CommitAttempt): Promise<boolean> {
     this.isOpen = false;
     const others = [...this.#keys].filter((key) => key !== this.#primaryKey);
-    if (!(await attempt.lockTogether(others, this.#deadline()))) return false;
+    if (!(await attempt.lockInOneRoundTrip(others, this.#deadline()))) return false;
     await this.#reachFailpoint("txn-home-held");
     return true;
   }
@@ -261,7 +261,7 @@ export class Group implements ReadableGroup {
   /** Admits the waiting transactions that are `suitable` and fit into the group. */
   #admitWaiting(suitable: (transaction: PendingTransaction) => boolean = () => true): void {
     if (this.#transactions.length >= this.#sizeMax) return;
-    this.#options.queue.offerConflicting(this, this.#keys, (transaction) => {
+    this.#options.queue.assignConflicting(this, this.#keys, (transaction) => {
       if (this.#transactions.length >= Math.min(this.#sizeMax, transaction.groupSizeMax) || !suitable(transaction))
         return false;
       const bytes = this.#bytesOf(transaction);
@@ -270,12 +270,12 @@ export class Group implements ReadableGroup {
       // locked needlessly. Also, a writer learns the revision of its lowest key in time only if that is the group's
       // primary key.
       if (!this.#isChaining && (bytes > 0 || transaction.keys[0] !== this.#primaryKey)) return false;
-      this.#add(transaction);
+      this.#addTransaction(transaction);
       return true;
     });
   }
 
-  #add(transaction: PendingTransaction): void {
+  #addTransaction(transaction: PendingTransaction): void {
     transaction.stage = "locking";
     this.#transactions.push(transaction);
     this.#sizeMax = Math.min(this.#sizeMax, transaction.groupSizeMax);
@@ -301,7 +301,7 @@ export class Group implements ReadableGroup {
     return Math.max(...this.#transactions.map(({ deadline }) => deadline));
   }
 
-  #release(): void {
+  #releaseKeys(): void {
     if (this.#isReleased) return;
     this.#isReleased = true;
     this.#options.release(this.#keys);

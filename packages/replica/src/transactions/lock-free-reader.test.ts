@@ -77,13 +77,13 @@ describe("an atomic read of several keys without locks", () => {
 
   it("sees a write that overtook a group whose commit was already sent", async () => {
     const { cluster, n1, write, contentsOf, runAtFailpoint } = await start();
-    let reading: ReturnType<typeof contentsOf> | undefined;
+    let runReadOnly: ReturnType<typeof contentsOf> | undefined;
     const paused = runAtFailpoint("txn-decided", async () => {
       await cluster.put(n1, "b", "2");
-      reading = contentsOf("ab");
+      runReadOnly = contentsOf("ab");
     });
     await Promise.all([write("ab", "1"), paused]);
-    expect(joinTexts((await reading)!)).toBe("12");
+    expect(joinTexts((await runReadOnly)!)).toBe("12");
   });
 
   it("reads the old values of keys that a slow transaction has locked, without aborting it", async () => {
@@ -108,13 +108,13 @@ describe("an atomic read of several keys without locks", () => {
     await write("ab", "1");
     expect(await read("ab")).toBe("11");
     const spy = vi.spyOn(Reader.prototype, "read");
-    const realRead = (...[key]: Parameters<Reader["read"]>) => n1.replica.read(key, deadline());
+    const readFromN1 = (...[key]: Parameters<Reader["read"]>) => n1.replica.read(key, deadline());
     let first: ReturnType<Reader["read"]> | undefined;
-    spy.mockImplementationOnce((...args) => (first = Promise.resolve().then(() => realRead(...args))));
+    spy.mockImplementationOnce((...args) => (first = Promise.resolve().then(() => readFromN1(...args))));
     spy.mockImplementationOnce(async (...args) => {
       await first;
       await n1.replica.transact(["a", "b"], writeAll("2"), deadline());
-      return await realRead(...args);
+      return await readFromN1(...args);
     });
     expect(await read("ab")).toBe("22");
   });
@@ -123,13 +123,18 @@ describe("an atomic read of several keys without locks", () => {
 describe("a read-only transaction with prefersLatest", () => {
   it("sees the values of the last writer in the same group commit", async () => {
     const { n3, deadline, write } = await start();
-    const reading = (prefersLatest: boolean) =>
+    const runReadOnly = (prefersLatest: boolean) =>
       n3.replica.transact(
         ["a", "b"],
         (contents) => ({ writes: new Map(), output: joinTexts(contents), prefersLatest }),
         deadline(),
       );
-    const [latest, inOrder] = await Promise.all([reading(true), reading(false), write("ab", "1"), write("bc", "2")]);
+    const [latest, inOrder] = await Promise.all([
+      runReadOnly(true),
+      runReadOnly(false),
+      write("ab", "1"),
+      write("bc", "2"),
+    ]);
     expect([latest, inOrder]).toEqual(["12", "00"]);
   });
 });

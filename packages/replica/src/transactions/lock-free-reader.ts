@@ -77,17 +77,20 @@ export class LockFreeReader {
     // Check `isWanted` before waiting, so that a caller that will probably write can still join the running group
     // commits.
     const mayJoin = isWanted !== undefined && [...groups].every((group) => group.isOpen);
-    if (mayJoin && !isWanted(await this.#estimate(keys))) return undefined;
+    if (mayJoin && !isWanted(await this.#estimateContents(keys))) return undefined;
     // The groups are about to overwrite the keys, so earlier values would be of little use.
     if (groups.size > 0) await this.#waitForDecisions([...groups], deadline);
-    const draft = provers.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
-    if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimate(keys))) return undefined;
-    const contents = draft === undefined ? await this.#readUntilStable(keys, deadline) : copiesOf(draft, keys);
+    const draft = provers.find(({ committed: onCommitted }) =>
+      keys.every((key) => onCommitted?.has(key) === true),
+    )?.committed;
+    if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimateContents(keys)))
+      return undefined;
+    const contents = draft === undefined ? await this.#readUntilStable(keys, deadline) : copyContents(draft, keys);
     return contents !== undefined && isWanted?.(contents) !== false ? contents : undefined;
   }
 
   /** Called when a group of this node has committed these contents. */
-  committed(draft: Draft, keys: Iterable<string>): void {
+  onCommitted(draft: Draft, keys: Iterable<string>): void {
     for (const key of keys) this.#cacheRevision(key, draft.currentOf(key));
   }
 
@@ -140,13 +143,13 @@ export class LockFreeReader {
   }
 
   /** Returns the probable contents of the keys without sending a message. They may be outdated or uncommitted. */
-  async #estimate(keys: readonly string[]): Promise<Contents> {
+  async #estimateContents(keys: readonly string[]): Promise<Contents> {
     const { groupOf, registerOf } = this.#options;
-    const estimate = async (key: string): Promise<readonly [string, Current | undefined]> => {
+    const estimateContents = async (key: string): Promise<readonly [string, Current | undefined]> => {
       const draft = groupOf(key)?.committed;
       return [key, draft?.has(key) === true ? draft.currentOf(key) : storedContentOf(await registerOf(key))];
     };
-    return new Map(await Promise.all(keys.map(estimate)));
+    return new Map(await Promise.all(keys.map(estimateContents)));
   }
 
   #cacheRevision(key: string, current: Current | undefined): void {
@@ -155,7 +158,7 @@ export class LockFreeReader {
   }
 }
 
-function copiesOf(draft: Draft, keys: readonly string[]): Contents {
+function copyContents(draft: Draft, keys: readonly string[]): Contents {
   return new Map([...draft.contentsOf(keys)].map(([key, current]) => [key, current && copyCurrent(current)]));
 }
 

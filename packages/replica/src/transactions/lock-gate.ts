@@ -47,12 +47,12 @@ export class LockGate {
    */
   guard(lock: TransactionStep<LockResult>): WaitingTransactionStep<LockResult | undefined> {
     return (envelope, position) => {
-      if (this.#state === "pending") return (this.#pending ??= this.#wait());
+      if (this.#state === "pending") return (this.#pending ??= this.#createPendingStep());
       return this.#state === "open" ? lock(envelope, position) : { kind: "keep", output: undefined };
     };
   }
 
-  #wait(): PendingTransactionStep {
+  #createPendingStep(): PendingTransactionStep {
     const { promise, resolve } = Promise.withResolvers<void>();
     const cancel = this.#clock.after(this.#waitMs, this.close);
     this.#wake = () => {

@@ -8,7 +8,7 @@ import { LockResolver } from "./lock-resolver.ts";
 const lock: Lock = { transaction: "t", primaryKey: "a", attempt: 0 };
 
 /** Creates a resolver whose local store returns this register for every key. */
-function resolverWith(held: Register | undefined) {
+function createResolver(held: Register | undefined) {
   const clock = createManualClock();
   const ended: string[] = [];
   const lockResolver = new LockResolver({
@@ -28,7 +28,7 @@ function resolverWith(held: Register | undefined) {
 
 describe("LockResolver.waitForUnlock", () => {
   it("resolves immediately if the local store already shows the key as unlocked", async () => {
-    const { lockResolver, clock } = resolverWith({
+    const { lockResolver, clock } = createResolver({
       promised: ballotOf(5),
       accepted: ballotOf(5),
       value: new Uint8Array(1),
@@ -40,7 +40,7 @@ describe("LockResolver.waitForUnlock", () => {
   });
 
   it("backs off while the local store has not seen the lock, and finally aborts its transaction", async () => {
-    const { lockResolver, clock, ended } = resolverWith({
+    const { lockResolver, clock, ended } = createResolver({
       promised: ballotOf(5),
       accepted: ballotOf(5),
       value: new Uint8Array(1),

@@ -47,7 +47,7 @@ export class TransactionQueue<Transaction extends Waiter, Group> {
   /** Returns the first transaction that waits for a key, if all its keys are free and nothing is ahead of it. */
   nextReady(key: string): Transaction | undefined {
     const first = this.#waiters.get(key)?.waiting[0];
-    return first !== undefined && this.#isNext(first, undefined) ? first : undefined;
+    return first !== undefined && this.#isFirstInLine(first, undefined) ? first : undefined;
   }
 
   /** Moves a transaction out of the queue, and assigns its keys to a group. */
@@ -63,9 +63,9 @@ export class TransactionQueue<Transaction extends Waiter, Group> {
    * Visits, in arrival order, the transactions that conflict with a group's `keys`, directly or through each other.
    * Each one for which `admit` returns true is assigned to the group.
    */
-  offerConflicting(group: Group, keys: Iterable<string>, admit: (transaction: Transaction) => boolean): void {
+  assignConflicting(group: Group, keys: Iterable<string>, admit: (transaction: Transaction) => boolean): void {
     for (const transaction of this.#findConflicting(keys).toSorted((a, b) => a.arrival - b.arrival)) {
-      if (this.#isNext(transaction, group) && admit(transaction)) this.assign(transaction, group);
+      if (this.#isFirstInLine(transaction, group) && admit(transaction)) this.assign(transaction, group);
     }
   }
 
@@ -99,7 +99,7 @@ export class TransactionQueue<Transaction extends Waiter, Group> {
     return false;
   }
 
-  #isNext(transaction: Transaction, group: Group | undefined): boolean {
+  #isFirstInLine(transaction: Transaction, group: Group | undefined): boolean {
     return transaction.keys.every((key) => {
       const waiters = this.#waiters.get(key);
       return waiters?.waiting[0] === transaction && (waiters.group === undefined || waiters.group === group);

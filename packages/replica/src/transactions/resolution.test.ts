@@ -9,13 +9,13 @@ const payloadBytesMax = 2 * mebibyte;
 describe("the size limit of a transaction's writes", () => {
   it("counts keys and tags by their length in UTF-8", () => {
     const bounds = { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true };
-    const check = (key: string, tag: string) => () => {
+    const createValidation = (key: string, tag: string) => () => {
       const resolution = { writes: new Map([[key, new Uint8Array(100)]]), tags: new Map([[key, tag]]), output: 0 };
       validateResolution(resolution, ["a", key], { bounds, frameBytesMax: 256 * 1024 + 324 });
     };
-    expect(check("k".repeat(30), "t".repeat(30))).not.toThrow();
-    expect(check("k", "€".repeat(20))).toThrow("at most 224 bytes, got 225");
-    expect(check("€".repeat(20), "t")).toThrow("at most 224 bytes, got 225");
+    expect(createValidation("k".repeat(30), "t".repeat(30))).not.toThrow();
+    expect(createValidation("k", "€".repeat(20))).toThrow("at most 224 bytes, got 225");
+    expect(createValidation("€".repeat(20), "t")).toThrow("at most 224 bytes, got 225");
   });
 
   it.each([

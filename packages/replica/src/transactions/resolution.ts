@@ -1,6 +1,6 @@
 import { type OperationError, notAppliedError } from "../api/error.ts";
 import type { Resolution } from "../api/transaction.ts";
-import { textBytes } from "../encoding/text.ts";
+import { utf8Length } from "../encoding/text.ts";
 import { type Bounds, checkPayload, valueLimitOf, noSpaceError } from "../operations/bounded-change.ts";
 
 export interface ResolutionBounds {
@@ -20,7 +20,7 @@ export const entryBytes = 64;
 
 /** The size that a write adds to the entry of its key in a commit record. */
 export function writeBytesOf(payload: Uint8Array | undefined, tag: string | undefined): number {
-  return payload === undefined ? 0 : payload.length + textBytes(tag ?? "");
+  return payload === undefined ? 0 : payload.length + utf8Length(tag ?? "");
 }
 
 /** The size limit for the writes of a group whose keys take `keysBytes` of its commit record. */
@@ -52,7 +52,7 @@ export function validateResolution<Output>(
     }
     const bytes = writeBytesOf(payload, tags?.get(key));
     if (isPrimary) primaryBytes = Math.max(primaryBytes, bytes);
-    else recordBytes += entryBytes + textBytes(key) + bytes;
+    else recordBytes += entryBytes + utf8Length(key) + bytes;
   }
   const recordBytesMax = frameBytesMax - primaryBytes - envelopeBytes;
   if (keys.length > 1 && recordBytes > recordBytesMax) {

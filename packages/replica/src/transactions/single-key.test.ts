@@ -63,7 +63,7 @@ describe("the cached result of an asynchronous single-key transaction", () => {
 });
 
 /** Books the seat if it is free, and outputs whether it was. */
-function book(name: string): Change<boolean> {
+function bookSeat(name: string): Change<boolean> {
   return (current) =>
     /[AB]/.test(textOf(current))
       ? { kind: "keep", output: false }
@@ -72,8 +72,8 @@ function book(name: string): Change<boolean> {
 
 it("no acknowledged write is lost if an operation times out while its round waits for a transaction", async () => {
   const command = { encode: () => encodeText("+"), decode: () => undefined };
-  const keep = () => ({ kind: "keep", output: new Uint8Array(0) }) as const;
-  const cluster = await startVirtualCluster(["a", "b", "c"], 5, { commands: () => keep });
+  const keepValue = () => ({ kind: "keep", output: new Uint8Array(0) }) as const;
+  const cluster = await startVirtualCluster(["a", "b", "c"], 5, { commands: () => keepValue });
   onTestFinished(() => cluster.close());
   const [a, b] = cluster.nodes as [TestNode, TestNode];
   const winners = new Set<string>();
@@ -89,10 +89,10 @@ it("no acknowledged write is lost if an operation times out while its round wait
       () => cluster.pause(5).then(() => ({ writes: new Map(), output: 0 })),
       deadline,
     );
-    const forwarded = b.replica.change<unknown>("k", keep, deadline, command);
+    const forwarded = b.replica.change<unknown>("k", keepValue, deadline, command);
     const [first, second] = await Promise.all([
-      cluster.change(a, "k", book("A"), timeoutMs).catch(() => undefined),
-      cluster.change(a, "k", book("B")),
+      cluster.change(a, "k", bookSeat("A"), timeoutMs).catch(() => undefined),
+      cluster.change(a, "k", bookSeat("B")),
       a.replica.transact(
         ["k"],
         delayedAppend(() => cluster.pause(25)),

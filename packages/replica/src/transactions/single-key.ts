@@ -28,7 +28,7 @@ export function transformToChange<Output>(key: string, transform: Transform<Outp
     if (running !== undefined) return running;
     // Copy the input first, because the transform may modify the payload in place.
     const input = current && copyOfCurrent(current);
-    const decision = decisionOf(key, transform, current);
+    const decision = runTransform(key, transform, current);
     if (!(decision instanceof Promise)) return decision;
     running = new PendingDecision(
       decision.then((made) => {
@@ -62,7 +62,7 @@ export function unwrapTransformed<Output>(made: Transformed<Output>): Output {
   return made.output;
 }
 
-function decisionOf<Output>(
+function runTransform<Output>(
   key: string,
   transform: Transform<Output>,
   current: Current | undefined,

@@ -16,22 +16,22 @@ it("a metadata tag is stored with its payload, visible on every node, and replac
   const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1);
   onTestFinished(() => cluster.close());
   const [n1, n2, n3] = cluster.nodes as [TestNode, TestNode, TestNode];
-  const soon = () => cluster.now() + 10_000;
+  const nextDeadline = () => cluster.now() + 10_000;
   for (const keys of [["a", "b", "c"], ["alone"]]) {
     const none = keys.map(() => undefined);
-    await expect(n1.replica.transact(keys, writeTagged(keys, "first"), soon())).resolves.toEqual(none);
-    await expect(n2.replica.transact(keys, writeTagged(keys, "second"), soon())).resolves.toEqual(
+    await expect(n1.replica.transact(keys, writeTagged(keys, "first"), nextDeadline())).resolves.toEqual(none);
+    await expect(n2.replica.transact(keys, writeTagged(keys, "second"), nextDeadline())).resolves.toEqual(
       keys.map(() => "first"),
     );
-    await expect(n3.replica.transact(keys, writeTagged(keys, undefined), soon())).resolves.toEqual(
+    await expect(n3.replica.transact(keys, writeTagged(keys, undefined), nextDeadline())).resolves.toEqual(
       keys.map(() => "second"),
     );
-    await expect(n1.replica.transact(keys, writeTagged(keys, "third"), soon())).resolves.toEqual(none);
+    await expect(n1.replica.transact(keys, writeTagged(keys, "third"), nextDeadline())).resolves.toEqual(none);
     await cluster.put(n2, keys[0] ?? "", "plain");
-    await expect(n1.replica.transact(keys.slice(0, 1), writeTagged([], "x"), soon())).resolves.toEqual([]);
-    await expect(n3.replica.transact(keys.slice(0, 1), writeTagged(keys.slice(0, 1), "x"), soon())).resolves.toEqual([
-      undefined,
-    ]);
+    await expect(n1.replica.transact(keys.slice(0, 1), writeTagged([], "x"), nextDeadline())).resolves.toEqual([]);
+    await expect(
+      n3.replica.transact(keys.slice(0, 1), writeTagged(keys.slice(0, 1), "x"), nextDeadline()),
+    ).resolves.toEqual([undefined]);
   }
 });
 

@@ -6,9 +6,9 @@ import { OperationError, notAppliedError } from "../api/error.ts";
 import type { Transform } from "../api/transaction.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import { outdatedError } from "../operations/bounded-change.ts";
+import { memberOutdatedError } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { type CommitAttemptOptions, inDoubtTimeoutMs, noQuorum } from "./commit-attempt.ts";
+import { type CommitAttemptOptions, inDoubtTimeoutMs, noQuorumError } from "./commit-attempt.ts";
 import { Group, type GroupOptions } from "./group.ts";
 import { LockFreeReader, type LockFreeReaderOptions } from "./lock-free-reader.ts";
 import { PendingTransaction } from "./pending-transaction.ts";
@@ -78,7 +78,7 @@ export class Transactions {
       queue: this.#queue,
       requeue: (transaction) => this.#enqueue(transaction),
       expire: (transaction) => transaction.reject(this.#timeoutError(transaction)),
-      onCommitted: (draft, keys) => this.lockFreeReader.committed(draft, keys),
+      onCommitted: (draft, keys) => this.lockFreeReader.onCommitted(draft, keys),
       release: (keys) => {
         this.#queue.release(keys);
         this.#startGroups(keys);
@@ -123,7 +123,7 @@ export class Transactions {
   ): Promise<Output> {
     const [primaryKey, ...others] = keys;
     if (primaryKey === undefined) return validateResolution(await transform(new Map()), keys, this.#options).output;
-    this.#checkAdmissible();
+    this.#checkCanStart();
     const sorted = [primaryKey, ...others] as const;
     const output = new Promise((resolve, reject) => {
       const request = { keys: sorted, transform, deadline, onKey, shouldYield, resolve, reject };
@@ -147,7 +147,7 @@ export class Transactions {
 
   /** Like `waitForUnlock`, for a change, which counts as pending while it waits. */
   async waitForUnlockAsChange(key: string, lock: Lock, deadline: number): Promise<void> {
-    this.#checkLoad();
+    this.#throwIfOverloaded();
     this.#turns.onBlocked(key, lock.transaction);
     this.#blockedChanges++;
     try {
@@ -193,13 +193,13 @@ export class Transactions {
     this.#queue.groupOf(key)?.dropUnusedKeys();
   }
 
-  #checkAdmissible(): void {
+  #checkCanStart(): void {
     const { configuration } = this.#options.currentConfiguration;
-    if (configuration !== undefined && !supports(configuration, "transactions")) throw outdatedError();
-    this.#checkLoad();
+    if (configuration !== undefined && !supports(configuration, "transactions")) throw memberOutdatedError();
+    this.#throwIfOverloaded();
   }
 
-  #checkLoad(): void {
+  #throwIfOverloaded(): void {
     const overload = this.#options.proposer.checkOverload(this.pending);
     if (overload !== undefined) throw overload;
   }
@@ -260,8 +260,8 @@ export class Transactions {
       const detail = "no quorum answered in time; read the keys to see whether the transaction was applied";
       return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
     }
-    if (this.#options.bounds.hasSpace()) return noQuorum();
-    return notAppliedError("NOSPACE", `the members' disks are full: ${noQuorum().message}`);
+    if (this.#options.bounds.hasSpace()) return noQuorumError();
+    return notAppliedError("NOSPACE", `the members' disks are full: ${noQuorumError().message}`);
   }
 }
 

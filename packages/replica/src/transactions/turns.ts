@@ -73,7 +73,7 @@ export class Turns {
 
   /** Called when a change of this node has to wait for a lock. */
   onBlocked(key: string, transaction: string): void {
-    if (this.#isForeign(transaction)) this.#recordForeignRound(key, transaction);
+    if (this.#isOtherProcess(transaction)) this.#recordForeignRound(key, transaction);
   }
 
   /** Called when this node has locked a key. */
@@ -85,8 +85,8 @@ export class Turns {
   /** Returns the transaction of another process that blocks a key, according to the local store. */
   blockerOf(key: string, isPrimary: boolean): Blocker | undefined {
     const { lock, commitRecord } = storedTransactionState(this.#options.cachedRegisterOf(key)) ?? {};
-    if (lock !== undefined) return this.#isForeign(lock.transaction) ? { kind: "refused", lock } : undefined;
-    return isPrimary && commitRecord !== undefined && this.#isForeign(commitRecord.transaction)
+    if (lock !== undefined) return this.#isOtherProcess(lock.transaction) ? { kind: "refused", lock } : undefined;
+    return isPrimary && commitRecord !== undefined && this.#isOtherProcess(commitRecord.transaction)
       ? { kind: "noted", commitRecord }
       : undefined;
   }
@@ -98,7 +98,7 @@ export class Turns {
    */
   wait(key: string, isPrimary: boolean, keys: Iterable<string>, deadline: number): Promise<void> | undefined {
     const delayMs = this.#delayMs(keys);
-    const isFree = delayMs === 0 && this.blockerOf(key, isPrimary) === undefined && !this.#isBeingTaken(key);
+    const isFree = delayMs === 0 && this.blockerOf(key, isPrimary) === undefined && !this.#hasForeignPrepare(key);
     return isFree ? undefined : this.#wait(key, isPrimary, delayMs, deadline);
   }
 
@@ -115,7 +115,8 @@ export class Turns {
     const seen = new Set<string>();
     for (let delayMs = firstDelayMs; ; delayMs = this.#delayMs([key])) {
       if (delayMs > 0 && this.blockerOf(key, isPrimary) === undefined) await sleep(clock, delayMs);
-      if (this.#isBeingTaken(key) && this.blockerOf(key, isPrimary) === undefined) await sleep(clock, this.#slotMs());
+      if (this.#hasForeignPrepare(key) && this.blockerOf(key, isPrimary) === undefined)
+        await sleep(clock, this.#slotMs());
       const blocker = this.blockerOf(key, isPrimary);
       if (blocker === undefined) return;
       // If a process blocks the key twice, either it does not know that this node waits, or the local store is stale. A
@@ -148,7 +149,7 @@ export class Turns {
   }
 
   /** Whether the local store shows another node between the prepare and the accept of a round. */
-  #isBeingTaken(key: string): boolean {
+  #hasForeignPrepare(key: string): boolean {
     const register = this.#options.cachedRegisterOf(key);
     const proposer = register?.promised.proposer;
     return (
@@ -166,13 +167,13 @@ export class Turns {
     }
     contention.lastWantedAtMs = nowMs;
     if (transaction === undefined || transaction === contention.rival?.transaction) return;
-    if (!this.#isForeign(transaction)) return;
+    if (!this.#isOtherProcess(transaction)) return;
     contention.rival = { transaction, seenAtMs: nowMs };
     contention.passes++;
     this.#options.onForeignTransaction(key);
   }
 
-  #isForeign(transaction: string): boolean {
+  #isOtherProcess(transaction: string): boolean {
     return processOf(transaction) !== this.#options.process;
   }
 

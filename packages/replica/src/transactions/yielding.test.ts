@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { noQuorum } from "./commit-attempt.ts";
+import { noQuorumError } from "./commit-attempt.ts";
 import { Transactions } from "./transactions.ts";
 
 describe("a local transaction that is withdrawn to be forwarded to the coordinator", () => {
@@ -12,7 +12,7 @@ describe("a local transaction that is withdrawn to be forwarded to the coordinat
       proposer: {
         runStep: (key) => new Promise((_, reject) => (requested.push(key), pending.set(key, reject))),
         cancel(key) {
-          pending.get(key)?.(noQuorum());
+          pending.get(key)?.(noQuorumError());
           pending.delete(key);
         },
         checkOverload: () => undefined,

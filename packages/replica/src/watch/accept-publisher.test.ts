@@ -2,8 +2,13 @@ import { describe, expect, it } from "vitest";
 import type { ResponseBody, FencedBody, AcceptNotification } from "../api/frame.ts";
 import { ballotOf, startMember } from "../test-support/acceptor.test-support.ts";
 
-const follow = (number: number, from = "", end?: string): FencedBody => ({ kind: "follow", from, end, number });
-const accept = (key: string, counter: number): FencedBody => ({
+const subscribeRequest = (number: number, from = "", end?: string): FencedBody => ({
+  kind: "follow",
+  from,
+  end,
+  number,
+});
+const acceptRequest = (key: string, counter: number): FencedBody => ({
   kind: "accept",
   key,
   ballot: ballotOf(counter),
@@ -19,12 +24,12 @@ function notificationsIn(responses: readonly ResponseBody[]): readonly AcceptNot
 describe("AcceptPublisher", () => {
   it("covers at least one batch with every non-empty notification, so that a lost one leaves a gap", async () => {
     const test = await startMember();
-    const first = test.request(follow(1), test.first);
+    const first = test.request(subscribeRequest(1), test.first);
     await test.clock.settle();
     // The renewal arrives between two accepts of the same batch.
-    test.request(accept("a", 5), test.first);
-    const second = test.request(follow(2), test.first);
-    test.request(accept("b", 6), test.first);
+    test.request(acceptRequest("a", 5), test.first);
+    const second = test.request(subscribeRequest(2), test.first);
+    test.request(acceptRequest("b", 6), test.first);
     await test.clock.settle();
     const notifications = [...notificationsIn(first), ...notificationsIn(second)];
     expect(notifications.flatMap(({ keys }) => keys)).toEqual(["a", "b"]);
@@ -33,11 +38,11 @@ describe("AcceptPublisher", () => {
 
   it("keeps the wider range if an older request for a narrower one arrives late", async () => {
     const test = await startMember();
-    test.request(follow(2), test.first);
+    test.request(subscribeRequest(2), test.first);
     await test.clock.settle();
-    const late = test.request(follow(1, "a", "b"), test.first);
+    const late = test.request(subscribeRequest(1, "a", "b"), test.first);
     await test.clock.settle();
-    test.request(accept("x", 5), test.first);
+    test.request(acceptRequest("x", 5), test.first);
     await test.clock.settle();
     expect(notificationsIn(late).flatMap(({ keys }) => keys)).toEqual(["x"]);
   });

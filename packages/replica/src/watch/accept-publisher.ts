@@ -52,7 +52,11 @@ export class AcceptPublisher {
   subscribe({ from, end, number }: FollowBody, node: string, respond: (body: ResponseBody) => void): void {
     const known = this.#subscribers.get(node);
     if (known === undefined && this.#subscribers.size >= subscribersMax) return;
-    const { written, after, hasOverflowed } = known ?? {
+    const {
+      written: onWritten,
+      after,
+      hasOverflowed,
+    } = known ?? {
       written: new Map(),
       after: this.#durable(),
       hasOverflowed: false,
@@ -61,7 +65,7 @@ export class AcceptPublisher {
     // A reordered, older request may have a narrower range than the subscriber now relies on.
     const range =
       known !== undefined && number < known.number ? coveringRangeOf(known.range, { from, end }) : { from, end };
-    const subscriber = { respond, range, number, renewedAtMs, written, after, hasOverflowed };
+    const subscriber = { respond, range, number, renewedAtMs, written: onWritten, after, hasOverflowed };
     this.#subscribers.set(node, subscriber);
     this.#notify(subscriber);
   }
@@ -73,7 +77,7 @@ export class AcceptPublisher {
   }
 
   /** Called when the store has durably written or removed a register. */
-  written(key: string, register: Register | undefined): void {
+  onWritten(key: string, register: Register | undefined): void {
     // Without watches, this check is the only cost.
     if (this.#subscribers.size === 0 || register?.value === undefined) return;
     // Skip writes that changed only the promise.
@@ -103,13 +107,13 @@ export class AcceptPublisher {
   }
 
   #notify(subscriber: Subscriber): void {
-    const { respond, number, written, hasOverflowed } = subscriber;
+    const { respond, number, written: onWritten, hasOverflowed } = subscriber;
     const upTo = this.#durable();
     // After an overflow, leave a gap in the batch sequence, so that the subscriber knows it missed updates.
     const after = hasOverflowed ? upTo : subscriber.after;
     subscriber.after = upTo;
     subscriber.written = new Map();
     subscriber.hasOverflowed = false;
-    respond({ kind: "told", number, after, upTo, keys: [...written.keys()], ballots: [...written.values()] });
+    respond({ kind: "told", number, after, upTo, keys: [...onWritten.keys()], ballots: [...onWritten.values()] });
   }
 }

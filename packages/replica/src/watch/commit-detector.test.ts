@@ -80,10 +80,10 @@ function createDetector({ held, heldEpoch = 1, readCounter, transaction, success
       return true;
     },
   });
-  const adopt = (epoch: number, stores: readonly StoreId[]): void => {
+  const adoptConfiguration = (epoch: number, stores: readonly StoreId[]): void => {
     quorumContext = quorumContextAt(epoch, stores);
   };
-  return { finder, clock, learned, asked, adopt };
+  return { finder, clock, learned, asked, adopt: adoptConfiguration };
 }
 
 describe("CommitDetector", () => {
@@ -135,9 +135,9 @@ describe("CommitDetector", () => {
   });
 
   it("does not count reports from before a membership change toward a quorum", async () => {
-    const { finder, clock, learned, adopt } = createDetector({ held: 5, readCounter: () => 4 });
+    const { finder, clock, learned, adopt: adoptConfiguration } = createDetector({ held: 5, readCounter: () => 4 });
     finder.onAcceptReported(a, "k", ballotAt(5));
-    adopt(2, [a]);
+    adoptConfiguration(2, [a]);
     await clock.advance(200);
     expect(learned).toEqual([4]);
   });

@@ -88,15 +88,15 @@ export class Learner {
       onAcceptReported: (store, key, ballot) => this.#commitDetector.onAcceptReported(store, key, ballot),
       onChange: () => this.#scheduleWakeup(true),
     });
-    options.currentConfiguration.onAdopted(() => this.#onAdopted());
+    options.currentConfiguration.onAdopted(() => this.#onConfigurationChange());
   }
 
   /** Starts a watch on a key range. See `Replica.watch`. */
-  watch({ from, end, keysOnly = false, after, filter }: WatchQuery): Watch {
-    if (!from.isWellFormed() || end?.isWellFormed() === false) {
+  watch({ from, end: failAllWatches, keysOnly = false, after, filter }: WatchQuery): Watch {
+    if (!from.isWellFormed() || failAllWatches?.isWellFormed() === false) {
       throw notAppliedError("INVALID_ARGUMENT", "the bounds of a key range must be well-formed Unicode");
     }
-    const watched = this.#getOrStartRange({ from, end }, filter);
+    const watched = this.#getOrStartRange({ from, end: failAllWatches }, filter);
     watched.cancelEnd?.();
     watched.cancelEnd = undefined;
     const { process } = this.#options;
@@ -128,24 +128,24 @@ export class Learner {
   /** Fails all watches, so that their clients resume on another node. */
   stop(reason: OperationError): void {
     this.#isStopped = true;
-    this.#end(reason);
+    this.#failAllWatches(reason);
     this.#commitDetector.stop();
   }
 
-  #end(reason: OperationError): void {
+  #failAllWatches(reason: OperationError): void {
     for (const watched of this.#watched.values()) {
       for (const watcher of watched.watchers) watcher.fail(reason);
       this.#dropRange(watched);
     }
   }
 
-  #onAdopted(): void {
+  #onConfigurationChange(): void {
     if (this.#watched.size === 0) return;
     try {
       this.#options.checkServing();
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      return this.#end(error);
+      return this.#failAllWatches(error);
     }
     this.#streams.restart();
     this.#scheduleWakeup(true);
@@ -268,7 +268,7 @@ export class Learner {
         await rangeLearner.staging.waitUntilPublished(key);
         continue;
       }
-      const register = await this.#options.host.registerOf(key);
+      const register = await this.#options.host.loadRegister(key);
       const content = register?.value && tryDecodeContent(register.value);
       if (content && known.at === at && isSameContent(content, known.content)) return content.payload;
     }

@@ -139,7 +139,7 @@ export class RangeLearner {
       if (isDone) {
         // A slow barrier is likely to miss another write, which holds the staged transactions back again (R32).
         await commitDetector.waitUntilLearned((key) => isInRange(key, this.range), !isCovered);
-        this.#publish(barrier, progressRequests);
+        this.#finishBarrier(barrier, progressRequests);
       } else {
         // Drop abandoned requests, which would otherwise accumulate while there is no quorum.
         for (const [grant, isWanted] of progressRequests) if (isWanted()) this.#progressRequests.set(grant, isWanted);
@@ -149,7 +149,7 @@ export class RangeLearner {
   }
 
   /** Ends a barrier: publishes the complete transactions, and grants the progress requests that waited for them. */
-  #publish(barrier: number, progressRequests: ProgressRequests): void {
+  #finishBarrier(barrier: number, progressRequests: ProgressRequests): void {
     const { last } = this.view;
     const oldest = this.staging.endBarrier(barrier);
     if (this.view.last !== last) this.#options.onChange();

@@ -34,26 +34,26 @@ function createStagedRange(payloadBytesMax = 1e6) {
     const number = staging.beginBarrier();
     learning();
     staging.endBarrier(number);
-    return shown();
+    return publishedRevisions();
   };
-  const shown = () =>
+  const publishedRevisions = () =>
     view
       .presentKeys()
       .map((key) => `${key}${view.get(key)?.content.ballot.counter}`)
       .join(" ");
   for (const key of ["a", "b", "c"]) learn(key, contentAt(1));
-  return { view, staging, proposals, learn, barrier: runBarrier, shown };
+  return { view, staging, proposals, learn, barrier: runBarrier, shown: publishedRevisions };
 }
 
 describe("holding back watch events until their transaction is complete (R32)", () => {
   it("publishes a single-key write immediately, even while a transaction on other keys is staged", () => {
-    const { learn, barrier: runBarrier, shown } = createStagedRange();
+    const { learn, barrier: runBarrier, shown: publishedRevisions } = createStagedRange();
     learn("a", contentAt(2, "t", 1));
     learn("c", contentAt(2));
-    expect(shown()).toBe("a1 b1 c2");
+    expect(publishedRevisions()).toBe("a1 b1 c2");
     runBarrier();
     learn("a", contentAt(3, "t", 1));
-    expect(shown()).toBe("a3 b1 c2");
+    expect(publishedRevisions()).toBe("a3 b1 c2");
   });
 
   it("publishes a transaction only after a barrier that began after one of its writes was learned", () => {
@@ -66,11 +66,11 @@ describe("holding back watch events until their transaction is complete (R32)", 
     const { learn, barrier: runBarrier } = createStagedRange();
     learn("a", contentAt(2, "t2", 1));
     for (let counter = 2; counter < 9; counter++) {
-      const shown = runBarrier(() => {
+      const publishedRevisions = runBarrier(() => {
         learn("b", contentAt(counter, `t${counter}`, counter - 1));
         learn("a", contentAt(counter + 1, `t${counter + 1}`, counter));
       });
-      expect(shown).toBe(`a${counter} b${counter} c1`);
+      expect(publishedRevisions).toBe(`a${counter} b${counter} c1`);
     }
   });
 
@@ -106,13 +106,16 @@ describe("holding back watch events until their transaction is complete (R32)", 
   it.each([
     { after: "absent", content: undefined, shown: "b2 c1" },
     { after: "created again", content: contentAt(5), shown: "a5 b2 c1" },
-  ])("holds back a deletion whose stamp was garbage-collected: the key is $after", ({ content, shown }) => {
-    const { staging, learn, barrier: runBarrier } = createStagedRange();
-    staging.onProposed("a", ballotAt(3), { ...contentAt(2, "t", 1), payload: undefined });
-    expect(runBarrier(() => learn("a", content))).toBe("a1 b1 c1");
-    runBarrier(() => learn("b", contentAt(2, "t", 1)));
-    expect(runBarrier()).toBe(shown);
-  });
+  ])(
+    "holds back a deletion whose stamp was garbage-collected: the key is $after",
+    ({ content, shown: publishedRevisions }) => {
+      const { staging, learn, barrier: runBarrier } = createStagedRange();
+      staging.onProposed("a", ballotAt(3), { ...contentAt(2, "t", 1), payload: undefined });
+      expect(runBarrier(() => learn("a", content))).toBe("a1 b1 c1");
+      runBarrier(() => learn("b", contentAt(2, "t", 1)));
+      expect(runBarrier()).toBe(publishedRevisions);
+    },
+  );
 
   it("merges states and evicts payloads while no catch-up pass completes", () => {
     const { view, learn, barrier: runBarrier } = createStagedRange(1_000);

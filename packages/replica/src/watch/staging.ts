@@ -115,9 +115,9 @@ export class Staging {
     const transaction = stamp?.transaction === before.stamp?.transaction ? undefined : stamp?.transaction;
     const isSingleKey = transaction === undefined && !mayLackStamp;
     if (this.#options.isBypassed || (isSingleKey && !this.#staged.has(key))) {
-      return this.#publish(key, { accepted, content }, requestedAt);
+      return this.#publishState(key, { accepted, content }, requestedAt);
     }
-    if (isNewer || mayLackStamp) this.#stage(key, { accepted, content }, { transaction, mayLackStamp });
+    if (isNewer || mayLackStamp) this.#stageState(key, { accepted, content }, { transaction, mayLackStamp });
     else if (latest !== undefined) latest.accepted = maxBallot(latest.accepted, accepted);
     return true;
   }
@@ -145,7 +145,7 @@ export class Staging {
       if (states[0] === undefined) this.#staged.delete(key);
       else oldest = Math.min(oldest, states[0].from + 1);
     }
-    this.#wake();
+    this.#wakeWaiters();
     return oldest;
   }
 
@@ -156,10 +156,10 @@ export class Staging {
 
   stop(): void {
     this.#staged.clear();
-    this.#wake();
+    this.#wakeWaiters();
   }
 
-  #wake(): void {
+  #wakeWaiters(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
@@ -176,7 +176,7 @@ export class Staging {
     return isPast || isZeroBallot(accepted) || compareBallots(accepted, deletion.first.ballot) > 0;
   }
 
-  #stage(key: string, chosen: Chosen, step: Pick<Staged, "transaction" | "mayLackStamp">): void {
+  #stageState(key: string, chosen: Chosen, step: Pick<Staged, "transaction" | "mayLackStamp">): void {
     const { payloads, nextPosition } = this.#options;
     const latest = this.latest(key);
     const states = this.#staged.get(key) ?? [];
@@ -244,11 +244,11 @@ export class Staging {
     const { accepted, content, isPresent } = states.at(-1) as Staged;
     const isCollected = !isPresent && isSameContent(content, view.get(key)?.content ?? emptyEnvelope);
     const chosen = isCollected ? { accepted, content: undefined } : { accepted, content, isEvicted: isPresent };
-    this.#publish(key, chosen, Number.POSITIVE_INFINITY);
+    this.#publishState(key, chosen, Number.POSITIVE_INFINITY);
     if (!states.every(isSingleKeyStep)) view.markTransactional(key);
   }
 
-  #publish(key: string, chosen: Chosen, requestedAt: number): boolean {
+  #publishState(key: string, chosen: Chosen, requestedAt: number): boolean {
     const { view, payloads } = this.#options;
     const before = view.get(key)?.content;
     const isLearned = view.learn(key, chosen, requestedAt);

@@ -45,7 +45,7 @@ export class Streams {
   #range: KeyRange | undefined;
   /** The number of the last subscription request. Each new range and each acknowledgement request gets its own. */
   #number = 0;
-  #runs = 0;
+  #acknowledgedRuns = 0;
   #isDue = false;
   readonly #pollTimer: Timer;
 
@@ -84,9 +84,9 @@ export class Streams {
 
   /** Returns the current gap-free run of each member that has acknowledged request `number`. */
   runs(number: number): ReadonlyMap<StoreId, number> {
-    const runs = new Map<StoreId, number>();
-    for (const [store, { gaps }] of this.#streams) if (gaps.number >= number) runs.set(store, gaps.run);
-    return runs;
+    const acknowledgedRuns = new Map<StoreId, number>();
+    for (const [store, { gaps }] of this.#streams) if (gaps.number >= number) acknowledgedRuns.set(store, gaps.run);
+    return acknowledgedRuns;
   }
 
   /**
@@ -134,7 +134,7 @@ export class Streams {
         isMissing = this.#streams.get(member.store)?.gaps.restart() === true || isMissing;
         continue;
       }
-      const stream = this.#streams.get(member.store) ?? this.#open(member);
+      const stream = this.#streams.get(member.store) ?? this.#openStream(member);
       if (now - stream.receivedAtMs > streamTimeoutMs) isMissing = stream.gaps.restart() || isMissing;
       isMissing = stream.gaps.expireGap(now) || isMissing;
       if (!requestsAll && stream.gaps.number === this.#number && now - stream.requestedAtMs < renewMs) continue;
@@ -146,11 +146,16 @@ export class Streams {
     if (isMissing) onChange();
   }
 
-  #open(member: Member): Stream {
+  #openStream(member: Member): Stream {
     const { exchange, currentConfiguration, clock } = this.#options;
     const { context } = currentConfiguration.dataQuorumContext();
     const attempt = exchange.open(member, context, (store, body) => this.#onNotification(store, body));
-    const stream = { attempt, gaps: new GapDetector(() => ++this.#runs), requestedAtMs: 0, receivedAtMs: clock.now() };
+    const stream = {
+      attempt,
+      gaps: new GapDetector(() => ++this.#acknowledgedRuns),
+      requestedAtMs: 0,
+      receivedAtMs: clock.now(),
+    };
     this.#streams.set(member.store, stream);
     return stream;
   }

@@ -15,7 +15,7 @@ function createView(filter?: WatchFilter) {
       requestedAt,
     );
   const changesAfter = (after: number) =>
-    view.after(after, 100_000).places.map(({ known: { key, isPresent } }) => `${isPresent ? "" : "-"}${key}`);
+    view.changesAfter(after, 100_000).places.map(({ known: { key, isPresent } }) => `${isPresent ? "" : "-"}${key}`);
   return { view, learn, changes: changesAfter };
 }
 

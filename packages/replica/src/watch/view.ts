@@ -131,7 +131,7 @@ export class View {
     if (known === undefined) {
       // Also remember that a key is known never to have existed.
       if (content !== undefined || !isZeroBallot(accepted))
-        this.#add(key, accepted, content ?? emptyEnvelope, isPresent);
+        this.#addKey(key, accepted, content ?? emptyEnvelope, isPresent);
       return true;
     }
     // An absent key has no revision, so it can be ordered only by ballot and by the time of the request.
@@ -160,7 +160,7 @@ export class View {
    * Returns the latest log entry of each key that changed after a position, up to a limit, and the position that they
    * reach.
    */
-  after(position: number, entriesMax: number): { readonly places: readonly LogEntry[]; readonly upTo: number } {
+  changesAfter(position: number, entriesMax: number): { readonly places: readonly LogEntry[]; readonly upTo: number } {
     const places: LogEntry[] = [];
     for (let index = this.#firstIndexAfter(position); index < this.#log.length; index++) {
       const entry = this.#log[index] as LogEntry;
@@ -171,7 +171,7 @@ export class View {
     return { places, upTo: this.#last };
   }
 
-  #add(key: string, accepted: Ballot, content: Content, isPresent: boolean): void {
+  #addKey(key: string, accepted: Ballot, content: Content, isPresent: boolean): void {
     const known: KeyState = {
       key,
       accepted,
@@ -189,12 +189,12 @@ export class View {
 
   #recordChange(known: KeyState, content: Content, isPresent: boolean): void {
     const wasPresent = known.isPresent;
-    const isRepeat = wasPresent && this.#isRepeat(known.content, content);
+    const isSameValue = wasPresent && this.#isSameValue(known.content, content);
     known.content = content;
     known.put = undefined;
     known.isPresent = isPresent;
     if (!isPresent && !wasPresent) return;
-    if (isRepeat) {
+    if (isSameValue) {
       known.repeatedAt = this.#nextPosition();
       return;
     }
@@ -212,11 +212,11 @@ export class View {
     if (this.#log.length > staleMin + 2 * this.#known.size) this.#log = this.#log.filter(isLatestChange);
   }
 
-  #isRepeat(before: Content, after: Content): boolean {
-    if (this.#filter === undefined || before.payload === undefined || after.payload === undefined) return false;
+  #isSameValue(before: Content, changesAfter: Content): boolean {
+    if (this.#filter === undefined || before.payload === undefined || changesAfter.payload === undefined) return false;
     return this.#filter.isRepeat(
       { payload: before.payload, tag: before.tag },
-      { payload: after.payload, tag: after.tag },
+      { payload: changesAfter.payload, tag: changesAfter.tag },
     );
   }
 

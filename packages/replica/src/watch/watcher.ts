@@ -169,7 +169,7 @@ export class Watcher implements Watch {
     this.#isReset = false;
     const before = this.#at;
     if (before === 0) this.#prunedAt = view.last;
-    const { places: entries, upTo } = view.after(before, eventsMax);
+    const { places: entries, upTo } = view.changesAfter(before, eventsMax);
     if (!entries.every((entry) => this.#isPayloadAvailable(entry)))
       return this.#loadEvictedEvents(events, entries, upTo);
     let bytes = 0;
@@ -261,22 +261,22 @@ export class Watcher implements Watch {
     if (!isPresent) {
       // An earlier batch may have skipped a deletion, because the key had changed again.
       const mayBeKnown = wasPresentAt(known, before) || wasCreatedOrDeletedIn(known, this.#prunedAt, before);
-      if (mayBeKnown) this.#push(events, { kind: "delete", key, position: formatPosition(at) });
+      if (mayBeKnown) this.#appendChange(events, { kind: "delete", key, position: formatPosition(at) });
       return 0;
     }
     if (keysOnly) {
-      this.#push(events, putEventOf(known, emptyPayload, formatPosition(at)));
+      this.#appendChange(events, putEventOf(known, emptyPayload, formatPosition(at)));
       return 0;
     }
     if (payload === undefined) return 0;
     const put = known.put ?? putEventOf(known, copyForCaller(payload), formatPosition(at));
     // All watchers of the range share the event, unless the payload was evicted.
     if (content.payload !== undefined) known.put = put;
-    this.#push(events, put);
+    this.#appendChange(events, put);
     return payload.length;
   }
 
-  #push(events: WatchEvent[], change: Change): void {
+  #appendChange(events: WatchEvent[], change: Change): void {
     if (!this.#isPartial) return void events.push(change);
     if (this.#withheld !== undefined) events.push({ ...this.#withheld, more: true });
     this.#withheld = change;

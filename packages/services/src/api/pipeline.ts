@@ -71,13 +71,13 @@ export class Pipeline {
     if (!this.#isSweeping) this.#scheduleSweep();
     const result =
       call.bytes > smallBytes
-        ? this.#admit(context, operation, input, call)
-        : this.#trace(context, operation, input, call);
+        ? this.#admitAndRun(context, operation, input, call)
+        : this.#runTraced(context, operation, input, call);
     result.then(
       (output) => {
-        if (this.#finish(call)) call.resolve(output);
+        if (this.#finishCall(call)) call.resolve(output);
       },
-      (error: unknown) => this.#fail(call, error),
+      (error: unknown) => this.#failCall(call, error),
     );
   }
 
@@ -99,10 +99,10 @@ export class Pipeline {
 
   /** Fails the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
   abandon(matches: (call: Call) => boolean): void {
-    for (const call of this.#running.keys()) if (matches(call)) this.#fail(call, overdueError());
+    for (const call of this.#running.keys()) if (matches(call)) this.#failCall(call, overdueError());
   }
 
-  async #admit<Input, Output>(
+  async #admitAndRun<Input, Output>(
     context: RequestContext,
     operation: Operation<Input, Output>,
     input: Input,
@@ -117,10 +117,10 @@ export class Pipeline {
     if (this.#running.has(call)) this.#admitted.add(call);
     else arriving.give(call.bytes);
     this.#throwIfAbandoned(call);
-    return await this.#trace(context, operation, input, call);
+    return await this.#runTraced(context, operation, input, call);
   }
 
-  #trace<Input, Output>(
+  #runTraced<Input, Output>(
     context: RequestContext,
     operation: Operation<Input, Output>,
     input: Input,
@@ -159,12 +159,12 @@ export class Pipeline {
     if (call.isClosed() || !this.#running.has(call)) throw overdueError();
   }
 
-  #fail(call: PendingCall<never>, thrown: unknown): void {
-    if (this.#finish(call)) call.reject(toClientError(this.#services, call.name, thrown));
+  #failCall(call: PendingCall<never>, thrown: unknown): void {
+    if (this.#finishCall(call)) call.reject(toClientError(this.#services, call.name, thrown));
   }
 
   /** Releases the resources of a call. Returns false if the call has already been failed as overdue. */
-  #finish(call: PendingCall<never>): boolean {
+  #finishCall(call: PendingCall<never>): boolean {
     if (!this.#running.delete(call)) return false;
     if (call.bytes > smallBytes && this.#admitted.delete(call)) this.#services.arriving.give(call.bytes);
     this.#services.inFlight.end();

@@ -64,7 +64,7 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
       `enabling authentication requires the credentials of an administrator: ${how}`,
     );
   }
-  const after = applyChange(before, change);
+  const after = applyUsersChange(before, change);
   // A node's own changes remove no administrator, and must succeed where administrators have only certificates.
   const isAboutUsers = change.kind !== "peerKeys" && change.kind !== "addNode";
   const canAdminister = (user: User): boolean => isAdministrator(after, user) && canAuthenticate(user, by);
@@ -97,7 +97,7 @@ function canAuthenticate({ id, tokens }: User, by: Author | typeof operator): bo
   return tokens.length > 0 || (by !== operator && by.user === id && by.token === undefined);
 }
 
-function applyChange(before: Users, change: UsersChange): Users {
+function applyUsersChange(before: Users, change: UsersChange): Users {
   switch (change.kind) {
     case "enable":
     case "disable":

@@ -29,29 +29,29 @@ function setUp(...stages: string[]) {
     else next();
     await expect.poll(() => checks, { interval: 1 }).toBeGreaterThan(before);
   };
-  const lines = () => logged;
-  return { runCheck, lines };
+  const loggedLines = () => logged;
+  return { runCheck, lines: loggedLines };
 }
 
 describe("HealthMonitor", () => {
   it("logs the loss and the recovery of the quorum once each", async () => {
-    const { runCheck, lines } = setUp("member");
+    const { runCheck, lines: loggedLines } = setUp("member");
     for (const quorum of [true, false, false, true, true]) await runCheck(quorum);
-    expect(lines()).toMatchObject([
+    expect(loggedLines()).toMatchObject([
       { level: "warn", msg: expect.stringContaining("cannot reach a quorum") },
       { level: "info", msg: expect.stringContaining("can reach a quorum again") },
     ]);
   });
 
   it("logs nothing if the node became a member during a failed check", async () => {
-    const { runCheck, lines } = setUp("forming", "member");
+    const { runCheck, lines: loggedLines } = setUp("forming", "member");
     for (const quorum of [false, true]) await runCheck(quorum);
-    expect(lines()).toEqual([]);
+    expect(loggedLines()).toEqual([]);
   });
 
   it("logs nothing while the node is not a member", async () => {
-    const { runCheck, lines } = setUp("joining");
+    const { runCheck, lines: loggedLines } = setUp("joining");
     for (const quorum of [false, false, true]) await runCheck(quorum);
-    expect(lines()).toEqual([]);
+    expect(loggedLines()).toEqual([]);
   });
 });

@@ -78,7 +78,7 @@ describe("a cluster with a witness", () => {
 });
 
 describe("a membership request with a role or zone", () => {
-  const member = (name: string, fields: object = {}) => ({
+  const requestedMember = (name: string, fields: object = {}) => ({
     name,
     peerUrl: `http://${name}:1`,
     role: "",
@@ -88,15 +88,19 @@ describe("a membership request with a role or zone", () => {
   const witness = { role: "witness" };
 
   it.each([
-    ["Reconfigure", { members: [member("a"), member("x", witness)] }, "use MemberChange"],
-    ["Reconfigure", { members: [member("a", { zone: "z" })] }, "start the node with --zone"],
-    ["MemberChange", { add: member("x", { zone: "z" }) }, "start the node with --zone"],
-    ["MemberChange", { add: member("x", { role: "learner" }) }, 'must be "voter" or "witness", got "learner"'],
-    ["MemberChange", { add: member("x", witness) }, "at most one witness"],
-    ["MemberChange", { add: member("x") }, "at most two voters"],
-    ["MemberChange", { replace: { oldName: "a", member: member("x", witness) } }, "at most one witness"],
-    ["MemberChange", { set: { members: [member("w", witness)] } }, "at least one voter"],
-    ["MemberChange", { set: { members: [member("a"), member("w", { role: "voter" })] } }, "needs a new store"],
+    ["Reconfigure", { members: [requestedMember("a"), requestedMember("x", witness)] }, "use MemberChange"],
+    ["Reconfigure", { members: [requestedMember("a", { zone: "z" })] }, "start the node with --zone"],
+    ["MemberChange", { add: requestedMember("x", { zone: "z" }) }, "start the node with --zone"],
+    ["MemberChange", { add: requestedMember("x", { role: "learner" }) }, 'must be "voter" or "witness", got "learner"'],
+    ["MemberChange", { add: requestedMember("x", witness) }, "at most one witness"],
+    ["MemberChange", { add: requestedMember("x") }, "at most two voters"],
+    ["MemberChange", { replace: { oldName: "a", member: requestedMember("x", witness) } }, "at most one witness"],
+    ["MemberChange", { set: { members: [requestedMember("w", witness)] } }, "at least one voter"],
+    [
+      "MemberChange",
+      { set: { members: [requestedMember("a"), requestedMember("w", { role: "voter" })] } },
+      "needs a new store",
+    ],
     ["MemberChange", {}, "one of `add`, `replace` and `set` is required"],
   ] as const)("%s %j is rejected before anything changes", async (rpc, request, message) => {
     const a = (await startClusterWithWitness()).node("a");
@@ -108,7 +112,7 @@ describe("a membership request with a role or zone", () => {
 
   it("is rejected if it adds a witness below format level 4", async () => {
     const a = (await VirtualCluster.of(["a", "b"], { level: 3 })).node("a");
-    await expect(call(a, "MemberChange", { add: member("w", witness) })).rejects.toThrow("quorate upgrade");
+    await expect(call(a, "MemberChange", { add: requestedMember("w", witness) })).rejects.toThrow("quorate upgrade");
   });
 });
 

@@ -115,7 +115,7 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
     if (!hasCollided && mayHavePerUserRecord(first)) throw new KeyCollision();
     const records = own === undefined ? [first] : [decodeRecord(contents.get(own)), first];
     const known = records.filter(isRecord).find(isVisible);
-    if (known !== undefined) return { writes: new Map(), output: replay(known, name) };
+    if (known !== undefined) return { writes: new Map(), output: replayRecord(known, name) };
     try {
       checkLimit();
       const { writes, tags, output } = await transform(contents);
@@ -151,7 +151,7 @@ function isRecord(stored: Stored | Marker | undefined): stored is Stored {
   return stored !== undefined && "request" in stored;
 }
 
-function replay(record: Stored, { request, canonical }: RecordName): TxnOutcome {
+function replayRecord(record: Stored, { request, canonical }: RecordName): TxnOutcome {
   if (record.request !== request && record.request !== canonical) return keyReusedError;
   if ("rejection" in record) return toRecordedRejection(record.rejection);
   return txnAnswerOf(services.KV.Txn.responseDeserialize(Buffer.from(record.answer, "base64")));

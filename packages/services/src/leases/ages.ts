@@ -123,9 +123,9 @@ export class LeaseAges {
     const unsaved = this.#unsaved;
     this.#unsaved = new Set();
     try {
-      if (this.#logged <= 2 * this.#seen.size + surplusMax) return await log.append(this.#serialize(unsaved));
+      if (this.#logged <= 2 * this.#seen.size + surplusMax) return await log.append(this.#serializeAges(unsaved));
       this.#logged = 0;
-      await log.replace(this.#serialize([...this.#seen.keys()]));
+      await log.replace(this.#serializeAges([...this.#seen.keys()]));
     } catch {
       this.#logged = Number.POSITIVE_INFINITY;
     }
@@ -135,7 +135,7 @@ export class LeaseAges {
    * Serializes the ages of these registers. It yields at least one line, because each line also records the current
    * time.
    */
-  *#serialize(registers: Iterable<string>): Generator<string> {
+  *#serializeAges(registers: Iterable<string>): Generator<string> {
     let entries: Entry[] = [];
     for (const register of registers) {
       const seen = this.#seen.get(register);

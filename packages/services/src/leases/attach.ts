@@ -100,7 +100,7 @@ export class LeaseChanges {
     }
     const lease = withRegister(before, register);
     if (lease === before) return undefined;
-    const bytes = (changed?.bytes ?? current.payload.length) + listedBytes(register);
+    const bytes = (changed?.bytes ?? current.payload.length) + keyEntryBytes(register);
     if (!fitsInLease(node, lease.registers.length, bytes)) return "full";
     this.#changed.set(id, { lease, bytes, amends: current });
     return undefined;
@@ -115,7 +115,7 @@ export class LeaseChanges {
 }
 
 /** The size of a key in the JSON of its lease. */
-function listedBytes(register: string): number {
+function keyEntryBytes(register: string): number {
   return Buffer.byteLength(JSON.stringify(register)) + 1;
 }
 
@@ -143,7 +143,7 @@ export async function pruneLease(
   const register = leasePrefix + id;
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return;
-  const wantedBytes = wanted.reduce((sum, each) => sum + listedBytes(each), 0);
+  const wantedBytes = wanted.reduce((sum, each) => sum + keyEntryBytes(each), 0);
   const hasSpace = (payload: Uint8Array): boolean =>
     fitsInLease(node, parseLease({ payload }).registers.length + wanted.length, payload.length + wantedBytes);
   if (hasSpace(current.payload)) return;

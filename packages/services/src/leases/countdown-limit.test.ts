@@ -10,13 +10,13 @@ const overloaded = { reason: "OVERLOADED", outcome: "not-applied" };
 async function start(options: Parameters<typeof startRoutedCluster>[0] = {}) {
   const { clock, nodes } = await startRoutedCluster(options);
   const [, node] = nodes;
-  const deadline = () => clock.now() + 5_000;
+  const newDeadline = () => clock.now() + 5_000;
   return {
     nodes,
     write: (key: string, request: Partial<Put>) =>
-      clock.run(put(node, { key, value: Buffer.from("v"), ...request }, deadline())),
-    read: (key: string) => clock.run(getKey(node, key, deadline())),
-    grant: (id: string) => clock.run(grantLease(node, { id, ttlMs }, deadline())),
+      clock.run(put(node, { key, value: Buffer.from("v"), ...request }, newDeadline())),
+    read: (key: string) => clock.run(getKey(node, key, newDeadline())),
+    grant: (id: string) => clock.run(grantLease(node, { id, ttlMs }, newDeadline())),
     /** Waits until every store has the earlier writes, and then reports this share of the limit as used. */
     fill: async (share: number) => {
       await clock.run(clock.sleep(50));

@@ -44,11 +44,11 @@ export class LeaseExpiry {
   }
 
   /** Starts deleting expired leases and keys. */
-  begin({ rankOf, end }: LeaseExpiryOptions): void {
-    this.#tasks.begin({ rankOf, act: (register) => this.#end(register, end) });
+  begin({ rankOf, end: expireRegister }: LeaseExpiryOptions): void {
+    this.#tasks.begin({ rankOf, act: (register) => this.#expireRegister(register, expireRegister) });
     // The elapsed TTLs that the previous process saved apply immediately, because the scan of a large store takes
     // minutes to reach all leases.
-    for (const [register, seen] of this.ages.entries()) this.#schedule(register, seen);
+    for (const [register, seen] of this.ages.entries()) this.#scheduleExpiry(register, seen);
   }
 
   /** Stops deleting leases. */
@@ -78,10 +78,10 @@ export class LeaseExpiry {
   }
 
   #startCountdown(register: string, { renewal, ttlMs }: Countdown): void {
-    this.#schedule(register, this.ages.see(register, renewal, ttlMs));
+    this.#scheduleExpiry(register, this.ages.see(register, renewal, ttlMs));
   }
 
-  #schedule(register: string, { atMs, ttlMs }: ObservedRenewal): void {
+  #scheduleExpiry(register: string, { atMs, ttlMs }: ObservedRenewal): void {
     this.#tasks.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);
   }
 
@@ -90,10 +90,10 @@ export class LeaseExpiry {
     this.#tasks.clear(register);
   }
 
-  async #end(register: string, end: EndLease): Promise<void> {
+  async #expireRegister(register: string, expireRegister: EndLease): Promise<void> {
     const seen = this.ages.get(register);
     if (seen === undefined) return;
-    const countdown = countdownOf(register, await end(register, seen.renewal));
+    const countdown = countdownOf(register, await expireRegister(register, seen.renewal));
     // The local store has reported a write meanwhile, which may be newer than this response.
     if (this.ages.get(register) !== seen) return;
     if (countdown === undefined) this.#stopCountdown(register);

@@ -175,7 +175,7 @@ describe("R24: a lease that gets new keys but no keep-alives, under injected fau
 });
 
 /** Defines a machine that counts its alarms, and calls back when it sets one and when one fires. */
-function defineBellMachine(sets: (name: string) => void, rings: (name: string) => void) {
+function defineAlarmMachine(sets: (name: string) => void, rings: (name: string) => void) {
   return defineMachine({
     name: "bell",
     initial: { sets: 0, fired: [] as string[] },
@@ -208,7 +208,7 @@ describe("R24: alarms under injected faults", () => {
     const setAt = new Map<string, number>();
     let seen = () => 0;
     let accuse: ClientEnvironment["accuse"] = () => {};
-    const bell = defineBellMachine(
+    const bell = defineAlarmMachine(
       (name) => setAt.has(name) || setAt.set(name, seen()),
       (name) => {
         const afterMs = seen() - (setAt.get(name) ?? 0);

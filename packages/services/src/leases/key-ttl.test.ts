@@ -77,7 +77,7 @@ describe("R24: a put with a TTL", () => {
   });
 
   it("sends the same peer messages as a put without a TTL", async () => {
-    const messagesOf = async (options: Partial<Put>): Promise<readonly string[]> => {
+    const recordPeerMessages = async (options: Partial<Put>): Promise<readonly string[]> => {
       const cluster = await VirtualCluster.of(names);
       const sent: string[] = [];
       cluster.network.filter(({ messages }, from) => {
@@ -87,9 +87,9 @@ describe("R24: a put with a TTL", () => {
       for (const name of [...names, ...names]) await write(cluster.node(name), "k", options);
       return [...sent];
     };
-    const plain = await messagesOf({});
+    const plain = await recordPeerMessages({});
     expect(plain).toContain("n1 accept");
-    expect(await messagesOf({ expiry })).toEqual(plain);
+    expect(await recordPeerMessages({ expiry })).toEqual(plain);
   });
 
   it.each([undefined, { kind: "absent" } as const])(
@@ -123,13 +123,13 @@ describe("R24: a put with a TTL", () => {
       reason: "KEY_EXISTS",
     });
     await txn(n2, [{ put: { key: "other", value: "v" } }], [{ key: "kept", version: 1 }]);
-    const roughly = (ms: number): unknown => expect.closeTo(ms, -3);
+    const closeToMs = (ms: number): unknown => expect.closeTo(ms, -3);
     const permanent = { plain: 0, recreated: 0, other: 0 };
     expect(await ttlsOf(n1)).toEqual({
       ...permanent,
-      leased: roughly(57_000),
-      renewed: roughly(5_000),
-      kept: roughly(2_000),
+      leased: closeToMs(57_000),
+      renewed: closeToMs(5_000),
+      kept: closeToMs(2_000),
     });
     await expectExpiry(cluster, "n3", "kept", startMs + ttlMs);
     await expectExpiry(cluster, "n3", "renewed", startMs + 3_000 + ttlMs);
@@ -190,7 +190,7 @@ describe("R24: the expiry of a key", () => {
   it("is run by exactly one current member, and the keys are spread over all members", async () => {
     const cluster = await VirtualCluster.of(names);
     const keys = Array.from({ length: 60 }, (_, index) => `k${index}`);
-    const expectSpread = async (members: readonly string[]): Promise<void> => {
+    const expectExpirySpread = async (members: readonly string[]): Promise<void> => {
       await Promise.all(keys.map((key) => write(cluster.node("n1"), key, { expiry: { ttlMs: 1_000 } })));
       const spies = members.map((name) => vi.spyOn(cluster.node(name).replica(), "change"));
       await cluster.sleep(3_000);
@@ -199,10 +199,10 @@ describe("R24: the expiry of a key", () => {
       expect(Math.min(...deleted.map(({ length }) => length))).toBeGreaterThan(5);
       for (const spy of spies) spy.mockRestore();
     };
-    await expectSpread(names);
+    await expectExpirySpread(names);
     await cluster.start("n4");
     await cluster.reconfigure("n1", ["n1", "n2", "n4"]);
-    await expectSpread(["n1", "n2", "n4"]);
+    await expectExpirySpread(["n1", "n2", "n4"]);
   });
 
   it("does not delete a newer value that the expiring member has missed", async () => {

@@ -185,7 +185,7 @@ export function rankOf(node: LeaseContext, register: string): number | undefined
   // A returning voter runs no tasks until its return is committed, so no other voter waits for it.
   const voters = votersOf(configuration).filter((member) => roleIn(configuration, member.store) === "voter");
   if (!voters.some((member) => member.store === store)) return undefined;
-  const weight = (name: string): string => createHash("sha256").update(`${register} ${name}`).digest("hex");
-  const own = weight(store);
-  return voters.filter((member) => weight(member.store) < own).length;
+  const rendezvousHash = (name: string): string => createHash("sha256").update(`${register} ${name}`).digest("hex");
+  const own = rendezvousHash(store);
+  return voters.filter((member) => rendezvousHash(member.store) < own).length;
 }

@@ -24,25 +24,25 @@ describe.each(["an administrator", "a program that embeds the node"])("R27: %s",
   it("can attach to a user's lease only keys that the user may write, while authentication is enabled", async () => {
     const { clock, nodes } = await startRoutedCluster();
     const [node] = nodes;
-    const deadline = () => clock.now() + 5_000;
+    const newDeadline = () => clock.now() + 5_000;
     const update = async (some: readonly UsersChange[]) => {
-      for (const change of some) await clock.run(updateUsers(node, change, operator, deadline()));
+      for (const change of some) await clock.run(updateUsers(node, change, operator, newDeadline()));
       await clock.run(clock.sleep(1_500));
     };
     await update(changes);
     const callerOf = (user: string) => node.access.callerWith({ ...noCredentials, authorization: `Bearer ${user}` });
     const owner = withCaller(node, callerOf("ann"));
     const writer = withCaller(node, principal === "an administrator" ? callerOf("root") : system);
-    const { id } = await clock.run(grantLease(owner, { id: "", ttlMs: 60_000 }, deadline()));
+    const { id } = await clock.run(grantLease(owner, { id: "", ttlMs: 60_000 }, newDeadline()));
     const attach = (key: string, idempotencyKey?: string) =>
-      clock.run(put(writer, { key, value: Buffer.from("v"), expiry: { lease: id }, idempotencyKey }, deadline()));
+      clock.run(put(writer, { key, value: Buffer.from("v"), expiry: { lease: id }, idempotencyKey }, newDeadline()));
 
     const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
     await expect(attach("other")).rejects.toMatchObject(denied);
     await expect(attach("other", "once")).rejects.toMatchObject(denied);
-    expect(await clock.run(getKey(writer, "other", deadline()))).toBeUndefined();
+    expect(await clock.run(getKey(writer, "other", newDeadline()))).toBeUndefined();
     expect(await attach("ann/key")).toMatchObject({ created: true });
-    expect(await clock.run(renewLease(owner, id, deadline()))).toBe(60_000);
+    expect(await clock.run(renewLease(owner, id, newDeadline()))).toBe(60_000);
 
     await update([{ kind: "disable" }]);
     expect(await attach("other", "once")).toMatchObject({ created: true });

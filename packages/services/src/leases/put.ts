@@ -54,12 +54,12 @@ export function putWithLease(
     const copy = validateAndCopyValue(node, value);
     const put = { key, register, value: copy, condition, deadline, context: node, resolve, reject };
     const lease = leaseFor(key, expiry);
-    (lease.ttlMs === undefined ? enqueue(node, lease, put) : writeBatch(node, lease, [put])).catch(reject);
+    (lease.ttlMs === undefined ? enqueuePut(node, lease, put) : writeBatch(node, lease, [put])).catch(reject);
   });
 }
 
 /** Batches concurrent puts with the same lease. Each put also changes the lease, so they would otherwise run serially. */
-async function enqueue(node: LeaseContext, lease: LeaseTarget, put: PendingPut): Promise<void> {
+async function enqueuePut(node: LeaseContext, lease: LeaseTarget, put: PendingPut): Promise<void> {
   const replica = node.replica();
   const queues = waiting.get(replica) ?? new Map<string, PendingPut[]>();
   waiting.set(replica, queues);

@@ -30,12 +30,12 @@ describe("R24: locks under node crashes, pauses and partitions", () => {
     const joined = new Map<number, number>();
     const served: number[] = [];
     let pages = 0;
-    const party = (index: number) => ({ name: "queue", lease: "lease", by: String(index), value: "" });
+    const waiterAt = (index: number) => ({ name: "queue", lease: "lease", by: String(index), value: "" });
     const violation = await runWithFaults(seed, {}, async (environment) => {
       await retryUntilResponse(environment, (node, until) =>
         grantLease(node, { id: "lease", ttlMs: 3_600_000 }, until),
       );
-      const join = (index: number) => retryUntilResponse(environment, (node) => acquireLock(node, party(index), 0));
+      const join = (index: number) => retryUntilResponse(environment, (node) => acquireLock(node, waiterAt(index), 0));
       const joinFrom = async (first: number): Promise<void> => {
         for (let index = first; index < 110; index += 10) joined.set(index, (await join(index)).fence);
       };
@@ -44,7 +44,7 @@ describe("R24: locks under node crashes, pauses and partitions", () => {
       for (const [index] of [...joined].toSorted(([, a], [, b]) => a - b)) {
         const { fence, ahead } = await join(index);
         if (ahead === 0) served.push(fence);
-        await retryUntilResponse(environment, (node) => releaseLock(node, { ...party(index), fence }));
+        await retryUntilResponse(environment, (node) => releaseLock(node, { ...waiterAt(index), fence }));
       }
     });
     expect(violation).toBeUndefined();
@@ -55,20 +55,20 @@ describe("R24: locks under node crashes, pauses and partitions", () => {
     const fences = new Map(["a", "b", "c"].map((name) => [name, [] as number[]]));
     const violation = await runWithFaults(seed, {}, async (environment) => {
       const { sleep, stream, isCalm, requestAnyNode } = environment;
-      const cycleLock = async (name: string, issued: number[]): Promise<void> => {
+      const acquireRepeatedly = async (name: string, issued: number[]): Promise<void> => {
         for (let turn = 0; !isCalm() || issued.length < 3; turn++) {
-          const party = { name, lease: `${name}-${turn}`, by: "", value: "" };
+          const waiterAt = { name, lease: `${name}-${turn}`, by: "", value: "" };
           await retryUntilResponse(environment, (node, until) =>
-            grantLease(node, { id: party.lease, ttlMs: 2_000 }, until),
+            grantLease(node, { id: waiterAt.lease, ttlMs: 2_000 }, until),
           );
-          const position = await requestAnyNode((node) => acquireLock(node, party, 0)).catch(() => undefined);
+          const position = await requestAnyNode((node) => acquireLock(node, waiterAt, 0)).catch(() => undefined);
           if (position?.ahead === 0) issued.push(position.fence);
-          if (stream.chance(0.7)) await requestAnyNode((node) => releaseLock(node, party));
+          if (stream.chance(0.7)) await requestAnyNode((node) => releaseLock(node, waiterAt));
           // The next request arrives around the time of the deletion, or after the garbage collection.
           await sleep(stream.chance(0.7) ? stream.between(4_900, 5_600) : 12_000);
         }
       };
-      await Promise.all([...fences].map(([name, issued]) => cycleLock(name, issued)));
+      await Promise.all([...fences].map(([name, issued]) => acquireRepeatedly(name, issued)));
       while ((await listLockRegisters(environment)).length > 0) await sleep(1_000);
     });
     expect(violation).toBeUndefined();

@@ -12,15 +12,15 @@ it.each([3, 4])(
     const maintenance = new LockMaintenance(new ManualClock(), (id) => id === "live", 10);
     maintenance.begin(memoryNode(replica));
     onTestFinished(() => maintenance.stop());
-    const entry = (lease: string, fence = 1) => ({ lease, by: "", value: "", fence });
+    const queueEntry = (lease: string, fence = 1) => ({ lease, by: "", value: "", fence });
     for (let index = 0; index < 20; index++) {
       maintenance.lockStored(`${lockPrefix}free-${index}`, { fence: 1, places: [] });
-      maintenance.lockStored(`${lockPrefix}expired-${index}`, { fence: 1, places: [entry("ended")] });
-      maintenance.lockStored(`${lockPrefix}held-${index}`, { fence: 1, places: [entry("live")] });
+      maintenance.lockStored(`${lockPrefix}expired-${index}`, { fence: 1, places: [queueEntry("ended")] });
+      maintenance.lockStored(`${lockPrefix}held-${index}`, { fence: 1, places: [queueEntry("live")] });
     }
     maintenance.leaseEnded("live");
     expect(maintenance.size).toBe(10);
-    const places = Array.from({ length: 64 }, (_, index) => entry("live", index + 1));
+    const places = Array.from({ length: 64 }, (_, index) => queueEntry("live", index + 1));
     maintenance.lockStored(`${lockPrefix}busy`, { fence: 64, places });
     expect(maintenance.size).toBe(11);
   },

@@ -88,7 +88,7 @@ export class LockMaintenance {
   lockStored(register: string, lock: Lock | undefined): void {
     this.#unchangedSinceTaskStart.delete(register);
     if (lock !== undefined && needsPaging(lock)) {
-      if (!this.#needsPaging.has(register)) this.#schedule(register, 0);
+      if (!this.#needsPaging.has(register)) this.#scheduleTask(register, 0);
       this.#needsPaging.add(register);
       this.#holders.set(register, undefined);
       return;
@@ -97,14 +97,14 @@ export class LockMaintenance {
     const lease = lock?.places[0]?.lease;
     const isHeld = lease !== undefined && this.#hasLease(lease);
     this.#holders.set(register, isHeld ? lease : undefined);
-    if (lock === undefined || isHeld) this.#cancel(register);
+    if (lock === undefined || isHeld) this.#cancelTask(register);
     else this.#scheduleUnused(register);
   }
 
   /** Must be called when the local store writes a page. */
   pageStored(register: string, exists: boolean): void {
-    if (exists) this.#schedule(register, idleMs);
-    else this.#cancel(register);
+    if (exists) this.#scheduleTask(register, idleMs);
+    else this.#cancelTask(register);
   }
 
   /** Must be called when the local store deletes a lease. */
@@ -120,17 +120,17 @@ export class LockMaintenance {
    * again or the scan after a restart finds it.
    */
   #scheduleUnused(register: string): void {
-    this.#cancel(register);
-    if (this.size < this.#tasksMax) this.#schedule(register, idleMs);
+    this.#cancelTask(register);
+    if (this.size < this.#tasksMax) this.#scheduleTask(register, idleMs);
   }
 
-  #schedule(register: string, delayMs: number): void {
+  #scheduleTask(register: string, delayMs: number): void {
     if (this.#deferred === undefined) return this.#tasks.set(register, delayMs, this.#clock.now() + delayMs);
     this.#deferred.add(register);
     this.#waitForFormatLevel();
   }
 
-  #cancel(register: string): void {
+  #cancelTask(register: string): void {
     this.#deferred?.delete(register);
     this.#tasks.clear(register);
   }
@@ -145,7 +145,7 @@ export class LockMaintenance {
       return;
     if (clusterSupports(node, "lockRecords")) {
       this.#deferred = undefined;
-      for (const register of deferred) this.#schedule(register, this.#needsPaging.has(register) ? 0 : idleMs);
+      for (const register of deferred) this.#scheduleTask(register, this.#needsPaging.has(register) ? 0 : idleMs);
       return;
     }
     this.#cancelLevelCheck = this.#clock.after(idleMs, () => {
@@ -159,13 +159,13 @@ export class LockMaintenance {
     this.#unchangedSinceTaskStart.add(register);
     const lock = await readLiveLock(node, register);
     const isFree = lock.places.length === 0;
-    if (isFree) await this.#reclaim(node, register, lock);
+    if (isFree) await this.#deleteFreeLock(node, register, lock);
     else if (needsPaging(lock)) await moveToPages(node, register, lock);
     // The local store may have missed writes, so the read decides the next task unless the store has reported since.
     if (this.#unchangedSinceTaskStart.has(register)) this.lockStored(register, isFree ? undefined : lock);
   }
 
-  async #reclaim(node: LeaseContext, register: string, { fence }: Lock): Promise<void> {
+  async #deleteFreeLock(node: LeaseContext, register: string, { fence }: Lock): Promise<void> {
     if (fence > this.#floor) {
       const floor = await raiseTokenFloor(node.replica(), fence, requestDeadline(node));
       this.#floor = Math.max(this.#floor, floor);
@@ -175,7 +175,7 @@ export class LockMaintenance {
 
   async #collectPage(node: LeaseContext, register: string): Promise<void> {
     if (await deletePageIfUnreferenced(node, register.slice(pagePrefix.length))) return;
-    this.#schedule(register, idleMs);
+    this.#scheduleTask(register, idleMs);
   }
 }
 

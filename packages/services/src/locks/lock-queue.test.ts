@@ -32,15 +32,15 @@ async function setUp(valueBytesMax = 1024 * 1024) {
     by: String(by),
     value: `value ${by}`,
   });
-  const lock = () => parseLock(replica.registers.get(register));
-  const keys = (prefix: string) => [...replica.registers.keys()].filter((key) => key.startsWith(prefix));
+  const storedLock = () => parseLock(replica.registers.get(register));
+  const keysWithPrefix = (prefix: string) => [...replica.registers.keys()].filter((key) => key.startsWith(prefix));
   return {
     node,
     replica,
     clock,
     party: lockRequest,
-    lock,
-    keys,
+    lock: storedLock,
+    keys: keysWithPrefix,
     join: (by: string | number, lease?: string) => acquireLock(node, lockRequest(by, lease), 0),
     release: (by: string | number, lease?: string) => releaseLock(node, lockRequest(by, lease)),
     holder: () => readHolder(node, { name: "job", otherThan: undefined }, 0),
@@ -48,7 +48,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
     fill: async (count: number, leaseOf: (index: number) => string = () => "a") => {
       await acquireLock(node, lockRequest(0, leaseOf(0)), 0);
       const rest = Array.from({ length: count - 1 }, (_, index) => lockRequest(index + 1, leaseOf(index + 1)));
-      const { fence, places } = lock();
+      const { fence, places } = storedLock();
       const grantOf = (id: string) =>
         (JSON.parse(Buffer.from(replica.registers.get(leasePrefix + id)!.payload).toString()) as { grant: string })
           .grant;
@@ -57,7 +57,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
       });
       await replica.write(register, encodeContent({ fence: fence + added.length, places: [...places, ...added] }));
     },
-    page: () => moveToPages(node, register, lock()),
+    page: () => moveToPages(node, register, storedLock()),
     /** Runs the maintenance until the condition holds. */
     maintain: (condition: () => void) => {
       followers.lockMaintenance.begin(node);
@@ -86,7 +86,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
 
 describe("a lock with a long wait queue", () => {
   it("keeps its register small, and is served in order", async () => {
-    const { fill, page, replica, holder, release, lock } = await setUp();
+    const { fill, page, replica, holder, release, lock: storedLock } = await setUp();
     await fill(1_001);
     await page();
     expect(replica.registers.get(register)?.payload.length).toBeLessThan(16_000);
@@ -94,7 +94,7 @@ describe("a lock with a long wait queue", () => {
       expect(await holder()).toMatchObject({ fence: index + 1, value: `value ${index}`, waiting: 1_000 - index });
       await release(index);
     }
-    expect(lock().places.length).toBeLessThan(64);
+    expect(storedLock().places.length).toBeLessThan(64);
   });
 
   it("finds a waiter's entry in a page on a retry or a release", async () => {
@@ -142,29 +142,29 @@ describe("a lock with a long wait queue", () => {
   });
 
   it("loses no waiter if a page is deleted before a slow node adds it", async () => {
-    const { node, replica, fill, page, keys, lock, delayChange } = await setUp();
+    const { node, replica, fill, page, keys: keysWithPrefix, lock: storedLock, delayChange } = await setUp();
     await fill(64);
     const store = delayChange();
     const paging = page();
     await store.reached;
-    expect(await deletePageIfUnreferenced(node, keys(pagePrefix).at(0)!.slice(pagePrefix.length))).toBe(true);
+    expect(await deletePageIfUnreferenced(node, keysWithPrefix(pagePrefix).at(0)!.slice(pagePrefix.length))).toBe(true);
     store.resume();
     await paging;
-    expect(await readFullQueue(replica, register, lock(), never)).toHaveLength(64);
+    expect(await readFullQueue(replica, register, storedLock(), never)).toHaveLength(64);
   });
 
   it("is paged in the background, and its pages are deleted once it is free", async () => {
-    const { node, replica, fill, keys, lock, maintain } = await setUp();
+    const { node, replica, fill, keys: keysWithPrefix, lock: storedLock, maintain } = await setUp();
     await fill(130);
-    await maintain(() => expect(lock().pages).toHaveLength(3));
-    for (const { id } of lock().pages ?? []) expect(await deletePageIfUnreferenced(node, id)).toBe(false);
-    expect(await readFullQueue(replica, register, lock(), never)).toHaveLength(130);
+    await maintain(() => expect(storedLock().pages).toHaveLength(3));
+    for (const { id } of storedLock().pages ?? []) expect(await deletePageIfUnreferenced(node, id)).toBe(false);
+    expect(await readFullQueue(replica, register, storedLock(), never)).toHaveLength(130);
     await revokeLease(node, "a", never);
-    await maintain(() => expect(keys("time/lock")).toEqual([]));
+    await maintain(() => expect(keysWithPrefix("time/lock")).toEqual([]));
   });
 
   it("keeps its order in a restored cluster, with higher fencing tokens", async () => {
-    const { replica, fill, page, lock, join } = await setUp();
+    const { replica, fill, page, lock: storedLock, join } = await setUp();
     await fill(130);
     await page();
     const { payload } = replica.registers.get(register)!;
@@ -172,7 +172,7 @@ describe("a lock with a long wait queue", () => {
       register,
       new RestoredFences(2e12).restoreRegister({ key: register, payload, version: 1 }).payload,
     );
-    const places = await readFullQueue(replica, register, lock(), never);
+    const places = await readFullQueue(replica, register, storedLock(), never);
     expect(places.map(({ by, fence }) => [by, fence])).toEqual(
       Array.from({ length: 130 }, (_, index) => [String(index), 2e15 + index + 1]),
     );
@@ -258,23 +258,23 @@ describe("waiting for a lock", () => {
 
 describe("R24: a free lock", () => {
   it("is deleted, and its fencing tokens keep increasing", async () => {
-    const { join, release, keys, maintain } = await setUp();
+    const { join, release, keys: keysWithPrefix, maintain } = await setUp();
     for (const fence of [1, 2]) {
       expect(await join("")).toEqual({ fence, ahead: 0 });
       await release("");
-      await maintain(() => expect(keys(lockPrefix)).toEqual([]));
+      await maintain(() => expect(keysWithPrefix(lockPrefix)).toEqual([]));
     }
     expect(await join("")).toEqual({ fence: 3, ahead: 0 });
   });
 
   it("does not issue an old token to a request that read the token floor before the lock was deleted", async () => {
-    const { replica, join, release, keys, maintain, delayChange } = await setUp();
+    const { replica, join, release, keys: keysWithPrefix, maintain, delayChange } = await setUp();
     const second = delayChange(1);
     const slow = join("slow");
     await second.reached;
     await join("fast");
     await release("fast");
-    await maintain(() => expect(keys(lockPrefix)).toEqual([]));
+    await maintain(() => expect(keysWithPrefix(lockPrefix)).toEqual([]));
     // A third request has created the lock again, and has not yet read the lower bound for fencing tokens.
     await replica.write(register, encodeContent({ fence: 0, places: [], creation: "later" }));
     second.resume();
@@ -285,7 +285,7 @@ describe("R24: a free lock", () => {
     ["is held", false],
     ["has issued another token", true],
   ])("is kept if it %s by the time of the deletion", async (_, isReleased) => {
-    const { node, join, release, lock, maintain, delayChange } = await setUp();
+    const { node, join, release, lock: storedLock, maintain, delayChange } = await setUp();
     await join("first");
     await release("first");
     const deletion = delayChange();
@@ -297,11 +297,11 @@ describe("R24: a free lock", () => {
     if (isReleased) await release("second");
     deletion.resume();
     await join("third");
-    expect(lock().places.map(({ fence }) => fence)).toEqual(isReleased ? [3] : [2, 3]);
+    expect(storedLock().places.map(({ fence }) => fence)).toEqual(isReleased ? [3] : [2, 3]);
   });
 
   it("is deleted only from format level 4 on, while a held lock is kept", async () => {
-    const { node, replica, clock, join, keys, maintain } = await setUp();
+    const { node, replica, clock, join, keys: keysWithPrefix, maintain } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await replica.write(register, encodeContent({ fence: 700, places: [] }));
     await acquireLock(node, { name: "held", lease: "b", by: "", value: "" }, 0);
@@ -310,7 +310,7 @@ describe("R24: a free lock", () => {
     await clock.advance(60_000);
     expect(reads).not.toHaveBeenCalled();
     delete replica.overrides.configuration;
-    await maintain(() => expect(keys(lockPrefix)).toEqual([`${lockPrefix}held`]));
+    await maintain(() => expect(keysWithPrefix(lockPrefix)).toEqual([`${lockPrefix}held`]));
     expect(await join("")).toEqual({ fence: 701, ahead: 0 });
   });
 

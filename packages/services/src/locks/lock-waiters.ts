@@ -118,7 +118,7 @@ class AwaitedLock {
   constructor(clock: Clock, owner: AwaitedLockOwner) {
     this.#clock = clock;
     this.#owner = owner;
-    this.#cancelCheck = clock.after(checkMs, () => this.#check());
+    this.#cancelCheck = clock.after(checkMs, () => this.#rereadPeriodically());
   }
 
   add(wait: Wait): Promise<Lock> {
@@ -132,12 +132,12 @@ class AwaitedLock {
     if (isDue || this.#latest === undefined || fence <= Math.max(this.#stored ?? 0, holderTokenOf(this.#latest.lock)))
       this.reread();
     if (isDue) return promise;
-    const end = (): void => this.#end(waiter);
-    const cancelTimer = this.#clock.after(remainingMs, end);
-    signal?.addEventListener("abort", end);
+    const endWait = (): void => this.#endWait(waiter);
+    const cancelTimer = this.#clock.after(remainingMs, endWait);
+    signal?.addEventListener("abort", endWait);
     return promise.finally(() => {
       cancelTimer();
-      signal?.removeEventListener("abort", end);
+      signal?.removeEventListener("abort", endWait);
     });
   }
 
@@ -156,15 +156,15 @@ class AwaitedLock {
   }
 
   endAll(): void {
-    for (const waiter of this.#waiters) this.#end(waiter);
+    for (const waiter of this.#waiters) this.#endWait(waiter);
   }
 
   failOver(error: ServiceError): void {
-    this.#fail(({ failsOver }) => failsOver === true, error);
+    this.#failWaiters(({ failsOver }) => failsOver === true, error);
     if (!this.#isReading) this.#closeIfIdle();
   }
 
-  #end(waiter: Waiter): void {
+  #endWait(waiter: Waiter): void {
     if (!this.#waiters.has(waiter)) return;
     const latest = this.#latest;
     // A read in flight may be about to grant the lock, so the waiter stays for its result.
@@ -191,7 +191,7 @@ class AwaitedLock {
       try {
         this.#resolveWaiters(number, await this.#owner.read());
       } catch (error) {
-        this.#fail(({ after }) => after < number, error);
+        this.#failWaiters(({ after }) => after < number, error);
       }
     }
     this.#isReading = false;
@@ -225,7 +225,7 @@ class AwaitedLock {
     }
   }
 
-  #fail(isAffected: (waiter: Waiter) => boolean, error: unknown): void {
+  #failWaiters(isAffected: (waiter: Waiter) => boolean, error: unknown): void {
     for (const waiter of this.#waiters) {
       if (!isAffected(waiter)) continue;
       this.#waiters.delete(waiter);
@@ -233,8 +233,8 @@ class AwaitedLock {
     }
   }
 
-  #check(): void {
-    this.#cancelCheck = this.#clock.after(checkMs, () => this.#check());
+  #rereadPeriodically(): void {
+    this.#cancelCheck = this.#clock.after(checkMs, () => this.#rereadPeriodically());
     if (!this.#isReading) this.reread();
   }
 

@@ -33,8 +33,8 @@ export function countEntriesAhead(lock: Lock, fence: number): number {
 }
 
 /** The pages that may contain an entry of this holder or waiter. */
-export function pagesForParty({ pages = [] }: Lock, party: Pick<QueueEntry, "lease" | "by">): readonly string[] {
-  const hash = hashParty(party);
+export function pagesForWaiter({ pages = [] }: Lock, party: Pick<QueueEntry, "lease" | "by">): readonly string[] {
+  const hash = hashWaiter(party);
   const contains = ({ hashes }: PageIndex): boolean => {
     let at = hashes.indexOf(hash);
     while (at > 0 && at % hashLength !== 0) at = hashes.indexOf(hash, at + 1);
@@ -109,13 +109,13 @@ function buildPageIndex(id: string, places: readonly QueueEntry[]): PageIndex {
     id,
     base,
     offsets: places.map(({ fence }) => fence - base),
-    hashes: places.map(hashParty).join(""),
+    hashes: places.map(hashWaiter).join(""),
     bytes: encodedSizeOf(places),
   };
 }
 
 /** Returns a short hash of a waiter's identity. It is part of the stored format, so it must never change. */
-function hashParty({ lease, by }: Pick<QueueEntry, "lease" | "by">): string {
+function hashWaiter({ lease, by }: Pick<QueueEntry, "lease" | "by">): string {
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32LE(crc32(`${lease}/${by}`));
   return bytes.toString("base64url").slice(0, hashLength);

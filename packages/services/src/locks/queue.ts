@@ -6,7 +6,7 @@ import {
   countEntriesAhead,
   queueLength,
   pagesBeforeFirstEntry,
-  pagesForParty,
+  pagesForWaiter,
   pagesContainingTokens,
   withPagesLoaded,
   withPagesStored,
@@ -120,8 +120,8 @@ function createLock({ creation }: EnterRequest): Decision<LockStepResult> {
 
 /** Returns the pages that may contain an entry that the step affects. */
 function pagesAffected(lock: Lock, step: LockStep): readonly string[] {
-  if (step[0] === "enter" || step[0] === "withdraw") return pagesForParty(lock, step[1]);
-  if (step[0] === "leave") return pagesForParty(lock, { lease: step[1], by: step[2] });
+  if (step[0] === "enter" || step[0] === "withdraw") return pagesForWaiter(lock, step[1]);
+  if (step[0] === "leave") return pagesForWaiter(lock, { lease: step[1], by: step[2] });
   return step[0] === "expire" ? pagesContainingTokens(lock, new Set(step.slice(1) as number[])) : [];
 }
 
@@ -136,7 +136,7 @@ function applyStep(lock: Lock, step: Exclude<LockStep, readonly ["reclaim", numb
       // If a release names its fencing token, a delayed duplicate cannot release a later acquisition.
       return removeEntries(
         lock,
-        (place) => belongsToParty(place, { lease, by }) && (fence === undefined || fence === place.fence),
+        (place) => belongsToCaller(place, { lease, by }) && (fence === undefined || fence === place.fence),
       );
     }
     case "expire": {
@@ -154,7 +154,7 @@ function applyStep(lock: Lock, step: Exclude<LockStep, readonly ["reclaim", numb
 
 function applyEnter(lock: Lock, entry: EnterRequest): Result {
   const { request, keepsPlace } = entry;
-  const place = lock.places.find((each) => belongsToParty(each, entry) && belongsToGrant(each, entry));
+  const place = lock.places.find((each) => belongsToCaller(each, entry) && belongsToGrant(each, entry));
   if (place === undefined) return appendEntry(lock, entry);
   const found = { standing: { fence: place.fence, ahead: countEntriesAhead(lock, place.fence) }, hadPlace: true };
   const { requests } = place;
@@ -178,7 +178,7 @@ function appendEntry(lock: Lock, { lease, by, value, grant, request, floor, byte
 function applyWithdrawal(lock: Lock, withdrawal: Withdrawal): Result {
   const { request, isFinal } = withdrawal;
   const place = lock.places.findLast(
-    (each) => belongsToParty(each, withdrawal) && (each.requests?.includes(request) ?? true),
+    (each) => belongsToCaller(each, withdrawal) && (each.requests?.includes(request) ?? true),
   );
   // Any other request for the first entry may already have returned "acquired" (R24).
   const endsEarlier = isFinal && place !== lock.places[0];
@@ -201,6 +201,6 @@ function removeEntries(lock: Lock, isRemoved: (place: QueueEntry) => boolean): R
   return { lock: hadPlace ? { ...lock, places } : lock, standing: undefined, hadPlace };
 }
 
-function belongsToParty(place: QueueEntry, { lease, by }: Party): boolean {
+function belongsToCaller(place: QueueEntry, { lease, by }: Party): boolean {
   return place.lease === lease && place.by === by;
 }

@@ -93,11 +93,11 @@ export class Reservations {
     const own = known ?? { id, beganAtMs: nowMs - ageMs, registers: [], cancelExpiry: () => {}, waiters: new Set() };
     own.cancelExpiry();
     this.#byId.set(id, own);
-    this.#index(own, [...new Set(registers)]);
+    this.#indexByRegister(own, [...new Set(registers)]);
     return own;
   }
 
-  #index(reservation: Reservation, registers: readonly string[]): void {
+  #indexByRegister(reservation: Reservation, registers: readonly string[]): void {
     for (const register of reservation.registers) {
       const queue = this.#byRegister.get(register) ?? [];
       queue.splice(queue.indexOf(reservation), 1);
@@ -143,7 +143,7 @@ export class Reservations {
   #release(reservation: Reservation): void {
     reservation.cancelExpiry();
     this.#byId.delete(reservation.id);
-    this.#index(reservation, []);
+    this.#indexByRegister(reservation, []);
     for (const wake of reservation.waiters) wake(true);
   }
 }

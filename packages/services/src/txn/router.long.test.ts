@@ -41,7 +41,7 @@ async function startForwardingCluster(options?: Parameters<typeof startRoutedClu
 }
 
 /** Withholds the frames with this kind of message. Returns a function that delivers them, and waits for the effects. */
-function withhold(cluster: RoutedCluster, kind: Kind, isCopy = false): () => Promise<void> {
+function withholdFrames(cluster: RoutedCluster, kind: Kind, isCopy = false): () => Promise<void> {
   const withheld: (() => void)[] = [];
   cluster.route = (frame, deliver) => {
     if (hasMessage(frame, kind)) withheld.push(deliver);
@@ -185,7 +185,7 @@ describe("a retried transaction", () => {
 describe("a forwarded transaction", () => {
   it.each([undefined, "key"])("returns its result if the response is lost (idempotency key: %s)", async (key) => {
     const { cluster, clock, sender, ranLocally } = await startForwardingCluster();
-    withhold(cluster, "relayed");
+    withholdFrames(cluster, "relayed");
     const result = await clock.run(send(sender, txnOf(putBoth), key));
     expect(result).toMatchObject({ succeeded: true, results: [{ created: true }, { created: true }] });
     expect(ranLocally).not.toHaveBeenCalled();
@@ -194,7 +194,7 @@ describe("a forwarded transaction", () => {
 
   it("is not applied again when its request arrives after the takeover", async () => {
     const { cluster, clock, sender } = await startForwardingCluster();
-    const deliver = withhold(cluster, "relay");
+    const deliver = withholdFrames(cluster, "relay");
     await clock.run(send(sender));
     await deliver();
     expect(await countWrites(cluster, sender)).toEqual([1, 1]);
@@ -203,7 +203,7 @@ describe("a forwarded transaction", () => {
   it("is not applied again after its slot was dropped from the session", async () => {
     const { cluster, clock, sender, coordinator } = await startForwardingCluster();
     vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(storeOf(coordinator));
-    const deliver = withhold(cluster, "relay");
+    const deliver = withholdFrames(cluster, "relay");
     await clock.run(send(sender));
     await clock.run(send(sender));
     await deliver();
@@ -213,7 +213,7 @@ describe("a forwarded transaction", () => {
   it("is not applied again after its session has expired", async () => {
     const { cluster, clock, sender, coordinator } = await startForwardingCluster();
     const before = coordinator.replica().status().registers;
-    const deliver = withhold(cluster, "relay");
+    const deliver = withholdFrames(cluster, "relay");
     await clock.run(send(sender));
     await clock.run(clock.sleep(sessionTtlMs + 20_000));
     expect(coordinator.replica().status().registers).toBe(before + 2);
@@ -223,7 +223,7 @@ describe("a forwarded transaction", () => {
 
   it("does not succeed through a duplicate frame after its comparison failed", async () => {
     const { cluster, clock, sender } = await startForwardingCluster();
-    const deliver = withhold(cluster, "relay", true);
+    const deliver = withholdFrames(cluster, "relay", true);
     const exists = { key: "c", machine: "", id: "", result: "NOT_EQUAL", target: { kind: "absent" } } as const;
     expect(await clock.run(send(sender, txnOf(putBoth, [exists])))).toMatchObject({ succeeded: false });
     await clock.run(put(sender, { key: "c", value }, deadlineOf(sender)));

@@ -25,7 +25,7 @@ async function startBusyCluster() {
   let started = 0;
 
   /** Runs one caller on each of the two nodes, and returns the mean latency. */
-  async function load(forMs: number, timeoutMs = 5_000, more: (count: number) => TxnStep[] = () => []) {
+  async function measureLatency(forMs: number, timeoutMs = 5_000, more: (count: number) => TxnStep[] = () => []) {
     const untilMs = clock.now() + forMs;
     const latencies: number[] = [];
     const runCaller = async (node: RequestContext): Promise<void> => {
@@ -48,9 +48,9 @@ async function startBusyCluster() {
     return latencies.reduce((sum, ms) => sum + ms) / latencies.length;
   }
 
-  await load(1_200);
+  await measureLatency(1_200);
   expect(sender.router.forwarded).toBeGreaterThan(0);
-  return { cluster, sender, load };
+  return { cluster, sender, load: measureLatency };
 }
 
 /** Each entry injects a fault and returns a function that ends it. */
@@ -68,36 +68,36 @@ const faults: Record<string, (cluster: RoutedCluster) => () => void> = {
 
 describe("transactions that do not conflict", () => {
   it.each(Object.entries(faults))("avoid a coordinator that %s, until it recovers", async (_, begin) => {
-    const { cluster, sender, load } = await startBusyCluster();
+    const { cluster, sender, load: measureLatency } = await startBusyCluster();
     const end = begin(cluster);
-    await load(2_000);
-    expect(await load(400)).toBeLessThan(6);
+    await measureLatency(2_000);
+    expect(await measureLatency(400)).toBeLessThan(6);
     end();
     await cluster.clock.run(cluster.clock.sleep(30_000));
     const before = sender.router.forwarded;
-    await load(1_200);
+    await measureLatency(1_200);
     expect(sender.router.forwarded).toBeGreaterThan(before);
   });
 
   it("keep being forwarded to a healthy coordinator", async () => {
-    const { sender, load } = await startBusyCluster();
-    await load(1_200);
+    const { sender, load: measureLatency } = await startBusyCluster();
+    await measureLatency(1_200);
     const before = sender.router.forwarded;
-    await load(300);
+    await measureLatency(300);
     expect(sender.router.forwarded).toBeGreaterThan(before);
   });
 
   it("meet a short deadline when the coordinator dies", async () => {
-    const { cluster, load } = await startBusyCluster();
+    const { cluster, load: measureLatency } = await startBusyCluster();
     const dead = storeOf(cluster.nodes[0]);
     cluster.route = (frame, deliver) => void (frame.to === dead || frame.from.store === dead || deliver());
-    expect(await load(200, 15)).toBeLessThan(6);
+    expect(await measureLatency(200, 15)).toBeLessThan(6);
   });
 
   it("stay local if they run a transition, whose code could delay the others in a group", async () => {
-    const { sender, load } = await startBusyCluster();
+    const { sender, load: measureLatency } = await startBusyCluster();
     const before = sender.router.forwarded;
-    await load(500, 5_000, (id) => [
+    await measureLatency(500, 5_000, (id) => [
       { kind: "execute", machine: "counter", id: `${id}`, transition: "add", inputJson: "" },
     ]);
     expect(sender.router.forwarded).toBe(before);

@@ -62,7 +62,7 @@ export async function runPlan(
   const takesLocks = mayWrite && (recorder !== undefined || registers.length > 1);
   const isPlain = mayWrite && !takesLocks && !node.router.meetsLocks(node, registers);
   // Group commit evaluates transactions one by one, so state machine code would delay unrelated transactions.
-  const gainsFromGroup = takesLocks && txn !== undefined && ![...txn.success, ...txn.failure].some(namesMachine);
+  const gainsFromGroup = takesLocks && txn !== undefined && ![...txn.success, ...txn.failure].some(isMachineStep);
   let coordinator =
     txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, gainsFromGroup, deadline);
   const runOnThisNode = async (local: Plan): Promise<TxnResult> => {
@@ -101,16 +101,19 @@ export async function runLocally(
   const isReading = isReadOnly(plan, recorder);
   const attempt = (dueBy: DueBy) => runAttempt(node, plan, isReading, deadline, dueBy, recorder);
   // Fire due alarms first, so that a transaction that may write, or its preview, sees their effects (R24).
-  const start = () => (mayChangeAny(plan) ? runAfterDueAlarms(node, deadline, attempt) : attempt(() => undefined));
+  const runAfterAlarms = () =>
+    hasWriteOperation(plan) ? runAfterDueAlarms(node, deadline, attempt) : attempt(() => undefined);
   const retry = plan.txn?.retry;
-  if (retry === undefined && node.reservations.size === 0) return unwrapResult(await start());
+  if (retry === undefined && node.reservations.size === 0) return unwrapResult(await runAfterAlarms());
   const compared = plan.compare.map(({ register }) => register);
   const changed = isReading ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
   const footprint = { compared, written: changed.map(({ register }) => register) };
   // A read-only request never reserves keys for its retry, so that read permission is not enough to delay writers.
   const hasConflicted = (outcome: TxnOutcome) =>
     changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
-  return unwrapResult(await node.reservations.run(footprint, retry, deadline, start, hasConflicted, phaseMsOf(node)));
+  return unwrapResult(
+    await node.reservations.run(footprint, retry, deadline, runAfterAlarms, hasConflicted, phaseMsOf(node)),
+  );
 }
 
 function operationsOf({ success, failure }: Plan): readonly Operation[] {
@@ -119,14 +122,14 @@ function operationsOf({ success, failure }: Plan): readonly Operation[] {
 
 function isReadOnly(plan: Plan, recorder: Recorder | undefined): boolean {
   if (recorder !== undefined) return false;
-  return plan.txn?.preview === true || !mayChangeAny(plan);
+  return plan.txn?.preview === true || !hasWriteOperation(plan);
 }
 
-function mayChangeAny(plan: Plan): boolean {
+function hasWriteOperation(plan: Plan): boolean {
   return operationsOf(plan).some(({ mayChange }) => mayChange);
 }
 
-function namesMachine(step: TxnStep | undefined): step is Extract<TxnStep, { readonly machine: string }> {
+function isMachineStep(step: TxnStep | undefined): step is Extract<TxnStep, { readonly machine: string }> {
   return step !== undefined && "machine" in step;
 }
 
@@ -135,7 +138,7 @@ function machineFingerprintsOf(
   { machines }: TxnContext,
   { success, failure }: Txn<TxnStep>,
 ): ForwardingHeader["machines"] {
-  const names = [...success, ...failure].filter(namesMachine).map(({ machine }) => machine);
+  const names = [...success, ...failure].filter(isMachineStep).map(({ machine }) => machine);
   return [...new Set(names)].map((name) => [name, machines.get(name)?.fingerprint ?? ""]);
 }
 
@@ -214,7 +217,7 @@ async function evaluatePlan(plan: Plan, contents: Contents, dueBy: DueBy): Promi
   let bytes = 0;
   for (const { register, evaluate } of succeeded ? plan.success : plan.failure) {
     const before = contents.get(register);
-    const current = writes.has(register) ? pendingWrite(before, writes.get(register), tags.get(register)) : before;
+    const current = writes.has(register) ? toPendingWrite(before, writes.get(register), tags.get(register)) : before;
     const outcome = await evaluate(current, leases);
     if (typeof outcome === "function") return { writes: new Map(), output: outcome };
     if (outcome.write !== undefined) {
@@ -222,7 +225,7 @@ async function evaluatePlan(plan: Plan, contents: Contents, dueBy: DueBy): Promi
       tags.delete(register);
       if (outcome.write.tag !== undefined) tags.set(register, outcome.write.tag);
     }
-    const after = outcome.write && visibleContent(register, pendingWrite(before, outcome.write.payload, undefined));
+    const after = outcome.write && visibleContent(register, toPendingWrite(before, outcome.write.payload, undefined));
     const result = after === undefined ? outcome.answer : { ...outcome.answer, revision: "", version: after.version };
     results.push(result);
     bytes += resultSizeOf(result);
@@ -236,7 +239,7 @@ async function evaluatePlan(plan: Plan, contents: Contents, dueBy: DueBy): Promi
 }
 
 /** Returns an uncommitted write as later operations of the same transaction see it, without a revision. */
-function pendingWrite(
+function toPendingWrite(
   before: Current | undefined,
   payload: Uint8Array | undefined,
   tag: string | undefined,

@@ -52,7 +52,7 @@ class AuthorizedWatch implements Subscription {
     this.#after = request.after;
     this.#unsubscribe = node.access.onChange(() => this.#restartIfPermissionsChanged());
     try {
-      if (node.access.isOff) this.#begin();
+      if (node.access.isOff) this.#startInnerWatch();
     } catch (error) {
       this.close();
       throw error;
@@ -66,7 +66,7 @@ class AuthorizedWatch implements Subscription {
       // A watch that started after close() would never be closed.
       if (this.#isClosed) break;
       this.#authorize();
-      const inner = this.#inner ?? this.#begin();
+      const inner = this.#inner ?? this.#startInnerWatch();
       const events = await inner.next();
       // The cached users and permissions may have become stale while waiting for events.
       await access.refreshIfStale();
@@ -100,7 +100,7 @@ class AuthorizedWatch implements Subscription {
     if (!access.isOff) access.check({ caller, call: "watch", required: this.#requiredPermission() });
   }
 
-  #begin(): Subscription {
+  #startInnerWatch(): Subscription {
     this.#readable = this.#currentReadableRange();
     const mayReadAll = this.#readable === JSON.stringify(allRights.within("read", this.#watchedPrefix));
     this.#suffix = mayReadAll ? "" : suffixSeparator + hashOf(this.#readable).slice(0, 12);

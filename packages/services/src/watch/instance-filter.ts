@@ -1,6 +1,6 @@
 import type { WatchFilter } from "@quorate/replica";
 import { isStateless, parseTag } from "../actors/transitions/tag.ts";
-import { hasWork } from "../actors/transitions/work-limits.ts";
+import { hasMessagesOrEffects } from "../actors/transitions/work-limits.ts";
 
 /** Hides writes that only update pending messages and effects from the watchers of state machine instances. */
 export const instanceFilter: WatchFilter = {
@@ -11,6 +11,6 @@ export const instanceFilter: WatchFilter = {
     const [earlier, later] = [parseTag(before.tag), parseTag(after.tag)];
     // Under a different machine version, equal bytes are a different state. If the instance has no pending work, every
     // write is reported.
-    return earlier.version === later.version && (hasWork(earlier) || hasWork(later));
+    return earlier.version === later.version && (hasMessagesOrEffects(earlier) || hasMessagesOrEffects(later));
   },
 };

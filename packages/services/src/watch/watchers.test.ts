@@ -4,12 +4,12 @@ import { beginWatch } from "./watch.ts";
 
 it("a node rejects a watch beyond its limit, and accepts one again after another has closed", () => {
   const node = memoryNode(new MemoryReplica());
-  const begin = () => beginWatch(node, { machine: undefined, name: "a", prefix: "", keysOnly: false, after: "" });
-  const first = begin();
+  const openWatch = () => beginWatch(node, { machine: undefined, name: "a", prefix: "", keysOnly: false, after: "" });
+  const first = openWatch();
   while (node.watchers.watches < 100_000) node.watchers.begin();
-  expect(begin).toThrow(expect.objectContaining({ reason: "OVERLOADED" }));
+  expect(openWatch).toThrow(expect.objectContaining({ reason: "OVERLOADED" }));
   first.close();
   first.close();
-  begin();
-  expect(begin).toThrow("100000 watches");
+  openWatch();
+  expect(openWatch).toThrow("100000 watches");
 });

@@ -24,7 +24,7 @@ const newLease = async (): Promise<string> => (await grantLease(n1, { id: "", tt
 const combinations = ["none", "ttl", "lease"].flatMap((expiry) => [false, true].map((once) => ({ expiry, once })));
 
 describe.each(combinations)("a put with expiry $expiry, idempotency key $once", ({ expiry, once }) => {
-  async function options(): Promise<Pick<Put, "expiry" | "idempotencyKey">> {
+  async function writeOptions(): Promise<Pick<Put, "expiry" | "idempotencyKey">> {
     const given = expiry === "ttl" ? { ttlMs: 600_000 } : expiry === "lease" ? { lease: await newLease() } : undefined;
     return { expiry: given, idempotencyKey: once ? uniqueName() : undefined };
   }
@@ -32,7 +32,11 @@ describe.each(combinations)("a put with expiry $expiry, idempotency key $once", 
   it("creates an absent key on exactly one of the nodes that race for it", async () => {
     const key = uniqueName();
     const racing = nodes.map(async (node) => {
-      return await put(node, { key, value: Buffer.from(node.name), condition: absent, ...(await options()) }, soon());
+      return await put(
+        node,
+        { key, value: Buffer.from(node.name), condition: absent, ...(await writeOptions()) },
+        soon(),
+      );
     });
     const results = await Promise.allSettled(racing);
     const reasons = results.map((result) => (result.status === "fulfilled" ? "created" : result.reason.reason));
@@ -51,7 +55,7 @@ describe.each(combinations)("a put with expiry $expiry, idempotency key $once", 
     const key = uniqueName();
     const { revision } = await put(n1, { key, value: first }, soon());
     const stale = { key, value: second, condition: { kind: "revision", revision: "other" } } as const;
-    await expect(put(n1, { ...stale, ...(await options()) }, soon())).rejects.toMatchObject({
+    await expect(put(n1, { ...stale, ...(await writeOptions()) }, soon())).rejects.toMatchObject({
       reason: "REVISION_MISMATCH",
       outcome: "not-applied",
       metadata: { currentRevision: revision },
@@ -60,7 +64,7 @@ describe.each(combinations)("a put with expiry $expiry, idempotency key $once", 
     expect((await read(key))?.tag).toBeUndefined();
     const written = await put(
       n1,
-      { ...stale, condition: { kind: "revision", revision }, ...(await options()) },
+      { ...stale, condition: { kind: "revision", revision }, ...(await writeOptions()) },
       soon(),
     );
     expect(written).toEqual({

@@ -6,7 +6,7 @@ import { type TeachingSlot, repairedTeachingEngine, teachingEngine, teachingScop
 
 const bounds = { statesMax: 1_000_000, depthMax: 1_000 };
 
-function client(name: string, ballots: readonly number[]): EngineClient {
+function createClient(name: string, ballots: readonly number[]): EngineClient {
   return { name, ballots, change: () => name };
 }
 
@@ -57,19 +57,19 @@ describe("engineSystem with one acceptor, one client and one ballot", () => {
     [{ acceptors: 0 }, "acceptors must be an integer of at least 1, got 0"],
     [{ acceptors: Number.NaN }, "acceptors must be an integer of at least 1, got NaN"],
     [{ acceptors: 1.5 }, "acceptors must be an integer of at least 1, got 1.5"],
-    [{ clients: [client("P", [1, 3]), client("Q", [2, 3])] }, "clients P and Q share ballot 3"],
-    [{ clients: [client("P", [2, 1])] }, "client P must be increasing positive integers, got 1 after 2"],
-    [{ clients: [client("P", [0])] }, "client P must be increasing positive integers, got 0 after 0"],
-    [{ clients: [client("P", [Number.NaN])] }, "client P must be increasing positive integers, got NaN"],
+    [{ clients: [createClient("P", [1, 3]), createClient("Q", [2, 3])] }, "clients P and Q share ballot 3"],
+    [{ clients: [createClient("P", [2, 1])] }, "client P must be increasing positive integers, got 1 after 2"],
+    [{ clients: [createClient("P", [0])] }, "client P must be increasing positive integers, got 0 after 0"],
+    [{ clients: [createClient("P", [Number.NaN])] }, "client P must be increasing positive integers, got NaN"],
     [{ engine: { ...repairedTeachingEngine, blank: new Map() } }, /the blank slot must contain only .*, got a Map$/],
     [
       { engine: { ...repairedTeachingEngine, blank: { promised: Number.NaN } } },
       /the blank slot must contain only .*, got NaN$/,
     ],
   ])("throws a TypeError for the invalid scope %j", (wrong, message) => {
-    const build = () => engineSystem({ ...scope, ...wrong } as never);
-    expect(build).toThrow(TypeError);
-    expect(build).toThrow(message);
+    const buildSystem = () => engineSystem({ ...scope, ...wrong } as never);
+    expect(buildSystem).toThrow(TypeError);
+    expect(buildSystem).toThrow(message);
   });
 
   it("throws if a step returns a slot that is not plain data", () => {

@@ -139,7 +139,7 @@ function emitClientSteps<Slot>(
   }
   // The client may receive any majority of the responses, and each may yield a different highest value.
   const found = new Set(
-    highestOfMajorities(
+    possibleHighestValues(
       answers.filter((each) => each !== "accepted"),
       state.cells.length,
     ),
@@ -164,7 +164,7 @@ function withRequest<Slot>(
   return { ...state, cells, sent, clients: state.clients.with(index, { used, asks }) };
 }
 
-function highestOfMajorities(promises: readonly EnginePromise[], acceptors: number): readonly string[] {
+function possibleHighestValues(promises: readonly EnginePromise[], acceptors: number): readonly string[] {
   const needed = Math.floor(acceptors / 2) + 1;
   // Sorted by ballot, each promise from position `needed` onward has the highest ballot in at least one majority.
   return promises

@@ -72,17 +72,17 @@ class Search<State> {
     for (const [index, state] of this.#system.initial.entries()) this.#visit(state, -1, index);
     let first = 0;
     while (this.#violation === undefined && this.#next.length > 0) {
-      if (this.#table.size >= this.#bounds.statesMax) return this.#result("states");
-      if (this.#depth >= this.#bounds.depthMax) return this.#result("depth");
+      if (this.#table.size >= this.#bounds.statesMax) return this.#buildResult("states");
+      if (this.#depth >= this.#bounds.depthMax) return this.#buildResult("depth");
       const states = this.#next;
       this.#next = [];
-      if (!this.#expandAll(states, first)) return this.#result("states");
+      if (!this.#expandAll(states, first)) return this.#buildResult("states");
       first += states.length;
       if (this.#next.length > 0) this.#depth++;
       this.#bounds.onDepth?.(this.#depth, this.#table.size, this.#transitions);
     }
     if (this.#violation === undefined) this.#findDeadEnd();
-    return this.#result(this.#violation === undefined ? "fixpoint" : "violation");
+    return this.#buildResult(this.#violation === undefined ? "fixpoint" : "violation");
   }
 
   /** Returns false if the state limit was reached. */
@@ -108,7 +108,7 @@ class Search<State> {
     if (parent >= 0) this.#edges?.push(parent, number);
     // An invalid transition is a violation even if its target state was already reached another way.
     const reason = broken ?? (found < 0 ? this.#system.invariant(state) : undefined);
-    if (reason !== undefined) this.#violation = { reason, steps: this.#traceTo(parent, position) };
+    if (reason !== undefined) this.#violation = { reason, steps: this.#buildPathLabels(parent, position) };
     if (found >= 0) return;
     this.#parents.push(parent);
     this.#positions.push(position);
@@ -117,7 +117,7 @@ class Search<State> {
   }
 
   /** Returns the step labels from an initial state to `parent`, followed by that of its transition at `position`. */
-  #traceTo(parent: number, position: number): readonly string[] {
+  #buildPathLabels(parent: number, position: number): readonly string[] {
     const path: number[] = [];
     let [number, at] = [parent, position];
     while (number >= 0) {
@@ -143,10 +143,10 @@ class Search<State> {
     const stuck = canReachGoal.indexOf(0);
     if (stuck < 0) return;
     const reason = "no goal state is reachable from this state";
-    this.#violation = { reason, steps: this.#traceTo(this.#parents.at(stuck), this.#positions.at(stuck)) };
+    this.#violation = { reason, steps: this.#buildPathLabels(this.#parents.at(stuck), this.#positions.at(stuck)) };
   }
 
-  #result(ended: Exploration["ended"]): Exploration {
+  #buildResult(ended: Exploration["ended"]): Exploration {
     const [states, transitions, depth] = [this.#table.size, this.#transitions, this.#depth];
     return { states, transitions, depth, ended, violation: this.#violation };
   }

@@ -2,7 +2,7 @@ import { dataQuorum } from "@quorate/membership";
 import { type Register, compareBallots, maxBallot, type readVerdict, zeroBallot } from "@quorate/synod";
 import { type Core, shippedCore } from "./model/core.ts";
 import { dataKey } from "./model/request.ts";
-import { type Store, pageOf, passesFence, stepFenced } from "./model/store.ts";
+import { type Store, pageOf, passesEpochCheck, processRequest } from "./model/store.ts";
 
 // Each of these protocol implementations omits one safety rule, so model checking must find a violation.
 
@@ -14,8 +14,8 @@ export const flatBallots: Core = {
     const { body, configuration } = request;
     const isData = (body.kind === "prepare" || body.kind === "accept") && body.key === dataKey;
     if (!isData) return shippedCore.stepStore(store, request);
-    if (!passesFence(store, request)) return { store, answer: undefined };
-    return stepFenced(store, { body, configuration: { ...configuration, epoch: 1 } });
+    if (!passesEpochCheck(store, request)) return { store, answer: undefined };
+    return processRequest(store, { body, configuration: { ...configuration, epoch: 1 } });
   },
 };
 
@@ -57,8 +57,8 @@ export const copiesPastPromises: Core = {
     const { body } = request;
     const [ballot, value] = body.kind === "fill" ? [body.copies.ballots[0], body.copies.values[0]] : [];
     if (ballot === undefined || value === undefined) return shippedCore.stepStore(store, request);
-    return passesFence(store, request)
-      ? { store: withCopy(store, ballot, value), answer: { kind: "filled", refused: [] } }
+    return passesEpochCheck(store, request)
+      ? { store: withCopiedValue(store, ballot, value), answer: { kind: "filled", refused: [] } }
       : { store, answer: undefined };
   },
 };
@@ -76,7 +76,7 @@ export const forgetsCollected: Core = {
   },
 };
 
-function withCopy(store: Store, ballot: Register["accepted"], value: Uint8Array): Store {
+function withCopiedValue(store: Store, ballot: Register["accepted"], value: Uint8Array): Store {
   const { data } = store;
   if (data !== undefined && compareBallots(ballot, data.accepted) <= 0) return store;
   const promised = data === undefined ? ballot : maxBallot(data.promised, ballot);

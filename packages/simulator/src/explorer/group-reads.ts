@@ -43,7 +43,7 @@ export function groupReadSystem(scope: GroupReadScope): System<GroupReadState> {
     expand: (state, emit) => {
       const { reader } = state;
       if (reader === "done") return;
-      groups.expand(state.groups, (next, label) => emit(afterGroupStep(scope, state, next), label));
+      groups.expand(state.groups, (next, label) => emit(applyGroupStep(scope, state, next), label));
       if (reader === "idle") emitReadArrivals(scope, state, emit);
       else emitReadSteps(scope, state, reader, emit);
     },
@@ -70,7 +70,7 @@ function joinValues({ read }: GroupReadScope, textAt: (key: string) => string | 
 }
 
 /** Applies a step of the groups, and records what the reader's node learns from it. */
-function afterGroupStep(scope: GroupReadScope, state: GroupReadState, groups: GroupState): GroupReadState {
+function applyGroupStep(scope: GroupReadScope, state: GroupReadState, groups: GroupState): GroupReadState {
   const { step, updates } = localCoordinatorOf(groups);
   const drafted = updates.map(({ key, write }) => [
     key,

@@ -18,7 +18,7 @@ const depthMax = 1_000;
 /** A generous timeout, for a heavily loaded machine. */
 const slow = { timeout: 120_000 };
 
-function scopeNamed(start: string): Scope {
+function findScope(start: string): Scope {
   const found = scopes.find(({ name }) => name === start) ?? scopes.find(({ name }) => name.startsWith(start));
   if (found === undefined) throw new Error(`no scope ${start}`);
   return found;
@@ -26,7 +26,7 @@ function scopeNamed(start: string): Scope {
 
 describe("model checking of the register protocol", () => {
   it.each(scopes.map(({ name }) => name))("%s: has no violation in its first 4,000 states", slow, (name) => {
-    const found = explore(scopeNamed(name).system(shippedCore), { statesMax: 4_000, depthMax });
+    const found = explore(findScope(name).system(shippedCore), { statesMax: 4_000, depthMax });
     expect(found.violation).toBeUndefined();
     expect(found.ended === "fixpoint" || found.states >= 4_000).toBe(true);
   });
@@ -39,7 +39,7 @@ describe("model checking of the register protocol", () => {
     "visits every reachable state of the scope %s",
     slow,
     (name) => {
-      const scope = scopeNamed(name);
+      const scope = findScope(name);
       expect(explore(scope.system(shippedCore), { ...scope, depthMax }).ended).toBe("fixpoint");
     },
   );
@@ -59,7 +59,7 @@ describe("model checking of the register protocol with a witness", () => {
     "%s detects a catch-up that acknowledges copies without storing them",
     slow,
     (name) => {
-      const scope = scopeNamed(name);
+      const scope = findScope(name);
       const { violation } = explore(scope.system(dropsCopies), { ...scope, depthMax });
       expect(violation?.reason).toMatch(/the later does not continue from the earlier/);
     },
@@ -79,7 +79,7 @@ describe("model checking with one safety rule removed", () => {
   ];
 
   it.each(cases)("finds counterexample %s (%s)", slow, async (file, what, core, name) => {
-    const scope = scopeNamed(name);
+    const scope = findScope(name);
     const { violation, states } = explore(scope.system(core), { ...scope, depthMax });
     if (violation === undefined) throw new Error(`${name}: nothing found in ${states} states`);
     const text = `${what}\n${scope.name}\n\n${violation.reason}\n\n${violation.steps.join("\n")}\n`;

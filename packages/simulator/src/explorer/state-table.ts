@@ -23,7 +23,7 @@ export class StateTable {
   /** Returns the number of the state with this key. If the key is new, adds it and returns -1. */
   findOrAdd(key: StateKey): number {
     const [high, low] = hashOf(key);
-    const slot = this.#find(high, low);
+    const slot = this.#findSlot(high, low);
     const number = this.#numbers[slot] ?? 0;
     if (number > 0) return number - 1;
     this.#put(slot, high, low, ++this.#size);
@@ -31,7 +31,7 @@ export class StateTable {
     return -1;
   }
 
-  #find(high: number, low: number): number {
+  #findSlot(high: number, low: number): number {
     const mask = this.#numbers.length - 1;
     let slot = (low ^ (high >>> 7)) & mask;
     while (this.#numbers[slot] !== 0 && (this.#low[slot] !== low || this.#high[slot] !== high)) {
@@ -55,7 +55,7 @@ export class StateTable {
     for (const [index, number] of numbers.entries()) {
       if (number === 0) continue;
       const [h, l] = [high[index] ?? 0, low[index] ?? 0];
-      this.#put(this.#find(h, l), h, l, number);
+      this.#put(this.#findSlot(h, l), h, l, number);
     }
   }
 }
@@ -70,7 +70,7 @@ function hashOf(key: StateKey): readonly [high: number, low: number] {
     high = mixHash(high, code, 0x2c1b3c6d);
     low = mixHash(low, code, 0x297a2d39);
   }
-  return [avalanche(high ^ key.length), avalanche(low + key.length)];
+  return [finalizeHash(high ^ key.length), finalizeHash(low + key.length)];
 }
 
 function mixHash(hash: number, each: number, multiplier: number): number {
@@ -79,7 +79,7 @@ function mixHash(hash: number, each: number, multiplier: number): number {
   return Math.imul(next, 0x1b873593) + 0x7ed55d16;
 }
 
-function avalanche(hash: number): number {
+function finalizeHash(hash: number): number {
   let next = hash ^ (hash >>> 16);
   next = Math.imul(next, 0x85ebca6b);
   next ^= next >>> 13;

@@ -145,7 +145,7 @@ class TransactionTransitions {
     const before = { ...coordinator, sent: rest };
     const label = `${key} takes ${kind} of ${name}`;
     const [primaryKey = "", ...others] = this.#keysOf(name);
-    const seenWithout = (gone: string) => Object.fromEntries(Object.entries(seen).filter(([each]) => each !== gone));
+    const omitSeenKey = (gone: string) => Object.fromEntries(Object.entries(seen).filter(([each]) => each !== gone));
     // A crashed coordinator does not receive the response.
     const emitResult = (registers: TransactionModelState["registers"], change: Partial<Coordinator>): void =>
       this.#emitStep(label, { registers }, isAlive ? { ...before, ...change } : before);
@@ -165,11 +165,11 @@ class TransactionTransitions {
       }
       case "finish": {
         const { registers } = this.#applyStep(key, unlockStep(name, appendUpdateFor(key, seen, name).write));
-        return emitResult(registers, { seen: seenWithout(key) });
+        return emitResult(registers, { seen: omitSeenKey(key) });
       }
       case "drop": {
         const { registers } = this.#applyStep(key, removeCommitRecord(name));
-        return emitResult(registers, { seen: seenWithout(primaryKey) });
+        return emitResult(registers, { seen: omitSeenKey(primaryKey) });
       }
     }
   }
@@ -255,14 +255,14 @@ function appendUpdateFor(key: string, seen: Readonly<Record<string, string>>, le
 }
 
 /** The value that a read of the key would return. */
-function visibleValue({ registers }: TransactionModelState, key: string): string {
+function readVisibleValue({ registers }: TransactionModelState, key: string): string {
   const payload = committedUpdateOf(key, (each) => registers[each]?.marks)?.write?.payload;
   return payload === undefined ? (registers[key]?.text ?? "") : textOf(payload);
 }
 
 /** Checks that transactions are atomic and serializable, and that no acknowledged write is lost. */
 function findViolation({ transactions }: TransactionScope, state: TransactionModelState): string | undefined {
-  const texts = new Map(Object.keys(state.registers).map((key) => [key, visibleValue(state, key)]));
+  const texts = new Map(Object.keys(state.registers).map((key) => [key, readVisibleValue(state, key)]));
   for (const { name, told } of state.coordinators) {
     const keys = (transactions[name] ?? "").split("");
     const having = keys.filter((key) => texts.get(key)?.includes(name));

@@ -8,14 +8,14 @@ import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
 import {
   InvariantHarness,
   ballot,
-  historyTo,
+  buildHistory,
   binaryRegister,
   register,
   tombstone,
 } from "./invariant-harness.test-support.ts";
 
 describe("invariant: only chosen configurations are adopted", () => {
-  const [first, joint, stable] = historyTo("a", "b", "c");
+  const [first, joint, stable] = buildHistory("a", "b", "c");
   const accepted = register(stable.ballot, stable.ballot, JSON.stringify(stable.configuration));
 
   it("allows adopting a configuration that a majority of the deciding members accepted", () => {
@@ -58,10 +58,10 @@ describe("invariant: only chosen configurations are adopted", () => {
 });
 
 describe("invariant: a majority of a new stable configuration stores every chosen value", () => {
-  const [first, joint, stable] = historyTo("b", "c", "d");
+  const [first, joint, stable] = buildHistory("b", "c", "d");
 
   /** Chooses a value while a is the only member, and then changes the membership to b, c and d. */
-  function harnessWith(holders: readonly string[]): InvariantHarness {
+  function createHarness(holders: readonly string[]): InvariantHarness {
     const harness = new InvariantHarness(catchUpIsComplete());
     harness.adopt("a", [first]);
     harness.write("a", { k: register(ballot(1, 5), ballot(1, 5), "v") });
@@ -72,11 +72,11 @@ describe("invariant: a majority of a new stable configuration stores every chose
   }
 
   it("allows a change after which a majority of the new members stores the key", () => {
-    expect(harnessWith(["c", "d"]).problems).toEqual([]);
+    expect(createHarness(["c", "d"]).problems).toEqual([]);
   });
 
   it("reports a change after which only a minority of the new members stores the key", () => {
-    expect(harnessWith(["d"]).problems).toEqual(["at epoch 3 only 1 of 3 members hold the chosen ballot 1.5.p of k"]);
+    expect(createHarness(["d"]).problems).toEqual(["at epoch 3 only 1 of 3 members hold the chosen ballot 1.5.p of k"]);
   });
 
   it("ignores a key that was garbage-collected", () => {
@@ -90,10 +90,10 @@ describe("invariant: a majority of a new stable configuration stores every chose
 });
 
 describe("invariant: after a committed change, every new member stores every register", () => {
-  const [first, joint, stable] = historyTo("a", "b", "c");
+  const [first, joint, stable] = buildHistory("a", "b", "c");
 
   /** Chooses two keys on a. Then b and c join, and store the given keys. */
-  function harnessWith(held: Readonly<Record<"b" | "c", readonly string[]>>): InvariantHarness {
+  function createHarness(held: Readonly<Record<"b" | "c", readonly string[]>>): InvariantHarness {
     const harness = new InvariantHarness(newVotersHaveAllData());
     harness.adopt("a", [first]);
     for (const key of ["k", "l"]) harness.write("a", { [key]: register(ballot(1, 5), ballot(1, 5), "v") });
@@ -105,26 +105,26 @@ describe("invariant: after a committed change, every new member stores every reg
   }
 
   it("allows a change after which every new member stores every key", () => {
-    const harness = harnessWith({ b: ["k", "l"], c: ["l", "k"] });
+    const harness = createHarness({ b: ["k", "l"], c: ["l", "k"] });
     harness.adopt("a", [stable]);
     expect(harness.problems).toEqual([]);
   });
 
   it("reports a new member that lacks a key, even if a majority stores every key", () => {
-    const harness = harnessWith({ b: ["k", "l"], c: ["k"] });
+    const harness = createHarness({ b: ["k", "l"], c: ["k"] });
     harness.adopt("a", [stable]);
     expect(harness.problems).toEqual(["at epoch 3 c is missing ballot 1.5.p of l"]);
   });
 
   it("allows a new member to lack a key if the change was requested with allowDegraded", () => {
-    const harness = harnessWith({ b: ["k", "l"], c: ["k"] });
+    const harness = createHarness({ b: ["k", "l"], c: ["k"] });
     harness.observer.allowDegraded([{ node: "c" }, { node: "a" }, { node: "b" }]);
     harness.adopt("a", [stable]);
     expect(harness.problems).toEqual([]);
   });
 
   it("ignores a key that was deleted during the change", () => {
-    const harness = harnessWith({ b: ["k", "l"], c: ["k"] });
+    const harness = createHarness({ b: ["k", "l"], c: ["k"] });
     for (const node of ["a", "b"]) harness.write(node, { l: binaryRegister(ballot(2, 7), ballot(2, 7), tombstone) });
     harness.adopt("a", [stable]);
     expect(harness.problems).toEqual([]);
@@ -132,7 +132,7 @@ describe("invariant: after a committed change, every new member stores every reg
 });
 
 describe("invariant: responses belong to the adopted epoch", () => {
-  const [first, joint] = historyTo("a", "b");
+  const [first, joint] = buildHistory("a", "b");
   const observed = { kind: "observed", accepted: zeroBallot, value: undefined } as const;
   const page = { kind: "page", page: { keys: [], last: true, total: 0 } } as const;
 

@@ -1,10 +1,10 @@
 import { type ConfigurationId, type ConfigurationEntry, enterJoint } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
-import { InvariantHarness, ballot, historyTo, register } from "./invariant-harness.test-support.ts";
+import { InvariantHarness, ballot, buildHistory, register } from "./invariant-harness.test-support.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 
 describe("ClusterObserver: a value stored while its store adopts a joint configuration", () => {
-  const chain = historyTo("a", "b", "c");
+  const chain = buildHistory("a", "b", "c");
   const stable = chain[2].configuration;
   if (stable.kind !== "stable") throw new Error("the chain must end with a stable configuration");
   const joint: ConfigurationEntry = {

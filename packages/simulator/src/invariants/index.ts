@@ -7,7 +7,7 @@ import { durableBeforeResponse } from "./durable-before-response.ts";
 import { framesAreValid } from "./frames-are-valid.ts";
 import type { Invariant } from "./invariant.ts";
 import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
-import { oneCluster } from "./one-cluster.ts";
+import { oneClusterInvariant } from "./one-cluster.ts";
 import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
@@ -33,7 +33,7 @@ export function allInvariants(retainedLinks: number): readonly Invariant[] {
     durableBeforeResponse(),
     catchUpIsComplete(),
     newVotersHaveAllData(),
-    oneCluster(),
+    oneClusterInvariant(),
     onlyMembersVote(),
     responsesMatchAdoptedEpoch(),
     onlyReplicatedTombstonesAreCollected(),

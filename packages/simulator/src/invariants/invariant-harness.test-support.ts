@@ -47,7 +47,7 @@ function member(node: string, store: string = `store-${node}`): Member {
  * Returns the configuration history that leads from `a` alone (epoch 1) through a joint configuration (epoch 2) to the
  * given members (epoch 3).
  */
-export function historyTo(
+export function buildHistory(
   ...nodes: readonly string[]
 ): readonly [ConfigurationEntry, ConfigurationEntry, ConfigurationEntry] {
   const first = initialConfiguration(member("a"), "c1" as ConfigurationId);
@@ -105,16 +105,16 @@ export class InvariantHarness {
     this.#invariant = invariant;
   }
 
-  disk(node: string): Disk {
+  diskOf(node: string): Disk {
     const known = this.#disks.get(node);
     if (known !== undefined) return known;
-    const disk = new Disk(node, (written, batch) => this.#onDurable(written, batch));
-    this.#disks.set(node, disk);
-    this.meta(node, "identity", { store: `store-${node}` });
-    return disk;
+    const diskOf = new Disk(node, (written, batch) => this.#onDurable(written, batch));
+    this.#disks.set(node, diskOf);
+    this.writeMetadata(node, "identity", { store: `store-${node}` });
+    return diskOf;
   }
 
-  meta(node: string, name: string, value: unknown): void {
+  writeMetadata(node: string, name: string, value: unknown): void {
     this.#write(node, [], [[name, bytesOf(JSON.stringify(value))]]);
   }
 
@@ -158,7 +158,7 @@ export class InvariantHarness {
 
   /** Delivers a read request from the node `asker` to a node. */
   deliverRequest(node: string, { epoch }: { readonly epoch: number }): void {
-    const store = this.observer.storeOn(this.disk(node));
+    const store = this.observer.storeOn(this.diskOf(node));
     const from = { node: "asker", store: "store-asker" as StoreId, process: "process-asker" as ProposerId };
     const body: RequestBody = { kind: "read", key: "k" };
     const frame = frameOf(from, { epoch, messages: [{ kind: "question", attempt: 1, body }] });
@@ -173,13 +173,13 @@ export class InvariantHarness {
   #write(
     node: string,
     registers: readonly (readonly [string, Register | undefined])[],
-    meta: readonly (readonly [string, Uint8Array])[],
+    writeMetadata: readonly (readonly [string, Uint8Array])[],
   ): void {
-    this.disk(node).apply({ registers, meta, counter: 0, registersTotal: 0 });
+    this.diskOf(node).apply({ registers, meta: writeMetadata, counter: 0, registersTotal: 0 });
   }
 
-  #onDurable(disk: Disk, batch: DurableBatch): void {
-    const step: DurableStep | undefined = this.observer.durable(disk, batch);
+  #onDurable(diskOf: Disk, batch: DurableBatch): void {
+    const step: DurableStep | undefined = this.observer.durable(diskOf, batch);
     if (step !== undefined) this.#recordProblem(this.#invariant.onDurable?.(step, this.observer));
   }
 

@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import { bytesOf } from "../text.ts";
 import { durableBeforeResponse } from "./durable-before-response.ts";
 import { framesAreValid } from "./frames-are-valid.ts";
-import { InvariantHarness, ballot, historyTo, register } from "./invariant-harness.test-support.ts";
-import { oneCluster } from "./one-cluster.ts";
+import { InvariantHarness, ballot, buildHistory, register } from "./invariant-harness.test-support.ts";
+import { oneClusterInvariant } from "./one-cluster.ts";
 import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
@@ -38,7 +38,7 @@ describe("invariant: one value per ballot", () => {
 });
 
 describe("invariant: one configuration per epoch", () => {
-  const [first, joint, stable] = historyTo("a", "b");
+  const [first, joint, stable] = buildHistory("a", "b");
 
   it("allows the same configuration history on a disk and in a message", () => {
     const harness = new InvariantHarness(oneConfigurationPerEpoch());
@@ -104,14 +104,14 @@ describe("invariant: promises and promise floors never decrease", () => {
     harness.write("a", {}, [], ballot(1, 5));
     harness.write("a", {}, [], ballot(1, 4));
     expect(harness.problems).toEqual(["the floor of a fell from 1.5.p to 1.4.p"]);
-    harness.disk("a").wipe();
-    harness.meta("a", "identity", { store: "another" });
+    harness.diskOf("a").wipe();
+    harness.writeMetadata("a", "identity", { store: "another" });
     expect(harness.problems).toHaveLength(1);
   });
 });
 
 describe("invariant: votes belong to the adopted epoch", () => {
-  const [first, joint] = historyTo("a", "b");
+  const [first, joint] = buildHistory("a", "b");
 
   it("allows votes of both the old and the new epoch in the batch that adopts the new one", () => {
     const harness = new InvariantHarness(votesMatchAdoptedEpoch());
@@ -197,17 +197,17 @@ describe("invariant: state is durable before the response is sent", () => {
 
 describe("invariant: all stores belong to one cluster", () => {
   it("reports a store with a different cluster id", () => {
-    const harness = new InvariantHarness(oneCluster());
-    harness.meta("a", "identity", { store: "store-a", cluster: "one" });
+    const harness = new InvariantHarness(oneClusterInvariant());
+    harness.writeMetadata("a", "identity", { store: "store-a", cluster: "one" });
     harness.send("a", { question: { kind: "probe" } }, { cluster: "one" });
     expect(harness.problems).toEqual([]);
-    harness.meta("b", "identity", { store: "store-b", cluster: "two" });
+    harness.writeMetadata("b", "identity", { store: "store-b", cluster: "two" });
     expect(harness.problems).toEqual(["b belongs to cluster two, but the other nodes belong to one"]);
   });
 });
 
 describe("invariant: only members vote", () => {
-  const [first] = historyTo("b");
+  const [first] = buildHistory("b");
   const promised = { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot } as const;
 
   it("allows a vote from a member", () => {

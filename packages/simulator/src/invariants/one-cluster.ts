@@ -4,9 +4,9 @@ import type { Invariant } from "./invariant.ts";
  * R12 and the bootstrap rules: all stores that belong to a cluster have the same cluster id, and no frame carries a
  * different one.
  */
-export function oneCluster(): Invariant {
+export function oneClusterInvariant(): Invariant {
   let cluster: string | undefined;
-  const check = (name: string | undefined, who: string): string | undefined => {
+  const checkClusterId = (name: string | undefined, who: string): string | undefined => {
     if (name === undefined || name === "") return undefined;
     cluster ??= name;
     return name === cluster ? undefined : `${who} belongs to cluster ${name}, but the other nodes belong to ${cluster}`;
@@ -14,7 +14,7 @@ export function oneCluster(): Invariant {
   return {
     name: "one cluster",
     rule: "R12, Birth",
-    onDurable: ({ store }) => check(store.cluster, store.node),
-    onSent: (frame) => check(frame.cluster, frame.from.node),
+    onDurable: ({ store }) => checkClusterId(store.cluster, store.node),
+    onSent: (frame) => checkClusterId(frame.cluster, frame.from.node),
   };
 }

@@ -5,7 +5,7 @@ import { firstProblem } from "../collections.ts";
 /** R3: an epoch has one configuration, and each one follows the one before it. */
 export function oneConfigurationPerEpoch(): Invariant {
   const links = new Map<number, ConfigurationEntry>();
-  const check = (link: ConfigurationEntry, who: string): string | undefined => {
+  const checkEntry = (link: ConfigurationEntry, who: string): string | undefined => {
     const { epoch, id } = link.configuration;
     const known = links.get(epoch);
     if (known !== undefined) {
@@ -21,11 +21,11 @@ export function oneConfigurationPerEpoch(): Invariant {
   return {
     name: "one configuration per epoch",
     rule: "R3, R9",
-    onDurable: ({ store, links }) => firstProblem(links, (link) => check(link, store.node)),
+    onDurable: ({ store, links }) => firstProblem(links, (link) => checkEntry(link, store.node)),
     onSent: ({ messages, from }) =>
       firstProblem(messages, ({ body }) => {
         const sent = body.kind === "adopt" ? body.links : body.kind === "install" ? [body.link] : [];
-        return firstProblem(sent, (link) => check(link, from.node));
+        return firstProblem(sent, (link) => checkEntry(link, from.node));
       }),
   };
 }

@@ -7,7 +7,7 @@ export function oneValuePerBallot(): Invariant {
   const values = new Map<string, Uint8Array>();
   // A fast path by key: all members of a round send and write the same ballot and value.
   const last = new Map<string, { readonly ballot: Ballot; readonly value: Uint8Array }>();
-  const check = (key: string, ballot: Ballot, value: Uint8Array | undefined): string | undefined => {
+  const checkValue = (key: string, ballot: Ballot, value: Uint8Array | undefined): string | undefined => {
     if (value === undefined || isZeroBallot(ballot)) return undefined;
     const latest = last.get(key);
     if (latest !== undefined && latest.value === value && sameBallot(latest.ballot, ballot)) return undefined;
@@ -22,13 +22,15 @@ export function oneValuePerBallot(): Invariant {
     name: "one value per ballot",
     rule: "R15, R1",
     onDurable: ({ writes }) =>
-      firstProblem(writes, ([key, , after]) => after && check(key, after.accepted, after.value)),
+      firstProblem(writes, ([key, , after]) => after && checkValue(key, after.accepted, after.value)),
     onSent: ({ messages }) =>
       firstProblem(messages, ({ body }) => {
-        if (body.kind === "accept") return check(body.key, body.ballot, body.value);
+        if (body.kind === "accept") return checkValue(body.key, body.ballot, body.value);
         if (body.kind !== "fill") return undefined;
         const { keys, ballots, values: copies } = body.copies;
-        return firstProblem(keys.entries(), ([index, key]) => check(key, ballots[index] ?? zeroBallot, copies[index]));
+        return firstProblem(keys.entries(), ([index, key]) =>
+          checkValue(key, ballots[index] ?? zeroBallot, copies[index]),
+        );
       }),
   };
 }

@@ -9,7 +9,7 @@ import { FaultInjector } from "../fault-injector.ts";
 import type { Trace } from "../trace.ts";
 import { checkCleanup, waitForStableCluster } from "../liveness.ts";
 import type { InvariantMonitor } from "../watching/invariant-monitor.ts";
-import { type Cluster, actorOf, createRun } from "../cluster.ts";
+import { type Cluster, actorOptionsFor, createRun } from "../cluster.ts";
 import type { GuestOf } from "../world/guest.ts";
 import type { Carry } from "../world/network.ts";
 import type { SimNode } from "../world/node.ts";
@@ -57,14 +57,14 @@ export class Simulation {
     this.trace = run.trace;
     this.watch = run.watch;
     this.cluster = run.cluster;
-    this.#administrator = new Administrator(actorOf(run, "administrator"));
+    this.#administrator = new Administrator(actorOptionsFor(run, "administrator"));
     const asked = () => this.#administrator.requestedTargets;
-    this.#faultInjector = new FaultInjector({ ...actorOf(run, "storm"), asked });
+    this.#faultInjector = new FaultInjector({ ...actorOptionsFor(run, "storm"), asked });
   }
 
   /** Forms the initial cluster. Resolves with false if an invariant was violated. */
   bootstrap(): Promise<boolean> {
-    return this.run("bootstrap", bootstrapMsMax, () => bootstrapCluster(actorOf(this, "birth")));
+    return this.run("bootstrap", bootstrapMsMax, () => bootstrapCluster(actorOptionsFor(this, "birth")));
   }
 
   /** Advances virtual time until `script` ends. Resolves with false on a violation, which includes exceeding `limitMs`. */

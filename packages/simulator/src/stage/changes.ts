@@ -31,7 +31,7 @@ export class MembershipChanges {
   }
 
   /** Requests a change without waiting for it. New nodes are started and retired ones reformatted first. */
-  change(by: SimNode, target: readonly string[], replace: readonly string[]): void {
+  requestChange(by: SimNode, target: readonly string[], replace: readonly string[]): void {
     const id = this.#changes.length + 1;
     this.#changes.push({ id, node: by.name, target, state: "waiting", detail: "" });
     this.#options.trace.note("ask-change", by.name, target.length, () => `to ${target.join(", ")}`);
@@ -61,13 +61,13 @@ export class MembershipChanges {
     // A node that is still opening its store would miss the first request.
     const isOpening = ({ owner, replica }: SimNode) => owner.alive && !owner.paused && replica === undefined;
     while (nodes.some(isOpening)) await time.sleep(1);
-    const change = { target: nodes.map((node) => node.target), replace: replace as readonly NodeId[] };
-    watch.reconfigured((await reconfigure(cluster, by, change)).configuration);
+    const requestChange = { target: nodes.map((node) => node.target), replace: replace as readonly NodeId[] };
+    watch.reconfigured((await reconfigure(cluster, by, requestChange)).configuration);
   }
 
   #recordOutcome(id: number, state: "done" | "failed", detail: string): void {
-    const change = this.#changes[id - 1] as ChangeView;
-    this.#changes[id - 1] = { ...change, state, detail };
-    this.#options.trace.note("change-ended", change.node, id, () => (state === "done" ? state : detail));
+    const requestChange = this.#changes[id - 1] as ChangeView;
+    this.#changes[id - 1] = { ...requestChange, state, detail };
+    this.#options.trace.note("change-ended", requestChange.node, id, () => (state === "done" ? state : detail));
   }
 }

@@ -97,12 +97,12 @@ describe("membership changes in the interactive simulator", () => {
 
   it("returns the reason for an invalid command and does not record the command", async () => {
     const playback = await openPlayback();
-    const change = (target: readonly string[], replace: readonly string[] = []) =>
+    const changeCommand = (target: readonly string[], replace: readonly string[] = []) =>
       playback.do({ kind: "change", node: "n1", target, replace });
-    expect(await change([])).toMatch(/at least one member/);
-    expect(await change(["n1", "n1"])).toMatch(/only once/);
-    expect(await change(["n1", "n7"])).toMatch(/named n4, got n7/);
-    expect(await change(["n1"], ["n2"])).toMatch(/n2 must be in the target/);
+    expect(await changeCommand([])).toMatch(/at least one member/);
+    expect(await changeCommand(["n1", "n1"])).toMatch(/only once/);
+    expect(await changeCommand(["n1", "n7"])).toMatch(/named n4, got n7/);
+    expect(await changeCommand(["n1"], ["n2"])).toMatch(/n2 must be in the target/);
     expect(await playback.do({ kind: "kill", node: "n9" })).toMatch(/n9 does not exist/);
     await applyCommand(playback, { kind: "kill", node: "n2" });
     expect(await playback.do(put("n2", "colour", "blue"))).toMatch(/n2 is down/);

@@ -96,8 +96,8 @@ export class StageNetwork {
   }
 
   /** Puts a frame in flight. */
-  carry(flight: Flight): void {
-    this.#add(flight, false);
+  sendFrame(flight: Flight): void {
+    this.#addFrame(flight, false);
   }
 
   /** Sets the delivery mode. Held frames keep their due time. */
@@ -107,7 +107,7 @@ export class StageNetwork {
       if (entry.view.isArriving) continue;
       entry.cancel?.();
       entry.cancel = undefined;
-      if (mode === "flow") this.#schedule(entry);
+      if (mode === "flow") this.#scheduleDelivery(entry);
     }
   }
 
@@ -118,12 +118,12 @@ export class StageNetwork {
     if (entry.view.isArriving) return `frame ${id} is already being delivered`;
     entry.cancel?.();
     entry.view.dueAtMs = this.#time.nowMs;
-    this.#schedule(entry);
+    this.#scheduleDelivery(entry);
     entry.view.isArriving = true;
     return undefined;
   }
 
-  lose(id: number): string | undefined {
+  dropFrame(id: number): string | undefined {
     const entry = this.#entries.get(id);
     if (entry === undefined) return notInFlightMessage(id);
     this.#recordOutcome(entry, "lost");
@@ -134,7 +134,7 @@ export class StageNetwork {
   duplicate(id: number): string | undefined {
     const entry = this.#entries.get(id);
     if (entry === undefined) return notInFlightMessage(id);
-    this.#add(entry.flight, true);
+    this.#addFrame(entry.flight, true);
     return undefined;
   }
 
@@ -143,7 +143,7 @@ export class StageNetwork {
   }
 
   /** Removes a partition, or all partitions if `id` is 0. */
-  heal(id: number): string | undefined {
+  removePartition(id: number): string | undefined {
     const remaining = id === 0 ? [] : this.#walls.filter((wall) => wall.id !== id);
     if (remaining.length === this.#walls.length)
       return id === 0 ? "there are no partitions" : `partition ${id} does not exist`;
@@ -158,7 +158,7 @@ export class StageNetwork {
     }
   }
 
-  #add(flight: Flight, isCopy: boolean): void {
+  #addFrame(flight: Flight, isCopy: boolean): void {
     const sent = { id: ++this.#ids, frame: flight.frame, from: flight.from.node, to: flight.to.node, isCopy };
     const { nowMs } = this.#time;
     const entry: Entry = {
@@ -170,10 +170,10 @@ export class StageNetwork {
     this.#outcomes.push(entry.outcome);
     this.#entries.set(sent.id, entry);
     if (this.#isBlocked(sent.from, sent.to)) this.#recordOutcome(entry, "stopped by a wall");
-    else if (this.#mode === "flow") this.#schedule(entry);
+    else if (this.#mode === "flow") this.#scheduleDelivery(entry);
   }
 
-  #schedule(entry: Entry): void {
+  #scheduleDelivery(entry: Entry): void {
     const delayMs = entry.view.dueAtMs - this.#time.nowMs;
     entry.cancel = this.#time.after(delayMs, () => this.#completeDelivery(entry), entry.flight.to.owner);
   }

@@ -104,7 +104,7 @@ export class Playback {
   /** Advances from the cursor, keeping the later commands of the run. Resolves to false if no step was possible. */
   advance(how: Advance): Promise<boolean> {
     return this.#mutex.run(async () => {
-      await this.#moveStageTo(this.at);
+      await this.#moveSimulationTo(this.at);
       const isEnough = this.#stopConditionFor(how);
       let isMoved = false;
       while (!isEnough() && (await this.#step())) isMoved = true;
@@ -120,7 +120,7 @@ export class Playback {
   do(command: Command): Promise<string | undefined> {
     checkCommand(command, "command");
     return this.#mutex.run(async () => {
-      await this.#moveStageTo(this.at);
+      await this.#moveSimulationTo(this.at);
       const at = this.#stage.step;
       const isLater = this.#run.commands.some((placed) => placed.at >= at);
       if (this.#run.commands.length >= stageLimits.commands)
@@ -167,7 +167,7 @@ export class Playback {
    * Moves the simulation to `step`. A running simulation cannot be copied, so an earlier step is replayed from the
    * start.
    */
-  async #moveStageTo(step: number): Promise<void> {
+  async #moveSimulationTo(step: number): Promise<void> {
     if (step < this.#stage.step) {
       // Reading the event history caches it, so that later events stay available after the replay.
       void this.chronicle;
@@ -177,7 +177,7 @@ export class Playback {
   }
 
   async #replayUntil(last: number): Promise<void> {
-    await this.#moveStageTo(last);
+    await this.#moveSimulationTo(last);
     this.#updateView();
   }
 
@@ -199,7 +199,7 @@ export class Playback {
   #stopConditionFor(how: Advance): () => boolean {
     const stage = this.#stage;
     const { step, arrivals, nowMs } = stage;
-    const isNear = (ms: number) => (stage.nextAtMs ?? Number.POSITIVE_INFINITY) <= ms;
+    const hasEventDueBy = (ms: number) => (stage.nextAtMs ?? Number.POSITIVE_INFINITY) <= ms;
     switch (how.kind) {
       case "event":
         return () => stage.step > step;
@@ -208,11 +208,12 @@ export class Playback {
       case "consequences":
         // In `flow` mode, waiting for disk syncs would let frames arrive.
         return () =>
-          !isNear(stage.mode === "held" ? stage.nowMs + consequenceMs : nowMs) || stage.step - step >= consequencesMax;
+          !hasEventDueBy(stage.mode === "held" ? stage.nowMs + consequenceMs : nowMs) ||
+          stage.step - step >= consequencesMax;
       case "quiet":
         return () => stage.isQuiet || stage.step - step >= quietStepsMax || stage.nowMs - nowMs >= quietMsMax;
       case "time":
-        return () => !isNear(nowMs + how.ms);
+        return () => !hasEventDueBy(nowMs + how.ms);
     }
   }
 

@@ -1,6 +1,6 @@
 import type { Frame, Progress } from "@quorate/replica";
 import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
-import { type ActorOptions, actorOf, createRun } from "../cluster.ts";
+import { type ActorOptions, actorOptionsFor, createRun } from "../cluster.ts";
 import type { Carry } from "../world/network.ts";
 import { type CompletePlan, generatePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
@@ -55,7 +55,7 @@ export class Stage {
   private constructor(plan: CompletePlan, stream: Stream) {
     const carry: Carry = (flight) => {
       this.#processes.set(flight.frame.from.process, flight.from.node);
-      this.#flights.carry(flight);
+      this.#flights.sendFrame(flight);
     };
     this.#run = createRun(plan, stream, { carry, traceEvents: 10_000 });
     this.#flights = new StageNetwork(this.#run.time, () => this.#step);
@@ -148,7 +148,7 @@ export class Stage {
       chain: [...links.values()]
         .map(({ configuration }) => configurationView(configuration))
         .toSorted((a, b) => a.epoch - b.epoch),
-      progress: this.#progress(),
+      progress: this.#latestChangeProgress(),
       frames: this.#flights.list.map((flight) => frameView(flight, this.#viewContext)),
       walls: this.#flights.walls,
       operations: this.#clients.operations,
@@ -167,7 +167,7 @@ export class Stage {
   async #bootstrap(): Promise<void> {
     const { plan } = this.#run;
     let isBootstrapped = false;
-    const bootstrapping = bootstrapCluster(actorOf(this.#run, "birth")).then(() => (isBootstrapped = true));
+    const bootstrapping = bootstrapCluster(actorOptionsFor(this.#run, "birth")).then(() => (isBootstrapped = true));
     const ended = await this.#run.time.run(() => isBootstrapped && this.isQuiet, bootstrapMsMax);
     if (!ended) throw new Error(`the cluster of seed ${plan.seed} did not bootstrap within ${bootstrapMsMax} ms`);
     await bootstrapping;
@@ -183,11 +183,11 @@ export class Stage {
       case "deliver":
         return this.#flights.deliver(command.frame);
       case "lose":
-        return this.#flights.lose(command.frame);
+        return this.#flights.dropFrame(command.frame);
       case "duplicate":
         return this.#flights.duplicate(command.frame);
       case "heal":
-        return this.#flights.heal(command.wall);
+        return this.#flights.removePartition(command.wall);
       case "wall": {
         const problem = validatePartition(this.#flights.walls, command);
         if (problem === undefined) this.#flights.addPartition(command.from, command.to, command.isOneWay);
@@ -233,7 +233,7 @@ export class Stage {
       case "change": {
         const names = this.#run.cluster.nodes.map((each) => each.name);
         const problem = node.replica === undefined ? `${name} is starting` : validateChange(names, command);
-        if (problem === undefined) this.#changes.change(node, command.target, command.replace);
+        if (problem === undefined) this.#changes.requestChange(node, command.target, command.replace);
         return problem;
       }
       case "abort":
@@ -248,7 +248,7 @@ export class Stage {
     return getOrInsert(this.#messages, frame, () => frame.messages.map((each) => messageView(each, this.#viewContext)));
   }
 
-  #progress(): Progress | undefined {
+  #latestChangeProgress(): Progress | undefined {
     const reports = this.#run.cluster.nodes.flatMap(
       (node) => (node.owner.alive && node.replica?.status().progress) || [],
     );

@@ -30,48 +30,51 @@ export class CoverageTracker {
     this.#observer = observer;
   }
 
-  reach(situation: Situation): void {
+  markReached(situation: Situation): void {
     this.reached.add(situation);
   }
 
   onDurable({ store, writes, links, before }: DurableStep): void {
     for (const [key, previous, current] of writes) {
-      if (current === undefined && previous?.value === undefined) this.reach("a promise without a value was dropped");
+      if (current === undefined && previous?.value === undefined)
+        this.markReached("a promise without a value was dropped");
       if (current?.value === undefined && previous?.value !== undefined) {
-        this.reach("a tombstone was collected");
+        this.markReached("a tombstone was collected");
         this.#collected.add(key);
       }
       if (previous === undefined && current?.value !== undefined && this.#collected.has(key)) {
-        this.reach("a register was re-created after collection");
+        this.markReached("a register was re-created after collection");
       }
       if (store.configuration?.kind !== "joint" || key === configurationKey || current?.value === undefined) continue;
       const { value, accepted } = current;
       if (accepted.epoch < before.epoch) this.#onCopiedValue(store, previous, current);
-      if (isOldTombstone(value, accepted.epoch)) this.reach("a tombstone was copied into a new configuration");
+      if (isOldTombstone(value, accepted.epoch)) this.markReached("a tombstone was copied into a new configuration");
     }
-    if (links.length > 1 && before.epoch > 0) this.reach("a node was brought forward over several epochs");
+    if (links.length > 1 && before.epoch > 0) this.markReached("a node was brought forward over several epochs");
     const first = links[0]?.configuration;
     if (first !== undefined && before.epoch > 0 && first.epoch > before.epoch + 1) {
-      this.reach(
+      this.markReached(
         includesStore(first, store.id) ? "a member jumped across a gap in the chain" : "a store was retired by a jump",
       );
     }
     for (const { configuration } of links) {
       const parent = this.#observer.links.get(configuration.epoch - 1)?.configuration;
-      this.reach(`a ${configuration.kind} configuration was adopted`);
-      if (parent !== undefined && isFailover(parent, configuration)) this.reach("a voter was suspended by a failover");
+      this.markReached(`a ${configuration.kind} configuration was adopted`);
+      if (parent !== undefined && isFailover(parent, configuration))
+        this.markReached("a voter was suspended by a failover");
       if (parent === undefined || configuration.kind !== "stable" || parent.kind !== "joint") continue;
       if (isAbort(parent, configuration)) {
-        this.reach("a joint phase was aborted");
-        if (suspendedIn(parent) !== undefined) this.reach("a return was aborted");
+        this.markReached("a joint phase was aborted");
+        if (suspendedIn(parent) !== undefined) this.markReached("a return was aborted");
         continue;
       }
       this.#recordRoleChanges(parent);
       const old = new Set(parent.old.map((member) => member.store));
       this.#recordSizeChange(parent.new.filter(({ store }) => !old.has(store)).length, parent);
-      if (parent.new.every((member) => !old.has(member.store))) this.reach("a set was replaced by a disjoint one");
-      if (parent.old.length === 1 && parent.new.length > 1) this.reach("a cluster grew from one");
-      if (parent.new.length === 1 && parent.old.length > 1) this.reach("a cluster shrank to one");
+      if (parent.new.every((member) => !old.has(member.store)))
+        this.markReached("a set was replaced by a disjoint one");
+      if (parent.old.length === 1 && parent.new.length > 1) this.markReached("a cluster grew from one");
+      if (parent.new.length === 1 && parent.old.length > 1) this.markReached("a cluster shrank to one");
     }
   }
 
@@ -81,12 +84,12 @@ export class CoverageTracker {
     previous: Register | undefined,
     { accepted, value }: Register,
   ): void {
-    if (value !== undefined && isTombstone(value)) this.reach("a tombstone was taken over as it was");
+    if (value !== undefined && isTombstone(value)) this.markReached("a tombstone was taken over as it was");
     if (previous !== undefined && compareBallots(previous.promised, accepted) > 0) {
-      this.reach("a copy was taken over past a promise");
+      this.markReached("a copy was taken over past a promise");
     }
     if (configuration?.kind === "joint" && storesIn(configuration.old).includes(id)) {
-      this.reach("a copy was for a member of both sets");
+      this.markReached("a copy was for a member of both sets");
     }
   }
 
@@ -95,15 +98,15 @@ export class CoverageTracker {
     const suspended = suspendedIn(joint);
     if (suspended !== undefined) {
       const stays = storesIn(joint.new).includes(suspended.store);
-      this.reach(stays ? "a suspended voter returned" : "a suspended voter was removed");
+      this.markReached(stays ? "a suspended voter returned" : "a suspended voter was removed");
     }
     const witnessIn = (members: readonly Member[]) => members.find(({ role }) => role === "witness")?.store;
     const [before, after] = [witnessIn(joint.old), witnessIn(joint.new)];
     if (before === after) return;
     if (before === undefined) {
-      if (joint.old.length === 3) this.reach("a witness was added to three voters");
-    } else if (after !== undefined) this.reach("a witness was replaced by a witness");
-    else if (joint.new.length === 3) this.reach("a witness was replaced by a voter");
+      if (joint.old.length === 3) this.markReached("a witness was added to three voters");
+    } else if (after !== undefined) this.markReached("a witness was replaced by a witness");
+    else if (joint.new.length === 3) this.markReached("a witness was replaced by a voter");
   }
 
   #recordSizeChange(added: number, { old, new: members }: Joint): void {
@@ -112,9 +115,9 @@ export class CoverageTracker {
     const [plus, minus] = [counts[added], counts[removed]];
     if (plus === undefined || minus === undefined) return;
     if (minus === "none") {
-      if (plus !== "none") this.reach(`a change added ${plus}`);
-    } else if (plus === "none") this.reach(`a change removed ${minus}`);
-    else if (plus === minus) this.reach(`a change replaced ${plus}`);
+      if (plus !== "none") this.markReached(`a change added ${plus}`);
+    } else if (plus === "none") this.markReached(`a change removed ${minus}`);
+    else if (plus === minus) this.markReached(`a change replaced ${plus}`);
   }
 
   onSent(frame: Frame): void {
@@ -131,17 +134,17 @@ export class CoverageTracker {
   onArrived(frame: Frame, process: string): void {
     const first = this.#addressed.get(frame);
     if (first === undefined) this.#addressed.set(frame, process);
-    else if (first !== process) this.reach("a late copy arrived at a later process");
+    else if (first !== process) this.markReached("a late copy arrived at a later process");
     if (first !== undefined && this.#observer.links.has(frame.epoch + 1)) {
-      this.reach("a late copy arrived after an epoch had ended");
+      this.markReached("a late copy arrived after an epoch had ended");
     }
   }
 
   #onRequest(body: RequestBody, epochOfFrame: number): void {
     if (body.kind === "fill" && body.copies.ballots.some(({ epoch }) => epoch === epochOfFrame)) {
-      this.reach("a copy of the joint epoch was offered");
+      this.markReached("a copy of the joint epoch was offered");
     }
-    if (body.kind === "collect") this.reach("a collection was asked for");
+    if (body.kind === "collect") this.markReached("a collection was asked for");
     if (body.kind !== "prepare" && body.kind !== "accept") return;
     // The same request object is sent to all members.
     if (body === this.#lastRequest) return;
@@ -149,52 +152,52 @@ export class CoverageTracker {
     const { counter, proposer } = body.ballot;
     const name = `${body.key} ${counter} ${proposer}`;
     if (body.kind === "prepare") this.#prepared.add(name);
-    else if (!this.#prepared.has(name)) this.reach("an operation took one round trip");
+    else if (!this.#prepared.has(name)) this.markReached("an operation took one round trip");
   }
 
   #onResponse(frame: Frame, { process, attempt, body }: PeerResponse, request: RequestBody): void {
     switch (body.kind) {
       case "accepted": {
         const id = `${process} ${attempt}`;
-        if (this.#accepts.get(id).has(frame.from.store)) this.reach("an accept was answered twice");
+        if (this.#accepts.get(id).has(frame.from.store)) this.markReached("an accept was answered twice");
         this.#accepts.add(id, frame.from.store);
         if (request.kind === "accept" && request.next !== undefined && !body.nextPromised) {
-          this.reach("an accept was accepted without its next promise");
+          this.markReached("an accept was accepted without its next promise");
         }
         return;
       }
       case "promised":
         if (!isZeroBallot(body.accepted) && body.accepted.epoch < frame.epoch) {
-          this.reach("a promise found an older epoch's value");
+          this.markReached("a promise found an older epoch's value");
         }
         return;
       case "observed":
-        if (request.kind === "confirm") this.reach("a read was told what its asker did not hold");
+        if (request.kind === "confirm") this.markReached("a read was told what its asker did not hold");
         return this.#recordReadBallot(`${process} ${attempt}`, body.accepted, frame.epoch);
       case "confirmed":
-        this.reach("a read was confirmed");
+        this.markReached("a read was confirmed");
         if (request.kind === "confirm") this.#recordReadBallot(`${process} ${attempt}`, request.ballot, frame.epoch);
         return;
       case "kept":
-        this.reach("a collection was refused");
+        this.markReached("a collection was refused");
         return;
       case "page":
-        if (!body.page.last) this.reach("a listing took several pages");
+        if (!body.page.last) this.markReached("a listing took several pages");
         return;
       case "scanned":
-        if (body.page.end !== undefined) this.reach("a scan took several pages");
+        if (body.page.end !== undefined) this.markReached("a scan took several pages");
         return;
       case "filled":
-        if (body.refused.length > 0) this.reach("a copy was refused");
+        if (body.refused.length > 0) this.markReached("a copy was refused");
         return;
       case "reserved":
-        this.reach("a reservation was made");
+        this.markReached("a reservation was made");
         return;
       case "refused":
-        if (body.why === "stale") this.reach("a question was refused as stale");
-        if (body.why === "behind") this.reach("a question was refused as behind");
-        if (body.why === "not-voting") this.reach("a question was refused by a store that does not vote");
-        if (body.why === "wrong-store") this.reach("a question went to another store");
+        if (body.why === "stale") this.markReached("a question was refused as stale");
+        if (body.why === "behind") this.markReached("a question was refused as behind");
+        if (body.why === "not-voting") this.markReached("a question was refused by a store that does not vote");
+        if (body.why === "wrong-store") this.markReached("a question went to another store");
         return;
       default:
     }
@@ -202,10 +205,11 @@ export class CoverageTracker {
 
   /** Records the last accepted ballot that a store returned to a reader. */
   #recordReadBallot(reading: string, accepted: Ballot, epoch: number): void {
-    if (!isZeroBallot(accepted) && accepted.epoch < epoch) this.reach("a quorum read fell back because of the epoch");
+    if (!isZeroBallot(accepted) && accepted.epoch < epoch)
+      this.markReached("a quorum read fell back because of the epoch");
     const ballot = formatBallot(accepted);
     const known = this.#observed.get(reading);
-    if (known !== undefined && known !== ballot) this.reach("a quorum read found different ballots");
+    if (known !== undefined && known !== ballot) this.markReached("a quorum read found different ballots");
     this.#observed.set(reading, ballot);
   }
 }

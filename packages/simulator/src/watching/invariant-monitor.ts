@@ -83,8 +83,8 @@ export class InvariantMonitor {
   }
 
   arrived(frame: Frame, to: Endpoint, disk: Disk): void {
-    const text = () => `from ${frame.from.node}: ${describeFrame(frame)}`;
-    this.#trace.note("arrive", to.node, frame.epoch, text, () => traceDataOf(frame, to.address));
+    const describeArrival = () => `from ${frame.from.node}: ${describeFrame(frame)}`;
+    this.#trace.note("arrive", to.node, frame.epoch, describeArrival, () => traceDataOf(frame, to.address));
     this.#coverage.onArrived(frame, to.owner.name);
     const store = this.witness.storeOn(disk);
     if (store === undefined) return;
@@ -103,7 +103,7 @@ export class InvariantMonitor {
   }
 
   reach(situation: Situation): void {
-    this.#coverage.reach(situation);
+    this.#coverage.markReached(situation);
   }
 
   fault(kind: string, where: string): void {

@@ -27,29 +27,31 @@ export function applyOperation(content: Content, input: Input): { readonly conte
     case "read":
       return { content, output: { done: true, content } };
     case "write":
-      return writeResult(`${input.tag};`);
+      return resultOfWrite(`${input.tag};`);
     case "append":
-      return writeResult(`${content ?? ""}${input.tag};`);
+      return resultOfWrite(`${content ?? ""}${input.tag};`);
     case "put":
-      return writeResult(input.value);
+      return resultOfWrite(input.value);
     case "compare-and-set":
-      return content === input.expected ? writeResult(`${input.tag};`) : { content, output: { done: false, content } };
+      return content === input.expected
+        ? resultOfWrite(`${input.tag};`)
+        : { content, output: { done: false, content } };
     case "create":
-      return content === undefined ? writeResult(`${input.tag};`) : { content, output: { done: false, content } };
+      return content === undefined ? resultOfWrite(`${input.tag};`) : { content, output: { done: false, content } };
     case "delete":
       return { content: undefined, output: { done: content !== undefined, content } };
     case "increment":
-      if (!isCount(content)) return { content, output: { done: false, content } };
-      return writeResult(String(Number(content ?? "0") + 1));
+      if (!isIncrementable(content)) return { content, output: { done: false, content } };
+      return resultOfWrite(String(Number(content ?? "0") + 1));
   }
 }
 
 /** Whether a content can be incremented: it is absent, or an integer in canonical form. */
-export function isCount(content: Content): boolean {
+export function isIncrementable(content: Content): boolean {
   return content === undefined || /^(0|-?[1-9]\d{0,14})$/.test(content);
 }
 
-function writeResult(content: string): { readonly content: Content; readonly output: Output } {
+function resultOfWrite(content: string): { readonly content: Content; readonly output: Output } {
   return { content, output: { done: true, content } };
 }
 
@@ -62,13 +64,13 @@ export function keyModel(history: readonly Operation<Input, Output>[]): Model<Co
   const seen = new Set<string>();
   for (const { output } of history) if (output?.content !== undefined) seen.add(output.content);
   const contents = [...seen];
-  const isSeen = (content: Content) => contents.some((each) => each.startsWith(content ?? ""));
+  const isObservedPrefix = (content: Content) => contents.some((each) => each.startsWith(content ?? ""));
   return {
     name: "key",
     initial: undefined,
     step: (content, input, output) => {
       const expected = applyOperation(content, input);
-      if (output === undefined) return "tag" in input && !isSeen(expected.content) ? [] : [expected.content];
+      if (output === undefined) return "tag" in input && !isObservedPrefix(expected.content) ? [] : [expected.content];
       const fits = output.done === expected.output.done && output.content === expected.output.content;
       return fits ? [expected.content] : [];
     },

@@ -19,7 +19,7 @@ const facts: readonly ObservedRevision[] = [
  * Checks a snapshot that contains the later write (the effect), and the given register for the key of the earlier write
  * (the cause).
  */
-function violationWith(cause: Envelope, wasCollected = false): string | undefined {
+function findViolation(cause: Envelope, wasCollected = false): string | undefined {
   const registers = Object.entries({ cause, effect: envelope(ballot(3, 175), "y") });
   return findCausalityViolation(
     resolveSnapshot(
@@ -32,20 +32,20 @@ function violationWith(cause: Envelope, wasCollected = false): string | undefine
 
 describe("causality check of a backup snapshot that contains the later of two ordered writes", () => {
   it("allows an empty register for the earlier write's key if that key was deleted and garbage-collected", () => {
-    expect(violationWith(envelope(zeroBallot), true)).toBeUndefined();
+    expect(findViolation(envelope(zeroBallot), true)).toBeUndefined();
   });
 
   it("reports an empty register for the earlier write's key if that key was never garbage-collected", () => {
-    expect(violationWith(envelope(zeroBallot))).toContain("3.39.p.0 of cause");
+    expect(findViolation(envelope(zeroBallot))).toContain("3.39.p.0 of cause");
   });
 
   it("allows the earlier write itself, or a later tombstone of its key", () => {
-    expect(violationWith(envelope(ballot(3, 39), "x"))).toBeUndefined();
-    expect(violationWith(envelope(ballot(3, 119)))).toBeUndefined();
+    expect(findViolation(envelope(ballot(3, 39), "x"))).toBeUndefined();
+    expect(findViolation(envelope(ballot(3, 119)))).toBeUndefined();
   });
 
   it("reports a value or tombstone that is older than the earlier write", () => {
-    expect(violationWith(envelope(ballot(3, 38), "w"))).toContain("3.39.p.0 of cause");
-    expect(violationWith(envelope(ballot(3, 38)))).toContain("3.39.p.0 of cause");
+    expect(findViolation(envelope(ballot(3, 38), "w"))).toContain("3.39.p.0 of cause");
+    expect(findViolation(envelope(ballot(3, 38)))).toContain("3.39.p.0 of cause");
   });
 });

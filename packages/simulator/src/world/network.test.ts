@@ -35,7 +35,7 @@ function openNetwork(faults: Partial<Faults> = {}, delayMs: number = 1) {
       deaths.push(why);
     },
   });
-  const join = (name: string): Peer => {
+  const connectPeer = (name: string): Peer => {
     const owner = new Owner(name);
     const transport = network.connect(name, name, owner);
     const [received, waysBack]: [number[], PeerConnection[]] = [[], []];
@@ -45,20 +45,20 @@ function openNetwork(faults: Partial<Faults> = {}, delayMs: number = 1) {
     });
     return { owner, transport, received, waysBack };
   };
-  return { network, deaths, join, pass: (ms: number) => time.run(() => false, time.nowMs + ms) };
+  return { network, deaths, join: connectPeer, pass: (ms: number) => time.run(() => false, time.nowMs + ms) };
 }
 
 const many = Array.from({ length: 40 }, (_, index) => index);
 
 describe("simulated network", () => {
   it("delivers frames in order, and routes a reply to the sending process even if another has taken its address", async () => {
-    const { join, pass } = openNetwork({}, 20);
-    const [a, b] = [join("a"), join("b")];
+    const { join: connectPeer, pass } = openNetwork({}, 20);
+    const [a, b] = [connectPeer("a"), connectPeer("b")];
     for (const number of many) a.transport.connect("b").send(frameOf(number));
     expect(b.received).toEqual([]);
     await pass(500);
     expect(b.received).toEqual(many);
-    const successor = join("a");
+    const successor = connectPeer("a");
     b.waysBack[0]?.send(frameOf(7));
     await pass(500);
     expect([a.received, successor.received]).toEqual([[7], []]);
@@ -67,8 +67,8 @@ describe("simulated network", () => {
   it("drops, duplicates and reorders frames according to the fault probabilities", async () => {
     const results: number[][] = [];
     for (const faults of [{ loss: 1 }, { duplicate: 1 }, { reorder: 0.5 }]) {
-      const { join, pass } = openNetwork(faults);
-      const [a, b] = [join("a"), join("b")];
+      const { join: connectPeer, pass } = openNetwork(faults);
+      const [a, b] = [connectPeer("a"), connectPeer("b")];
       for (const number of many) a.transport.connect("b").send(frameOf(number));
       await pass(200_000);
       results.push(b.received);
@@ -81,11 +81,11 @@ describe("simulated network", () => {
   });
 
   it("delivers late duplicates to the address's current process, and holds some until they are released explicitly", async () => {
-    const { join, pass, network } = openNetwork({ late: 1, loss: 1 });
-    const [a, b] = [join("a"), join("b")];
+    const { join: connectPeer, pass, network } = openNetwork({ late: 1, loss: 1 });
+    const [a, b] = [connectPeer("a"), connectPeer("b")];
     for (const number of many) a.transport.connect("b").send(frameOf(number));
     b.owner.alive = false;
-    const successor = join("b");
+    const successor = connectPeer("b");
     await pass(3_100);
     const [soon] = [successor.received.length];
     await pass(200_000);
@@ -98,8 +98,8 @@ describe("simulated network", () => {
   });
 
   it("blocks one direction of a link until the network heals", async () => {
-    const { network, join, pass } = openNetwork();
-    const [a, b] = [join("a"), join("b")];
+    const { network, join: connectPeer, pass } = openNetwork();
+    const [a, b] = [connectPeer("a"), connectPeer("b")];
     network.cut("a", "b");
     a.transport.connect("b").send(frameOf(1));
     b.transport.connect("a").send(frameOf(2));
@@ -112,8 +112,8 @@ describe("simulated network", () => {
   });
 
   it("drops frames that the receiver's older protocol version cannot read", async () => {
-    const { network, join, pass } = openNetwork();
-    const a = join("a");
+    const { network, join: connectPeer, pass } = openNetwork();
+    const a = connectPeer("a");
     const received: number[] = [];
     const old = network.connect("old", "old", new Owner("old"), 3);
     old.listen((frame, from) => received.push(frame.durable, from.protocol ?? 0));
@@ -126,8 +126,8 @@ describe("simulated network", () => {
   });
 
   it("adds the configured delay to a slow link", async () => {
-    const { network, join, pass } = openNetwork();
-    const [a, b] = [join("a"), join("b")];
+    const { network, join: connectPeer, pass } = openNetwork();
+    const [a, b] = [connectPeer("a"), connectPeer("b")];
     network.slow("a", "b", 300);
     a.transport.connect("b").send(frameOf(1));
     await pass(299);
@@ -137,8 +137,8 @@ describe("simulated network", () => {
   });
 
   it("delivers a broadcast to only half of the peers if a partial broadcast is injected", async () => {
-    const { join, pass } = openNetwork({ thrifty: 1 });
-    const peers = ["a", "b", "c", "d", "e"].map((name) => join(name));
+    const { join: connectPeer, pass } = openNetwork({ thrifty: 1 });
+    const peers = ["a", "b", "c", "d", "e"].map((name) => connectPeer(name));
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name);
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name).send(frameOf(1));
     await pass(100);
@@ -146,8 +146,8 @@ describe("simulated network", () => {
   });
 
   it("sends only the first frames of a broadcast during which the sender crashes", async () => {
-    const { join, pass, deaths } = openNetwork({ broadcastDeath: 1 });
-    const peers = ["a", "b", "c", "d", "e"].map((name) => join(name));
+    const { join: connectPeer, pass, deaths } = openNetwork({ broadcastDeath: 1 });
+    const peers = ["a", "b", "c", "d", "e"].map((name) => connectPeer(name));
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name).send(frameOf(1));
     await pass(100);
     const arrived = peers.slice(1).map(({ received }) => received.length);

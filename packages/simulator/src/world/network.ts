@@ -93,7 +93,7 @@ export class Network {
   readonly #cuts = new Set<string>();
   /** The sets of addresses that are cut off from all others. */
   readonly #isolated = new Set<readonly string[]>();
-  readonly #slow = new Map<string, number>();
+  readonly #delayLink = new Map<string, number>();
   readonly #lastAtMs = new Map<string, number>();
   /** The duplicates held until the end of the run. */
   #heldDuplicates: (() => void)[] = [];
@@ -130,7 +130,7 @@ export class Network {
   }
 
   slow(from: string, to: string, delayMs: number): void {
-    this.#slow.set(`${from}>${to}`, delayMs);
+    this.#delayLink.set(`${from}>${to}`, delayMs);
   }
 
   /** Cuts these addresses off from all others, until the returned function is called. */
@@ -142,7 +142,7 @@ export class Network {
   /** Removes all link partitions and added delays. Addresses cut off by `isolate` stay cut off. */
   heal(): void {
     this.#cuts.clear();
-    this.#slow.clear();
+    this.#delayLink.clear();
   }
 
   /** Delivers the held duplicates within {@link heldDeliveryMsMax}. Returns false if there are none. */
@@ -209,7 +209,7 @@ export class Network {
 
   #delayOf(direction: string): number {
     const { time, stream, delayMs, faults, onFault } = this.#options;
-    let tookMs = 1 + stream.below(delayMs) + (this.#slow.get(direction) ?? 0);
+    let tookMs = 1 + stream.below(delayMs) + (this.#delayLink.get(direction) ?? 0);
     if (stream.chance(faults().reorder)) {
       onFault("reorder");
       return tookMs + stream.below(4 * delayMs + 4);

@@ -61,7 +61,7 @@ const systemTimers: Pick<Timers, "after"> = {
   },
 };
 
-function diskPlanFor(diskBytes: number): DiskPlan {
+function bufferSizesFor(diskBytes: number): DiskPlan {
   const share = Math.max(mebibyte, Math.floor(diskBytes / 64));
   const tableBytesMax = Math.min(16 * mebibyte, share);
   return {
@@ -108,13 +108,13 @@ export class DiskReserve {
     this.#ballast = join(path, ballastName);
     this.#ballastBytes = statSync(this.#ballast, { throwIfNoEntry: false })?.size ?? 0;
     const { blocks, bsize } = statfsSync(path);
-    this.plan = diskPlanFor(blocks * bsize);
+    this.plan = bufferSizesFor(blocks * bsize);
     this.checkSpace();
   }
 
   get spaceState(): FreeSpace {
     const isKnown = this.#isWriteBlocked || this.#spaceState === "ample";
-    if (!isKnown && performance.now() - this.#measuredAtMs > measurementMaxAgeMs) this.#measure();
+    if (!isKnown && performance.now() - this.#measuredAtMs > measurementMaxAgeMs) this.#measureFreeSpace();
     return this.#isWriteBlocked ? "none" : this.#spaceState;
   }
 
@@ -157,7 +157,7 @@ export class DiskReserve {
     this.#bytesUntilMeasure -= bytes;
     this.#storeBytes += bytes;
     if (this.#bytesUntilMeasure < 0) {
-      this.#measure();
+      this.#measureFreeSpace();
     }
     // A small disk can fill up before the next periodic check.
     this.growBallast();
@@ -169,7 +169,7 @@ export class DiskReserve {
   /** Measures free space. Call it periodically, because other programs also write to the disk. */
   checkSpace(): void {
     this.#storeBytes = bytesOfStore(this.#path, this.plan.workBytesMax);
-    this.#measure();
+    this.#measureFreeSpace();
     if (this.#isExhausted && this.#isFreeSpaceStable) this.#releaseBallast();
   }
 
@@ -177,7 +177,7 @@ export class DiskReserve {
   async waitForSpace(timeoutMs: number): Promise<void> {
     const [filling, endMs] = [this.#filling, performance.now() + timeoutMs];
     // The last measurement may predate the batches that made the ballast grow.
-    if (filling !== undefined) this.#measure();
+    if (filling !== undefined) this.#measureFreeSpace();
     if (filling !== undefined && this.#isAtRisk) await withTimeout(systemTimers, timeoutMs, filling);
     while (this.#isWriteBlocked && !this.isReady && performance.now() < endMs) {
       await sleep(spacePollMs);
@@ -240,7 +240,7 @@ export class DiskReserve {
       ) {
         await file.write(chunk);
         this.#ballastBytes = fstatSync(file.fd).size;
-        this.#measure();
+        this.#measureFreeSpace();
       }
       await file.sync();
     } finally {
@@ -266,10 +266,10 @@ export class DiskReserve {
     truncateSync(this.#ballast);
     this.#ballastBytes = 0;
     this.#releasedAtMs = performance.now();
-    this.#measure();
+    this.#measureFreeSpace();
   }
 
-  #measure(): void {
+  #measureFreeSpace(): void {
     const { bavail, blocks, bsize, files, ffree } = statfsSync(this.#path);
     // Some file systems report neither blocks nor inodes.
     const bytes = blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;

@@ -39,13 +39,13 @@ export function readLogFile(file: string, bytes: Buffer): LogContent {
     if (at >= bytes.length) break;
     const fragment = readFragment(bytes, at);
     if (fragment === undefined) {
-      const next = findNextStart(bytes, at);
+      const next = findNextRecord(bytes, at);
       if (next !== undefined) {
         throw new FileDamage(file, `a damaged record at byte ${at} is followed by a valid one at byte ${next}`);
       }
       return { records, tornAt: open === undefined ? at : openedAt };
     }
-    const starts = isStart(fragment);
+    const starts = startsRecord(fragment);
     if (starts !== (open === undefined)) throw new FileDamage(file, `a record fragment is missing at byte ${at}`);
     if (starts) openedAt = at;
     const parts: Buffer[] = [...(open ?? []), fragment.payload];
@@ -80,31 +80,31 @@ function skipTrailer(at: number): number {
  * Finds the start of the next logical record after a corrupt offset, if any. A torn last record may be followed by its
  * own fragments, because disks reorder page writes, but never by the start of another record.
  */
-function findNextStart(bytes: Buffer, damagedAt: number): number | undefined {
+function findNextRecord(bytes: Buffer, damagedAt: number): number | undefined {
   const blockEnd = Math.min(bytes.length, damagedAt - (damagedAt % blockBytes) + blockBytes);
   // The damaged header's length cannot be trusted, so every offset of this block is tried.
   for (let at = damagedAt + 1; at + headerBytes <= blockEnd; at++) {
     const fragment = readFragment(bytes, at);
-    if (fragment !== undefined && isStart(fragment)) return at;
+    if (fragment !== undefined && startsRecord(fragment)) return at;
   }
   for (let block = blockEnd; block < bytes.length; block += blockBytes) {
-    const start = findStartInBlock(bytes, block);
+    const start = findRecordInBlock(bytes, block);
     if (start !== undefined) return start;
   }
   return undefined;
 }
 
-function findStartInBlock(bytes: Buffer, block: number): number | undefined {
+function findRecordInBlock(bytes: Buffer, block: number): number | undefined {
   let at = block;
   while (at < block + blockBytes) {
     const fragment = readFragment(bytes, at);
     if (fragment === undefined) return undefined;
-    if (isStart(fragment)) return at;
+    if (startsRecord(fragment)) return at;
     at = fragment.end;
   }
   return undefined;
 }
 
-function isStart(fragment: Fragment): boolean {
+function startsRecord(fragment: Fragment): boolean {
   return fragment.type === full || fragment.type === first;
 }

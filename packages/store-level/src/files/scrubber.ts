@@ -46,10 +46,10 @@ export class Scrubber {
     // Start over after the last table.
     this.#last = later.length === 0 ? 0 : Math.min(...later);
     const file = numbers.get(this.#last);
-    if (file !== undefined) await this.#check(file);
+    if (file !== undefined) await this.#checkTableFile(file);
   }
 
-  async #check(file: string): Promise<void> {
+  async #checkTableFile(file: string): Promise<void> {
     const bytes = await readFile(join(this.#path, file)).catch((error: NodeJS.ErrnoException) => {
       // Compaction may have deleted the table. If file descriptors are exhausted, it is checked in the next pass.
       if (["ENOENT", "EMFILE", "ENFILE"].includes(error.code ?? "")) return undefined;

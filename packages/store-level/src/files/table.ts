@@ -84,7 +84,7 @@ function* readIndex(bytes: Buffer, { offset, size }: Handle): Generator<Handle> 
     entries.take(keyBytes);
     const value = new ByteReader(entries.take(valueBytes));
     const block = readHandle(value);
-    value.end();
+    value.assertEnd();
     yield block;
   }
 }

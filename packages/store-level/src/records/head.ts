@@ -43,7 +43,7 @@ export async function readHead(database: Database, directory: string): Promise<O
   // A crash interrupted an erase. Finish it, so that the erase is atomic.
   if (erasing) return await eraseAll(database, generateBindingId());
   const codec = new RecordCodec(binding);
-  const last = await readRing(database, directory, codec);
+  const last = await readLastBatch(database, directory, codec);
   if (last === undefined) await assertEmptyIfNoBatches(database, directory);
   const meta = await readMeta(database, directory, codec);
   return { codec, head: { ...(last ?? noBatch), meta, ...levelFields(level) } };
@@ -160,9 +160,13 @@ async function assertEmptyIfNoBatches(database: Database, directory: string): Pr
  * Returns the record of the last batch, after checking that none of the last {@link ringSize} batches is missing.
  * Undefined if no batch has been written.
  */
-async function readRing(database: Database, directory: string, codec: RecordCodec): Promise<RingRecord | undefined> {
+async function readLastBatch(
+  database: Database,
+  directory: string,
+  codec: RecordCodec,
+): Promise<RingRecord | undefined> {
   const ring = await readRecords(database, kinds.ring, (key, record) =>
-    decodeOrThrow(directory, `batch sequence record ${key[1]}`, () => codec.decodeRing(key, record)),
+    decodeOrThrow(directory, `batch sequence record ${key[1]}`, () => codec.decodeBatchRecord(key, record)),
   );
   const last = lastBatchIn(ring);
   if (last === undefined) return undefined;

@@ -9,7 +9,7 @@ import {
   formatKey,
   kinds,
   RecordCodec,
-  ringKey,
+  batchRecordKey,
   textKey,
   textOf,
   UnknownVersion,
@@ -77,9 +77,9 @@ describe("record encoding", () => {
     const meta = codec.encodeMeta(metaKey, Uint8Array.of(1, 2));
     expect(codec.decodeMeta(metaKey, meta)).toEqual(Uint8Array.of(1, 2));
     const ring = { sequence: 2 ** 50, registers: 12, counter: Number.MAX_SAFE_INTEGER };
-    const ringRecord = codec.encodeRing(ring);
-    expect(codec.decodeRing(ringKey(ring.sequence), ringRecord)).toEqual(ring);
-    expect(() => codec.decodeRing(ringKey(ring.sequence + 1), ringRecord)).toThrow(DecodeError);
+    const ringRecord = codec.encodeBatchRecord(ring);
+    expect(codec.decodeBatchRecord(batchRecordKey(ring.sequence), ringRecord)).toEqual(ring);
+    expect(() => codec.decodeBatchRecord(batchRecordKey(ring.sequence + 1), ringRecord)).toThrow(DecodeError);
     expect(() => codec.decodeMeta(metaKey, Buffer.from(meta).fill(9, 1, 2))).toThrow(DecodeError);
   });
 

@@ -57,7 +57,7 @@ export interface FormatRecord {
 export const formatKey: Buffer = Buffer.of(kinds.format);
 
 /** Returns the LevelDB key of the ring buffer slot that records the batch with this sequence number. */
-export function ringKey(sequence: number): Buffer {
+export function batchRecordKey(sequence: number): Buffer {
   return Buffer.of(kinds.ring, sequence % ringSize);
 }
 
@@ -109,7 +109,7 @@ export function decodeFormat(record: Buffer): FormatRecord {
   if (state > 1) throw new DecodeError(`invalid state byte ${state} in the format record`);
   const binding = Buffer.from(reader.take(bindingBytes));
   const level = isLeveled ? reader.varint() : 1;
-  reader.end();
+  reader.assertEnd();
   if (level > newestLevel) {
     throw new UnknownVersion(
       `the store uses format level ${level}, but this release supports levels up to ${newestLevel}`,
@@ -131,16 +131,16 @@ export class RecordCodec {
     this.#registerSeed = crc32(Buffer.of(kinds.register), this.#seed);
   }
 
-  encodeRing({ sequence, registers, counter }: RingRecord): Buffer {
+  encodeBatchRecord({ sequence, registers, counter }: RingRecord): Buffer {
     const record = allocateRecord(varintLength(sequence) + varintLength(registers) + varintLength(counter));
     writeVarint(record, counter, writeVarint(record, registers, writeVarint(record, sequence, 1)));
-    return writeChecksum(ringKey(sequence), record, this.#seed);
+    return writeChecksum(batchRecordKey(sequence), record, this.#seed);
   }
 
-  decodeRing(key: Buffer, record: Buffer): RingRecord {
+  decodeBatchRecord(key: Buffer, record: Buffer): RingRecord {
     const reader = verifyChecksum(record, crc32(key, this.#seed));
     const ring = { sequence: reader.varint(), registers: reader.varint(), counter: reader.varint() };
-    reader.end();
+    reader.assertEnd();
     return ring;
   }
 
@@ -172,7 +172,7 @@ export class RecordCodec {
     const promised = readBallot(reader, undefined);
     const accepted = readBallot(reader, (flags & sameProposer) === 0 ? undefined : promised);
     const value = (flags & hasValue) === 0 ? undefined : toPlainBytes(reader.rest());
-    reader.end();
+    reader.assertEnd();
     return { promised, accepted, value };
   }
 }

@@ -13,7 +13,9 @@ export async function salvageHead(database: Database, directory: string): Promis
   }
   const { binding, level } = decodeFormatOrThrow(directory, record);
   const codec = new RecordCodec(binding);
-  const ring = await readRecords(database, kinds.ring, (key, value) => tryDecode(() => codec.decodeRing(key, value)));
+  const ring = await readRecords(database, kinds.ring, (key, value) =>
+    tryDecode(() => codec.decodeBatchRecord(key, value)),
+  );
   const meta = await readRecords(database, kinds.meta, (key, value) =>
     tryDecode(() => [textOf(key), codec.decodeMeta(key, value)] as const),
   );

@@ -20,7 +20,7 @@ export interface CopiesReceived extends Copies {
 }
 
 /** Estimates the encoded size of the copies, in bytes. */
-export function copiesBytes({ keys, values }: Copies): number {
+export function estimateCopiesSize({ keys, values }: Copies): number {
   return keys.length * (rowBytes + (keys[0]?.length ?? 0) + (values?.[0]?.length ?? 0));
 }
 

@@ -14,7 +14,7 @@ import type {
 } from "@quorate/replica";
 import { type CodedBody, codecOf } from "./codecs.ts";
 import { ProcessTable } from "./process-table.ts";
-import { type RunBody, isRunBody, runAt, runBytes, writeRun } from "./run-codec.ts";
+import { type RunBody, isRunBody, collectRun, estimateRunSize, writeRun } from "./run-codec.ts";
 import { reasons, stages } from "./enums.ts";
 
 /** Reused for every frame. This is safe because encoding is synchronous. */
@@ -67,8 +67,8 @@ function writeMessages(messages: readonly Message[], start: number, processes: P
   const message = messages[start] as Message;
   const { body } = message;
   if (isRunBody(body)) {
-    const run = runAt(messages, start);
-    const bytes = runBytes(run);
+    const run = collectRun(messages, start);
+    const bytes = estimateRunSize(run);
     beginMessage(message, bytes, processes);
     writeRun(bodies, body, run, bytes, processes);
     bodies.end();

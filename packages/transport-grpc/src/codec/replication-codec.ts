@@ -2,7 +2,7 @@ import { DecodeError, type WireReader } from "@quorate/protos/contract";
 import type { ReplicationLag, ScanPage } from "@quorate/replica";
 import * as wire from "../gen/peer-codec.ts";
 import type { BodyCodecs } from "./body-codec.ts";
-import { copiesBytes, readCopies, requireValues, writeCopies, type CopiesReceived } from "./copies-codec.ts";
+import { estimateCopiesSize, readCopies, requireValues, writeCopies, type CopiesReceived } from "./copies-codec.ts";
 import type { Processes } from "./process-table.ts";
 
 type CatchUpKind = "scanned" | "fill" | "filled";
@@ -13,12 +13,12 @@ const noCopies: CopiesReceived = { keys: [], ballots: [], values: [] };
 /** Maps the messages of catch-up, anti-entropy and watches to the generated codec, and validates them. */
 export const replicationCodecs: BodyCodecs<CatchUpKind | RepairKind | "told"> = {
   scanned: {
-    bytes: ({ page }) => 50 + copiesBytes(page),
+    bytes: ({ page }) => 50 + estimateCopiesSize(page),
     write: (writer, { page }, processes) => wire.writeScanPage(writer, encodePage(page), processes),
     read: (reader, processes) => ({ kind: "scanned", page: decodePage(wire.readScanPage(reader, processes)) }),
   },
   fill: {
-    bytes: ({ copies }) => copiesBytes(copies),
+    bytes: ({ copies }) => estimateCopiesSize(copies),
     write: (writer, { copies }, processes) => writeCopies(writer, copies, processes),
     read: (reader, processes) => ({ kind: "fill", copies: requireValues(readCopies(reader, processes)) }),
   },
@@ -36,14 +36,14 @@ export const replicationCodecs: BodyCodecs<CatchUpKind | RepairKind | "told"> = 
   same: {
     write: (writer, { standing }, processes) =>
       wire.writeCompared(writer, { standing: encodeLag(standing) }, processes),
-    read: (reader, processes) => ({ kind: "same", standing: readCompared(reader, processes).standing }),
+    read: (reader, processes) => ({ kind: "same", standing: readCompareResponse(reader, processes).standing }),
   },
   differs: {
-    bytes: ({ page }) => 100 + copiesBytes(page),
+    bytes: ({ page }) => 100 + estimateCopiesSize(page),
     write: (writer, { page, standing }, processes) =>
       wire.writeCompared(writer, { page: encodePage(page), standing: encodeLag(standing) }, processes),
     read: (reader, processes) => {
-      const { page, standing } = readCompared(reader, processes);
+      const { page, standing } = readCompareResponse(reader, processes);
       if (page !== undefined && page.values === undefined) return { kind: "differs", page, standing };
       throw new DecodeError("a peer's anti-entropy response must list only keys and ballots, without values");
     },
@@ -54,12 +54,12 @@ export const replicationCodecs: BodyCodecs<CatchUpKind | RepairKind | "told"> = 
     read: (reader) => ({ kind: "fetch", ...wire.readFetch(reader) }),
   },
   fetched: {
-    bytes: ({ copies }) => copiesBytes(copies),
+    bytes: ({ copies }) => estimateCopiesSize(copies),
     write: (writer, { copies }, processes) => writeCopies(writer, copies, processes),
     read: (reader, processes) => ({ kind: "fetched", copies: requireValues(readCopies(reader, processes)) }),
   },
   told: {
-    bytes: (body) => 50 + copiesBytes(body),
+    bytes: (body) => 50 + estimateCopiesSize(body),
     write: (writer, { keys, ballots, number, after, upTo }, processes) =>
       wire.writeTold(writer, { copies: { keys, ballots }, number, after, upTo }, processes),
     read: (reader, processes) => {
@@ -83,7 +83,7 @@ function decodePage({ copies = noCopies, digest, end, total, sum }: wire.ScanPag
 }
 
 /** Reads the response to a comparison: a page if the stores differ, and the responder's lag. */
-function readCompared(reader: WireReader, processes: Processes) {
+function readCompareResponse(reader: WireReader, processes: Processes) {
   const { page, standing } = wire.readCompared(reader, processes);
   return { page: page && decodePage(page), standing: decodeLag(standing) };
 }

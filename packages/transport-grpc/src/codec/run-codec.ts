@@ -42,7 +42,7 @@ export function isRunBody(body: RequestBody | ResponseBody): body is RunBody {
 }
 
 /** Returns the messages from `start` on that can be encoded as one run. The first must have a {@link RunBody}. */
-export function runAt(messages: readonly Message[], start: number): readonly Message[] {
+export function collectRun(messages: readonly Message[], start: number): readonly Message[] {
   let end = start + 1;
   while (end < messages.length && extendsRun(messages[end - 1] as Message, messages[end] as Message)) end++;
   return messages.slice(start, end);
@@ -109,7 +109,7 @@ function writeRow(writer: WireWriter, body: RunBody, processes: ProcessTable): v
 }
 
 /** Estimates the encoded size of a run, in bytes. */
-export function runBytes(run: readonly Message[]): number {
+export function estimateRunSize(run: readonly Message[]): number {
   let bytes = rowBytes;
   for (const { body } of run) {
     if ("key" in body) bytes += rowBytes + body.key.length;
@@ -138,7 +138,7 @@ export function readRun(field: number, reader: WireReader, processes: Processes)
     case bodyFields.accept:
       return readAccepts(reader, processes);
     case bodyFields.read:
-      return readReads(reader);
+      return decodeReadRequests(reader);
     case bodyFields.accepted:
       return readAccepted(reader);
     case bodyFields.observed:
@@ -193,7 +193,7 @@ function readRounds(reader: WireReader, processes: Processes): Rounds {
   return { keys, ballots: counters.map((counter) => checkBallot({ epoch, counter, proposer })), nexts, values };
 }
 
-function readReads(reader: WireReader): readonly RunBody[] {
+function decodeReadRequests(reader: WireReader): readonly RunBody[] {
   const bodies: RunBody[] = [];
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {

@@ -61,12 +61,12 @@ export async function* readFrames(
   onFirstLine(line);
   let checksum = crc32(line);
   for (let number = 1; ; number++) {
-    const head = await input.take(headerBytes);
+    const head = await input.readBytes(headerBytes);
     if (head.length === 0) return;
     const length = head.length < headerBytes ? 0 : head.readUInt32LE(0);
     // Validate the length before buffering that many bytes.
     if (length > bodyBytesMax) throw corruptBackupError(`frame ${number} has an invalid length of ${length} bytes`);
-    const rest = await input.take(length + checksumBytes);
+    const rest = await input.readBytes(length + checksumBytes);
     if (head.length < headerBytes || rest.length < length + checksumBytes)
       throw truncatedBackupError(`in the middle of frame ${number}`);
     checksum = crc32(rest.subarray(0, length), crc32(head, checksum));
@@ -76,7 +76,7 @@ export async function* readFrames(
 }
 
 async function readFirstLine(input: ChunkReader): Promise<Buffer> {
-  const line = await input.line(lineBytesMax);
+  const line = await input.readLine(lineBytesMax);
   const text = line.toString("latin1");
   const [, format, end] = /^(\d{1,9})(\n?)$/.exec(text.slice(magic.length)) ?? [];
   if (text.startsWith(magic) && format !== undefined && end !== "") {
@@ -105,7 +105,7 @@ class ChunkReader {
   }
 
   /** Reads `length` bytes. Returns fewer only at the end of the stream. */
-  async take(length: number): Promise<Buffer> {
+  async readBytes(length: number): Promise<Buffer> {
     const parts: Buffer[] = [];
     let bytes = 0;
     for (;;) {
@@ -118,10 +118,10 @@ class ChunkReader {
   }
 
   /** Reads through the next newline, up to `length` bytes. */
-  async line(length: number): Promise<Buffer> {
+  async readLine(length: number): Promise<Buffer> {
     const bytes: Buffer[] = [];
     while (bytes.length < length) {
-      const byte = await this.take(1);
+      const byte = await this.readBytes(1);
       bytes.push(byte);
       if (byte.length === 0 || byte[0] === 0x0a) break;
     }

@@ -20,9 +20,9 @@ export function autopilotCommand(shell: Shell): Command {
   return command
     .addCommand(setCommand(shell))
     .addCommand(statusCommand(shell))
-    .addCommand(switchCommand(shell, "pause", "start no further changes; a change in progress continues"))
-    .addCommand(switchCommand(shell, "resume", "end a pause"))
-    .addCommand(switchCommand(shell, "disable", "turn autopilot off, and delete its settings and history"));
+    .addCommand(stateChangeCommand(shell, "pause", "start no further changes; a change in progress continues"))
+    .addCommand(stateChangeCommand(shell, "resume", "end a pause"))
+    .addCommand(stateChangeCommand(shell, "disable", "turn autopilot off, and delete its settings and history"));
 }
 
 function setCommand(shell: Shell): Command {
@@ -47,7 +47,11 @@ function setCommand(shell: Shell): Command {
     });
 }
 
-function switchCommand(shell: Shell, name: Exclude<keyof Autopilot, "set" | "status">, description: string): Command {
+function stateChangeCommand(
+  shell: Shell,
+  name: Exclude<keyof Autopilot, "set" | "status">,
+  description: string,
+): Command {
   const command = defineCommand(name, description, [`autopilot ${name}`]);
   return command.action(async () => {
     await runWithClient(command, shell, WRITE, "the autopilot settings", async (session) => {

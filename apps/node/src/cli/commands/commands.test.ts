@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clientError, runCli } from "../fake-cluster.test-support.ts";
+import { createClientError, runCli } from "../fake-cluster.test-support.ts";
 
 const VALUE = { value: Buffer.from([0xff, 0x0a]), revision: "5.a.0", version: 3 };
 const WRITTEN = { revision: "7.b.0", version: 4, created: false };
@@ -128,7 +128,7 @@ describe("quorate execute", () => {
     ["launch/1", "launch/1"],
     ["Lee's", "'Lee'\\''s'"],
   ])("suggests the quorate state command when the state machine rejects a transition of %s", async (id, quoted) => {
-    const answers = { execute: clientError("REJECTED_BY_TRANSITION", "not-applied", 9) };
+    const answers = { execute: createClientError("REJECTED_BY_TRANSITION", "not-applied", 9) };
     const { code, stderr } = await runCli(["execute", "icbm", id, "sign"], { answers });
     expect(code).toBe(4);
     expect(stderr).toContain(`\`quorate state icbm ${quoted}\` shows its state`);
@@ -257,7 +257,7 @@ describe("endpoint health", () => {
 
   it("reports each endpoint and exits with 5 if any is unhealthy", async () => {
     const health = (endpoint: string) => {
-      if (endpoint === "http://c:3") throw clientError("NO_QUORUM", "not-applied", 14);
+      if (endpoint === "http://c:3") throw createClientError("NO_QUORUM", "not-applied", 14);
       return endpoint === "http://b:2" ? "not-serving" : "serving";
     };
     const status = { stage: "member", members: 3, standings: [] };

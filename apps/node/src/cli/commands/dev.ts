@@ -27,9 +27,9 @@ export function devCommand(): Command {
     // Otherwise each copy of grpc-js would write its own lines to stderr.
     process.env["GRPC_NODE_VERBOSITY"] = "NONE";
     // Imported lazily, so that client commands do not load the server.
-    const { dev, UsageError } = await import("../run-dev.ts");
+    const { runDevNode, UsageError } = await import("../run-dev.ts");
     try {
-      await dev(files, optionsByFlagName(command, parsed));
+      await runDevNode(files, optionsByFlagName(command, parsed));
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       failUsage(command, error.message);

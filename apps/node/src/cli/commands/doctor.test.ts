@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
-import { type CliRunOptions, clientError, runCli } from "../fake-cluster.test-support.ts";
+import { type CliRunOptions, createClientError, runCli } from "../fake-cluster.test-support.ts";
 
 /** DNS lookups of this host never complete. */
 const silentHost = "silent.example";
@@ -19,7 +19,7 @@ vi.mock("node:dns/promises", async (original) => {
 
 const members = [{ name: "n1", storeId: "s1", peerUrl: "http://n1:1" }];
 const identity = { clusterId: "c", member: "n1", epoch: 1, storeId: "s1", stage: "member", joint: false };
-const examine = () => {
+const fakeExamine = () => {
   const facts = {
     nodeVersion: "24",
     wallMs: Date.now(),
@@ -33,7 +33,7 @@ const examine = () => {
 };
 const status = { ...identity, members: 1, version: "1", level: 2, storeLevel: 2, standings: [], machines: [] };
 const answers: CliRunOptions["answers"] = {
-  examine,
+  examine: fakeExamine,
   status: { ...status, collection: { waiting: 0, blockedBy: [], collected: 0 } },
   health: "serving",
 };
@@ -57,7 +57,7 @@ describe("quorate doctor", () => {
   });
 
   it("exits with 5 if no member responds", async () => {
-    const silent = { examine: clientError("UNREACHABLE", "not-applied", 14) };
+    const silent = { examine: createClientError("UNREACHABLE", "not-applied", 14) };
     const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers: silent });
     expect(code).toBe(5);
     expect(stdout).toMatch(/^must {2}cluster endpoints: no cluster member responded/);
@@ -65,7 +65,7 @@ describe("quorate doctor", () => {
 
   it("suggests quorate cert if a node requires a client certificate", async () => {
     const wants = "https://n1:1 ended the connection in its handshake: it wants a certificate from this end";
-    const shut = { examine: clientError("UNREACHABLE", "not-applied", 14, wants) };
+    const shut = { examine: createClientError("UNREACHABLE", "not-applied", 14, wants) };
     const { code, stdout } = await runCli(["doctor", "--endpoints", "https://n1:1"], { answers: shut });
     expect(code).toBe(5);
     expect(stdout).toMatch(/it wants a certificate from this end\n {6}fix: .*`quorate cert/);
@@ -73,7 +73,7 @@ describe("quorate doctor", () => {
 });
 
 it("doctor reports PERMISSION_DENIED as a command error instead of a finding", async () => {
-  const rejected = { examine: clientError("PERMISSION_DENIED", "not-applied", 7) };
+  const rejected = { examine: createClientError("PERMISSION_DENIED", "not-applied", 7) };
   const { stdout, stderr } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers: rejected });
   expect([stdout, stderr]).toEqual(["", expect.stringContaining("PERMISSION_DENIED")]);
 });
@@ -142,7 +142,7 @@ describe("quorate doctor before a node's first start", () => {
   });
 
   it("reports clock skew against the nodes given by --join", async () => {
-    const late = { ...answers, examine: () => ({ ...examine(), wallMs: Date.now() + 60_000 }) };
+    const late = { ...answers, examine: () => ({ ...fakeExamine(), wallMs: Date.now() + 60_000 }) };
     const argv = [...flags, "--data-dir", join(directory, "data"), "--join", "http://n1:1", "--name", "n2"];
     const { code, stdout } = await runCli(argv, { answers: late });
     expect(code).toBe(5);
@@ -153,7 +153,7 @@ describe("quorate doctor before a node's first start", () => {
     const [fresh, begun] = [join(directory, "data"), join(directory, "member")];
     mkdirSync(begun);
     writeFileSync(join(begun, "CURRENT"), "");
-    const rejected = { answers: { examine: clientError("UNAUTHENTICATED", "not-applied", 16) } };
+    const rejected = { answers: { examine: createClientError("UNAUTHENTICATED", "not-applied", 16) } };
     const joining = await runCli([...flags, "--data-dir", fresh, "--join", "http://127.0.0.1:1"], rejected);
     expect([joining.code, joining.stderr]).toEqual([5, ""]);
     expect(joining.stdout).toContain(`ok    n1 directory: ${fresh} does not exist yet`);

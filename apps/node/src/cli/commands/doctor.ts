@@ -129,7 +129,10 @@ async function checkBeforeStart(
     const neighbours = initialPeerUrlsOf(options);
     const tls = session.tls ?? tlsOfNode(options);
     const others = neighbours.length === 0 ? [] : await examinePeers(session, neighbours, tls, options);
-    return [...found, ...(options.bootstrapMode.kind === "initial-cluster" ? others.map(allowNotStarted) : others)];
+    return [
+      ...found,
+      ...(options.bootstrapMode.kind === "initial-cluster" ? others.map(downgradeUnreachable) : others),
+    ];
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return [{ urgency: "must", about: "start", check: "flags", found: error.message, todo: "fix the flags" }];
@@ -163,7 +166,7 @@ async function examinePeers(
  * Downgrades an unreachable-endpoints finding to a note, because the other nodes of an initial cluster may not have
  * started yet.
  */
-function allowNotStarted(finding: Finding): Finding {
+function downgradeUnreachable(finding: Finding): Finding {
   return finding.check === "endpoints" ? { ...finding, urgency: "note", todo: "start the other nodes too" } : finding;
 }
 

@@ -120,7 +120,7 @@ function formatLevel({ level, storeLevel }: NodeStatus): string {
 
 async function checkEndpointHealth({ client, shell }: Session, endpoint: string): Promise<Health> {
   const startedAt = shell.now();
-  const health = (error: string): Health => ({
+  const buildHealthResult = (error: string): Health => ({
     endpoint,
     healthy: error === "",
     tookMs: Math.round(shell.now() - startedAt),
@@ -130,14 +130,14 @@ async function checkEndpointHealth({ client, shell }: Session, endpoint: string)
     const isServing = (await client.health(endpoint)) === "serving";
     const { stage, members, storeId, standings, role, degraded, failuresTolerated } = await client.status(endpoint);
     if (!isServing)
-      return health(role === undefined || role === "voter" ? describeNotServing(stage, members) : NO_VOTER);
-    if (degraded === true) return health(DEGRADED);
-    if (failuresTolerated === 0 && (await client.members()).diskFull !== undefined) return health(DISK_FULL);
+      return buildHealthResult(role === undefined || role === "voter" ? describeNotServing(stage, members) : NO_VOTER);
+    if (degraded === true) return buildHealthResult(DEGRADED);
+    if (failuresTolerated === 0 && (await client.members()).diskFull !== undefined) return buildHealthResult(DISK_FULL);
     const own = standings.find((standing) => standing.storeId === storeId);
-    return health(own !== undefined && isBehind(own) ? describeLag(own) : "");
+    return buildHealthResult(own !== undefined && isBehind(own) ? describeLag(own) : "");
   } catch (error) {
     if (!isQuorateError(error)) throw error;
-    return health(`${error.message} [${error.reason}]`);
+    return buildHealthResult(`${error.message} [${error.reason}]`);
   }
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clientError, runCli } from "../fake-cluster.test-support.ts";
+import { createClientError, runCli } from "../fake-cluster.test-support.ts";
 
 const names = ["n1", "n2", "n3"];
 const members = names.map((name) => ({ name, storeId: `s-${name}`, peerUrl: `http://${name}:1` }));
@@ -23,7 +23,7 @@ const register = {
 /** A fake `client.inspect` for a cluster in which n3 is down. */
 function inspect(endpoint: string, _what: unknown, { withValue }: { withValue: boolean }): object {
   const name = names.find((each) => endpoint === `http://${each}:1`);
-  if (name === undefined || name === "n3") throw clientError("UNREACHABLE", "not-applied", 14);
+  if (name === undefined || name === "n3") throw createClientError("UNREACHABLE", "not-applied", 14);
   const value = withValue ? Buffer.from(name === "n1" ? "grüße\n" : [0xff]) : undefined;
   const identity = { clusterId: "c", member: name, epoch: 3, storeId: `s-${name}`, stage: "member" };
   return {

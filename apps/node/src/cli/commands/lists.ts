@@ -30,8 +30,8 @@ export async function printKeysWithPrefix(session: Session, prefix: string, flag
   if (flags.countOnly === true) return await printCount(session, client.listKeys(options));
   if (writeOut === "table") return await printTable(session, options, flags.keysOnly === true);
   if (flags.keysOnly === true) {
-    const line = (key: string): string => (writeOut === "json" ? JSON.stringify({ key }) : `${key}\n`);
-    return await printEach(session, client.listKeys(options), line);
+    const formatKeyLine = (key: string): string => (writeOut === "json" ? JSON.stringify({ key }) : `${key}\n`);
+    return await printEach(session, client.listKeys(options), formatKeyLine);
   }
   if (writeOut !== "json") {
     for await (const entry of client.list(options)) writeListedEntry(shell.stdout, entry, flags);
@@ -51,9 +51,9 @@ export async function printStates(session: Session, machine: string, prefix: str
   const states = client.list(machine, { prefix, limit, reverse: order === "descend", snapshot });
   if (flags.countOnly === true) return await printCount(session, states);
   if (writeOut !== "table") {
-    const format = (one: ListedState<unknown>): string =>
+    const formatState = (one: ListedState<unknown>): string =>
       writeOut === "json" ? JSON.stringify(one) : `${one.id}\n${JSON.stringify(one.state)}\n`;
-    return await printEach(session, states, format, "machines");
+    return await printEach(session, states, formatState, "machines");
   }
   const rows: string[][] = [];
   for await (const { id, state, revision, version } of states)
@@ -99,9 +99,11 @@ export async function deleteKeysWithPrefix({ client }: Session, prefix: string):
   let batch: string[] = [];
   const flush = async (): Promise<void> => {
     const failures: unknown[] = [];
-    const count = (response: { readonly deleted: number }): void => void (deleted += response.deleted);
+    const addDeletedCount = (response: { readonly deleted: number }): void => void (deleted += response.deleted);
     // Wait for all deletes in flight, so that the count includes them even if one fails.
-    await Promise.all(batch.map((key) => client.delete(key).then(count, (error: unknown) => failures.push(error))));
+    await Promise.all(
+      batch.map((key) => client.delete(key).then(addDeletedCount, (error: unknown) => failures.push(error))),
+    );
     if (failures.length > 0) throw failures.find(hasUnknownOutcome) ?? failures[0];
     batch = [];
   };
@@ -132,9 +134,14 @@ function hasUnknownOutcome(error: unknown): boolean {
 }
 
 async function printCount({ shell, writeOut }: Session, listed: AsyncIterable<unknown>): Promise<void> {
-  let count = 0;
-  for await (const _ of listed) count++;
-  writeRows(shell.stdout, writeOut ?? "simple", { columns: ["COUNT"], rows: [[String(count)]] }, { count });
+  let addDeletedCount = 0;
+  for await (const _ of listed) addDeletedCount++;
+  writeRows(
+    shell.stdout,
+    writeOut ?? "simple",
+    { columns: ["COUNT"], rows: [[String(addDeletedCount)]] },
+    { count: addDeletedCount },
+  );
 }
 
 async function printTable({ client, shell }: Session, options: ListOptions, keysOnly: boolean): Promise<void> {
@@ -152,13 +159,13 @@ async function printTable({ client, shell }: Session, options: ListOptions, keys
 async function printEach<Listed>(
   { shell, writeOut }: Session,
   listed: AsyncIterable<Listed>,
-  format: (one: Listed) => string,
+  formatState: (one: Listed) => string,
   field = "entries",
 ): Promise<void> {
   const isJson = writeOut === "json";
   let before = isJson ? `{"${field}":[` : "";
   for await (const one of listed) {
-    shell.stdout.write(`${before}${format(one)}`);
+    shell.stdout.write(`${before}${formatState(one)}`);
     before = isJson ? "," : "";
   }
   if (isJson) shell.stdout.write(`${before === "," ? "" : before}]}\n`);

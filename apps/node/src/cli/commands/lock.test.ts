@@ -1,6 +1,6 @@
 import type { Client } from "@quorate/client";
 import { describe, expect, it } from "vitest";
-import { clientError, runCli } from "../fake-cluster.test-support.ts";
+import { createClientError, runCli } from "../fake-cluster.test-support.ts";
 
 /** A fake client lock that counts how often it is released. */
 function createFakeLock(isLost = false) {
@@ -33,7 +33,7 @@ describe("quorate lock", () => {
     const stop = new AbortController();
     const lock = async () => {
       stop.abort("SIGINT");
-      throw clientError("CANCELLED", "not-applied", 1);
+      throw createClientError("CANCELLED", "not-applied", 1);
     };
     const ended = await runCli(["lock", "job"], { answers: { lock }, interruption: stop.signal });
     expect(ended).toMatchObject({ code: 130, stdout: "", stderr: "" });
@@ -70,7 +70,7 @@ describe("quorate lock", () => {
 
   it("exits with 4 if the lock is still held when --timeout expires", async () => {
     const { code, stderr } = await runCli(["lock", "job", "--timeout", "1s"], {
-      answers: { lock: clientError("LOCKED", "not-applied", 10) },
+      answers: { lock: createClientError("LOCKED", "not-applied", 10) },
     });
     expect([code, stderr]).toEqual([4, expect.stringContaining("--timeout")]);
   });
@@ -104,10 +104,11 @@ describe("quorate lease", () => {
 
 it("put passes --ttl or --lease to the client, and rejects both together", async () => {
   const answers = { put: { revision: "r1", version: 1, created: true } };
-  const args = async (...words: string[]) => (await runCli(["put", "a", "b", ...words], { answers })).calls[0]?.args;
+  const getPutArguments = async (...words: string[]) =>
+    (await runCli(["put", "a", "b", ...words], { answers })).calls[0]?.args;
   const value = new TextEncoder().encode("b");
-  expect(await args("--ttl", "30s")).toEqual(["a", value, { ttlMs: 30_000 }]);
-  expect(await args("--lease", "abc")).toEqual(["a", value, { lease: "abc" }]);
-  expect(await args()).toEqual(["a", value]);
+  expect(await getPutArguments("--ttl", "30s")).toEqual(["a", value, { ttlMs: 30_000 }]);
+  expect(await getPutArguments("--lease", "abc")).toEqual(["a", value, { lease: "abc" }]);
+  expect(await getPutArguments()).toEqual(["a", value]);
   expect((await runCli(["put", "a", "b", "--ttl", "1s", "--lease", "l"])).code).toBe(64);
 });

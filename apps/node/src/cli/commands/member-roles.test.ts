@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { clientError, runCli } from "../fake-cluster.test-support.ts";
+import { createClientError, runCli } from "../fake-cluster.test-support.ts";
 
-const node = (name: string, role: string, zone?: string) => ({
+const createMember = (name: string, role: string, zone?: string) => ({
   name,
   storeId: `s-${name}`,
   peerUrl: `http://${name}:1`,
@@ -11,15 +11,15 @@ const node = (name: string, role: string, zone?: string) => ({
 const cluster = { clusterId: "c", epoch: 4, joint: false, joining: [] };
 const degraded = {
   ...cluster,
-  members: [node("n1", "voter", "a"), node("n2", "suspended", "b"), node("w1", "witness")],
-  standbys: [node("s1", "standby", "c")],
+  members: [createMember("n1", "voter", "a"), createMember("n2", "suspended", "b"), createMember("w1", "witness")],
+  standbys: [createMember("s1", "standby", "c")],
   failuresTolerated: 0,
 };
 const done = { phase: "DONE", epoch: 5, keysDone: 0, keysTotal: 0, bytesDone: 0 };
 
 describe("member list", () => {
   it("prints five fields and no summary for a cluster without roles or zones", async () => {
-    const members = { ...cluster, members: [node("n1", "voter")], failuresTolerated: 0 };
+    const members = { ...cluster, members: [createMember("n1", "voter")], failuresTolerated: 0 };
     expect(await runCli(["member", "list"], { answers: { members, health: "serving" } })).toMatchObject({
       stdout: "n1, member, http://n1:1, s-n1, 4\n",
       stderr: "",
@@ -29,7 +29,7 @@ describe("member list", () => {
   it("shows the fault tolerance of any cluster on a terminal", async () => {
     const members = {
       ...cluster,
-      members: ["n1", "n2", "n3"].map((name) => node(name, "voter")),
+      members: ["n1", "n2", "n3"].map((name) => createMember(name, "voter")),
       failuresTolerated: 1,
     };
     const { stderr } = await runCli(["member", "list"], { answers: { members }, isTTY: true });
@@ -49,7 +49,7 @@ describe("member list", () => {
   });
 
   it("keeps the role and zone after the last standby was promoted", async () => {
-    const members = { ...cluster, members: [node("s1", "voter")], usesRoles: true };
+    const members = { ...cluster, members: [createMember("s1", "voter")], usesRoles: true };
     const { stdout } = await runCli(["member", "list"], { answers: { members, health: "serving" } });
     expect(stdout).toBe("s1, member, http://s1:1, s-s1, 4, voter, -\n");
   });
@@ -103,7 +103,7 @@ describe("member promote", () => {
     ["n2", /`quorate member replace n2 n2 --peer-urls http:\/\/n2:1`/],
     ["s9", /not registered \[MEMBER_NOT_FOUND/],
   ])("rejects promoting %s, which is already a member or not a registered standby", async (name, message) => {
-    const members = { ...degraded, standbys: [node("n2", "standby")] };
+    const members = { ...degraded, standbys: [createMember("n2", "standby")] };
     const { code, stderr, calls } = await runCli(["member", "promote", name], { answers: { members } });
     expect([code, stderr, calls.length]).toEqual([4, expect.stringMatching(message), 1]);
   });
@@ -117,7 +117,7 @@ describe("Ctrl-C during a membership change", () => {
     const interruption = new AbortController();
     const removeMember = (_: string, { signal }: { readonly signal: AbortSignal }) =>
       new Promise((_, reject) => {
-        signal.addEventListener("abort", () => reject(clientError("CANCELLED", outcome, 1)));
+        signal.addEventListener("abort", () => reject(createClientError("CANCELLED", outcome, 1)));
         interruption.abort("SIGINT");
       });
     const given = { answers: { removeMember }, interruption: interruption.signal };

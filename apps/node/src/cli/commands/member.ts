@@ -133,9 +133,9 @@ function removeCommand(shell: Shell): Command {
   return addChangeFlags(command.argument("<name>", "the name of the member or standby")).action(
     async (name: string, flags: ChangeFlags) => {
       // Unregistering a standby is not a membership change, so DONE is the only phase that it reports.
-      const done = (_: unknown, phases: ReadonlySet<string>): string =>
+      const describeRemoval = (_: unknown, phases: ReadonlySet<string>): string =>
         phases.size === 1 && phases.has("DONE") ? `standby ${name} unregistered` : `member ${name} removed`;
-      const change = { subject: `member "${name}"`, done };
+      const change = { subject: `member "${name}"`, done: describeRemoval };
       await runChange(command, shell, flags, change, ({ client }, options) => client.removeMember(name, options));
     },
   );

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TxnResponse } from "@quorate/client";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { clientError, runCli } from "../fake-cluster.test-support.ts";
+import { createClientError, runCli } from "../fake-cluster.test-support.ts";
 
 const lines = String.raw`value("a") = "1"
 version(b) > "0"
@@ -78,7 +78,7 @@ describe("quorate txn", () => {
   });
 
   it("exits with 4 if a state machine rejects a transition", async () => {
-    const refused = clientError("REJECTED_BY_TRANSITION", "not-applied", 9);
+    const refused = createClientError("REJECTED_BY_TRANSITION", "not-applied", 9);
     await expect(
       runCli(["txn", "-"], { stdin: splitIntoChunks(lines), answers: { txn: refused } }),
     ).resolves.toMatchObject({

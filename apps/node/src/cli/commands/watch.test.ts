@@ -51,19 +51,19 @@ describe("quorate watch", () => {
     const well = await runCli(["watch", "--prefix", "a/", "--", "./reload", "--now"], given);
     expect(well).toMatchObject({ code: 0, stdout: "" });
     const runs = well.calls.filter(({ method }) => method === "./reload --now");
-    const variables = (type: string, key: string, value: string, revision: string) => ({
+    const eventVariables = (type: string, key: string, value: string, revision: string) => ({
       QUORATE_WATCH_EVENT_TYPE: type,
       QUORATE_WATCH_KEY: key,
       QUORATE_WATCH_VALUE: value,
       QUORATE_WATCH_REVISION: revision,
     });
     expect(runs.map(({ args }) => args)).toEqual([
-      [variables("PUT", "a/1", "one", "r1"), "one"],
-      [variables("PUT", "a/2", "\ufffd", "r1"), "\ufffd"],
-      [variables("DELETE", "a/1", "", ""), ""],
+      [eventVariables("PUT", "a/1", "one", "r1"), "one"],
+      [eventVariables("PUT", "a/2", "\ufffd", "r1"), "\ufffd"],
+      [eventVariables("DELETE", "a/1", "", ""), ""],
     ]);
     // The watch command may run quorate itself, which must not report these variables as misspelled.
-    expect(findMisspelledVariable(variables("PUT", "a/1", "one", "r1"))).toBeUndefined();
+    expect(findMisspelledVariable(eventVariables("PUT", "a/1", "one", "r1"))).toBeUndefined();
     const failed = await runCli(["watch", "a", "--", "false"], { answers, ends: () => "exited with code 1" });
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/false exited with code 1.*a\/1/) });
     expect(failed.calls).toHaveLength(2);

@@ -77,10 +77,10 @@ async function printEvents({ shell, writeOut }: Session, events: Watching<AnyEve
     else if (writeOut === "table") {
       const revision = event.type === "put" ? event.revision : "";
       const value = valueAsJson(valueOf(event)).value;
-      stdout.write(formatRow([event.type.toUpperCase(), nameOf(event), value, revision]));
+      stdout.write(formatRow([event.type.toUpperCase(), keyOrInstanceId(event), value, revision]));
     } else {
       stdout.write(`${event.type.toUpperCase()}\n`);
-      writeEntry(stdout, nameOf(event), valueOf(event), false);
+      writeEntry(stdout, keyOrInstanceId(event), valueOf(event), false);
     }
   }
 }
@@ -92,9 +92,9 @@ async function runProgramForEachEvent(
 ): Promise<void> {
   for await (const event of events) {
     if (event.type === "synced") continue;
-    const problem = await shell.execute(program, environmentOf(event), valueOf(event));
+    const problem = await shell.execute(program, buildEventEnv(event), valueOf(event));
     if (problem === undefined) continue;
-    shell.stderr.write(`quorate watch: ${program.join(" ")} ${problem} while handling ${nameOf(event)}\n`);
+    shell.stderr.write(`quorate watch: ${program.join(" ")} ${problem} while handling ${keyOrInstanceId(event)}\n`);
     shell.exitCode = ExitCode.error;
     return;
   }
@@ -116,10 +116,10 @@ function eventToJson(event: AnyEvent): object {
 }
 
 /** The same variables as etcdctl sets, with the prefix QUORATE. The exact value is also passed on standard input. */
-function environmentOf(event: Change): Readonly<Record<string, string>> {
+function buildEventEnv(event: Change): Readonly<Record<string, string>> {
   const all = {
     QUORATE_WATCH_EVENT_TYPE: event.type.toUpperCase(),
-    QUORATE_WATCH_KEY: nameOf(event),
+    QUORATE_WATCH_KEY: keyOrInstanceId(event),
     QUORATE_WATCH_VALUE: Buffer.from(valueOf(event)).toString(),
     QUORATE_WATCH_REVISION: event.type === "put" ? event.revision : "",
   };
@@ -127,7 +127,7 @@ function environmentOf(event: Change): Readonly<Record<string, string>> {
   return Object.fromEntries(fit);
 }
 
-function nameOf(event: Change): string {
+function keyOrInstanceId(event: Change): string {
   return "id" in event ? event.id : event.key;
 }
 

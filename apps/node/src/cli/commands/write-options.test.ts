@@ -1,15 +1,15 @@
 import { connect } from "@quorate/client";
 import { expect, it, onTestFinished } from "vitest";
-import { testNodes } from "../../embedded/cluster.test-support.ts";
+import { createTestNodes } from "../../embedded/cluster.test-support.ts";
 import { type CliRunResult, runCli } from "../fake-cluster.test-support.ts";
 
 it("the put, cas, del and txn commands combine preconditions, expiry and idempotency keys", async () => {
-  const { url } = await testNodes().start("n1");
+  const { url } = await createTestNodes().start("n1");
   const client = connect({ endpoints: [url] });
   onTestFinished(() => client.close());
   const run = (line: string, input = ""): Promise<CliRunResult> =>
     runCli([...line.split(" "), "--endpoints", url], { connect, stdin: [Buffer.from(input)] });
-  const exitCodesOf = async (...lines: readonly string[]): Promise<readonly number[]> => {
+  const runForExitCodes = async (...lines: readonly string[]): Promise<readonly number[]> => {
     const results: number[] = [];
     for (const line of lines) results.push((await run(line)).code);
     return results;
@@ -19,23 +19,23 @@ it("the put, cas, del and txn commands combine preconditions, expiry and idempot
     for await (const { key, ttlMs = 0 } of client.list({ withTtl: true })) found[key] = Math.round(ttlMs / 3_600_000);
     return found;
   };
-  const revision = async (key: string): Promise<string | undefined> => (await client.get(key))?.revision;
+  const readRevision = async (key: string): Promise<string | undefined> => (await client.get(key))?.revision;
   const { id } = await client.leases.grant(5 * 3_600_000);
 
   const create = "put a 1 --if-absent --ttl 1h";
-  expect(await exitCodesOf(`${create} --idempotency-key 1`, `${create} --idempotency-key 1`, create)).toEqual([
+  expect(await runForExitCodes(`${create} --idempotency-key 1`, `${create} --idempotency-key 1`, create)).toEqual([
     0, 0, 4,
   ]);
   expect(await readTtlHours()).toEqual({ a: 1 });
 
-  const swap = `cas a ${await revision("a")} 2 --lease ${id}`;
-  expect(await exitCodesOf(`${swap} --idempotency-key 2`, `${swap} --idempotency-key 2`, swap)).toEqual([0, 0, 4]);
+  const swap = `cas a ${await readRevision("a")} 2 --lease ${id}`;
+  expect(await runForExitCodes(`${swap} --idempotency-key 2`, `${swap} --idempotency-key 2`, swap)).toEqual([0, 0, 4]);
   expect(await readTtlHours()).toEqual({ a: 5 });
-  expect(await exitCodesOf(`cas a ${await revision("a")} 3 --ttl 2h`, `${swap} --ttl 2h`)).toEqual([0, 64]);
+  expect(await runForExitCodes(`cas a ${await readRevision("a")} 3 --ttl 2h`, `${swap} --ttl 2h`)).toEqual([0, 64]);
   expect(await readTtlHours()).toEqual({ a: 2 });
 
-  const remove = `del a --if-revision ${await revision("a")}`;
-  expect(await exitCodesOf(`${remove} --idempotency-key 3`, `${remove} --idempotency-key 3`, remove)).toEqual([
+  const remove = `del a --if-revision ${await readRevision("a")}`;
+  expect(await runForExitCodes(`${remove} --idempotency-key 3`, `${remove} --idempotency-key 3`, remove)).toEqual([
     0, 0, 4,
   ]);
 

@@ -1,6 +1,6 @@
 import { anyUser } from "@quorate/services/internal";
 import * as v from "valibot";
-import { type Route, route } from "../route.ts";
+import { type Route, defineRoute } from "../route.ts";
 import { string } from "../schemas.ts";
 import { autopilotRoute } from "./autopilot.ts";
 import { failureRoutes } from "./failures.ts";
@@ -15,7 +15,7 @@ import { watchRoute } from "./watch.ts";
 /** Every route of the REST API. The static files of the UI are served separately. */
 export function allRoutes(options: OperatorOptions): readonly Route[] {
   let document: string | undefined;
-  const openApi = route({
+  const openApi = defineRoute({
     id: "getOpenApi",
     summary: "Get this document",
     method: "GET",
@@ -25,8 +25,8 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
     access: { permission: () => anyUser, isLocal: () => true },
     async handle({ version }, _, reply) {
       // Loaded on demand, to keep the converter out of every node's startup.
-      const { openApiDocument } = await import("../openapi.ts");
-      document ??= JSON.stringify(openApiDocument(routes, version));
+      const { buildOpenApiDocument } = await import("../openapi.ts");
+      document ??= JSON.stringify(buildOpenApiDocument(routes, version));
       return reply.type("application/json").send(document);
     },
   });

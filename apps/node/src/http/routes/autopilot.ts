@@ -1,6 +1,6 @@
 import { autopilotOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { type Route, route } from "../route.ts";
+import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, integer, string } from "../schemas.ts";
 
 const action = v.object({
@@ -27,7 +27,7 @@ const attempt = v.object({
 });
 
 /** Like the membership, autopilot is read-only over REST. The result has the form of the client's `AutopilotStatus`. */
-export const autopilotRoute: Route = route({
+export const autopilotRoute: Route = defineRoute({
   id: "getAutopilotStatus",
   summary: "Show what autopilot will do next and why",
   method: "GET",

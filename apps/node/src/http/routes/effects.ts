@@ -1,7 +1,7 @@
 import { type AccessRule, effectOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { type Body, jsonBody } from "../request-body.ts";
-import { type Route, route } from "../route.ts";
+import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, boolean, withDescription, integer, string, ttl } from "../schemas.ts";
 import { tryOrUndefined } from "../../base/try.ts";
 
@@ -37,7 +37,7 @@ function tolerateUnstorableOutput<Content>(body: Body<Content>): Body<Content> {
 
 /** The routes for effect workers. */
 export const effectRoutes: readonly Route[] = [
-  route({
+  defineRoute({
     id: "pollEffects",
     summary: "Claim effects that are ready to run, and wait if there are none",
     method: "POST",
@@ -90,7 +90,7 @@ export const effectRoutes: readonly Route[] = [
       cancelled,
     }),
   }),
-  route({
+  defineRoute({
     id: "completeEffect",
     summary: "Report the output of an effect, and run its onDone transition",
     method: "POST",
@@ -113,7 +113,7 @@ export const effectRoutes: readonly Route[] = [
     }),
     output: (result) => result,
   }),
-  route({
+  defineRoute({
     id: "failEffect",
     summary: "Report that an attempt of an effect has failed",
     method: "POST",

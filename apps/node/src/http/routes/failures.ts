@@ -1,7 +1,7 @@
 import { ServiceError, failureOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { count, nonEmpty, text } from "../query.ts";
-import { type Route, route } from "../route.ts";
+import { countParameter, nonEmptyParameter, stringParameter } from "../query.ts";
+import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, withDescription, integer, next, string } from "../schemas.ts";
 
 const failure = v.object({
@@ -24,17 +24,17 @@ const failure = v.object({
 
 /** The routes for failed alarms, messages and effects. */
 export const failureRoutes: readonly Route[] = [
-  route({
+  defineRoute({
     id: "listFailures",
     summary: "List the failed alarms, messages and effects of the instances that the caller may read",
     method: "GET",
     path: "/v1/failures",
     query: {
-      machine: nonEmpty("List only the failures of this state machine."),
-      id: nonEmpty("List only the failures of this instance. Requires `machine`."),
-      kind: nonEmpty("List only the failures of this kind: `alarm`, `message` or `effect`."),
-      after: text("The `next` of the previous page."),
-      limit: count("The maximum number of entries in the page."),
+      machine: nonEmptyParameter("List only the failures of this state machine."),
+      id: nonEmptyParameter("List only the failures of this instance. Requires `machine`."),
+      kind: nonEmptyParameter("List only the failures of this kind: `alarm`, `message` or `effect`."),
+      after: stringParameter("The `next` of the previous page."),
+      limit: countParameter("The maximum number of entries in the page."),
     },
     statuses: { 200: "One page of failures." },
     result: v.object({ failures: arrayOf(failure), next }),
@@ -53,7 +53,7 @@ export const failureRoutes: readonly Route[] = [
       next: page.next || null,
     }),
   }),
-  route({
+  defineRoute({
     id: "retryFailure",
     summary: "Make failed work pending again, with the caller's permissions",
     method: "POST",
@@ -62,9 +62,9 @@ export const failureRoutes: readonly Route[] = [
     errors: ["NAME_NOT_FOUND", "KEY_NOT_FOUND", "NAME_EXISTS"],
     operation: failureOperations.retryFailure,
     input: ({ params }) => params,
-    output: checkFound,
+    output: assertFailureFound,
   }),
-  route({
+  defineRoute({
     id: "discardFailure",
     summary: "Remove a failure",
     method: "DELETE",
@@ -73,11 +73,11 @@ export const failureRoutes: readonly Route[] = [
     errors: ["NAME_NOT_FOUND"],
     operation: failureOperations.discardFailure,
     input: ({ params }) => params,
-    output: checkFound,
+    output: assertFailureFound,
   }),
 ];
 
-function checkFound({ found }: { readonly found: boolean }): void {
+function assertFailureFound({ found }: { readonly found: boolean }): void {
   if (found) return;
   throw new ServiceError("NAME_NOT_FOUND", "the failure does not exist; it may have been retried or discarded already");
 }

@@ -1,24 +1,24 @@
 import { ServiceError, invalidArgument, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { encodeValueForJson } from "../../base/json-value.ts";
-import { parsePrecondition, parseDeletePrecondition, entityTag, isNotModified } from "../etag.ts";
-import { duration, flag, nonEmpty, ignoreIfEmpty, texts } from "../query.ts";
+import { parsePrecondition, parseDeletePrecondition, formatEntityTag, isNotModified } from "../etag.ts";
+import { durationParameter, booleanParameter, nonEmptyParameter, ignoreIfEmpty, repeatedParameter } from "../query.ts";
 import { rawBody } from "../request-body.ts";
-import { type Route, route } from "../route.ts";
+import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, revision, string, valueFields, version } from "../schemas.ts";
 import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
 /** The routes for keys. Values are raw bytes, and revisions are entity tags. */
 export const kvRoutes: readonly Route[] = [
-  route({
+  defineRoute({
     id: "listKeys",
     summary: "List keys by prefix, or read several keys atomically",
     method: "GET",
     path: "/v1/kv",
     query: {
       ...pageParameters,
-      "keys-only": flag("Omit the values."),
-      key: texts("Read these keys, at most 128, instead of a range. Missing keys are omitted."),
+      "keys-only": booleanParameter("Omit the values."),
+      key: repeatedParameter("Read these keys, at most 128, instead of a range. Missing keys are omitted."),
     },
     statuses: { 200: "One page of keys." },
     result: v.object({
@@ -35,7 +35,7 @@ export const kvRoutes: readonly Route[] = [
       ...paginationFieldsOf(page),
     }),
   }),
-  route({
+  defineRoute({
     id: "getKey",
     summary: "Read a key",
     method: "GET",
@@ -50,20 +50,20 @@ export const kvRoutes: readonly Route[] = [
     output({ value, revision }, reply, { headers }) {
       // A precondition applies only to a response that would be successful without it (RFC 9110, 13.2.1).
       if (value === undefined) throw keyNotFoundError();
-      reply.header("etag", entityTag(revision));
+      reply.header("etag", formatEntityTag(revision));
       if (isNotModified(headers, revision)) return void reply.code(304);
       reply.header("x-content-type-options", "nosniff");
       return Buffer.from(value);
     },
   }),
-  route({
+  defineRoute({
     id: "putKey",
     summary: "Write a key, optionally with a precondition, a TTL or lease, and an idempotency key",
     method: "PUT",
     path: "/v1/kv/*",
     query: {
-      ttl: ignoreIfEmpty(duration("Delete the key after this time, between 1s and 24h.")),
-      lease: ignoreIfEmpty(nonEmpty("Delete the key when this lease ends. Cannot be combined with `ttl`.")),
+      ttl: ignoreIfEmpty(durationParameter("Delete the key after this time, between 1s and 24h.")),
+      lease: ignoreIfEmpty(nonEmptyParameter("Delete the key when this lease ends. Cannot be combined with `ttl`.")),
     },
     headers: ["If-Match", "If-None-Match"],
     body: rawBody,
@@ -79,11 +79,11 @@ export const kvRoutes: readonly Route[] = [
     },
     output({ created, revision }, reply) {
       // The recorded result of an idempotent write has no revision.
-      if (revision !== "") reply.header("etag", entityTag(revision));
+      if (revision !== "") reply.header("etag", formatEntityTag(revision));
       reply.code(created ? 201 : 204);
     },
   }),
-  route({
+  defineRoute({
     id: "deleteKey",
     summary: "Delete a key",
     method: "DELETE",

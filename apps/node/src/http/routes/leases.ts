@@ -1,8 +1,8 @@
 import { leaseOperations, lockOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { text } from "../query.ts";
+import { stringParameter } from "../query.ts";
 import { jsonBody } from "../request-body.ts";
-import { type Route, route } from "../route.ts";
+import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, boolean, integer, next, string, ttl } from "../schemas.ts";
 
 const bodyLimit = 64 * 1024;
@@ -13,19 +13,19 @@ const value = string("A description of the holder.");
 
 /** The routes for leases and locks. */
 export const leaseRoutes: readonly Route[] = [
-  route({
+  defineRoute({
     id: "listLeases",
     summary: "List the ids of all leases",
     method: "GET",
     path: "/v1/leases",
-    query: { after: text("The `next` of the previous page.") },
+    query: { after: stringParameter("The `next` of the previous page.") },
     statuses: { 200: "One page of lease ids." },
     result: v.object({ leases: arrayOf(lease), next }),
     operation: leaseOperations.list,
     input: ({ query: { after = "" } }) => ({ after, limit: 0 }),
     output: (page) => ({ leases: page.ids, next: page.next || null }),
   }),
-  route({
+  defineRoute({
     id: "grantLease",
     summary: "Grant a lease",
     method: "POST",
@@ -38,7 +38,7 @@ export const leaseRoutes: readonly Route[] = [
     input: ({ body }) => ({ id: "", ...body }),
     output: (granted) => ({ lease: granted.id, ttlMs: granted.ttlMs }),
   }),
-  route({
+  defineRoute({
     id: "getLease",
     summary: "Show the remaining time and the keys of a lease",
     method: "GET",
@@ -50,7 +50,7 @@ export const leaseRoutes: readonly Route[] = [
     input: ({ params }) => ({ id: params.name }),
     output: (shown) => shown,
   }),
-  route({
+  defineRoute({
     id: "revokeLease",
     summary: "Revoke a lease, which deletes its keys and releases its locks",
     method: "DELETE",
@@ -61,7 +61,7 @@ export const leaseRoutes: readonly Route[] = [
     input: ({ params }) => ({ id: params.name }),
     output: () => undefined,
   }),
-  route({
+  defineRoute({
     id: "keepLeaseAlive",
     summary: "Restart the TTL of a lease",
     method: "POST",
@@ -74,7 +74,7 @@ export const leaseRoutes: readonly Route[] = [
     input: ({ params }) => ({ id: params.name }),
     output: (renewed) => renewed,
   }),
-  route({
+  defineRoute({
     id: "getLock",
     summary: "Show the holder of a lock",
     method: "GET",
@@ -88,7 +88,7 @@ export const leaseRoutes: readonly Route[] = [
       return { held, fence: held ? lock.fence : null, value: held ? lock.value : null, waiting: lock.waiting };
     },
   }),
-  route({
+  defineRoute({
     id: "acquireLock",
     summary: "Acquire a lock with the given lease or a new one; the node keeps the lease alive while the request waits",
     method: "POST",
@@ -116,7 +116,7 @@ export const leaseRoutes: readonly Route[] = [
     input: ({ params: { name }, body }) => ({ name, ...body }),
     output: (acquired) => acquired,
   }),
-  route({
+  defineRoute({
     id: "releaseLock",
     summary: "Release a lock, or leave its wait queue",
     method: "POST",

@@ -1,10 +1,10 @@
 import { ServiceError, machineOperations } from "@quorate/services/internal";
 import type { FastifyReply } from "fastify";
 import * as v from "valibot";
-import { parsePrecondition, parseDeletePrecondition, entityTag, isNotModified } from "../etag.ts";
-import { flag } from "../query.ts";
+import { parsePrecondition, parseDeletePrecondition, formatEntityTag, isNotModified } from "../etag.ts";
+import { booleanParameter } from "../query.ts";
 import { jsonBody } from "../request-body.ts";
-import { type Route, route } from "../route.ts";
+import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, withDescription, integer, revision, string, version } from "../schemas.ts";
 import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
@@ -35,14 +35,14 @@ const pending = v.optional(v.object({ alarms: integer(), messages: integer(), ef
 
 /** The routes for state machines. */
 export const machineRoutes: readonly Route[] = [
-  route({
+  defineRoute({
     id: "listInstances",
     summary: "List the instances of a machine that have a stored state",
     method: "GET",
     path: "/v1/machines/:machine",
     query: {
       ...pageParameters,
-      pending: flag("Also count the pending alarms, messages and effects of each instance."),
+      pending: booleanParameter("Also count the pending alarms, messages and effects of each instance."),
     },
     statuses: { 200: "One page of instances." },
     result: v.object({
@@ -63,7 +63,7 @@ export const machineRoutes: readonly Route[] = [
       ...paginationFieldsOf(page),
     }),
   }),
-  route({
+  defineRoute({
     id: "getState",
     summary: "Read the state of an instance",
     method: "GET",
@@ -86,7 +86,7 @@ export const machineRoutes: readonly Route[] = [
       return { state: parseOptionalJson(read.stateJson), ...validators };
     },
   }),
-  route({
+  defineRoute({
     id: "deleteState",
     summary: "Reset an instance to its initial state",
     method: "DELETE",
@@ -100,7 +100,7 @@ export const machineRoutes: readonly Route[] = [
       if (deleted === 0) throw new ServiceError("KEY_NOT_FOUND", "the instance has no stored state to delete");
     },
   }),
-  route({
+  defineRoute({
     id: "listAlarms",
     summary: "List the pending alarms of an instance",
     method: "GET",
@@ -112,7 +112,7 @@ export const machineRoutes: readonly Route[] = [
     input: ({ params }) => params,
     output: ({ alarms }) => ({ alarms: alarms.map(formatTimedWork) }),
   }),
-  route({
+  defineRoute({
     id: "listPending",
     summary: "List the pending alarms, undelivered messages and unfinished effects of an instance",
     method: "GET",
@@ -135,7 +135,7 @@ export const machineRoutes: readonly Route[] = [
       })),
     }),
   }),
-  route({
+  defineRoute({
     id: "execute",
     summary: "Run a transition atomically",
     method: "POST",
@@ -179,6 +179,6 @@ function parseOptionalJson(json: string): unknown {
 }
 
 function setEtagAndGetVersion(reply: FastifyReply, { revision, version }: { revision: string; version: number }) {
-  if (revision !== "") reply.header("etag", entityTag(revision));
+  if (revision !== "") reply.header("etag", formatEntityTag(revision));
   return { revision: revision || null, version };
 }

@@ -9,8 +9,8 @@ import {
 } from "@quorate/services/internal";
 import * as v from "valibot";
 import type { Metrics } from "../../telemetry/metrics.ts";
-import { count, text } from "../query.ts";
-import { type Route, publicAccess, route } from "../route.ts";
+import { countParameter, stringParameter } from "../query.ts";
+import { type Route, publicAccess, defineRoute } from "../route.ts";
 import { arrayOf, boolean, integer, next, revision, string, version } from "../schemas.ts";
 
 /** The dependencies of the routes for monitoring. */
@@ -97,7 +97,7 @@ const register = v.object({
 /** The routes for health probes and metrics. */
 export function monitoringRoutes({ metrics, draining }: OperatorOptions): readonly Route[] {
   const probeRoute = (id: string, summary: string, check: typeof checkReady, state: string): Route =>
-    route({
+    defineRoute({
       id,
       summary,
       method: "GET",
@@ -116,7 +116,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
       output: () => ({ status: state }),
     });
   return [
-    route({
+    defineRoute({
       id: "livez",
       summary: "Check that the process responds",
       method: "GET",
@@ -133,7 +133,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
       checkFullyHealthy,
       "healthy",
     ),
-    route({
+    defineRoute({
       id: "metrics",
       summary: "Get the metrics in the Prometheus text format",
       method: "GET",
@@ -148,7 +148,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
 
 /** The routes that show the local state of a node. They work without a quorum. */
 export const statusRoutes: readonly Route[] = [
-  route({
+  defineRoute({
     id: "getStatus",
     summary: "Show the status of this node",
     method: "GET",
@@ -159,7 +159,7 @@ export const statusRoutes: readonly Route[] = [
     input: () => undefined,
     output: (result) => result,
   }),
-  route({
+  defineRoute({
     id: "listMembers",
     summary: "List the members that this node knows",
     method: "GET",
@@ -181,15 +181,15 @@ export const statusRoutes: readonly Route[] = [
     input: () => undefined,
     output: (result) => result,
   }),
-  route({
+  defineRoute({
     id: "listRegisters",
     summary: "List the registers in this node's store, which may differ from the chosen values",
     method: "GET",
     path: "/v1/registers",
     query: {
-      prefix: text("List only registers with this prefix, such as `kv/` or `machine/`."),
-      after: text("The `next` of the previous page."),
-      limit: count("The maximum number of registers, up to 1000; 100 by default."),
+      prefix: stringParameter("List only registers with this prefix, such as `kv/` or `machine/`."),
+      after: stringParameter("The `next` of the previous page."),
+      limit: countParameter("The maximum number of registers, up to 1000; 100 by default."),
     },
     statuses: { 200: "One page of registers." },
     result: v.object({ storeId: string(), registers: arrayOf(register), next }),

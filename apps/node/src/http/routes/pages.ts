@@ -1,18 +1,18 @@
 import type { ListPart } from "@quorate/protos/contract";
 import * as v from "valibot";
-import { type Parameter, count, flag, text } from "../query.ts";
+import { type Parameter, countParameter, booleanParameter, stringParameter } from "../query.ts";
 import { next, string } from "../schemas.ts";
 
 type PageQuery = { readonly [Name in keyof ListPart]: ListPart[Name] | undefined };
 
 /** The query parameters that the lists of keys and of machine instances share. */
 export const pageParameters: { readonly [Name in keyof PageQuery]: Parameter<PageQuery[Name]> } = {
-  prefix: text("List only names with this prefix."),
-  after: text("The `next` of the previous page."),
-  limit: count("The maximum number of entries in the page."),
-  reverse: flag("List in descending order."),
-  snapshot: flag("Read all pages at one point in time. Pass each page's `mark` to the same node."),
-  mark: text("The `mark` of the previous page of a snapshot."),
+  prefix: stringParameter("List only names with this prefix."),
+  after: stringParameter("The `next` of the previous page."),
+  limit: countParameter("The maximum number of entries in the page."),
+  reverse: booleanParameter("List in descending order."),
+  snapshot: booleanParameter("Read all pages at one point in time. Pass each page's `mark` to the same node."),
+  mark: stringParameter("The `mark` of the previous page of a snapshot."),
 };
 
 /** The response fields for pagination. */

@@ -4,24 +4,24 @@ import { zeroBallot } from "@quorate/synod";
 import { describe, expect, it, vi } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
-const ballot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "p1" as ProposerId });
+const createBallot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "p1" as ProposerId });
 
 const stored: readonly StoredRegister[] = [
   {
     key: "kv/a",
-    promised: ballot(8),
-    accepted: ballot(7),
+    promised: createBallot(8),
+    accepted: createBallot(7),
     bytes: 120,
     content: { kind: "value", revision: "3.7.p1.0", version: 2 },
   },
   {
     key: "kv/b",
-    promised: ballot(5),
-    accepted: ballot(5),
+    promised: createBallot(5),
+    accepted: createBallot(5),
     bytes: 60,
     content: { kind: "deleted", collection: "waiting" },
   },
-  { key: "kv/c", promised: ballot(9), accepted: zeroBallot, bytes: 0, content: { kind: "promise" } },
+  { key: "kv/c", promised: createBallot(9), accepted: zeroBallot, bytes: 0, content: { kind: "promise" } },
 ];
 
 const nullFields = { revision: null, version: null, collection: null };

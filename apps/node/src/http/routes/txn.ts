@@ -3,7 +3,7 @@ import { anyUser, invalidArgument, kvOperations } from "@quorate/services/intern
 import * as v from "valibot";
 import { txnResultToJson } from "../../base/txn-json.ts";
 import { parseJsonBody } from "../request-body.ts";
-import { type Route, route } from "../route.ts";
+import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, boolean, withDescription, integer, revision, string, ttl, valueFields, version } from "../schemas.ts";
 
 const key = { key: string() };
@@ -49,7 +49,7 @@ const stepResult = v.partial(
 );
 
 /** The route for transactions. The client's parser validates the body; the schema only documents it. */
-export const txnRoute: Route = route({
+export const txnRoute: Route = defineRoute({
   id: "transact",
   summary: "Evaluate comparisons and run one of two branches atomically",
   method: "POST",

@@ -14,8 +14,8 @@ import {
   startAuthorizedWatch,
 } from "@quorate/services/internal";
 import { sendErrorResponse } from "../adapter.ts";
-import { flag, text } from "../query.ts";
-import { type Route, route } from "../route.ts";
+import { booleanParameter, stringParameter } from "../query.ts";
+import { type Route, defineRoute } from "../route.ts";
 
 /** An idle stream sends a comment at this interval. */
 const heartbeatMs = 3_000;
@@ -39,18 +39,18 @@ const transient: ReadonlySet<ErrorReason> = new Set([
 type EventBatch = readonly WatchNotification[] | undefined;
 
 /** The route for watches: the current contents, then every change, as Server-Sent Events. */
-export const watchRoute: Route = route({
+export const watchRoute: Route = defineRoute({
   id: "watch",
   summary: "Stream the current contents and then the changes of keys or machine instances",
   method: "GET",
   path: "/v1/watch",
   query: {
-    key: text("Watch this key."),
-    prefix: text("Watch all keys, or instances of `machine`, with this prefix. It may be empty."),
-    machine: text("Watch the instances of this machine."),
-    id: text("Watch this instance of `machine`."),
-    "keys-only": flag("Omit values and states."),
-    after: text("Resume after the event with this id."),
+    key: stringParameter("Watch this key."),
+    prefix: stringParameter("Watch all keys, or instances of `machine`, with this prefix. It may be empty."),
+    machine: stringParameter("Watch the instances of this machine."),
+    id: stringParameter("Watch this instance of `machine`."),
+    "keys-only": booleanParameter("Omit values and states."),
+    after: stringParameter("Resume after the event with this id."),
   },
   headers: ["Last-Event-ID"],
   statuses: { 200: "Server-Sent Events of the types put, delete, synced, reset and progress, with JSON data." },

@@ -4,11 +4,11 @@ import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 describe("write options over REST", () => {
   it("create a key if it is absent, with a TTL and an idempotency key", async () => {
     const { request } = createRestFixture();
-    const create = (key: string, payload: string) =>
+    const createIfAbsent = (key: string, payload: string) =>
       request("PUT", "/v1/kv/k?ttl=30s", { payload, headers: { "if-none-match": "*", "idempotency-key": key } });
-    expect((await create("first", "1")).status).toBe(201);
-    expect((await create("first", "1")).status).toBe(201);
-    expect(await create("second", "2")).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
+    expect((await createIfAbsent("first", "1")).status).toBe(201);
+    expect((await createIfAbsent("first", "1")).status).toBe(201);
+    expect(await createIfAbsent("second", "2")).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
     expect((await request("GET", "/v1/kv/k")).text).toBe("1");
   });
 
@@ -38,12 +38,12 @@ describe("write options over REST", () => {
 
   it("run a transition only if its precondition holds", async () => {
     const { request } = createRestFixture();
-    const sign = () =>
+    const executeSign = () =>
       request("POST", "/v1/machines/icbm/a/execute", {
         payload: '{"transition":"sign"}',
         headers: { "if-none-match": "*" },
       });
-    expect(JSON.parse((await sign()).text)).toMatchObject({ output: 1 });
-    expect(await sign()).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
+    expect(JSON.parse((await executeSign()).text)).toMatchObject({ output: 1 });
+    expect(await executeSign()).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
   });
 });

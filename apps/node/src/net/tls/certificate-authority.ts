@@ -60,7 +60,7 @@ export async function makeAuthority(name: string, days: number): Promise<Authori
   const keys = await generateKeyPair();
   const certificate = await X509CertificateGenerator.createSelfSigned({
     ...validityPeriod(days),
-    name: subjectName(name),
+    name: formatSubjectName(name),
     keys,
     signingAlgorithm: algorithm,
     extensions: [
@@ -91,7 +91,7 @@ export async function readAuthority({ cert, key }: IssuedCertificate): Promise<A
 }
 
 /** Issues a node certificate if there are hosts, otherwise a client certificate. */
-export async function issue(
+export async function issueCertificate(
   { certificate: issuer, signingKey }: Authority,
   request: CertificateRequest,
 ): Promise<IssuedCertificate> {
@@ -100,7 +100,7 @@ export async function issue(
   const certificate = await X509CertificateGenerator.create({
     notBefore,
     notAfter: notAfter < issuer.notAfter ? notAfter : issuer.notAfter,
-    subject: subjectName(request.name),
+    subject: formatSubjectName(request.name),
     issuer: issuer.subjectName,
     publicKey: keys.publicKey,
     signingKey,
@@ -116,7 +116,7 @@ export async function createSelfSignedCertificate(name: string): Promise<Pair> {
   const hosts = ["localhost", hostname(), "127.0.0.1", "::1"];
   const certificate = await X509CertificateGenerator.createSelfSigned({
     ...validityPeriod(365),
-    name: subjectName(name),
+    name: formatSubjectName(name),
     keys,
     signingAlgorithm: algorithm,
     extensions: usageExtensionsOf({ name, hosts, days: 365 }),
@@ -146,7 +146,7 @@ function validityPeriod(days: number): { readonly notBefore: Date; readonly notA
   return { notBefore: new Date(now - backdateMs), notAfter: new Date(now + days * dayMs) };
 }
 
-function subjectName(name: string): string {
+function formatSubjectName(name: string): string {
   return new Name([{ CN: [name] }]).toString();
 }
 

@@ -72,7 +72,7 @@ export class Certificates {
 
   async #reloadIfChanged(): Promise<void> {
     this.#warnOfExpiry();
-    const stamps = await this.#stampsOfFiles();
+    const stamps = await this.#readFileStamps();
     if (stamps === this.#stamps) return;
     let found: Identities;
     try {
@@ -102,7 +102,7 @@ export class Certificates {
     return files.filter((file) => file !== undefined);
   }
 
-  async #stampsOfFiles(): Promise<string> {
+  async #readFileStamps(): Promise<string> {
     const stamps = await Promise.all(
       this.#files.map(async (file) => {
         const found = await stat(file).catch(() => undefined);
@@ -114,12 +114,12 @@ export class Certificates {
 
   #readIdentities(): Identities {
     const { minVersion } = this.settings;
-    const identityOf = (side: TlsRoleSettings, verifies: boolean): Identity => {
-      const ownKeyPairs = this.#readPair(side);
+    const loadIdentity = (side: TlsRoleSettings, verifies: boolean): Identity => {
+      const ownKeyPairs = this.#readKeyPair(side);
       const authorities =
         side.trustedCaFile === undefined
           ? undefined
-          : readAuthorities(side.trustedCaFile, this.#flagOf("trustedCaFile", side));
+          : readAuthorities(side.trustedCaFile, this.#flagNameOf("trustedCaFile", side));
       return {
         credentials: credentialsOf(ownKeyPairs, authorities, verifies, minVersion),
         authorities,
@@ -136,16 +136,19 @@ export class Certificates {
     };
     const peers = effectivePeerSettings(this.settings);
     return {
-      clients: identityOf(effectiveClientSettings(this.settings), true),
+      clients: loadIdentity(effectiveClientSettings(this.settings), true),
       // Self-signed peer certificates cannot be verified.
-      peers: identityOf(peers, !(peers.auto && peers.trustedCaFile === undefined)),
+      peers: loadIdentity(peers, !(peers.auto && peers.trustedCaFile === undefined)),
     };
   }
 
-  #readPair(side: TlsRoleSettings): Pair | undefined {
+  #readKeyPair(side: TlsRoleSettings): Pair | undefined {
     const { certFile, keyFile, auto } = side;
     if (certFile !== undefined && keyFile !== undefined) {
-      return pairOf(readPem(certFile, this.#flagOf("certFile", side)), readPem(keyFile, this.#flagOf("keyFile", side)));
+      return pairOf(
+        readPem(certFile, this.#flagNameOf("certFile", side)),
+        readPem(keyFile, this.#flagNameOf("keyFile", side)),
+      );
     }
     return auto ? this.#selfSigned : undefined;
   }
@@ -154,7 +157,7 @@ export class Certificates {
    * The name of the flag that supplied a file, for error messages. Peer and client settings can inherit each other's
    * files.
    */
-  #flagOf(file: keyof typeof fileFlags, side: TlsRoleSettings): string {
+  #flagNameOf(file: keyof typeof fileFlags, side: TlsRoleSettings): string {
     return `${this.settings.clients[file] === side[file] ? "--" : "--peer-"}${fileFlags[file]}`;
   }
 

@@ -22,9 +22,9 @@ export function issuersOf(
 ): readonly X509Certificate[] | undefined {
   if (leaf === undefined) return undefined;
   if (trusted.some(({ raw }) => raw.equals(leaf.raw))) return [];
-  const anchor = lastToExpire(trusted.filter((each) => isIssuedBy(leaf, each)));
+  const anchor = findLastToExpire(trusted.filter((each) => isIssuedBy(leaf, each)));
   if (anchor !== undefined) return [anchor];
-  const issuer = lastToExpire(intermediates.filter((each) => isIssuedBy(leaf, each)));
+  const issuer = findLastToExpire(intermediates.filter((each) => isIssuedBy(leaf, each)));
   if (issuer === undefined) return undefined;
   const above = issuersOf([issuer, ...intermediates.filter((each) => each !== issuer)], trusted);
   return above && [issuer, ...above];
@@ -39,7 +39,7 @@ export function authoritiesInUse({ clients, peers }: Identities): readonly Certi
     const trusted = parseCertificates(authorities?.text ?? "");
     const chain = parseCertificates(own?.chain ?? "");
     const issuers = issuersOf(chain, trusted) ?? chain.slice(1);
-    return [...issuers, lastToExpire(trusted) ?? []].flat().map((certificate) => {
+    return [...issuers, findLastToExpire(trusted) ?? []].flat().map((certificate) => {
       return { certificate, origin: (trusted.includes(certificate) ? authorities : own)?.origin ?? "" };
     });
   });
@@ -65,10 +65,10 @@ export function findMissingUsage(chain: string, authorities: string): string | u
 export function sharesAuthority({ clients, peers }: Identities): boolean {
   const ofPeers = parseCertificates(peers.authorities?.text ?? "");
   const ofClients = parseCertificates(clients.authorities?.text ?? "");
-  const chainsTo = (ones: readonly X509Certificate[], others: readonly X509Certificate[]): boolean =>
+  const anyChainsTo = (ones: readonly X509Certificate[], others: readonly X509Certificate[]): boolean =>
     ones.some((one) => issuersOf([one], others) !== undefined);
   // A client CA that is the root above the peer CA accepts whatever the peer CA issues, too.
-  return chainsTo(ofClients, ofPeers) || chainsTo(ofPeers, ofClients);
+  return anyChainsTo(ofClients, ofPeers) || anyChainsTo(ofPeers, ofClients);
 }
 
 /** Comparing names is not enough: a new CA often has the name of the old one. */
@@ -76,7 +76,7 @@ function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): bool
   return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }
 
-function lastToExpire(certificates: readonly X509Certificate[]): X509Certificate | undefined {
+function findLastToExpire(certificates: readonly X509Certificate[]): X509Certificate | undefined {
   return certificates.toSorted((a, b) => Date.parse(a.validTo) - Date.parse(b.validTo)).at(-1);
 }
 

@@ -9,7 +9,7 @@ import { pino } from "pino";
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { Certificates } from "./certificates.ts";
-import { encryptWith } from "./dial.ts";
+import { createPeerEncrypter } from "./dial.ts";
 import { terminateTls } from "./http2-listener.ts";
 import { writeCertificates } from "./issuing.ts";
 
@@ -21,7 +21,7 @@ let certificates: Certificates;
 let server: Server;
 let port: number;
 
-function certificatesOf(name: string): Certificates {
+function loadCertificates(name: string): Certificates {
   const side = {
     certFile: pathOf(`${name}.pem`),
     keyFile: pathOf(`${name}.key`),
@@ -43,7 +43,7 @@ beforeAll(async () => {
   const past = vi.spyOn(Date, "now").mockReturnValue(Date.now() - 5 * 86_400_000);
   await writeCertificates({ folder, nodes: [], clients: ["old"], days: 2 });
   past.mockRestore();
-  certificates = certificatesOf("n1");
+  certificates = loadCertificates("n1");
   const log = pino({ base: null }, { write: (line: string) => void lines.push(line) });
   // The server writes first, as an HTTP/2 server does, and reports which kind of caller it accepted.
   const enter = terminateTls(certificates, log, (socket: TLSSocket, isNode) => {
@@ -82,7 +82,7 @@ async function readGreeting(ready: Promise<TLSSocket>): Promise<string> {
 /** Connects as a peer with this certificate, and returns the server's greeting or the error message. */
 async function connectAsPeer(name: string): Promise<string> {
   const place = { host: "127.0.0.1", port, secure: true };
-  return await readGreeting(encryptWith(certificatesOf(name))(connect(port, "127.0.0.1"), place));
+  return await readGreeting(createPeerEncrypter(loadCertificates(name))(connect(port, "127.0.0.1"), place));
 }
 
 it("the TLS listener distinguishes clients from peers, and rejects a client certificate on a peer connection", async () => {

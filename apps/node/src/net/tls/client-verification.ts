@@ -50,8 +50,8 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
     TLSSocket,
     { readonly certificate: X509Certificate | undefined; readonly from: string }
   >();
-  const peerContext = () => createSecureContext(certificates.now.peers.server);
-  let peers = takesPeers ? peerContext() : undefined;
+  const createPeerContext = () => createSecureContext(certificates.now.peers.server);
+  let peers = takesPeers ? createPeerContext() : undefined;
 
   const options: TlsOptions = {
     ...first.server,
@@ -94,7 +94,7 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
       });
       // The HTTP server's own listener would send a response before the handshake has finished.
       server.removeAllListeners("tlsClientError");
-      const report = (error: NodeJS.ErrnoException, socket: TLSSocket): void => {
+      const logHandshakeError = (error: NodeJS.ErrnoException, socket: TLSSocket): void => {
         const { certificate, from } = presentedBySocket.get(socket) ?? {};
         const { authorizationError } = socket as { readonly authorizationError?: Error | string | null };
         const failed = { code: error.code, problem: authorizationError?.toString(), certificate };
@@ -102,11 +102,13 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
         const why = explainHandshakeFailure(failed, isPeer(socket) ? others : clients);
         if (why !== undefined) rejections.report(from ?? socket.remoteAddress, why);
       };
-      server.on("tlsClientError", (error, socket) => isolateErrors(log, () => report(error, socket))(socket));
+      server.on("tlsClientError", (error, socket) =>
+        isolateErrors(log, () => logHandshakeError(error, socket))(socket),
+      );
       certificates.onRenewal(() => {
         server.setSecureContext(certificates.now.clients.server);
         trustIntermediates(server, certificates.now.clients.server);
-        if (takesPeers) peers = peerContext();
+        if (takesPeers) peers = createPeerContext();
       });
     },
   };

@@ -6,13 +6,16 @@ import { hasCertificate } from "./settings.ts";
 import type { RequestContext } from "@quorate/services/internal";
 
 /** Encrypts outgoing peer connections with the current certificate. */
-export function encryptWith(certificates: Certificates): Encrypt {
+export function createPeerEncrypter(certificates: Certificates): Encrypt {
   return (socket, { host, port }) =>
     secure({ host, port, socket, serverName: peerServerName }, certificates.now.peers.credentials).ready;
 }
 
 /** The TLS settings and token of a client that runs in the node's own process and connects as a peer. */
-export function encryptionOf(certificates: Certificates, { access }: Pick<RequestContext, "access">): Encryption {
+export function localClientEncryption(
+  certificates: Certificates,
+  { access }: Pick<RequestContext, "access">,
+): Encryption {
   return {
     ...proxyEncryption(certificates),
     // This is a getter because authentication may be enabled at any time.

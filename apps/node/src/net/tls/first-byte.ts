@@ -19,14 +19,14 @@ export function dispatchByFirstByte(socket: Socket, log: Logger, { secure, plain
   socket.on("error", () => undefined);
   // Destroy the socket when the client ends it, because it would otherwise stay half open.
   const destroy = (): void => void socket.destroy();
-  const peek = (): void => {
+  const peekAndDispatch = (): void => {
     const first: unknown = socket.read();
     if (!Buffer.isBuffer(first)) return;
-    socket.off("readable", peek).off("end", destroy);
+    socket.off("readable", peekAndDispatch).off("end", destroy);
     socket.unshift(first);
     isolateErrors(log, first[0] === tlsHandshakeByte ? secure : plain)(socket);
   };
-  socket.on("readable", peek).once("end", destroy);
+  socket.on("readable", peekAndDispatch).once("end", destroy);
 }
 
 const noTls = "the client used TLS on a plaintext port; use http:// instead of https://";

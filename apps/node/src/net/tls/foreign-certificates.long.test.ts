@@ -4,12 +4,12 @@ import { connect } from "@quorate/client";
 import { readCredentials, secure } from "@quorate/client/tls";
 import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
-import { testNodes } from "../../embedded/cluster.test-support.ts";
+import { createTestNodes } from "../../embedded/cluster.test-support.ts";
 import type { OpenTls } from "../../embedded/tls.ts";
 import { tlsSettingsFromFlags } from "../../start/settings/tls.ts";
 import { Certificates } from "./certificates.ts";
 import { terminateTls } from "./http2-listener.ts";
-import { type TestCertificate, testPki } from "./pki.test-support.ts";
+import { type TestCertificate, createTestPki } from "./pki.test-support.ts";
 
 function tlsOptionsFor({ certFile, keyFile }: TestCertificate, ca: TestCertificate): OpenTls {
   return { certFile, keyFile, trustedCaFile: ca.certFile, clientCertAuth: true };
@@ -26,8 +26,8 @@ async function putWithCertificate(
 }
 
 it("a node accepts peers and clients whose certificates have an empty subject", async () => {
-  const { issue } = testPki();
-  const { start, logOf } = testNodes();
+  const { issue } = createTestPki();
+  const { start, logOf } = createTestNodes();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const nameless = await issue("nameless", { subject: "", issuer: ca });
   const n1 = await start("n1", { tls: tlsOptionsFor(nameless, ca) });
@@ -41,7 +41,7 @@ it("a node accepts peers and clients whose certificates have an empty subject", 
 }, 30_000);
 
 it("the TLS listener closes only the connection whose handler throws", async () => {
-  const { certFile, keyFile } = await testPki().issue("n1", { subject: "CN=n1" });
+  const { certFile, keyFile } = await createTestPki().issue("n1", { subject: "CN=n1" });
   const lines: string[] = [];
   const log = pino({}, { write: (line: string) => void lines.push(line) });
   const certificates = new Certificates(
@@ -67,17 +67,17 @@ it("the TLS listener closes only the connection whose handler throws", async () 
 });
 
 it("the error for an RSA key that is too small names the certificate file", async () => {
-  const { issue } = testPki();
+  const { issue } = createTestPki();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const weak = await issue("weak", { subject: "CN=weak", issuer: ca, rsaBits: 1024 });
   const message = /weak\.pem.*1024-bit RSA key.*at least 2048/;
-  await expect(testNodes().start("n1", { tls: tlsOptionsFor(weak, ca) })).rejects.toThrow(message);
+  await expect(createTestNodes().start("n1", { tls: tlsOptionsFor(weak, ca) })).rejects.toThrow(message);
   await expect(putWithCertificate("https://127.0.0.1:1", weak, ca)).rejects.toThrow(message);
 });
 
 it("a node trusts an intermediate CA without its root, but not other CAs under that root", async () => {
-  const { issue } = testPki();
-  const { start } = testNodes();
+  const { issue } = createTestPki();
+  const { start } = createTestNodes();
   const root = await issue("root", { subject: "CN=root", isCa: true });
   const ca = await issue("ca", { subject: "CN=ca", isCa: true, issuer: root });
   const sibling = await issue("sibling", { subject: "CN=sibling", isCa: true, issuer: root });
@@ -92,8 +92,8 @@ it("a node trusts an intermediate CA without its root, but not other CAs under t
 }, 30_000);
 
 it("a node enforces the key usages and the expiry of an intermediate CA", async () => {
-  const { issue } = testPki();
-  const { start } = testNodes();
+  const { issue } = createTestPki();
+  const { start } = createTestNodes();
   const root = await issue("root", { subject: "CN=root", isCa: true });
   const server = await issue("server", { subject: "CN=server", issuer: root });
   const limits = { usage: { usages: ["serverAuth"] as const }, expiry: { lifetimeMs: -30_000 } };

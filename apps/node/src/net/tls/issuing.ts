@@ -5,7 +5,7 @@ import { writeSmallFile } from "../../base/small-file.ts";
 import {
   type Authority,
   type IssuedCertificate,
-  issue,
+  issueCertificate,
   makeAuthority,
   readAuthority,
 } from "./certificate-authority.ts";
@@ -43,8 +43,8 @@ export async function writeCertificates({ folder, nodes, clients, days }: IssueR
   ];
   const certificates = [];
   for (const one of wanted) {
-    const issued = await issue(authority, one);
-    const files = await writePair(folder, one.name, issued);
+    const issued = await issueCertificate(authority, one);
+    const files = await writeKeyPair(folder, one.name, issued);
     const until = new Date(new X509Certificate(issued.cert).validTo).toISOString();
     certificates.push({ name: one.name, ...files, until });
   }
@@ -68,12 +68,12 @@ async function loadOrCreateAuthority(folder: string): Promise<Authority> {
     );
   }
   const authority = await makeAuthority("quorate authority", authorityDays);
-  await writePair(folder, "ca", authority);
+  await writeKeyPair(folder, "ca", authority);
   return authority;
 }
 
 /** Writes each file atomically, because running nodes reload them. */
-async function writePair(
+async function writeKeyPair(
   folder: string,
   name: string,
   issued: IssuedCertificate,

@@ -7,7 +7,7 @@ import { mutualTrustFindings } from "../../diagnostics/security.ts";
 import { tlsSettingsFromFlags } from "../../start/settings/tls.ts";
 import { Certificates } from "./certificates.ts";
 import { findOwnCertificateProblems } from "./own-certificate.ts";
-import { testPki } from "./pki.test-support.ts";
+import { createTestPki } from "./pki.test-support.ts";
 
 const both = ["serverAuth", "clientAuth"] as const;
 
@@ -18,7 +18,7 @@ it.each([
 ] as const)(
   "a rejection names the certificate that forbids client authentication if the leaf has the usages %j",
   async (usages, cause) => {
-    const { issue } = testPki();
+    const { issue } = createTestPki();
     const issuer = await issue("ca", { subject: "CN=servers", isCa: true, usages: ["serverAuth"] });
     const { pem } = await issue("n1", { subject: "CN=n1", issuer, usages });
     const shown = { certificate: new X509Certificate(pem), authorities: "ca.pem", now: new Date() };
@@ -35,7 +35,7 @@ it.each([
 ] as const)(
   "the startup check and `quorate doctor` report missing key usages for a node certificate with %j from a CA with %j",
   async (usages, ofCa, causes) => {
-    const { issue } = testPki();
+    const { issue } = createTestPki();
     const root = await issue("root", { subject: "CN=root", isCa: true });
     const issuer = await issue("below", { subject: "CN=below", isCa: true, issuer: root, usages: ofCa });
     const { certFile, keyFile } = await issue("n1", { subject: "CN=n1", issuer, usages, chain: [issuer] });

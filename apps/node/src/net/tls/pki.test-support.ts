@@ -47,7 +47,7 @@ const ecdsa = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const rsa = { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256", publicExponent: new Uint8Array([1, 0, 1]) };
 
 /** Issues the kinds of certificates that other tools produce, into a folder that is removed after the test. */
-export function testPki(): TestPki {
+export function createTestPki(): TestPki {
   const folder = mkdtempSync(join(tmpdir(), "quorate-pki-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const issue: TestPki["issue"] = async (name, request) => {

@@ -3,10 +3,10 @@ import { readCredentials, secure } from "@quorate/client/tls";
 import { Client, Metadata, status } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
 import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
-import { addAdministrator, testNodes } from "../../embedded/cluster.test-support.ts";
+import { addAdministrator, createTestNodes } from "../../embedded/cluster.test-support.ts";
 import { connectToPeer } from "../../start/joining/peer-client.ts";
 import { peerServerName } from "./names.ts";
-import { type TestCertificate, testPki } from "./pki.test-support.ts";
+import { type TestCertificate, createTestPki } from "./pki.test-support.ts";
 
 /** Returns an encrypter that connects as a peer with this certificate. */
 function encryptAsPeer({ certFile, keyFile }: TestCertificate, ca: TestCertificate): Encrypt {
@@ -18,7 +18,7 @@ function encryptAsPeer({ certFile, keyFile }: TestCertificate, ca: TestCertifica
  * Opens a peer stream without a handshake message and returns its status. FAILED_PRECONDITION means that the caller
  * passed authentication.
  */
-function peerCallStatus(url: string, encrypt: Encrypt): Promise<status> {
+function probePeerService(url: string, encrypt: Encrypt): Promise<status> {
   const client = new Client(targetOf(url), new PeerCredentials(placeOf(url), encrypt));
   onTestFinished(() => client.close());
   const { path, requestSerialize, responseDeserialize } = exchangeMethod;
@@ -28,14 +28,14 @@ function peerCallStatus(url: string, encrypt: Encrypt): Promise<status> {
 }
 
 it("the certificate of a restricted or deleted user is not accepted as a node's certificate", async () => {
-  const { issue } = testPki();
-  const { start } = testNodes();
+  const { issue } = createTestPki();
+  const { start } = createTestNodes();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
-  const tlsOf = async (name: string) => {
+  const issueTlsFiles = async (name: string) => {
     const { certFile, keyFile } = await issue(name, { subject: `CN=${name}.example`, issuer: ca });
     return { certFile, keyFile, trustedCaFile: ca.certFile };
   };
-  const n1 = await start("n1", { tls: await tlsOf("n1") });
+  const n1 = await start("n1", { tls: await issueTlsFiles("n1") });
   await addAdministrator(n1);
   for (const addUser of ["eve", "gone"]) await n1.auth.change({ addUser });
   await n1.auth.change({ deleteUser: "gone" });
@@ -50,13 +50,13 @@ it("the certificate of a restricted or deleted user is not accepted as a node's 
       peer.addMember("n9", "https://127.0.0.1:1", () => undefined),
       subject,
     ).rejects.toMatchObject({ reason });
-    expect(await peerCallStatus(n1.url, encrypt), subject).toBe(status.UNAUTHENTICATED);
+    expect(await probePeerService(n1.url, encrypt), subject).toBe(status.UNAUTHENTICATED);
   }
   const node = encryptAsPeer(await issue("n9", { subject: "CN=n9", issuer: ca }), ca);
-  expect(await peerCallStatus(n1.url, node)).toBe(status.FAILED_PRECONDITION);
+  expect(await probePeerService(n1.url, node)).toBe(status.FAILED_PRECONDITION);
 
   // Adding a user with the common name of a member's certificate does not lock that member out.
-  const tls = await tlsOf("n2");
+  const tls = await issueTlsFiles("n2");
   const n2 = await start("n2", { tls, join: [n1.url] });
   for (const addUser of ["n1.example", "n2.example"]) await n1.auth.change({ addUser });
   await n2.close();

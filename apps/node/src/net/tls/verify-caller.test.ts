@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it, vi } from "vitest";
 import {
   type Authority,
   type IssuedCertificate,
-  issue,
+  issueCertificate,
   makeAuthority,
   readAuthority,
 } from "./certificate-authority.ts";
@@ -32,13 +32,13 @@ async function runDaysAgo<Result>(days: number, make: () => Promise<Result>): Pr
 beforeAll(async () => {
   authority = await makeAuthority("ours", 30);
   const hosts = ["n1.example", "*.db.example", "10.0.0.1", "fd00::1"];
-  node = await issue(authority, { name: "n1", hosts, days: 9 });
-  client = await issue(authority, { name: "alice", hosts: [], days: 9 });
-  foreign = await issue(await makeAuthority("theirs", 30), { name: "n9", hosts, days: 9 });
-  old = await runDaysAgo(3, () => issue(authority, { name: "n0", hosts, days: 2 }));
+  node = await issueCertificate(authority, { name: "n1", hosts, days: 9 });
+  client = await issueCertificate(authority, { name: "alice", hosts: [], days: 9 });
+  foreign = await issueCertificate(await makeAuthority("theirs", 30), { name: "n9", hosts, days: 9 });
+  old = await runDaysAgo(3, () => issueCertificate(authority, { name: "n0", hosts, days: 2 }));
 });
 
-const pem = (text: string, origin = "file.pem"): Pem => ({ text, origin });
+const toPem = (text: string, origin = "file.pem"): Pem => ({ text, origin });
 const parseCertificate = (issued: IssuedCertificate): X509Certificate => new X509Certificate(issued.cert);
 
 describe("loading a certificate and its key", () => {
@@ -53,7 +53,7 @@ describe("loading a certificate and its key", () => {
   });
 
   it("finds the certificate among CA certificates and puts it first in the chain", () => {
-    const { chain } = pairOf(pem(`${authority.cert}${node.cert}`), pem(node.key));
+    const { chain } = pairOf(toPem(`${authority.cert}${node.cert}`), toPem(node.key));
     expect(new X509Certificate(chain).subject).toBe("CN=n1");
     expect(chain.match(/BEGIN/g)).toHaveLength(2);
   });
@@ -61,16 +61,16 @@ describe("loading a certificate and its key", () => {
   it.each([
     [
       "a key of another certificate",
-      () => pairOf(pem(node.cert), pem(client.key, "b.key")),
+      () => pairOf(toPem(node.cert), toPem(client.key, "b.key")),
       /b\.key does not match .*CN=n1 \(file\.pem\)/,
     ],
-    ["swapped certificate and key files", () => pairOf(pem(node.key), pem(node.cert)), /private key.*swapped/],
+    ["swapped certificate and key files", () => pairOf(toPem(node.key), toPem(node.cert)), /private key.*swapped/],
     [
       "a truncated certificate",
-      () => pairOf(pem(node.cert.slice(0, 200)), pem(node.key)),
+      () => pairOf(toPem(node.cert.slice(0, 200)), toPem(node.key)),
       /file\.pem .*truncated certificate/,
     ],
-    ["a truncated key", () => pairOf(pem(node.cert), pem(node.key.slice(0, 100))), /key .*truncated/],
+    ["a truncated key", () => pairOf(toPem(node.cert), toPem(node.key.slice(0, 100))), /key .*truncated/],
     ["a missing file", () => readPem("/there/is/none.pem", "--cert"), /--cert \/there\/is\/none\.pem cannot be read/],
     ["data that is not PEM", () => readPem(Buffer.from([48, 130]), "cert"), /not in PEM format/],
   ])("throws a descriptive TlsError: %s", (_, read, message) => {
@@ -81,41 +81,43 @@ describe("loading a certificate and its key", () => {
 
 it("an issued certificate expires no later than its CA, and an expired CA cannot be loaded", async () => {
   const brief = await makeAuthority("brief", 3);
-  const { validTo } = parseCertificate(await issue(brief, { name: "n1", hosts: [], days: 9 }));
+  const { validTo } = parseCertificate(await issueCertificate(brief, { name: "n1", hosts: [], days: 9 }));
   expect(validTo).toBe(parseCertificate(brief).validTo);
   const over = await runDaysAgo(9, () => makeAuthority("over", 3));
   await expect(readAuthority(over)).rejects.toThrow(/CN=over \(ca\.pem\) expired on .*another --out/);
 });
 
 describe("the explanation of a rejected certificate", () => {
-  const rejectionContext = (issued: IssuedCertificate) => ({
+  const createRejectionContext = (issued: IssuedCertificate) => ({
     certificate: parseCertificate(issued),
     authorities: "/ca.pem",
     now,
   });
 
   it("gives the expiry date, or points to the clock if the certificate is not valid yet", () => {
-    expect(refusal("CERT_HAS_EXPIRED", rejectionContext(old))).toMatch(/CN=n0 expired on \d{4}-\d\d-\d\d .*renew it/);
+    expect(refusal("CERT_HAS_EXPIRED", createRejectionContext(old))).toMatch(
+      /CN=n0 expired on \d{4}-\d\d-\d\d .*renew it/,
+    );
     const early = new Date(now.getTime() - 5 * dayMs);
     expect(untimely(parseCertificate(node), early)).toMatch(/not valid until .*clock/);
     expect(untimely(parseCertificate(node), now)).toBeUndefined();
   });
 
   it("lists the valid host names on a host mismatch", () => {
-    const text = refusal("ERR_TLS_CERT_ALTNAME_INVALID", { ...rejectionContext(node), host: "n2.example" });
+    const text = refusal("ERR_TLS_CERT_ALTNAME_INVALID", { ...createRejectionContext(node), host: "n2.example" });
     expect(text).toMatch(/CN=n1 is valid for n1\.example, \*\.db\.example, 10\.0\.0\.1, .*not match n2\.example/);
     expect(hostsOf(parseCertificate(client))).toEqual([]);
   });
 
   it("names the unknown issuer and the trusted CA file", () => {
-    expect(refusal("UNABLE_TO_VERIFY_LEAF_SIGNATURE", rejectionContext(foreign))).toMatch(
+    expect(refusal("UNABLE_TO_VERIFY_LEAF_SIGNATURE", createRejectionContext(foreign))).toMatch(
       /CN=n9 was issued by CN=theirs, .*\/ca\.pem/,
     );
   });
 });
 
 describe("verifying a TLS caller", () => {
-  const known = { authorities: pem("", "/ca.pem") };
+  const known = { authorities: toPem("", "/ca.pem") };
   const callerWith = (issued: IssuedCertificate | undefined, problem?: string) => ({
     certificate: issued && parseCertificate(issued),
     isAuthorized: issued !== undefined && problem === undefined,
@@ -141,19 +143,19 @@ describe("verifying a TLS caller", () => {
   });
 
   it("reports the verification error of a failed handshake even if the certificate is unavailable", () => {
-    const failed = { code: "ECONNRESET", problem: "CERT_HAS_EXPIRED", certificate: undefined };
+    const handshakeFailure = { code: "ECONNRESET", problem: "CERT_HAS_EXPIRED", certificate: undefined };
     const identity = { authorities: undefined } as unknown as Parameters<typeof explainHandshakeFailure>[1];
-    expect(explainHandshakeFailure(failed, identity)).toBe("its certificate is not valid (CERT_HAS_EXPIRED)");
+    expect(explainHandshakeFailure(handshakeFailure, identity)).toBe("its certificate is not valid (CERT_HAS_EXPIRED)");
   });
 
   it("does not report a plain connection reset, but reports a TLS alert from the caller", () => {
-    const own = pairOf(pem(node.cert), pem(node.key));
+    const own = pairOf(toPem(node.cert), toPem(node.key));
     const identity = { credentials: { own }, authorities: undefined } as unknown as Parameters<
       typeof explainHandshakeFailure
     >[1];
-    const failed = (code: string) =>
+    const handshakeFailure = (code: string) =>
       explainHandshakeFailure({ code, problem: undefined, certificate: undefined }, identity);
-    expect(failed("ECONNRESET")).toBeUndefined();
-    expect(failed("ERR_SSL_TLSV1_ALERT_UNKNOWN_CA")).toMatch(/rejected the certificate CN=n1 .*"unknown ca"/);
+    expect(handshakeFailure("ECONNRESET")).toBeUndefined();
+    expect(handshakeFailure("ERR_SSL_TLSV1_ALERT_UNKNOWN_CA")).toMatch(/rejected the certificate CN=n1 .*"unknown ca"/);
   });
 });

@@ -39,7 +39,7 @@ export function verifyPeer(
   if (certificate === undefined) return "the caller connected as a peer but sent no certificate";
   const result = verifyChain(presented, authorities.origin);
   if (result !== undefined) return result;
-  const lack = whyNotServerCertificate(certificate);
+  const lack = checkServerUsage(certificate);
   if (lack !== undefined) return `${named(certificate)} is a client certificate and cannot identify a peer: it ${lack}`;
   const names = commonNamesOf(certificate);
   if (allowedNames === undefined || names.some((name) => allowedNames.includes(name))) return undefined;
@@ -47,7 +47,7 @@ export function verifyPeer(
 }
 
 /** With a shared CA, this distinguishes node certificates, which are server certificates, from client certificates. */
-function whyNotServerCertificate(certificate: X509Certificate): string | undefined {
+function checkServerUsage(certificate: X509Certificate): string | undefined {
   // Node.js exposes the extended key usage as `keyUsage`, which is undefined if the extension is absent.
   const { keyUsage: uses } = certificate as { readonly keyUsage: readonly string[] | undefined };
   if (uses !== undefined) return uses.includes(serverAuth) ? undefined : "lacks the extended key usage serverAuth";

@@ -1,7 +1,7 @@
 import { featureLevels } from "@quorate/membership";
 import { ExitCode } from "../../base/exit-code.ts";
 import { listingStatusOf, storeMismatchError } from "./identity.ts";
-import { PeerRequestError, type PeerClient, connectToPeer, progressLogger } from "./peer-client.ts";
+import { PeerRequestError, type PeerClient, connectToPeer, createProgressLogger } from "./peer-client.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { retryWithBackoff } from "./backoff.ts";
 import { type Bootstrap, nodeIdentityOf } from "./context.ts";
@@ -61,8 +61,8 @@ async function tryJoin(peer: PeerClient, bootstrap: Bootstrap): Promise<string> 
     if (listing.kind === "listed") return "the membership change is being committed";
     const role = options.role === "witness" ? options.role : undefined;
     if (role !== undefined || options.zone !== undefined)
-      await requireRolesLevel(peer, role ? "--role witness" : "--zone");
-    await peer.addMember(self.name, self.address, progressLogger(log, "joining the cluster"), role);
+      await requireRoleSupport(peer, role ? "--role witness" : "--zone");
+    await peer.addMember(self.name, self.address, createProgressLogger(log, "joining the cluster"), role);
     return "admitted";
   } catch (error) {
     if (!(error instanceof PeerRequestError)) throw error;
@@ -74,7 +74,7 @@ async function tryJoin(peer: PeerClient, bootstrap: Bootstrap): Promise<string> 
   }
 }
 
-async function requireRolesLevel(peer: PeerClient, flag: string): Promise<void> {
+async function requireRoleSupport(peer: PeerClient, flag: string): Promise<void> {
   const { level = featureLevels.roles } = await peer.identify();
   if (level >= featureLevels.roles) return;
   const next = "update all members, then run `quorate upgrade`";

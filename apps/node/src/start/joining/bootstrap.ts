@@ -24,7 +24,7 @@ const membershipPollMs = 1_000;
 /**
  * Throws a {@link StartRefusal} or UsageError if the state of the data directory forbids starting with these options.
  */
-export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "options">): void {
+export function checkStoreState({ replica, options }: Pick<Bootstrap, "replica" | "options">): void {
   const { stage, store, configuration } = replica.status();
   const { kind } = options.bootstrapMode;
   const member = configuration === undefined ? undefined : findMember(configuration, store);
@@ -83,7 +83,7 @@ async function waitUntilMember({ replica, signal, log, options }: Bootstrap): Pr
     const { stage } = replica.status();
     if (stage.kind === "member" || (stage.kind === "retired" && stage.removed)) return;
     if (stage.kind === "retired") {
-      checkStage({ replica, options });
+      checkStoreState({ replica, options });
       await replica.reformat();
       log.warn(
         { storeId: replica.status().store },
@@ -154,12 +154,12 @@ async function formInitialCluster(
   async function retryForming(): Promise<never> {
     for (;;) {
       await rejectIfListedWithOtherStore(bootstrap, peers);
-      if (options.name === lowestName && replica.status().stage.kind === "blank") await form();
+      if (options.name === lowestName && replica.status().stage.kind === "blank") await tryFormCluster();
       else await sleep(membershipPollMs, undefined, { signal });
     }
   }
 
-  async function form(): Promise<void> {
+  async function tryFormCluster(): Promise<void> {
     try {
       await replica.formWith({ members: bootstrapMode.members, token: bootstrapMode.token });
     } catch (error) {

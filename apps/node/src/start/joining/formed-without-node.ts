@@ -17,7 +17,7 @@ export async function warnIfFormedWithout(
 ): Promise<void> {
   const { options, address, replica, signal, log } = bootstrap;
   for (;;) {
-    const listings = await Promise.all(peers.map((peer) => checkListingAt(peer, bootstrap)));
+    const listings = await Promise.all(peers.map((peer) => checkMemberList(peer, bootstrap)));
     const urls = others.filter((_, index) => listings[index] !== undefined).map((other) => other.address);
     if (urls.length > 0 && replica.status().stage.kind === "blank") {
       const { name } = options;
@@ -40,7 +40,7 @@ export async function warnIfFormedWithout(
  * Returns "absent" if the peer's running cluster does not list this node, and "hidden" if its member list requires
  * authentication. Returns undefined otherwise.
  */
-async function checkListingAt(peer: PeerClient, bootstrap: Bootstrap): Promise<"absent" | "hidden" | undefined> {
+async function checkMemberList(peer: PeerClient, bootstrap: Bootstrap): Promise<"absent" | "hidden" | undefined> {
   try {
     if ((await peer.identify()).stage !== "member") return undefined;
     return listingStatusOf(await peer.members(), nodeIdentityOf(bootstrap)).kind === "unknown" ? "absent" : undefined;

@@ -31,7 +31,7 @@ export class PeerRequestError extends Error {
 type OnProgress = (progress: ChangeProgressReceived) => void;
 
 /** Returns a listener that logs the progress of a membership change with this message. */
-export function progressLogger(log: Logger, message: string): OnProgress {
+export function createProgressLogger(log: Logger, message: string): OnProgress {
   return ({ phase, keysDone, keysTotal }) => log.info({ phase, keysDone, keysTotal }, message);
 }
 
@@ -128,7 +128,7 @@ function createPeerClient(
     if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
     return headers;
   };
-  const followChange = (call: ClientReadableStream<ChangeProgressReceived>, onProgress: OnProgress): Promise<void> =>
+  const streamProgress = (call: ClientReadableStream<ChangeProgressReceived>, onProgress: OnProgress): Promise<void> =>
     new Promise((resolve, reject) => {
       cancelOnAbort(signal, call);
       call.on("data", onProgress);
@@ -163,16 +163,16 @@ function createPeerClient(
       return { storeId, member: header?.member ?? "", level: Number(level), stage };
     },
     addMember: (name, peerUrl, onProgress, role) =>
-      followChange(
+      streamProgress(
         role === undefined
           ? client.memberAdd({ name, peerUrl }, createMetadata())
           : client.memberChange({ add: { name, peerUrl, role } }, createMetadata()),
         onProgress,
       ),
     replace: (name, peerUrl, onProgress) =>
-      followChange(client.memberReplace({ oldName: name, newName: name, peerUrl }, createMetadata()), onProgress),
+      streamProgress(client.memberReplace({ oldName: name, newName: name, peerUrl }, createMetadata()), onProgress),
     reconfigure: (members, expectedEpoch) =>
-      followChange(
+      streamProgress(
         client.reconfigure({ members: [...members], options: { expectedEpoch } }, createMetadata()),
         () => undefined,
       ),

@@ -1,11 +1,11 @@
 import { ExitCode } from "../../base/exit-code.ts";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf, storeMismatchError } from "./identity.ts";
-import { PeerRequestError, type PeerClient, connectToPeer, progressLogger } from "./peer-client.ts";
+import { PeerRequestError, type PeerClient, connectToPeer, createProgressLogger } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Membership } from "../metadata-files.ts";
-import { recordSuccessor } from "../recovery/recovery.ts";
+import { recordReplacementId } from "../recovery/recovery.ts";
 import { retryWithBackoff } from "./backoff.ts";
 import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
@@ -56,8 +56,8 @@ async function tryReplace(peer: PeerClient, lost: Membership, bootstrap: Bootstr
     if (listing.kind === "unknown") return "unknown";
     if (listing.kind === "listed") return { obstacle: "the membership change is being committed" };
     if (!lost.stores.includes(listing.member.storeId)) throw storeMismatchError(list, listing.member, self, options);
-    await recordSuccessor(options.dataDirectory, self.store);
-    await peer.replace(self.name, self.address, progressLogger(log, "replacing the damaged store"));
+    await recordReplacementId(options.dataDirectory, self.store);
+    await peer.replace(self.name, self.address, createProgressLogger(log, "replacing the damaged store"));
     return "replaced";
   } catch (error) {
     if (!(error instanceof PeerRequestError)) throw error;

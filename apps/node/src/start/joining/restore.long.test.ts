@@ -33,7 +33,7 @@ const differentialEntries: readonly Entry[] = [
 async function setUp() {
   const folder = await mkdtemp(join(tmpdir(), "quorate-restore-"));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const write = async (name: string, entries: readonly Entry[], since?: string): Promise<string> => {
+  const writeBackup = async (name: string, entries: readonly Entry[], since?: string): Promise<string> => {
     const takenAt = "2026-12-24T08:00:00.000Z";
     const metadata: BackupMetadata = {
       id: name,
@@ -75,13 +75,13 @@ async function setUp() {
     await copy.close();
     return found;
   };
-  return { write, restore, contents: readContents, directory };
+  return { write: writeBackup, restore, contents: readContents, directory };
 }
 
 it("a restore keeps the backup's keys, and gives locks fencing tokens above all earlier ones", async () => {
-  const { write, restore, contents: readContents } = await setUp();
+  const { write: writeBackup, restore, contents: readContents } = await setUp();
   const nowUs = Date.now() * 1_000;
-  await restore([await write("whole", fullEntries)]);
+  await restore([await writeBackup("whole", fullEntries)]);
   const found = await readContents();
   expect([...found.keys()]).toEqual(["kv/a", "kv/b", "time/fence", "time/lock/l"]);
   expect([found.get("kv/a"), found.get("kv/b")]).toEqual(["1", "2"]);
@@ -93,8 +93,8 @@ it("a restore keeps the backup's keys, and gives locks fencing tokens above all 
 });
 
 it("fencing tokens still increase if the clock is behind that of an earlier restore", async () => {
-  const { write, restore, contents: readContents, directory } = await setUp();
-  await restore([await write("whole", fullEntries)]);
+  const { write: writeBackup, restore, contents: readContents, directory } = await setUp();
+  await restore([await writeBackup("whole", fullEntries)]);
   const first = await readContents();
   const { least } = JSON.parse(first.get("time/fence") ?? "") as { readonly least: number };
   // The second backup is of the restored cluster, which issued a million more tokens before it was lost.
@@ -113,7 +113,7 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
   ] as const) {
     clock.mockReturnValue(clockMs);
     await rm(directory, { recursive: true });
-    await restore([await write("second", entries)]);
+    await restore([await writeBackup("second", entries)]);
     const second = await readContents();
     const next = JSON.parse(second.get("time/fence") ?? "") as { readonly least: number };
     expect(next.least, `at ${clockMs}`).toBeGreaterThan(given);
@@ -124,7 +124,7 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
   }
   clock.mockReturnValue(1_000);
   await rm(directory, { recursive: true });
-  await restore([await write("third", fullEntries)]);
+  await restore([await writeBackup("third", fullEntries)]);
   // The cluster of this backup was never restored, so its tokens started at 1.
   expect(JSON.parse((await readContents()).get("time/fence") ?? "")).toEqual({ least: expect.any(Number) });
   expect(
@@ -133,9 +133,9 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
 });
 
 it("a restore accepts a full and a differential backup in any order, and rejects mismatched or corrupt files before writing", async () => {
-  const { write, restore, contents: readContents, directory } = await setUp();
-  const files = [await write("later", differentialEntries, "whole"), await write("whole", fullEntries)];
-  const other = await write("other", fullEntries);
+  const { write: writeBackup, restore, contents: readContents, directory } = await setUp();
+  const files = [await writeBackup("later", differentialEntries, "whole"), await writeBackup("whole", fullEntries)];
+  const other = await writeBackup("other", fullEntries);
   for (const wrong of [[files[0] ?? ""], [files[0] ?? "", other], [other, files[1] ?? ""]]) {
     await expect(restore(wrong)).rejects.toMatchObject({ reason: "BACKUPS_APART", exitCode: 3 });
   }
@@ -150,8 +150,8 @@ it("a restore accepts a full and a differential backup in any order, and rejects
 });
 
 it("a failed restore leaves the existing files of a non-empty directory unchanged", async () => {
-  const { write, restore, contents: readContents, directory } = await setUp();
-  const [file, full] = [await write("whole", fullEntries), new Error("no room")];
+  const { write: writeBackup, restore, contents: readContents, directory } = await setUp();
+  const [file, full] = [await writeBackup("whole", fullEntries), new Error("no room")];
   const bytes = await readFile(file);
   await writeFile(`${file}.cut`, bytes.subarray(0, -3));
   // Simulate the root of a file system, and a LOG file left by an earlier start.
@@ -169,8 +169,8 @@ it("a failed restore leaves the existing files of a non-empty directory unchange
 });
 
 it("a backup is verified completely before an interrupted restore is repeated", async () => {
-  const { write, restore, contents: readContents, directory } = await setUp();
-  const file = await write("whole", [
+  const { write: writeBackup, restore, contents: readContents, directory } = await setUp();
+  const file = await writeBackup("whole", [
     { key: "kv/a", payload: Buffer.alloc(3_000_000, "x"), version: 1 },
     ...fullEntries.slice(1),
   ]);
@@ -188,8 +188,8 @@ it("a backup is verified completely before an interrupted restore is repeated", 
 });
 
 it("the second of two concurrent restores into one directory fails with LOCKED and leaves the first intact", async () => {
-  const { write, restore, contents: readContents, directory } = await setUp();
-  const file = await write("whole", fullEntries);
+  const { write: writeBackup, restore, contents: readContents, directory } = await setUp();
+  const file = await writeBackup("whole", fullEntries);
   // Reading the FIFO blocks until the test writes to it.
   execFileSync("mkfifo", [`${file}.late`]);
   const late = restore([`${file}.late`]).catch((error: unknown) => error);
@@ -202,10 +202,10 @@ it("the second of two concurrent restores into one directory fails with LOCKED a
 });
 
 it("a restore can be repeated after a failure, and is ignored in a member's directory", async () => {
-  const { write, restore, contents: readContents } = await setUp();
-  const file = await write("whole", fullEntries);
+  const { write: writeBackup, restore, contents: readContents } = await setUp();
+  const file = await writeBackup("whole", fullEntries);
   await expect(restore([file], () => Promise.reject(new Error("stopped")))).rejects.toThrow("stopped");
   await restore([file]);
-  await restore([await write("later", [{ key: "kv/z", payload: toBytes("9"), version: 1 }])]);
+  await restore([await writeBackup("later", [{ key: "kv/z", payload: toBytes("9"), version: 1 }])]);
   expect((await readContents()).has("kv/z")).toBe(false);
 });

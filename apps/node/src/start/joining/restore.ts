@@ -47,7 +47,7 @@ export async function restoreIfRequested({ options, failpoint, log }: RestoreOpt
   // Loaded lazily, because few starts need it.
   const { verifyBackupFiles } = await import("../../backup/backup-set.ts");
   let ownsStore = false;
-  const begin = async (): Promise<void> => {
+  const verifyAndClaim = async (): Promise<void> => {
     // An existing store may turn out to be a member's, which needs no backup, so the files are verified only once it is
     // open.
     if (!hasNoStore) await verifyBackupFiles(restore);
@@ -58,7 +58,7 @@ export async function restoreIfRequested({ options, failpoint, log }: RestoreOpt
       refuseLeftovers(dataDirectory, before);
       await verifyBackupFiles(restore);
     }
-    const { cluster, registers } = await runRestore(restore, begin, { options, failpoint, log });
+    const { cluster, registers } = await runRestore(restore, verifyAndClaim, { options, failpoint, log });
     log.info({ clusterId: cluster, registers }, "restored the backup into a new cluster");
   } catch (error) {
     if (error instanceof OperationError && error.reason === "STORE_MISMATCH") return warnIgnored();
@@ -82,16 +82,16 @@ async function removeAllExcept(kept: readonly string[], directory: string): Prom
 /** Writes the backup into the store as a new cluster. Awaits `begin` once the store is open and known to be blank. */
 async function runRestore(
   restore: BackupFiles,
-  begin: () => Promise<void>,
+  verifyAndClaim: () => Promise<void>,
   { options, failpoint, log }: RestoreOptions,
 ): Promise<RestoredCluster> {
   const { openMergedBackup } = await import("../../backup/backup-set.ts");
   const pages = async function* (): AsyncGenerator<readonly BackupEntry[], void, void> {
-    await begin();
+    await verifyAndClaim();
     const { metadata, entries } = await openMergedBackup(restore);
     const facts = { clusterId: metadata.cluster, takenAt: metadata.takenAt, epoch: metadata.epoch };
     log.info(facts, "restoring a backup; the node serves requests once the restore completes");
-    yield* withProgressLog(restoredPages(entries, log), log);
+    yield* withProgressLog(generateRestorePages(entries, log), log);
   };
   return await restoreCluster(
     {
@@ -106,7 +106,7 @@ async function runRestore(
 }
 
 /** The initial registers of the new cluster. */
-async function* restoredPages(
+async function* generateRestorePages(
   pages: AsyncIterable<readonly Entry[]>,
   log: Logger,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { allocatorSettings } from "./allocator.ts";
 import { computeMemoryBudget } from "../../base/memory-budget.ts";
-import { memoryBytes } from "../../base/memory-limit.ts";
+import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import { replaceProcess } from "./replace-process.ts";
 
 const mebibyte = 1024 * 1024;
@@ -21,7 +21,7 @@ const largeMebibytes = 4096;
  * nothing on Windows or under `--permission`.
  */
 export async function sizeHeap(): Promise<void> {
-  const memory = memoryBytes();
+  const memory = memoryLimitBytes();
   const flags = heapFlags(memory, `${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
   const settings = allocatorSettings(memory, process.env);
   if ((flags.length === 0 && Object.keys(settings).length === 0) || !canReplaceProcess()) return;

@@ -33,11 +33,11 @@ it("newly allocated buffers trigger one minor garbage collection, and surviving 
   const collect = vi.fn<(options: object) => void>();
   let held = 500 * mebibyte;
   startYoungBufferCollection(collect, () => held);
-  const collectionsAt = (mebibytes: number): number => {
+  const countCollectionsAt = (mebibytes: number): number => {
     held = mebibytes * mebibyte;
     vi.advanceTimersByTime(1_000);
     return collect.mock.calls.length;
   };
-  expect([510, 520, 520, 505, 515, 525].map(collectionsAt)).toEqual([0, 1, 1, 1, 1, 2]);
+  expect([510, 520, 520, 505, 515, 525].map(countCollectionsAt)).toEqual([0, 1, 1, 1, 1, 2]);
   expect(collect).toHaveBeenLastCalledWith({ type: "minor" });
 });

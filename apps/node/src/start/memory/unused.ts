@@ -8,7 +8,7 @@ const pollMs = 20;
  * Triggers garbage collection when unused buffers exceed about `bytesMax`. V8 sees them as a few small objects and
  * collects late: after a burst of large values they reach half the heap limit.
  */
-export function freeUnused(bytesMax: number): void {
+export function collectUnusedBuffers(bytesMax: number): void {
   const collect = exposeGc();
   const bufferBytes = (): number => process.memoryUsage().arrayBuffers;
   let used = bufferBytes();

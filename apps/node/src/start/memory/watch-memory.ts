@@ -1,17 +1,17 @@
 import type { Logger } from "../../base/log.ts";
 import { minimumMemoryBytes, ampleMemoryBytes } from "../../base/memory-budget.ts";
 import { nodeMemoryBudget } from "../settings/limits.ts";
-import { memoryBytes } from "../../base/memory-limit.ts";
+import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { freeUnused, startYoungBufferCollection } from "./unused.ts";
+import { collectUnusedBuffers, startYoungBufferCollection } from "./unused.ts";
 
 const mebibyte = 1024 * 1024;
 
 /** Schedules the garbage collection of buffers for this much memory, and warns if the memory is too small. */
 export function watchMemory(options: StartOptions, log: Logger): void {
-  const memory = memoryBytes();
+  const memory = memoryLimitBytes();
   if (memory >= ampleMemoryBytes) return startYoungBufferCollection();
-  freeUnused(nodeMemoryBudget(options).unused);
+  collectUnusedBuffers(nodeMemoryBudget(options).unused);
   const { machineFiles, valueBytesMax } = options;
   const minimum = minimumMemoryBytes(valueBytesMax, machineFiles.length > 0);
   if (memory >= minimum) return;

@@ -5,7 +5,7 @@ import { LostDataError } from "@quorate/replica";
 import { openLevelStore, StoreError } from "@quorate/store-level";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Membership, damageFile, memberFile } from "../metadata-files.ts";
-import { isDamage, recordDamage, recordSuccessor, resumeRecovery } from "./recovery.ts";
+import { isCorruptionError, recordDamage, recordReplacementId, resumeRecovery } from "./recovery.ts";
 
 const member: Membership = {
   node: "n2",
@@ -46,9 +46,9 @@ describe("a damaged store", () => {
       "FAILED",
       "CLOSED",
     ] as const;
-    expect(codes.filter((code) => isDamage(storeErrorWith(code)))).toEqual(["CORRUPT", "INCOMPLETE"]);
-    expect(isDamage(new LostDataError("n1 saw batch 9"))).toBe(true);
-    expect(isDamage(new Error("CORRUPT"))).toBe(false);
+    expect(codes.filter((code) => isCorruptionError(storeErrorWith(code)))).toEqual(["CORRUPT", "INCOMPLETE"]);
+    expect(isCorruptionError(new LostDataError("n1 saw batch 9"))).toBe(true);
+    expect(isCorruptionError(new Error("CORRUPT"))).toBe(false);
   });
 
   it("is moved aside completely when recovery resumes, and only once", async () => {
@@ -100,8 +100,8 @@ describe("a damaged store", () => {
     const directory = await createMemberDirectory();
     await recordDamage(directory, "bits flipped");
     await resumeRecovery(directory);
-    await recordSuccessor(directory, "aborted");
-    await recordSuccessor(directory, "s3");
+    await recordReplacementId(directory, "aborted");
+    await recordReplacementId(directory, "s3");
     const store = openLevelStore({ directory });
     await store.open();
     await store.close();

@@ -10,7 +10,7 @@ import { tryOrUndefined } from "../../base/try.ts";
 const keptMax = 3;
 
 /** Whether an error means that the store has permanently lost or altered a promise or an accepted value (R19, R29). */
-export function isDamage(error: unknown): boolean {
+export function isCorruptionError(error: unknown): boolean {
   if (error instanceof LostDataError) return true;
   return error instanceof StoreError && (error.code === "CORRUPT" || error.code === "INCOMPLETE");
 }
@@ -31,7 +31,7 @@ export class Irreplaceable extends Error {
  */
 export async function recordDamage(directory: string, reason: string, blank?: BlankStore): Promise<Damage> {
   const lost =
-    lostMemberOf(await damageFile.read(directory)) ??
+    membershipToRecover(await damageFile.read(directory)) ??
     (await memberFile.read(directory)) ??
     (await membershipOfCopiedStandby(directory, blank));
   if (lost === undefined) {
@@ -73,7 +73,7 @@ export async function resumeRecovery(directory: string): Promise<Damage | undefi
 }
 
 /** Records the id of the new store before its replacement is requested. */
-export async function recordSuccessor(directory: string, store: string): Promise<void> {
+export async function recordReplacementId(directory: string, store: string): Promise<void> {
   const damage = await damageFile.read(directory);
   if (damage === undefined || damage.successor === store) return;
   // An earlier replacement store never became a member: only an aborted membership change gives the node another store
@@ -126,7 +126,7 @@ async function membershipOfCopiedStandby(
 /**
  * Returns the membership to recover when a replacement store is itself damaged. The cluster may list either store ID.
  */
-function lostMemberOf(earlier: Damage | undefined): Membership | undefined {
+function membershipToRecover(earlier: Damage | undefined): Membership | undefined {
   if (earlier === undefined || earlier.successor === null) return earlier?.lost;
   return { ...earlier.lost, stores: [...earlier.lost.stores, earlier.successor] };
 }

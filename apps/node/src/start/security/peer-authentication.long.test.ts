@@ -1,15 +1,15 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { type TestNodes, addAdministrator, testNodes } from "../../embedded/cluster.test-support.ts";
+import { type TestNodes, addAdministrator, createTestNodes } from "../../embedded/cluster.test-support.ts";
 import type { OpenNode } from "../../embedded/open.ts";
 import { peerKeyFileName } from "./peer-key-file.ts";
-import { openPeerStream, savedCredential } from "./peer-stream.test-support.ts";
+import { openPeerStream, readSavedCredential } from "./peer-stream.test-support.ts";
 
 async function startThreeNodes(): Promise<
   TestNodes & Record<"n1" | "n2" | "n3", OpenNode> & { readonly token: string }
 > {
-  const nodes = testNodes();
+  const nodes = createTestNodes();
   const n1 = await nodes.start("n1");
   const n2 = await nodes.start("n2", { join: [n1.url] });
   const n3 = await nodes.start("n3", { join: [n1.url] });
@@ -36,8 +36,8 @@ it("enabling authentication requires the peer key on new and open peer streams, 
     expect(await node.auth.change({ enabled: true })).not.toHaveProperty("warning");
     for (const { ended } of early) expect(await ended).toBe("UNAUTHENTICATED");
     for (const url of urls) expect(await openPeerStream(url, oldKey).outcome).toBe("UNAUTHENTICATED");
-    await expect.poll(() => savedCredential(directoryOf("n3"))).toMatch(/^[\w-]{43}/);
-    oldKey = savedCredential(directoryOf("n3"));
+    await expect.poll(() => readSavedCredential(directoryOf("n3"))).toMatch(/^[\w-]{43}/);
+    oldKey = readSavedCredential(directoryOf("n3"));
     expect(await openPeerStream(n1.url, oldKey).outcome).toBe("greeted");
     await n3.auth.change({ enabled: false });
     await expectKeylessStreamOutcome("greeted", ...urls);
@@ -54,7 +54,7 @@ it("a member that missed a peer key learns it from its peers, even after a resta
   await n3.close();
   await n1.auth.change({ enabled: true });
   await (await start("n3")).close();
-  expect(savedCredential(directoryOf("n3"))).toBe(savedCredential(directoryOf("n1")));
+  expect(readSavedCredential(directoryOf("n3"))).toBe(readSavedCredential(directoryOf("n1")));
 
   for (const enabled of [false, true]) await n1.auth.change({ enabled });
   await Promise.all([n1.close(), n2.close()]);

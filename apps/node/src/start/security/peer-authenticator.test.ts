@@ -31,9 +31,9 @@ function createAuthenticator(stage: string, cluster: string | undefined, saved?:
     onChange: () => undefined,
   });
   const callerWith = (credential?: string) => ({ address: "there", credential, commonNames: [] });
-  const accepts = (credential?: string): boolean => authenticator.refusalOf(callerWith(credential)) === undefined;
+  const isAccepted = (credential?: string): boolean => authenticator.refusalOf(callerWith(credential)) === undefined;
   const offerKeys = (credential: string, from: string): void => authenticator.accepted(callerWith(credential), from);
-  return { access, status, authenticator, accepts, offer: offerKeys };
+  return { access, status, authenticator, accepts: isAccepted, offer: offerKeys };
 }
 
 it("withPeerKeys creates a key only from format level 4, and never reuses one", () => {
@@ -66,29 +66,33 @@ it("withoutPeerKeys removes the peer keys from a backup entry", () => {
 });
 
 it("PeerAuthenticator accepts a credential only if it contains the current key", () => {
-  const { accepts } = createAuthenticator("member", "ours", { cluster: "ours", current: "b", previous: ["a"] });
-  expect(["b", "b,a", "c,b,a", ",b,a"].map(accepts)).toEqual([true, true, true, true]);
-  expect([undefined, "", ",", "a", "bb", "b;"].map(accepts)).toEqual([false, false, false, false, false, false]);
+  const { accepts: isAccepted } = createAuthenticator("member", "ours", {
+    cluster: "ours",
+    current: "b",
+    previous: ["a"],
+  });
+  expect(["b", "b,a", "c,b,a", ",b,a"].map(isAccepted)).toEqual([true, true, true, true]);
+  expect([undefined, "", ",", "a", "bb", "b;"].map(isAccepted)).toEqual([false, false, false, false, false, false]);
 });
 
 it("PeerAuthenticator requires a key only once a quorum has confirmed it", () => {
-  const { access, accepts } = createAuthenticator("member", "ours");
+  const { access, accepts: isAccepted } = createAuthenticator("member", "ours");
   const current = { payload: encodeUsers(withPeerKeys(enabled, facts, "a")), version: 1 } as Current;
   access.stored(current);
-  expect(accepts()).toBe(true);
+  expect(isAccepted()).toBe(true);
   access.heardOf(current, systemClock.now());
-  expect([accepts(), accepts("a")]).toEqual([false, true]);
+  expect([isAccepted(), isAccepted("a")]).toEqual([false, true]);
 });
 
 it("a joining node adopts a received peer key only for the sender's cluster, and an existing member adopts none", () => {
-  const { status, authenticator, accepts, offer: offerKeys } = createAuthenticator("blank", undefined);
+  const { status, authenticator, accepts: isAccepted, offer: offerKeys } = createAuthenticator("blank", undefined);
   offerKeys("a", "ours");
-  expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);
+  expect([isAccepted(), authenticator.credential()]).toEqual([true, undefined]);
   status.cluster = "other";
-  expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);
+  expect([isAccepted(), authenticator.credential()]).toEqual([true, undefined]);
   status.cluster = "ours";
   offerKeys("b,a", "ours");
-  expect([accepts(), authenticator.credential()]).toEqual([false, "a"]);
+  expect([isAccepted(), authenticator.credential()]).toEqual([false, "a"]);
 
   const member = createAuthenticator("member", "ours");
   member.offer("a", "ours");

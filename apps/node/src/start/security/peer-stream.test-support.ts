@@ -33,6 +33,6 @@ export function openPeerStream(url: string, credential?: string): TestPeerStream
 }
 
 /** The credential that the node of this directory has saved. */
-export function savedCredential(directory: string): string {
+export function readSavedCredential(directory: string): string {
   return (JSON.parse(readFileSync(join(directory, peerKeyFileName), "utf8")) as { keys: string }).keys;
 }

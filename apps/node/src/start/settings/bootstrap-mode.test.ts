@@ -7,7 +7,7 @@ import { type StartOptions, readOptions } from "./options.ts";
 import { type CommandLine, UsageError, mergeFlagSources } from "./sources.ts";
 import { requireBootstrapMode, requireBootstrapModeIfEmpty } from "./bootstrap-mode.ts";
 
-function read(commandLine: CommandLine): StartOptions {
+function parseOptions(commandLine: CommandLine): StartOptions {
   return readOptions(mergeFlagSources(commandLine, {}), "host");
 }
 
@@ -25,7 +25,7 @@ describe("bootstrap flags", () => {
   it.each(wrong)(
     "%o are parsed without an error, and rejected only when a bootstrap mode is required",
     (commandLine, message) => {
-      const options = read(commandLine);
+      const options = parseOptions(commandLine);
       expect(() => requireBootstrapMode(options)).toThrow(UsageError);
       expect(() => requireBootstrapMode(options)).toThrow(message);
     },
@@ -34,7 +34,7 @@ describe("bootstrap flags", () => {
   it("are required if the data directory is empty or contains only lost+found", () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-word-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
-    const options = read({ "data-dir": directory });
+    const options = parseOptions({ "data-dir": directory });
     expect(() => requireBootstrapModeIfEmpty(options)).toThrow(UsageError);
     mkdirSync(join(directory, "lost+found"));
     expect(() => requireBootstrapModeIfEmpty(options)).toThrow(UsageError);
@@ -52,7 +52,7 @@ describe("a node's advertised address", () => {
     [{ "initial-cluster": cluster }, "http://b:2"],
     [{ form: true, "advertise-url": "http://c:3" }, "http://c:3"],
   ])("is derived from the flags %o as %s if the node is not a member yet", (flags, address) => {
-    expect(initialAddress(read({ name: "n2", ...flags }))).toBe(address);
+    expect(initialAddress(parseOptions({ name: "n2", ...flags }))).toBe(address);
   });
 
   it.each<[string, CommandLine, string, string]>([
@@ -78,6 +78,6 @@ describe("a node's advertised address", () => {
       store: "s2",
       configuration: { kind: "stable", epoch: 1, members: [member] },
     };
-    expect(advertisedAddressOf(read({ name: "n2", ...flags }), status as never)).toBe(expected);
+    expect(advertisedAddressOf(parseOptions({ name: "n2", ...flags }), status as never)).toBe(expected);
   });
 });

@@ -59,11 +59,11 @@ export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
   const [bootstrapMode = { kind: "none" }] = modes;
   for (const mode of modes) checkRole(flags.role, mode);
   const problem =
-    (modes.length === 0 ? missingModeProblem(flags.role) : undefined) ??
-    conflictingModesProblem(modes) ??
-    restoreProblem(flags, bootstrapMode) ??
-    initialClusterProblem(flags) ??
-    addressProblem(flags, bootstrapMode);
+    (modes.length === 0 ? describeMissingMode(flags.role) : undefined) ??
+    describeModeConflict(modes) ??
+    findRestoreProblem(flags, bootstrapMode) ??
+    findInitialClusterProblem(flags) ??
+    findAddressProblem(flags, bootstrapMode);
   return problem === undefined ? bootstrapMode : { kind: "wrong", problem };
 }
 
@@ -106,17 +106,17 @@ function checkRole(role: StartRole | undefined, { kind }: BootstrapMode): void {
  * Returns the error for a standby or witness without a bootstrap mode. The general message would suggest modes that
  * these roles reject.
  */
-function missingModeProblem(role: StartRole | undefined): string | undefined {
+function describeMissingMode(role: StartRole | undefined): string | undefined {
   if (role === "standby") return standbyHelp;
   return role === "witness" ? `${witnessHelp}; a witness joins a running cluster` : undefined;
 }
 
-function conflictingModesProblem(modes: readonly BootstrapMode[]): string | undefined {
+function describeModeConflict(modes: readonly BootstrapMode[]): string | undefined {
   if (modes.length < 2) return undefined;
   return `${modes.map(({ kind }) => `--${kind}`).join(" and ")} cannot be combined; pass one of ${modesHelp}`;
 }
 
-function restoreProblem({ restores }: BootstrapFlags, { kind }: BootstrapMode): string | undefined {
+function findRestoreProblem({ restores }: BootstrapFlags, { kind }: BootstrapMode): string | undefined {
   if (!restores || kind === "form") return undefined;
   return (
     "--restore requires --form: restore the backup on the first node, then start the other nodes " +
@@ -124,7 +124,7 @@ function restoreProblem({ restores }: BootstrapFlags, { kind }: BootstrapMode): 
   );
 }
 
-function initialClusterProblem({ initialCluster, node }: BootstrapFlags): string | undefined {
+function findInitialClusterProblem({ initialCluster, node }: BootstrapFlags): string | undefined {
   if (initialCluster === undefined) return undefined;
   for (const part of ["node", "address"] as const) {
     const values = initialCluster.map((member) => member[part]);
@@ -136,7 +136,7 @@ function initialClusterProblem({ initialCluster, node }: BootstrapFlags): string
   return `--initial-cluster must include this node, ${node}, got ${names}; set --name to one of them`;
 }
 
-function addressProblem(
+function findAddressProblem(
   { advertiseUrl, listen, node }: BootstrapFlags,
   bootstrapMode: BootstrapMode,
 ): string | undefined {

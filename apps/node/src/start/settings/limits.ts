@@ -3,9 +3,9 @@ import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
 import { payloadLimits } from "@quorate/services/values";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
-import { descriptorsMax } from "../../net/descriptors.ts";
+import { fileDescriptorLimit } from "../../net/descriptors.ts";
 import { type MemoryBudget, computeMemoryBudget } from "../../base/memory-budget.ts";
-import { memoryBytes } from "../../base/memory-limit.ts";
+import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "./options.ts";
 
 const mebibyte = 1024 * 1024;
@@ -13,7 +13,7 @@ const { change, frameBytesMax, pendingOperationsMax, roundMs } = defaultReplicaL
 
 /** How this node divides its memory. */
 export function nodeMemoryBudget({ machineFiles }: Pick<StartOptions, "machineFiles">): MemoryBudget {
-  return computeMemoryBudget(memoryBytes(), machineFiles.length > 0);
+  return computeMemoryBudget(memoryLimitBytes(), machineFiles.length > 0);
 }
 
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */
@@ -52,8 +52,8 @@ const connectionBytes = mebibyte / 4;
 /** Derives the connection limits from the open file limit and the available memory. */
 export function connectionLimits(): ConnectionLimits {
   const spare = 16;
-  const descriptors = descriptorsMax() - reservedDescriptors - spare;
-  return { clients: Math.max(spare, Math.min(descriptors, Math.floor(memoryBytes() / connectionBytes))), spare };
+  const descriptors = fileDescriptorLimit() - reservedDescriptors - spare;
+  return { clients: Math.max(spare, Math.min(descriptors, Math.floor(memoryLimitBytes() / connectionBytes))), spare };
 }
 
 /** The limits and timeouts of the peer transport. */
@@ -62,6 +62,6 @@ export const transportLimits: TransportLimits = {
   // At least two frames: one being sent, and one queued.
   queueBytesMax: Math.max(
     2 * frameBytesMax,
-    Math.min(defaultTransportLimits.queueBytesMax, Math.floor(memoryBytes() / 16)),
+    Math.min(defaultTransportLimits.queueBytesMax, Math.floor(memoryLimitBytes() / 16)),
   ),
 };

@@ -8,11 +8,11 @@ import { type CommandLine, type Environment, mergeFlagSources, UsageError } from
 const folder = mkdtempSync(join(tmpdir(), "quorate-options-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function read(commandLine: CommandLine, environment: Environment = {}) {
+function parseOptions(commandLine: CommandLine, environment: Environment = {}) {
   return readOptions(mergeFlagSources(commandLine, environment), "host.example");
 }
 
-function configFile(content: unknown): string {
+function writeConfigFile(content: unknown): string {
   const file = join(folder, `${crypto.randomUUID()}.json`);
   writeFileSync(file, typeof content === "string" ? content : JSON.stringify(content));
   return file;
@@ -22,7 +22,7 @@ const withoutTls = { certFile: undefined, keyFile: undefined, trustedCaFile: und
 
 describe("readOptions", () => {
   it("applies the defaults that --help documents", () => {
-    expect(read({})).toEqual({
+    expect(parseOptions({})).toEqual({
       name: "host.example",
       dataDirectory: join(process.cwd(), "host.example.quorate"),
       listen: { host: "127.0.0.1", port: 4270 },
@@ -76,11 +76,11 @@ describe("readOptions", () => {
     [{ "listen-http-url": "http://10.0.0.1:1", insecure: true }, { insecure: true }],
     [{ insecure: true }, { insecure: false }],
   ])("parses the flags %o", (commandLine, expected) => {
-    expect(read(commandLine)).toMatchObject(expected);
+    expect(parseOptions(commandLine)).toMatchObject(expected);
   });
 
   it("parses --initial-cluster with its token", () => {
-    const options = read({
+    const options = parseOptions({
       name: "n2",
       "initial-cluster": "n1=http://a:1,n2=http://b:2",
       "initial-cluster-token": "t",
@@ -120,15 +120,15 @@ describe("readOptions", () => {
     [{ "log-level": "loud" }, `--log-level: must be one of fatal, error`],
     [{ "log-format": "xml" }, `--log-format: must be one of json, console, got "xml"`],
   ])("rejects %o with a message that explains the problem", (commandLine, message) => {
-    expect(() => read(commandLine)).toThrow(UsageError);
-    expect(() => read(commandLine)).toThrow(message);
+    expect(() => parseOptions(commandLine)).toThrow(UsageError);
+    expect(() => parseOptions(commandLine)).toThrow(message);
   });
 });
 
 describe("flag sources", () => {
   it("flags override the environment, which overrides the config file", () => {
-    const file = configFile({ name: "from-file", "log-level": "warn", "request-timeout": "1s" });
-    const options = read(
+    const file = writeConfigFile({ name: "from-file", "log-level": "warn", "request-timeout": "1s" });
+    const options = parseOptions(
       { "config-file": file, name: "from-flag" },
       { QUORATE_NAME: "from-environment", QUORATE_LOG_LEVEL: "debug" },
     );
@@ -136,15 +136,15 @@ describe("flag sources", () => {
   });
 
   it("QUORATE_CONFIG_FILE selects the config file, and empty variables are ignored", () => {
-    const file = configFile({ name: "n7", standby: true, machines: ["/a.ts"] });
-    const options = read({}, { QUORATE_CONFIG_FILE: file, QUORATE_NAME: "", QUORATE_JOIN: "" });
+    const file = writeConfigFile({ name: "n7", standby: true, machines: ["/a.ts"] });
+    const options = parseOptions({}, { QUORATE_CONFIG_FILE: file, QUORATE_NAME: "", QUORATE_JOIN: "" });
     expect(options).toMatchObject({ name: "n7", bootstrapMode: { kind: "standby" }, machineFiles: ["/a.ts"] });
   });
 
   it("a trailing carriage return in an environment variable is ignored", () => {
-    const file = configFile({ "log-level": "warn" });
+    const file = writeConfigFile({ "log-level": "warn" });
     const variables = { QUORATE_DATA_DIR: "/d\r", QUORATE_FORM: "true\r", QUORATE_CONFIG_FILE: `${file}\r` };
-    expect(read({}, variables)).toMatchObject({
+    expect(parseOptions({}, variables)).toMatchObject({
       dataDirectory: "/d",
       bootstrapMode: { kind: "form" },
       logLevel: "warn",
@@ -158,13 +158,17 @@ describe("flag sources", () => {
     ["0", "none"],
     ["false", "none"],
   ])("QUORATE_FORM=%s selects the bootstrap mode %s", (text, kind) => {
-    expect(read({}, { QUORATE_FORM: text }).bootstrapMode.kind).toBe(kind);
+    expect(parseOptions({}, { QUORATE_FORM: text }).bootstrapMode.kind).toBe(kind);
   });
 
   it("an error names the environment variable, or the key and the config file", () => {
-    expect(() => read({}, { QUORATE_REQUEST_TIMEOUT: "5" })).toThrow(`QUORATE_REQUEST_TIMEOUT: "5" is not a duration`);
-    const file = configFile({ standby: "perhaps" });
-    expect(() => read({ "config-file": file })).toThrow(`"standby" in ${file}: must be true or false, got "perhaps"`);
+    expect(() => parseOptions({}, { QUORATE_REQUEST_TIMEOUT: "5" })).toThrow(
+      `QUORATE_REQUEST_TIMEOUT: "5" is not a duration`,
+    );
+    const file = writeConfigFile({ standby: "perhaps" });
+    expect(() => parseOptions({ "config-file": file })).toThrow(
+      `"standby" in ${file}: must be true or false, got "perhaps"`,
+    );
   });
 
   it.each<[unknown, string]>([
@@ -177,9 +181,9 @@ describe("flag sources", () => {
     [{ "max-value-bytes": 3_000_000 }, "must be at most 2MiB"],
     [{ machines: 5 }, "must be a list, got 5"],
   ])("a config file with %o is rejected", (content, message) => {
-    const file = configFile(content);
-    expect(() => read({ "config-file": file })).toThrow(UsageError);
-    expect(() => read({ "config-file": file })).toThrow(message);
+    const file = writeConfigFile(content);
+    expect(() => parseOptions({ "config-file": file })).toThrow(UsageError);
+    expect(() => parseOptions({ "config-file": file })).toThrow(message);
   });
 
   it.each<[string, (text: string) => Buffer]>([
@@ -190,50 +194,53 @@ describe("flag sources", () => {
     ["in UTF-16 without a byte order mark", (text) => Buffer.from(text, "utf16le")],
     ["in big-endian UTF-16 without a byte order mark", (text) => Buffer.from(text, "utf16le").swap16()],
   ])("a config file is decoded correctly %s", (_, encode) => {
-    const file = configFile({});
+    const file = writeConfigFile({});
     writeFileSync(file, encode('{"name":"n1","data-dir":"/münchen 😀"}'));
-    expect(read({ "config-file": file })).toMatchObject({ name: "n1", dataDirectory: "/münchen 😀" });
+    expect(parseOptions({ "config-file": file })).toMatchObject({ name: "n1", dataDirectory: "/münchen 😀" });
   });
 
   it("a config file in Latin-1 is rejected with the position of the invalid byte", () => {
-    const file = configFile({});
+    const file = writeConfigFile({});
     writeFileSync(file, Buffer.from('{"name":"n1",\n "data-dir":"/münchen"}', "latin1"));
     const message = `--config-file ${file} is not UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
-    expect(() => read({ "config-file": file })).toThrow(message);
+    expect(() => parseOptions({ "config-file": file })).toThrow(message);
   });
 
   it("a config file with a duplicate key is rejected", () => {
-    const file = configFile('{"data-dir":"/a","data-dir":"/b"}');
+    const file = writeConfigFile('{"data-dir":"/a","data-dir":"/b"}');
     const message = `--config-file ${file} has the property "data-dir" twice in one object`;
-    expect(() => read({ "config-file": file })).toThrow(message);
+    expect(() => parseOptions({ "config-file": file })).toThrow(message);
   });
 
   it("a config file may give sizes as numbers and switches as booleans", () => {
-    const file = configFile({ "max-value-bytes": 65_536, standby: true, insecure: false });
-    expect(read({ "config-file": file })).toMatchObject({ valueBytesMax: 65_536, bootstrapMode: { kind: "standby" } });
+    const file = writeConfigFile({ "max-value-bytes": 65_536, standby: true, insecure: false });
+    expect(parseOptions({ "config-file": file })).toMatchObject({
+      valueBytesMax: 65_536,
+      bootstrapMode: { kind: "standby" },
+    });
   });
 
   it("relative paths in a config file are resolved against its directory", () => {
-    const list = configFile({ "data-dir": "d", machines: ["a.ts", "/b.ts"] });
+    const list = writeConfigFile({ "data-dir": "d", machines: ["a.ts", "/b.ts"] });
     const paths = { dataDirectory: join(folder, "d"), machineFiles: [join(folder, "a.ts"), "/b.ts"] };
-    expect(read({ "config-file": list })).toMatchObject(paths);
-    const commas = configFile({ "data-dir": "./d", machines: "a.ts, /b.ts" });
-    expect(read({ "config-file": commas })).toMatchObject(paths);
-    const backup = configFile({ form: true, restore: "whole,-", "passphrase-file": "secret" });
+    expect(parseOptions({ "config-file": list })).toMatchObject(paths);
+    const commas = writeConfigFile({ "data-dir": "./d", machines: "a.ts, /b.ts" });
+    expect(parseOptions({ "config-file": commas })).toMatchObject(paths);
+    const backup = writeConfigFile({ form: true, restore: "whole,-", "passphrase-file": "secret" });
     const restore = { files: [join(folder, "whole"), "-"], passphraseFile: join(folder, "secret") };
-    expect(read({ "config-file": backup })).toMatchObject({ restore });
+    expect(parseOptions({ "config-file": backup })).toMatchObject({ restore });
   });
 
   it("a bootstrap flag overrides all bootstrap flags of lower-precedence sources, unless it is false", () => {
-    const file = configFile({ join: "http://a:1" });
+    const file = writeConfigFile({ join: "http://a:1" });
     const joining = { kind: "join", urls: ["http://a:1"] };
-    expect(read({ standby: true }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "standby" });
-    expect(read({ "config-file": file }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "form" });
-    expect(read({ "config-file": file }, { QUORATE_FORM: "0" }).bootstrapMode).toEqual(joining);
-    expect(read({ form: true, standby: true }).bootstrapMode).toMatchObject({ kind: "wrong" });
+    expect(parseOptions({ standby: true }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "standby" });
+    expect(parseOptions({ "config-file": file }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "form" });
+    expect(parseOptions({ "config-file": file }, { QUORATE_FORM: "0" }).bootstrapMode).toEqual(joining);
+    expect(parseOptions({ form: true, standby: true }).bootstrapMode).toMatchObject({ kind: "wrong" });
   });
 
   it("a missing config file is rejected with its path", () => {
-    expect(() => read({ "config-file": "/nowhere.json" })).toThrow("/nowhere.json cannot be read");
+    expect(() => parseOptions({ "config-file": "/nowhere.json" })).toThrow("/nowhere.json cannot be read");
   });
 });

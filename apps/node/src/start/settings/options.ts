@@ -90,24 +90,24 @@ const path = v.pipe(
   v.regex(/^[^\ufffd]*$/, "must be valid UTF-8"),
   v.regex(/^\P{Cc}*$/u, "must not contain control characters such as a newline"),
 );
-const duration = allowNumbers(parsedWith(parseDurationMs));
-const size = allowNumbers(parsedWith(parseSizeBytes));
+const duration = allowNumbers(schemaFromParser(parseDurationMs));
+const size = allowNumbers(schemaFromParser(parseSizeBytes));
 
 const schema = v.partial(
   v.object({
     name,
     "data-dir": path,
-    "listen-url": parsedWith(parseListenUrl),
-    "listen-http-url": parsedWith(parseListenUrl),
-    "advertise-url": parsedWith(parsePeerUrl),
+    "listen-url": schemaFromParser(parseListenUrl),
+    "listen-http-url": schemaFromParser(parseListenUrl),
+    "advertise-url": schemaFromParser(parsePeerUrl),
     form: booleanFlag,
-    join: listOf(parsedWith(parsePeerUrl)),
+    join: listOf(schemaFromParser(parsePeerUrl)),
     standby: booleanFlag,
     role: oneOf(["voter", "standby", "witness"]),
-    zone: parsedWith(parseZone),
+    zone: schemaFromParser(parseZone),
     "leave-on-stop": booleanFlag,
     "never-promote": booleanFlag,
-    "initial-cluster": listOf(parsedWith(parseTarget)),
+    "initial-cluster": listOf(schemaFromParser(parseMember)),
     "initial-cluster-token": v.pipe(
       text,
       v.minLength(1, "must not be empty"),
@@ -192,7 +192,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     zone: read.zone,
     leavesOnStop: read["leave-on-stop"],
     neverPromote: read["never-promote"],
-    restore: read.restore && backupFiles(read.restore, read["passphrase-file"]),
+    restore: read.restore && resolveBackupFiles(read.restore, read["passphrase-file"]),
     machineFiles: (read.machines ?? []).map((file) => resolve(file)),
     requestTimeoutMs: read["request-timeout"] ?? 5_000,
     reconfigTimeoutMs: read["reconfig-timeout"] ?? 10_000,
@@ -220,14 +220,14 @@ function checkRoleFlags(read: v.InferOutput<typeof schema>): void {
   }
 }
 
-function backupFiles(files: readonly string[], passphraseFile: string | undefined): BackupFiles {
+function resolveBackupFiles(files: readonly string[], passphraseFile: string | undefined): BackupFiles {
   return {
     files: files.map((file) => (file === stdioFileName ? file : resolve(file))),
     passphraseFile: passphraseFile && resolve(passphraseFile),
   };
 }
 
-function parseTarget(text: string): Target {
+function parseMember(text: string): Target {
   const [, node = "", address = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];
   if (!namePattern.test(node)) throw new Error(`must be NAME=URL, such as n1=http://127.0.0.1:4270, got "${text}"`);
   return { node: node as NodeId, address: parsePeerUrl(address) };
@@ -255,7 +255,7 @@ function stringMatching(pattern: RegExp, requirement: string): v.GenericSchema<u
 }
 
 /** A string schema that applies `parse` and reports its error message to the user. */
-function parsedWith<Value>(parse: (text: string) => Value): v.GenericSchema<unknown, Value> {
+function schemaFromParser<Value>(parse: (text: string) => Value): v.GenericSchema<unknown, Value> {
   return v.pipe(
     text,
     v.rawTransform(({ dataset, addIssue, NEVER }) => {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { FlagName } from "./flags.ts";
 import { readOptions } from "./options.ts";
 
-const read = (flags: Partial<Record<FlagName, unknown>>) =>
+const parseOptions = (flags: Partial<Record<FlagName, unknown>>) =>
   readOptions(
     new Map(Object.entries(flags).map(([flag, value]) => [flag as FlagName, { value, origin: `--${flag}` }])),
   );
@@ -17,11 +17,11 @@ it.each([
   [{ role: "learner" }, "must be one of voter, standby, witness"],
   [{ zone: "eu west" }, "--zone: must be 1 to 63 letters"],
 ])("readOptions rejects the role flags %j", (flags, message) => {
-  expect(() => read(flags)).toThrow(message);
+  expect(() => parseOptions(flags)).toThrow(message);
 });
 
 it.each(["standby", "witness"])("--role %s without --join is an error only if the node needs to bootstrap", (role) => {
-  expect(read({ role }).bootstrapMode).toMatchObject({
+  expect(parseOptions({ role }).bootstrapMode).toMatchObject({
     kind: "wrong",
     problem: expect.stringContaining("--join"),
   });

@@ -31,7 +31,7 @@ export function mergeFlagSources(commandLine: CommandLine, environment: Environm
   const file = configFileOf(commandLine, environment);
   const given = new Map<FlagName, FlagValue>();
   const fromFile = file === undefined ? [] : readConfigFile(file);
-  for (const source of [fromFile, fromEnvironment(environment), fromFlags(commandLine)]) {
+  for (const source of [fromFile, readEnvironment(environment), readCommandLine(commandLine)]) {
     // Bootstrap flags are mutually exclusive, so one overrides all of them from a source of lower precedence.
     if (source.some(([name, { value }]) => bootstrapFlags.has(name) && !isFalseValue(value))) {
       for (const name of bootstrapFlags) given.delete(name);
@@ -49,7 +49,7 @@ function isFalseValue(value: unknown): boolean {
 
 type Source = readonly (readonly [FlagName, FlagValue])[];
 
-function fromEnvironment(environment: Environment): Source {
+function readEnvironment(environment: Environment): Source {
   return flags.flatMap(({ name }) => {
     const origin = environmentName(name);
     // An environment file saved on Windows leaves a carriage return after each value.
@@ -58,7 +58,7 @@ function fromEnvironment(environment: Environment): Source {
   });
 }
 
-function fromFlags(commandLine: CommandLine): Source {
+function readCommandLine(commandLine: CommandLine): Source {
   return flags.flatMap(({ name }) => {
     const value = commandLine[name];
     return value === undefined ? [] : [[name, { value, origin: `--${name}` }] as const];

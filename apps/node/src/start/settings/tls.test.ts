@@ -3,42 +3,43 @@ import { hasPeerCa, effectiveClientSettings, effectivePeerSettings } from "../..
 import { readOptions } from "./options.ts";
 import { UsageError, mergeFlagSources } from "./sources.ts";
 
-const read = (commandLine: Readonly<Record<string, unknown>>) => readOptions(mergeFlagSources(commandLine, {}), "n1");
+const parseOptions = (commandLine: Readonly<Record<string, unknown>>) =>
+  readOptions(mergeFlagSources(commandLine, {}), "n1");
 const pair = { "cert-file": "/n1.pem", "key-file": "/n1.key" };
 const everywhere = "0.0.0.0:4270";
 
 describe("TLS flags", () => {
   it("make https the default scheme, which needs no --insecure on a public address", () => {
-    const { listen, listenHttp } = read(pair);
+    const { listen, listenHttp } = parseOptions(pair);
     expect([listen.secure, listenHttp?.secure]).toEqual([true, true]);
     const open = { "listen-url": `https://${everywhere}`, "advertise-url": "https://n1:4270" };
-    expect(read({ ...pair, ...open }).insecure).toBe(false);
-    expect(() => read({ ...pair, "listen-url": `http://${everywhere}` })).toThrow("or --insecure");
+    expect(parseOptions({ ...pair, ...open }).insecure).toBe(false);
+    expect(() => parseOptions({ ...pair, "listen-url": `http://${everywhere}` })).toThrow("or --insecure");
   });
 
   it("do not override an explicit http:// listen URL", () => {
-    expect(read({ ...pair, "listen-url": "http://127.0.0.1:4270" }).listen.secure).toBeUndefined();
+    expect(parseOptions({ ...pair, "listen-url": "http://127.0.0.1:4270" }).listen.secure).toBeUndefined();
   });
 
   it("default the peer settings to the client settings, and the client certificate to the peer certificate", () => {
-    const { tls } = read({ ...pair, "trusted-ca-file": "/ca.pem" });
+    const { tls } = parseOptions({ ...pair, "trusted-ca-file": "/ca.pem" });
     expect([effectivePeerSettings(tls), hasPeerCa(tls)]).toEqual([tls.clients, true]);
-    const own = read({ ...pair, "peer-trusted-ca-file": "/nodes.pem" }).tls;
+    const own = parseOptions({ ...pair, "peer-trusted-ca-file": "/nodes.pem" }).tls;
     expect(effectivePeerSettings(own)).toMatchObject({ certFile: "/n1.pem", trustedCaFile: "/nodes.pem" });
     expect(effectiveClientSettings(own).trustedCaFile).toBeUndefined();
-    const shown = read({
+    const shown = parseOptions({
       ...pair,
       "trusted-ca-file": "/ca.pem",
       "peer-cert-file": "/p.pem",
       "peer-key-file": "/p.key",
     });
     expect(effectivePeerSettings(shown.tls)).toMatchObject({ certFile: "/p.pem", trustedCaFile: "/ca.pem" });
-    const alone = read({ "peer-cert-file": "/p.pem", "peer-key-file": "/p.key" }).tls;
+    const alone = parseOptions({ "peer-cert-file": "/p.pem", "peer-key-file": "/p.key" }).tls;
     expect([effectiveClientSettings(alone).certFile, hasPeerCa(alone)]).toEqual(["/p.pem", false]);
   });
 
   it("allow --auto-tls together with a trusted CA", () => {
-    expect(hasPeerCa(read({ "auto-tls": true, "trusted-ca-file": "/ca.pem" }).tls)).toBe(true);
+    expect(hasPeerCa(parseOptions({ "auto-tls": true, "trusted-ca-file": "/ca.pem" }).tls)).toBe(true);
   });
 
   it.each([
@@ -58,7 +59,7 @@ describe("TLS flags", () => {
     ],
     [{ "tls-min-version": "TLS1.1" }, "must be one of tls1.2, tls1.3"],
   ])("are rejected for the combination %o", (commandLine, message) => {
-    expect(() => read(commandLine)).toThrow(UsageError);
-    expect(() => read(commandLine)).toThrow(message);
+    expect(() => parseOptions(commandLine)).toThrow(UsageError);
+    expect(() => parseOptions(commandLine)).toThrow(message);
   });
 });

@@ -50,7 +50,7 @@ export async function serveAsStandby(node: StandbyNode, contacts: Contacts, onRe
   }
   await saveMemberToken(directory, access);
   const failures = new RegistrationFailures(node, () => contacts.cluster === undefined && role.view === undefined);
-  relay.registration.onError = (error, url) => failures.add(error, url);
+  relay.registration.onError = (error, url) => failures.recordFailure(error, url);
   relay.registration.becomeStandby({ url: address, ...contacts, neverPromote: options.neverPromote });
   let saved: StandbyRegistration | undefined;
   let isReady = false;
@@ -93,7 +93,7 @@ class RegistrationFailures {
     this.#isFirst = isFirst;
   }
 
-  add({ reason, message, metadata }: ServiceError, url: string): void {
+  recordFailure({ reason, message, metadata }: ServiceError, url: string): void {
     const { options, log, diagnose, services } = this.#node;
     if (reason === "NAME_EXISTS") this.#takenSince ??= performance.now();
     const isTaken = reason === "NAME_EXISTS" && performance.now() - (this.#takenSince ?? 0) > takenMsMax;

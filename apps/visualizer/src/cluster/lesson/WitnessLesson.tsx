@@ -30,7 +30,8 @@ export function WitnessLesson(): JSX.Element {
   if (view === undefined) return <p class="notice">{labels.loading}</p>;
   const { done, isPlaying } = progress;
   const step = steps[done];
-  const explore = async () => (location.hash = hashOf({ kind: "cluster", state: await controller.link() }));
+  const openClusterPage = async () =>
+    (location.hash = hashOf({ kind: "cluster", state: await controller.createLink() }));
   return (
     <main class="lesson-page witness-lesson">
       <section class="panel witness-stage" aria-label={labels.stage}>
@@ -75,7 +76,11 @@ export function WitnessLesson(): JSX.Element {
               reason={isPlaying ? text.playing : done === 0 ? text.atStart : undefined}
               onPress={() => progress.goTo(done - 1)}
             />
-            <Button label={text.explore} reason={isPlaying ? text.playing : undefined} onPress={() => void explore()} />
+            <Button
+              label={text.explore}
+              reason={isPlaying ? text.playing : undefined}
+              onPress={() => void openClusterPage()}
+            />
           </div>
         </div>
       </section>
@@ -101,15 +106,15 @@ function useLessonProgress(controller: Controller): LessonProgress {
   const isAnimated = useRef(false);
   const draw = async (ms: number): Promise<void> => {
     if (!isAnimated.current) return;
-    controller.show();
+    controller.refreshDisplay();
     controller.drawnMs.value = ms;
     await new Promise((resolve) => requestAnimationFrame(resolve));
   };
-  const run = async (from: number, to: number): Promise<void> => {
+  const playSteps = async (from: number, to: number): Promise<void> => {
     if (isPlaying.peek()) return;
     isPlaying.value = true;
     try {
-      if (from === 0) await controller.begin(lessonOptions);
+      if (from === 0) await controller.startRun(lessonOptions);
       for (const step of steps.slice(from, to)) await playStep(controller, step, draw);
       done.value = to;
     } catch (error) {
@@ -121,11 +126,11 @@ function useLessonProgress(controller: Controller): LessonProgress {
   const skip = (): void => void (isAnimated.current = false);
   const goTo = (to: number): void => {
     skip();
-    void run(0, to);
+    void playSteps(0, to);
   };
   const next = (): void => {
     isAnimated.current = !matchMedia("(prefers-reduced-motion: reduce)").matches;
-    void run(done.peek(), done.peek() + 1);
+    void playSteps(done.peek(), done.peek() + 1);
   };
   useEffect(() => {
     goTo(0);

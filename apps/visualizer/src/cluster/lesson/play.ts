@@ -27,5 +27,5 @@ export async function playStep(controller: Controller, step: Step, draw: (ms: nu
     clockMs += isIdle ? idleSliceMs : sliceMs;
     await playback.advance({ kind: "time", ms: clockMs - playback.view.nowMs });
   }
-  controller.show();
+  controller.refreshDisplay();
 }

@@ -17,7 +17,7 @@ const firstEpoch = (): number => viewAfter(0).chain.at(-1)?.epoch ?? expect.unre
 describe("witness lesson", () => {
   beforeAll(async () => {
     const controller = new Controller();
-    await controller.begin(lessonOptions);
+    await controller.startRun(lessonOptions);
     views.push(controller.view.value ?? expect.unreachable());
     for (const step of steps) {
       await playStep(controller, step, () => Promise.resolve());

@@ -44,7 +44,7 @@ function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): J
   const { id, from, to, messages } = frame;
   const isSelected = viewState.frame.value === id;
   const applyToFrame = (kind: "deliver" | "lose" | "duplicate") => void controller.execute({ kind, frame: id });
-  const name = (label: string) => `${label} ${from} to ${to}: ${frameText(frame)}`;
+  const accessibleName = (label: string) => `${label} ${from} to ${to}: ${frameText(frame)}`;
   return (
     <li class={`frame-row ${isSelected ? "is-selected" : ""}`}>
       <button
@@ -67,9 +67,13 @@ function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): J
         </ul>
       )}
       <span class="buttons">
-        <Button label={labels.deliver} name={name(labels.deliver)} onPress={() => applyToFrame("deliver")} />
-        <Button label={labels.lose} name={name(labels.lose)} onPress={() => applyToFrame("lose")} />
-        <Button label={labels.duplicate} name={name(labels.duplicate)} onPress={() => applyToFrame("duplicate")} />
+        <Button label={labels.deliver} name={accessibleName(labels.deliver)} onPress={() => applyToFrame("deliver")} />
+        <Button label={labels.lose} name={accessibleName(labels.lose)} onPress={() => applyToFrame("lose")} />
+        <Button
+          label={labels.duplicate}
+          name={accessibleName(labels.duplicate)}
+          onPress={() => applyToFrame("duplicate")}
+        />
       </span>
     </li>
   );

@@ -67,7 +67,7 @@ function NodeButtons({ node, view, state: { controller } }: DetailsProps): JSX.E
   const { name, stage, isPaused } = node;
   const act = controller.execute.bind(controller);
   const by = selectCoordinator(view, name);
-  const propsOf = (label: string, command: Command) => ({
+  const buttonProps = (label: string, command: Command) => ({
     label,
     name: `${label} ${name}`,
     onPress: () => void act(command),
@@ -76,8 +76,8 @@ function NodeButtons({ node, view, state: { controller } }: DetailsProps): JSX.E
   if (stage === "down") {
     return (
       <div class="buttons">
-        <Button {...propsOf(labels.start, { kind: "start", node: name, disk: "kept" })} />
-        <Button {...propsOf(labels.startWiped, { kind: "start", node: name, disk: "wiped" })} kind="danger" />
+        <Button {...buttonProps(labels.start, { kind: "start", node: name, disk: "kept" })} />
+        <Button {...buttonProps(labels.startWiped, { kind: "start", node: name, disk: "wiped" })} kind="danger" />
         {replace}
       </div>
     );
@@ -86,8 +86,8 @@ function NodeButtons({ node, view, state: { controller } }: DetailsProps): JSX.E
   const toggle = isPaused ? "resume" : "pause";
   return (
     <div class="buttons">
-      <Button {...propsOf(labels.kill, { kind: "kill", node: name })} kind="danger" />
-      <Button {...propsOf(labels[`${toggle}Node`], { kind: toggle, node: name })} />
+      <Button {...buttonProps(labels.kill, { kind: "kill", node: name })} kind="danger" />
+      <Button {...buttonProps(labels[`${toggle}Node`], { kind: toggle, node: name })} />
       {isMember && <CommandButton label={labels.removeNode} proposed={proposeRemove(view, by, name)} execute={act} />}
       {isMember && replace}
     </div>

@@ -153,7 +153,7 @@ type Positions = ReturnType<typeof nodePositions>;
 function drawRings({ chain }: StageView, positions: Positions): readonly JSX.Element[] {
   const latest = chain.at(-1);
   if (latest === undefined) return [];
-  const ring = (name: keyof typeof ringDistance, members: readonly string[]) => (
+  const drawRing = (name: keyof typeof ringDistance, members: readonly string[]) => (
     <path
       key={name}
       class={`ring ring-${name}`}
@@ -164,8 +164,8 @@ function drawRings({ chain }: StageView, positions: Positions): readonly JSX.Ele
     />
   );
   const voters = filterVoters(latest.members, latest.roles);
-  if (latest.kind === "stable") return [ring("only", voters)];
-  return [ring("new", voters), ring("old", filterVoters(latest.old, latest.oldRoles))];
+  if (latest.kind === "stable") return [drawRing("only", voters)];
+  return [drawRing("new", voters), drawRing("old", filterVoters(latest.old, latest.oldRoles))];
 }
 
 function drawNode(node: NodeView, view: StageView, positions: Positions, { viewState }: PageState): JSX.Element {
@@ -187,7 +187,7 @@ function drawNode(node: NodeView, view: StageView, positions: Positions, { viewS
       aria-label={nodeText(node)}
       aria-pressed={isSelected ? "true" : "false"}
       onClick={select}
-      onKeyDown={onEnter(select)}
+      onKeyDown={createEnterHandler(select)}
     >
       <title>{nodeText(node)}</title>
       <circle class="node-body" r={nodeRadius} />
@@ -250,7 +250,7 @@ function drawFrame({ frame, position, angle }: PositionedFrame, { viewState }: P
       aria-label={label}
       aria-pressed={viewState.frame.value === frame.id ? "true" : "false"}
       onClick={select}
-      onKeyDown={onEnter(select)}
+      onKeyDown={createEnterHandler(select)}
     >
       <title>{label}</title>
       <circle class="frame-hit" r="16" />
@@ -265,7 +265,7 @@ function lineAttributes({ from, to }: Line): Readonly<Record<"x1" | "y1" | "x2" 
   return { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
 }
 
-function onEnter(act: () => void): (event: KeyboardEvent) => void {
+function createEnterHandler(act: () => void): (event: KeyboardEvent) => void {
   return (event) => {
     if (event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();

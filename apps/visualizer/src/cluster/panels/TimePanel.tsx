@@ -16,7 +16,11 @@ export function TimePanel({ state }: { readonly state: PageState }): JSX.Element
   return (
     <div class="time" role="group" aria-label={labels.time}>
       <div class="time-buttons">
-        <Button kind="primary" label={isRunning ? labels.pause : labels.run} onPress={() => controller.toggle()} />
+        <Button
+          kind="primary"
+          label={isRunning ? labels.pause : labels.run}
+          onPress={() => controller.togglePlayback()}
+        />
         <Button label={labels.stepBack} reason={atStart} onPress={() => void controller.goTo(step - 1)} />
         <Button label={labels.step} onPress={() => void controller.advance({ kind: "event" })} />
         <Button label={labels.nextArrival} onPress={() => void controller.advance({ kind: "arrival" })} />
@@ -53,7 +57,7 @@ export function TimePanel({ state }: { readonly state: PageState }): JSX.Element
               <Button
                 kind="quiet"
                 label={labels.branch(index + 1, branch.last)}
-                onPress={() => void controller.take(branch)}
+                onPress={() => void controller.switchBranch(branch)}
               />
             </li>
           ))}

@@ -30,7 +30,7 @@ export function TracePage(): JSX.Element {
   const [message, setMessage] = useState("");
   const [isDragOver, setDragOver] = useState(false);
 
-  const open = async (chosen: File | undefined) => {
+  const openFile = async (chosen: File | undefined) => {
     if (chosen === undefined) return;
     if (chosen.size > fileBytesMax) return setMessage(labels.tooLarge(Math.round(chosen.size / 2 ** 20)));
     setMessage(labels.reading);
@@ -44,7 +44,7 @@ export function TracePage(): JSX.Element {
   const onDrop = (event: DragEvent) => {
     event.preventDefault();
     setDragOver(false);
-    void open(event.dataTransfer?.files[0]);
+    void openFile(event.dataTransfer?.files[0]);
   };
   const onDragOver = (event: DragEvent) => {
     event.preventDefault();
@@ -65,7 +65,7 @@ export function TracePage(): JSX.Element {
             type="file"
             class="visually-hidden"
             accept=".json,application/json"
-            onChange={({ currentTarget }) => void open(currentTarget.files?.[0])}
+            onChange={({ currentTarget }) => void openFile(currentTarget.files?.[0])}
           />
         </label>
         <p class="note">{isDragOver ? labels.drop : labels.intro}</p>
@@ -90,7 +90,7 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
   const row = rowOfStep(shown, at);
   const event = events[at];
   const violationIndex = useMemo(() => events.findIndex(({ kind }) => kind === "violation"), [events]);
-  const jump = (next: number) => setAt(shown[next] ?? at);
+  const moveToRow = (next: number) => setAt(shown[next] ?? at);
 
   return (
     <div class="trace-view">
@@ -100,7 +100,7 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
         {shown.length === 0 ? (
           <p class="note">{labels.noEvents}</p>
         ) : (
-          <SpaceTime {...diagram} cursor={row} onJump={jump} />
+          <SpaceTime {...diagram} cursor={row} onJump={moveToRow} />
         )}
       </div>
       <div class="trace-side">
@@ -108,8 +108,8 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
           label={labels.event}
           head={
             <>
-              <Button label={labels.back} onPress={() => jump(row - 1)} />
-              <Button label={labels.step} onPress={() => jump(row + 1)} />
+              <Button label={labels.back} onPress={() => moveToRow(row - 1)} />
+              <Button label={labels.step} onPress={() => moveToRow(row + 1)} />
             </>
           }
         >

@@ -143,16 +143,16 @@ describe("trace viewer", () => {
   });
 
   it("distinguishes two frames that differ only in the durable counters they report for peers", () => {
-    const frame = (durable: number) => ({
+    const createFrame = (durable: number) => ({
       address: "sim://n2",
       from: { process: "p" },
       seen: [{ process: "q", durable }],
       messages: [],
     });
     const events = [
-      { atMs: 0, kind: "send", where: "n1", detail: "", data: frame(1) },
-      { atMs: 0, kind: "send", where: "n1", detail: "", data: frame(2) },
-      { atMs: 1, kind: "arrive", where: "n2", detail: "", data: frame(2) },
+      { atMs: 0, kind: "send", where: "n1", detail: "", data: createFrame(1) },
+      { atMs: 0, kind: "send", where: "n1", detail: "", data: createFrame(2) },
+      { atMs: 1, kind: "arrive", where: "n2", detail: "", data: createFrame(2) },
     ];
     expect(matchTransmissions(events)).toEqual([
       { sent: 0, arrived: undefined, isCopy: false },

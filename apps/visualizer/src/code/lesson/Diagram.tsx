@@ -34,7 +34,7 @@ export function Diagram({ page, isFree }: DiagramProps): JSX.Element {
     return () => observer.disconnect();
   }, []);
   const world = page.session.world.value;
-  const sets = newestSets(world);
+  const sets = newestMemberSets(world);
   const geometry = geometryOf(size, world.generals.length, world.acceptors.length, sets.length > 0);
   return (
     <div ref={frame} class="diagram-frame">
@@ -58,7 +58,7 @@ export function Diagram({ page, isFree }: DiagramProps): JSX.Element {
 }
 
 /** The acceptor sets of the highest epoch that any proposer knows. */
-function newestSets({ generals }: World): readonly (readonly string[])[] {
+function newestMemberSets({ generals }: World): readonly (readonly string[])[] {
   const epochs = generals.map(({ memory }) => Number(fieldsOf(fieldsOf(memory)["members"])["epoch"] ?? 0));
   return memberSets(generals[epochs.indexOf(Math.max(...epochs))]?.memory);
 }
@@ -103,7 +103,7 @@ interface SetsProps {
 /** An outline around each acceptor set. The first label is above its outline and the second below. */
 function MemberSets({ world, geometry, sets }: SetsProps): JSX.Element {
   const step = geometry.isNarrow ? 4 : 6;
-  const gapOf = (index: number) => geometry.radius + step * (2.75 + index);
+  const outlineOffset = (index: number) => geometry.radius + step * (2.75 + index);
   return (
     <g>
       {sets.map((set, index) => {
@@ -112,8 +112,11 @@ function MemberSets({ world, geometry, sets }: SetsProps): JSX.Element {
         if (top === undefined || bottom === undefined) return null;
         return (
           <g key={index} class={`ring-set ring-set-${index}`}>
-            <path d={ringPath(around, gapOf(index))} />
-            <text x={top.x} y={index === 0 ? top.y - gapOf(sets.length - 1) - 5 : bottom.y + gapOf(index) + 13}>
+            <path d={ringPath(around, outlineOffset(index))} />
+            <text
+              x={top.x}
+              y={index === 0 ? top.y - outlineOffset(sets.length - 1) - 5 : bottom.y + outlineOffset(index) + 13}
+            >
               {sets.length > 1 ? labels.sets[index] : labels.members}
             </text>
           </g>

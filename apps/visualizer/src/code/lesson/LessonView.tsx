@@ -21,7 +21,7 @@ type Drawer = "code" | "controls";
 /** A lesson: the diagram beside the explanation. The code and the full set of controls open on demand. */
 export function LessonView({ page, lesson }: { readonly page: Page; readonly lesson: Lesson }): JSX.Element {
   const [drawer, setDrawer] = useState<Drawer | undefined>(undefined);
-  const toggle = (wanted: Drawer, label: string) => (
+  const renderToggle = (wanted: Drawer, label: string) => (
     <Button
       kind="quiet"
       label={label}
@@ -40,8 +40,8 @@ export function LessonView({ page, lesson }: { readonly page: Page; readonly les
         <div class="lesson-foot">
           <ChosenValues page={page} describe={summaryOf} />
           <div class="lesson-tools">
-            {toggle("code", labels.showCode)}
-            {toggle("controls", labels.showControls)}
+            {renderToggle("code", labels.showCode)}
+            {renderToggle("controls", labels.showControls)}
             <Button kind="quiet" label={labels.leaveLesson} onPress={() => page.navigate({ kind: "code" })} />
           </div>
         </div>

@@ -34,7 +34,7 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
     height,
     clearance: geometry.radius + (geometry.isNarrow ? 3 : 14),
   });
-  const classOf = (message: Message) =>
+  const cssClassOf = (message: Message) =>
     [
       `diagram-message is-${message.kind} general-${ownerOfMessage(message, world, session.owners.value) ?? 0}`,
       isRejection(message) ? "is-refusal" : "",
@@ -48,22 +48,22 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
     else if (isFree) session.messageId.value = message.id;
   };
   // Later elements are drawn on top: dots first, the target last.
-  const rank = ({ message }: PlacedMessage) => (message === target ? 2 : isDot(message) ? 0 : 1);
+  const zOrderOf = ({ message }: PlacedMessage) => (message === target ? 2 : isDot(message) ? 0 : 1);
   return (
     <>
       <g>
         {placed
           .filter(({ label }) => label !== "")
           .map(({ message, from, at }) => (
-            <line key={message.id} class={classOf(message)} x1={from.x} y1={from.y} x2={at.x} y2={at.y} />
+            <line key={message.id} class={cssClassOf(message)} x1={from.x} y1={from.y} x2={at.x} y2={at.y} />
           ))}
       </g>
       {children}
       <g>
         {placed
-          .toSorted((a, b) => rank(a) - rank(b))
+          .toSorted((a, b) => zOrderOf(a) - zOrderOf(b))
           .map((each) => (
-            <g key={each.message.id} class={classOf(each.message)} onClick={() => onMessageClick(each.message)}>
+            <g key={each.message.id} class={cssClassOf(each.message)} onClick={() => onMessageClick(each.message)}>
               <title>
                 {messageName(each.message, world.network)}
                 {isDot(each.message) ? ` (${labels.legend.late})` : ""}
@@ -96,7 +96,7 @@ interface LabelProps {
 function Label({ placed: { at, from, label, half }, height, isTarget }: LabelProps): JSX.Element {
   const style = { "--from": `translate(${from.x}px, ${from.y}px)`, transform: `translate(${at.x}px, ${at.y}px)` };
   if (label === "") return <circle class="diagram-moving" style={style} r={half - 1} />;
-  const box = (margin: number) => ({
+  const labelBounds = (margin: number) => ({
     x: -half - margin,
     y: -height / 2 - margin,
     width: 2 * (half + margin),
@@ -105,8 +105,8 @@ function Label({ placed: { at, from, label, half }, height, isTarget }: LabelPro
   });
   return (
     <g class="diagram-moving" style={style}>
-      {isTarget && <rect class="diagram-halo" {...box(5)} />}
-      <rect class="diagram-pill" {...box(0)} />
+      {isTarget && <rect class="diagram-halo" {...labelBounds(5)} />}
+      <rect class="diagram-pill" {...labelBounds(0)} />
       <text dy="0.35em">{label}</text>
     </g>
   );

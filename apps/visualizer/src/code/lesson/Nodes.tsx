@@ -3,7 +3,7 @@ import { slotsOf } from "../../world/index.ts";
 import { fieldsOf } from "../../language/index.ts";
 import { describePhaseBriefly, ballotOwner, lastCallOrDecision } from "../describe.ts";
 import type { Page } from "../page.ts";
-import { type AcceptorView, type Cell, acceptorViews, letterOf, noValue } from "../panels/views.ts";
+import { type AcceptorView, type Cell, acceptorViews, initialOf, noValue } from "../panels/views.ts";
 import { labels } from "../labels.ts";
 import type { Geometry } from "./geometry.ts";
 import { summaryOf } from "./summary.ts";
@@ -24,18 +24,24 @@ export function ProposerNodes({ page, geometry }: Props): JSX.Element {
         const { x, y } = geometry.generals[index] ?? { x: 0, y: 0 };
         const isTarget = hint?.kind === "general" && hint.general === general.name;
         const last = lastCallOrDecision(history.value, index);
-        const square = (half: number) => ({ x: -half, y: -half, width: 2 * half, height: 2 * half, rx: half * 0.4 });
+        const squareAttributes = (half: number) => ({
+          x: -half,
+          y: -half,
+          width: 2 * half,
+          height: 2 * half,
+          rx: half * 0.4,
+        });
         return (
           <g
             key={general.name}
             class={`diagram-proposer general-${index} is-${general.phase} ${isTarget ? "is-target" : ""}`}
             transform={`translate(${x} ${y})`}
-            onClick={() => (isTarget ? page.performNextAction() : page.select(index))}
+            onClick={() => (isTarget ? page.performNextAction() : page.selectClient(index))}
           >
-            {isTarget && <rect class="diagram-halo" {...square(radius + 6)} />}
-            <rect class="diagram-node" {...square(radius)} />
+            {isTarget && <rect class="diagram-halo" {...squareAttributes(radius + 6)} />}
+            <rect class="diagram-node" {...squareAttributes(radius)} />
             <text class="diagram-letter" dy="0.35em">
-              {letterOf(general.name)}
+              {initialOf(general.name)}
             </text>
             {general.phase === "crashed" && <Cross radius={radius} />}
             <foreignObject x={4 - x} y={radius + 7} width={2 * x - 8} height="96">

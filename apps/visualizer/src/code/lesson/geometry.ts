@@ -32,7 +32,7 @@ export function geometryOf(size: Size, generals: number, acceptors: number, hasS
   const heightMin = headHeight + 2 * setMargin + rowMin * Math.max(acceptors, 1.6 * generals, 4);
   const scale = Math.min(size.width / widthMin, size.height / heightMin, 1.6);
   const [width, height] = [size.width / scale, size.height / scale];
-  const column = (count: number, x: number, margin: number) => {
+  const layoutColumn = (count: number, x: number, margin: number) => {
     const row = (height - headHeight - 2 * margin) / count;
     return Array.from({ length: count }, (_, index) => ({ x, y: headHeight + margin + row * (index + 0.5) }));
   };
@@ -44,8 +44,11 @@ export function geometryOf(size: Size, generals: number, acceptors: number, hasS
     isNarrow,
     radius,
     // Proposers sit a little higher, because their name and status are written below them.
-    generals: column(generals, isNarrow ? 38 : 96, 0).map(({ x, y }) => ({ x, y: generals === 1 ? y : y - radius })),
-    acceptors: column(acceptors, diskX - radius - (isNarrow ? 18 : 32), setMargin),
+    generals: layoutColumn(generals, isNarrow ? 38 : 96, 0).map(({ x, y }) => ({
+      x,
+      y: generals === 1 ? y : y - radius,
+    })),
+    acceptors: layoutColumn(acceptors, diskX - radius - (isNarrow ? 18 : 32), setMargin),
     disk: { x: diskX, width: diskWidth, height: (height - headHeight - 2 * setMargin) / acceptors - 4 },
   };
 }

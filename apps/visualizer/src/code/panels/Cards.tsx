@@ -3,7 +3,7 @@ import { positionOfGeneral } from "../../world/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import type { Page } from "../page.ts";
 import { describePhase, lastCallOrDecision } from "../describe.ts";
-import { letterOf } from "./views.ts";
+import { initialOf } from "./views.ts";
 import { disabledReasonsOf, type DisabledReasons } from "../disabled-reasons.ts";
 import { labels } from "../labels.ts";
 
@@ -36,7 +36,7 @@ function Card({ page, index }: { readonly page: Page; readonly index: number }):
     >
       <header class="card-head">
         <span class={`badge badge-${index}`} aria-hidden="true">
-          {letterOf(general.name)}
+          {initialOf(general.name)}
         </span>
         <h2>{general.name}</h2>
         <span class="card-proposer">{labels.proposer(general.proposer)}</span>
@@ -60,7 +60,7 @@ function CardButtons({ page, index }: { readonly page: Page; readonly index: num
   const playing = player.playing.value;
   const isRunning = playing.kind === "general" && playing.general === index;
   const hint = page.lessonProgress.hint.value;
-  const propsOf = (command: GeneralCommand, reason?: string) => ({
+  const buttonProps = (command: GeneralCommand, reason?: string) => ({
     label: labels[command],
     isHinted: hint?.kind === "general" && hint.general === general?.name && hint.press === labels[command],
     reason,
@@ -68,17 +68,17 @@ function CardButtons({ page, index }: { readonly page: Page; readonly index: num
   });
   return (
     <div class="card-buttons">
-      <Button {...propsOf("start", reasons.start)} kind={buttonKindOf(reasons.start)} />
-      <Button {...propsOf("step", reasons.step)} kind={buttonKindOf(reasons.step)} />
-      <Button {...propsOf("stepOver", reasons.step)} />
-      <Button {...propsOf("run", reasons.run)} label={isRunning ? labels.stop : labels.run} />
-      <Button {...propsOf("toNextMessage", reasons.step)} />
-      <Button {...propsOf("finishCall", reasons.run)} title={labels.finishCallTitle} />
-      <Button {...propsOf("giveUp", reasons.giveUp)} />
+      <Button {...buttonProps("start", reasons.start)} kind={buttonKindOf(reasons.start)} />
+      <Button {...buttonProps("step", reasons.step)} kind={buttonKindOf(reasons.step)} />
+      <Button {...buttonProps("stepOver", reasons.step)} />
+      <Button {...buttonProps("run", reasons.run)} label={isRunning ? labels.stop : labels.run} />
+      <Button {...buttonProps("toNextMessage", reasons.step)} />
+      <Button {...buttonProps("finishCall", reasons.run)} title={labels.finishCallTitle} />
+      <Button {...buttonProps("giveUp", reasons.giveUp)} />
       {general?.phase === "crashed" ? (
-        <Button {...propsOf("restart")} />
+        <Button {...buttonProps("restart")} />
       ) : (
-        <Button {...propsOf("crash")} kind="danger" />
+        <Button {...buttonProps("crash")} kind="danger" />
       )}
     </div>
   );

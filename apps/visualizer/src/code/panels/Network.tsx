@@ -163,7 +163,7 @@ function useDrag(
   onDrop: (message: number, position: number) => void,
 ): Drag {
   const [moving, setMoving] = useState<Drag["moving"]>(undefined);
-  const start = (message: number) => (event: PointerEvent) => {
+  const startDrag = (message: number) => (event: PointerEvent) => {
     const grip = event.currentTarget as HTMLElement;
     event.preventDefault();
     grip.setPointerCapture(event.pointerId);
@@ -171,18 +171,18 @@ function useDrag(
     setMoving({ message, position });
     const onMove = ({ clientY }: PointerEvent) =>
       setMoving({ message, position: (position = rowIndexAt(list.current, clientY)) });
-    const end = ({ type }: Event) => {
+    const endDrag = ({ type }: Event) => {
       grip.removeEventListener("pointermove", onMove);
-      grip.removeEventListener("pointerup", end);
-      grip.removeEventListener("pointercancel", end);
+      grip.removeEventListener("pointerup", endDrag);
+      grip.removeEventListener("pointercancel", endDrag);
       setMoving(undefined);
       if (type === "pointerup") onDrop(message, position);
     };
     grip.addEventListener("pointermove", onMove);
-    grip.addEventListener("pointerup", end);
-    grip.addEventListener("pointercancel", end);
+    grip.addEventListener("pointerup", endDrag);
+    grip.addEventListener("pointercancel", endDrag);
   };
-  return { moving, start };
+  return { moving, start: startDrag };
 }
 
 function rowIndexAt(list: HTMLElement | null, clientY: number): number {

@@ -16,7 +16,7 @@ import {
   layoutProcesses,
   stageWidth,
 } from "./stage-layout.ts";
-import { acceptorViews, letterOf } from "./views.ts";
+import { acceptorViews, initialOf } from "./views.ts";
 import { labels } from "../labels.ts";
 
 /** The maximum number of steps searched backwards for a proposer's last quorum. */
@@ -178,12 +178,12 @@ function Generals({ page, places }: { readonly page: Page; readonly places: Layo
           <g
             key={name}
             class={`node node-general general-${index} is-${phase} ${isSelected ? "is-selected" : ""}`}
-            onClick={() => page.select(index)}
+            onClick={() => page.selectClient(index)}
           >
             <title>{name}</title>
             <rect x={x - 18} y={y - 18} width="36" height="36" rx="7" />
             <text class="node-letter" x={x} y={y + 6}>
-              {letterOf(name)}
+              {initialOf(name)}
             </text>
             <text class="node-name" x={x} y={y + 33}>
               {name}

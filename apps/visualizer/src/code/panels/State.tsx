@@ -163,7 +163,7 @@ function CrashButton({ page, view, index }: AcceptorProps): JSX.Element {
 }
 
 function RestartRow({ page, view, index }: AcceptorProps): JSX.Element {
-  const button = (disk: "kept" | "wiped", label: string) => (
+  const renderButton = (disk: "kept" | "wiped", label: string) => (
     <Button
       kind={disk === "wiped" ? "danger" : "plain"}
       label={label}
@@ -175,7 +175,7 @@ function RestartRow({ page, view, index }: AcceptorProps): JSX.Element {
   return (
     <tr>
       <td colSpan={5} class="state-restart">
-        {button("kept", labels.restartKept)} {button("wiped", labels.restartWiped)}
+        {renderButton("kept", labels.restartKept)} {renderButton("wiped", labels.restartWiped)}
       </td>
     </tr>
   );

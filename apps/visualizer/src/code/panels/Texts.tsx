@@ -138,7 +138,7 @@ export function Setup({ page }: { readonly page: Page }): JSX.Element {
   const { scenario } = session.run.value;
   const preset = presetOfTexts(scenario.texts);
   const id = preset?.id ?? "";
-  const count = (kind: "generals" | "acceptors", label: string, counts: readonly number[]) => (
+  const renderCountSelect = (kind: "generals" | "acceptors", label: string, counts: readonly number[]) => (
     <Select
       label={label}
       value={scenario[kind]}
@@ -159,8 +159,8 @@ export function Setup({ page }: { readonly page: Page }): JSX.Element {
           ))}
         </select>
       </label>
-      {count("generals", labels.generalsCount, [1, 2, 3])}
-      {count("acceptors", labels.acceptorsCount, [3, 4, 5])}
+      {renderCountSelect("generals", labels.generalsCount, [1, 2, 3])}
+      {renderCountSelect("acceptors", labels.acceptorsCount, [3, 4, 5])}
       <Button label={labels.newRun} onPress={() => page.begin(scenario)} />
       {session.earlier.value.length > 0 && (
         <Button label={labels.undo} name={labels.undoEdit} title={labels.undoEdit} onPress={() => page.undo()} />

@@ -47,7 +47,7 @@ function NavigationButtons({ page }: { readonly page: Page }): JSX.Element {
 }
 
 /** The reason why the cursor cannot move in the direction of `offset`; undefined if it can. */
-function immovableReason({ session }: Page, offset: number): string | undefined {
+function moveDisabledReason({ session }: Page, offset: number): string | undefined {
   const { length } = session.path.value;
   if (offset < 0) return length === 1 ? labels.reasons.atStart : undefined;
   return length === session.branch.value.length ? labels.reasons.atEnd : undefined;
@@ -59,7 +59,9 @@ interface MoveButtonProps extends Pick<ButtonProps, "label" | "name"> {
 }
 
 function MoveButton({ page, offset, ...names }: MoveButtonProps): JSX.Element {
-  return <Button {...names} reason={immovableReason(page, offset)} onPress={() => page.commands.moveCursor(offset)} />;
+  return (
+    <Button {...names} reason={moveDisabledReason(page, offset)} onPress={() => page.commands.moveCursor(offset)} />
+  );
 }
 
 function PlayButton({ page }: { readonly page: Page }): JSX.Element {
@@ -67,7 +69,7 @@ function PlayButton({ page }: { readonly page: Page }): JSX.Element {
   return (
     <Button
       label={isPlaying ? labels.pause : labels.play}
-      reason={isPlaying ? undefined : immovableReason(page, 1)}
+      reason={isPlaying ? undefined : moveDisabledReason(page, 1)}
       onPress={() => page.player.toggle({ kind: "branch" })}
     />
   );
@@ -174,7 +176,7 @@ export function PhoneBar({ page }: { readonly page: Page }): JSX.Element {
         value={selected}
         values={[...generals.keys()]}
         textOf={(index) => generals[index]?.name ?? ""}
-        onValue={(index) => page.select(index)}
+        onValue={(index) => page.selectClient(index)}
       />
       {isRunning ? (
         <>

@@ -35,19 +35,19 @@ const marksField = StateField.define<LineMarks>({
 
 function decorationsOf({ doc }: EditorState, marks: LineMarks): DecorationSet {
   const classes = new Map<number, string[]>();
-  const add = (line: number, name: string) => {
+  const addLineClass = (line: number, name: string) => {
     if (line < 1 || line > doc.lines) return;
     const names = classes.get(line);
     if (names === undefined) classes.set(line, [name]);
     else names.push(name);
   };
-  for (const line of marks.changed) add(line, "line-changed");
-  for (const line of marks.gaps) add(line, "line-gap");
-  for (const line of marks.ran) add(line, "line-ran");
+  for (const line of marks.changed) addLineClass(line, "line-changed");
+  for (const line of marks.gaps) addLineClass(line, "line-gap");
+  for (const line of marks.ran) addLineClass(line, "line-ran");
   for (const line of new Set(marks.stands.map((point) => point.line))) {
     const shown = displayedPoint(marks, line);
     if (shown === undefined) continue;
-    add(line, `line-at line-at-${shown.general}${shown.isSelected ? " line-at-selected" : ""}`);
+    addLineClass(line, `line-at line-at-${shown.general}${shown.isSelected ? " line-at-selected" : ""}`);
   }
   const builder = new RangeSetBuilder<Decoration>();
   for (const line of [...classes.keys()].toSorted((a, b) => a - b)) {

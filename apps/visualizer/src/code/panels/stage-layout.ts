@@ -20,18 +20,18 @@ export interface Layout {
  */
 export function layoutProcesses(generals: number, acceptors: number, hasRings = false): Layout {
   const height = hasRings || acceptors > 3 ? 320 : 240;
-  const spread = (count: number, index: number, margin: number) =>
+  const evenlySpacedY = (count: number, index: number, margin: number) =>
     count === 1 ? height / 2 : margin + ((height - 2 * margin) * index) / (count - 1);
   const middle = (acceptors - 1) / 2;
   return {
     height,
     generals: Array.from({ length: generals }, (_, index) => ({
       x: 34,
-      y: spread(generals, index, generals > 2 ? 40 : 62),
+      y: evenlySpacedY(generals, index, generals > 2 ? 40 : 62),
     })),
     acceptors: Array.from({ length: acceptors }, (_, index) => ({
       x: 272 - 16 * ((index - middle) / Math.max(1, middle)) ** 2,
-      y: spread(acceptors, index, hasRings ? 60 : 42),
+      y: evenlySpacedY(acceptors, index, hasRings ? 60 : 42),
     })),
   };
 }

@@ -12,7 +12,7 @@ function newSession(): Session {
 }
 
 /** A session in which the proposer Lee waits for promises, and acceptor A0 has just received the prepare. */
-function withOneDelivery(): Session {
+function sessionAfterPrepare(): Session {
   const session = newSession();
   session.perform({ kind: "start", general: 0 });
   session.performAll(actionsUntilNextMessage(session.compiled.value, session.world.value, 0));
@@ -22,7 +22,7 @@ function withOneDelivery(): Session {
 
 describe("acceptorViews", () => {
   it("marks only the cells that the last step wrote", () => {
-    const session = withOneDelivery();
+    const session = sessionAfterPrepare();
     const [first, second] = acceptorViews(session.world.value, session.before.value);
     expect(first?.slots).toEqual([
       {
@@ -77,22 +77,22 @@ describe("debugger watch list", () => {
     const session = newSession();
     const { compiled } = session;
     session.perform({ kind: "start", general: 0 });
-    const watch = () => {
+    const readWatchFrames = () => {
       const [world, before] = [session.world.value, session.before.value];
       const [general] = world.generals;
       return general === undefined ? [] : watchFrames(compiled.value, general, before.generals[0]);
     };
-    expect(watch().map(({ functionName }) => functionName)).toEqual(["general"]);
+    expect(readWatchFrames().map(({ functionName }) => functionName)).toEqual(["general"]);
     session.performAll(actionsUntilNextMessage(compiled.value, session.world.value, 0));
-    expect(watch().map(({ functionName }) => functionName)).toEqual(["prepare", "execute", "general"]);
-    expect(watch()[0]?.variables).toContainEqual({ name: "key", text: '"launch"', isChanged: false });
-    expect(watch()[2]?.variables).toContainEqual({ name: "name", text: '"Lee"', isChanged: false });
+    expect(readWatchFrames().map(({ functionName }) => functionName)).toEqual(["prepare", "execute", "general"]);
+    expect(readWatchFrames()[0]?.variables).toContainEqual({ name: "key", text: '"launch"', isChanged: false });
+    expect(readWatchFrames()[2]?.variables).toContainEqual({ name: "name", text: '"Lee"', isChanged: false });
   });
 });
 
 describe("lineMarksOf", () => {
   it("marks each client's current statement and the lines that the last acceptor executed", () => {
-    const session = withOneDelivery();
+    const session = sessionAfterPrepare();
     const marks = lineMarksOf(session.compiled.value, session.world.value, session.before.value, "engine", 0);
     const lines = session.run.value.scenario.texts.engine.split("\n");
     expect(marks.stands.map(({ line, letter }) => [lines[line - 1]?.includes("ask("), letter])).toEqual([[true, "L"]]);

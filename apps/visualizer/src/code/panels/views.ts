@@ -54,7 +54,7 @@ function slotRow(key: string, slot: Value, old: Value): SlotRow {
     const isChanged = !isStructurallyEqual(slot, old);
     return { kind: "other", key, value: { text: describeValue(slot, 160), isChanged } };
   }
-  const cell = (name: string): Cell => {
+  const createCell = (name: string): Cell => {
     const value = fields[name];
     return {
       text: value === undefined || value === 0 ? noValue : describeValue(value, 160),
@@ -62,7 +62,13 @@ function slotRow(key: string, slot: Value, old: Value): SlotRow {
       ballot: typeof value === "number" && value > 0 ? value : undefined,
     };
   };
-  return { kind: "slot", key, promised: cell("promised"), accepted: cell("accepted"), value: cell("value") };
+  return {
+    kind: "slot",
+    key,
+    promised: createCell("promised"),
+    accepted: createCell("accepted"),
+    value: createCell("value"),
+  };
 }
 
 /** A named value in a watch list or in a proposer's memory. */
@@ -126,7 +132,7 @@ export function watchFrames(
 }
 
 /** The initial letter that identifies a client on the page. */
-export function letterOf(name: string): string {
+export function initialOf(name: string): string {
   return name.slice(0, 1).toUpperCase();
 }
 
@@ -142,7 +148,7 @@ export function lineMarksOf(
     const position = positionOfGeneral(compiled, general);
     if (position?.source !== source) return [];
     const { line, column } = position;
-    return [{ line, column, general: index, letter: letterOf(general.name), isSelected: index === selected }];
+    return [{ line, column, general: index, letter: initialOf(general.name), isSelected: index === selected }];
   });
   const served = world.acceptors.filter((acceptor, index) => acceptor !== before.acceptors[index]);
   const ran = served.flatMap((acceptor) => acceptor.ran.filter((place) => place.source === source));
@@ -160,7 +166,7 @@ export interface Difference {
 /** Diffs a text against the correct source, using the longest common subsequence of lines. */
 export function diffLines(text: string, baseline: string): Difference {
   const [a, b] = [text.split("\n"), baseline.split("\n")];
-  const lengths = commonLengths(a, b);
+  const lengths = computeLcsTable(a, b);
   const changed: number[] = [];
   const gaps: number[] = [];
   let [i, j] = [0, 0];
@@ -176,7 +182,7 @@ export function diffLines(text: string, baseline: string): Difference {
 }
 
 /** For each pair of indices, the length of the longest common subsequence of the two suffixes. */
-function commonLengths(a: readonly string[], b: readonly string[]): readonly Uint16Array[] {
+function computeLcsTable(a: readonly string[], b: readonly string[]): readonly Uint16Array[] {
   const lengths = Array.from({ length: a.length + 1 }, () => new Uint16Array(b.length + 1));
   for (let i = a.length - 1; i >= 0; i--) {
     const row = lengths[i] as Uint16Array;

@@ -1,7 +1,7 @@
 import type { Builder } from "./builder.ts";
 import { loadName, storeName } from "./names.ts";
 import type { OperationName } from "../operations/operations.ts";
-import { bind, loadOwnerAndKey } from "./patterns.ts";
+import { bindPattern, loadOwnerAndKey } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
 
 type Assignment = Extract<Node, { type: "AssignmentExpression" }>;
@@ -15,7 +15,7 @@ export function compileAssignment(builder: Builder, node: Assignment, isValueUse
   if (node.operator === "=" && target.type !== "MemberExpression") {
     expression(builder, node.right);
     if (isValueUsed) builder.emit(node, "dup");
-    return bind(builder, target, "assign");
+    return bindPattern(builder, target, "assign");
   }
   const name = node.operator.slice(0, -1);
   if (target.type === "MemberExpression") return assignMember(builder, node, target, isValueUsed);

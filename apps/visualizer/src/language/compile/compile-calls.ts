@@ -1,7 +1,7 @@
 import type { Builder } from "./builder.ts";
 import { resolveName, namespaces } from "./names.ts";
 import { nativeIndex } from "../library/natives-global.ts";
-import { encodeCallShape } from "../operations/operations-flow.ts";
+import { encodeCallOperand } from "../operations/operations-flow.ts";
 import { staticKeyOf } from "./patterns.ts";
 import { type Node, withoutTypes, type Of } from "./syntax.ts";
 import { errorMessages } from "../error-messages.ts";
@@ -143,7 +143,7 @@ function compileArguments(builder: Builder, args: Of<"CallExpression">["argument
   const { expression } = builder.unit.compilers;
   if (!args.some((arg) => arg.type === "SpreadElement")) {
     for (const arg of args) expression(builder, arg);
-    return encodeCallShape(args.length, awaited);
+    return encodeCallOperand(args.length, awaited);
   }
   const [first] = args;
   if (first !== undefined) builder.emit(first, "array");
@@ -151,5 +151,5 @@ function compileArguments(builder: Builder, args: Of<"CallExpression">["argument
     expression(builder, arg.type === "SpreadElement" ? arg.argument : arg);
     builder.emit(arg, arg.type === "SpreadElement" ? "spreadArray" : "append");
   }
-  return encodeCallShape(-1, awaited);
+  return encodeCallOperand(-1, awaited);
 }

@@ -1,6 +1,6 @@
 import type { Builder } from "./builder.ts";
 import { storeLocal } from "./names.ts";
-import { bind } from "./patterns.ts";
+import { bindPattern } from "./patterns.ts";
 import { isMissing, type Node, withoutTypes, type Of } from "./syntax.ts";
 
 /** Compiles `const` and `let`. The statement boundary has already been emitted. */
@@ -16,7 +16,7 @@ export function compileDeclaration(builder: Builder, node: Of<"VariableDeclarati
     }
     if (value === undefined) builder.emitLiteral(id, undefined);
     else builder.unit.compilers.expression(builder, value);
-    bind(builder, id, node.kind === "const" ? "const" : "let");
+    bindPattern(builder, id, node.kind === "const" ? "const" : "let");
   }
 }
 

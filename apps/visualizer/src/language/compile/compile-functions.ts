@@ -1,6 +1,6 @@
 import { Builder } from "./builder.ts";
 import { compileReturned } from "./compile-calls.ts";
-import { bind } from "./patterns.ts";
+import { bindPattern } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
 import { errorMessages } from "../error-messages.ts";
 
@@ -51,7 +51,7 @@ function compileParameters(builder: Builder, parameters: readonly Node[]): void 
       return;
     }
     builder.emit(target, "load", slot);
-    bind(builder, target, "let");
+    bindPattern(builder, target, "let");
     builder.emit(target, "clear", slot, slot + 1);
   });
 }

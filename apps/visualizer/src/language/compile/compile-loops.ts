@@ -1,5 +1,5 @@
 import type { Builder, Exit } from "./builder.ts";
-import { bind } from "./patterns.ts";
+import { bindPattern } from "./patterns.ts";
 import { compileDeclaration } from "./compile-declarations.ts";
 import { compileEffect } from "./compile-expressions.ts";
 import { isMissing, containsFunction, type Node, type Of } from "./syntax.ts";
@@ -80,9 +80,9 @@ export function compileForOf(builder: Builder, node: Of<"ForOfStatement">, state
     const { left } = node;
     if (left.type === "VariableDeclaration") {
       const [declared] = left.declarations;
-      if (declared !== undefined) bind(builder, declared.id, left.kind === "const" ? "const" : "let");
+      if (declared !== undefined) bindPattern(builder, declared.id, left.kind === "const" ? "const" : "let");
     } else {
-      bind(builder, left, "assign");
+      bindPattern(builder, left, "assign");
     }
     statement(builder, node.body);
   });

@@ -1,7 +1,7 @@
 import type { Builder, Exit, Guard } from "./builder.ts";
 import type { CompileStatement } from "./compile-loops.ts";
 import { scopeDistanceTo } from "./names.ts";
-import { bind } from "./patterns.ts";
+import { bindPattern } from "./patterns.ts";
 import { isMissing, containsFunction, type Node } from "./syntax.ts";
 
 type Try = Extract<Node, { type: "TryStatement" }>;
@@ -29,7 +29,7 @@ export function compileTry(builder: Builder, node: Try, statement: CompileStatem
 
 /** Compiles the `finally` blocks between the current position and the target of a `break` or `continue`. */
 export function compileFinalizersForJump(builder: Builder, node: Node, exit: Exit, statement: CompileStatement): void {
-  finalizeDownTo(builder, node, builder.exits.indexOf(exit) + 1, statement);
+  compileFinalizers(builder, node, builder.exits.indexOf(exit) + 1, statement);
 }
 
 /** Compiles all `finally` blocks that enclose a `return`. The return value is on the stack before and after them. */
@@ -39,7 +39,7 @@ export function compileFinalizersForReturn(builder: Builder, node: Node, stateme
   // The stack does not survive a `catch` inside `finally`; a slot of the function's own scope does.
   const slot = builder.allocateSlots(1, builder.root);
   builder.emit(node, "storeAbove", slot, scopeDistanceTo(builder, builder.root));
-  finalizeDownTo(builder, node, 0, statement);
+  compileFinalizers(builder, node, 0, statement);
   builder.emit(node, "popScopes", 0);
   builder.emit(node, "load", slot);
   builder.root.next -= 1;
@@ -58,7 +58,7 @@ function compileTryCatch(builder: Builder, node: Try, statement: CompileStatemen
   if (!containsFunction(node.block)) builder.clearSlotsFrom(handler, next);
   builder.inBlock(handler, [], () => {
     if (isMissing(handler.param)) builder.emit(handler, "pop");
-    else bind(builder, handler.param, "let");
+    else bindPattern(builder, handler.param, "let");
     statement(builder, handler.body);
   });
   builder.patchJumps([end]);
@@ -87,7 +87,7 @@ function registerHandler(builder: Builder, guard: Guard): void {
  * Compiles the `finally` blocks of the exits from `first` on, innermost first. Each is guarded by the enclosing exits,
  * not by its own `try`. After the following jump or return, all guards apply again.
  */
-function finalizeDownTo(builder: Builder, node: Node, first: number, statement: CompileStatement): void {
+function compileFinalizers(builder: Builder, node: Node, first: number, statement: CompileStatement): void {
   const left = builder.exits.slice(first);
   const { block, scope } = builder;
   for (const exit of left.toReversed()) {

@@ -8,7 +8,7 @@ import { Builder, Unit } from "./builder.ts";
 import { compileExpression } from "./compile-expressions.ts";
 import { compileClosure, compileFunction } from "./compile-functions.ts";
 import { compileStatements } from "./compile-statements.ts";
-import { bind } from "./patterns.ts";
+import { bindPattern } from "./patterns.ts";
 import { unsupportedSyntaxMessage } from "./unsupported.ts";
 import { type Node, type SyntaxTree, isMissing, isTypeOnly, declaredNamesOf, parse, withoutTypes } from "./syntax.ts";
 
@@ -32,14 +32,14 @@ export function compile(sources: readonly SourceText[], hostNames: HostNames): C
     statements: compileStatements,
   });
   for (const [source, tree] of trees) collectTopLevelNames(unit, source, tree);
-  const starts = trees.map(([source, tree]) => tryCompileTop(unit, source, tree));
+  const starts = trees.map(([source, tree]) => tryCompileTopLevel(unit, source, tree));
   if (unit.problems.length > 0) return { kind: "problems", problems: unit.problems };
-  return computeConstants(programOf(unit), starts);
+  return computeConstants(buildProgram(unit), starts);
 }
 
 /** Collects the top-level names before compilation, so that they can refer to each other in any order. */
 function collectTopLevelNames(unit: Unit, source: string, tree: SyntaxTree): void {
-  const add = (name: string, node: Node, code: number | undefined, isAsync: boolean): void => {
+  const declareName = (name: string, node: Node, code: number | undefined, isAsync: boolean): void => {
     const known = unit.top.get(name);
     const isHost = unit.hostNames.globals.includes(name) || unit.hostNames.awaitable.includes(name);
     if (known !== undefined)
@@ -47,22 +47,22 @@ function collectTopLevelNames(unit: Unit, source: string, tree: SyntaxTree): voi
     else if (isHost) unit.reportProblem(source, node, errorMessages.duplicate(name, "the runtime"));
     else unit.top.set(name, { index: unit.top.size, source, line: node.loc?.start.line ?? 1, code, isAsync });
   };
-  for (const statement of topStatements(tree)) {
+  for (const statement of topLevelStatements(tree)) {
     if (statement.type === "FunctionDeclaration") {
       for (const [name, node] of declaredNamesOf(statement.id))
-        add(name, node, unit.reserveFunction(), statement.async);
+        declareName(name, node, unit.reserveFunction(), statement.async);
     } else if (statement.type === "VariableDeclaration") {
       for (const { id } of statement.declarations) {
-        for (const [name, node] of declaredNamesOf(id)) add(name, node, undefined, false);
+        for (const [name, node] of declaredNamesOf(id)) declareName(name, node, undefined, false);
       }
     }
   }
 }
 
 /** Like `compileTopLevel`, but reports source that is too large or too deeply nested as a compile error. */
-function tryCompileTop(unit: Unit, source: string, tree: SyntaxTree): number {
+function tryCompileTopLevel(unit: Unit, source: string, tree: SyntaxTree): number {
   try {
-    return compileTop(unit, source, tree);
+    return compileTopLevel(unit, source, tree);
   } catch (error) {
     if (!(error instanceof LimitReached) && !(error instanceof RangeError)) throw error;
     unit.reportProblem(source, tree, errorMessages.textTooLarge);
@@ -71,9 +71,9 @@ function tryCompileTop(unit: Unit, source: string, tree: SyntaxTree): number {
 }
 
 /** Compiles a text's functions, and an initializer function for its constants. Returns the initializer's index. */
-function compileTop(unit: Unit, source: string, tree: SyntaxTree): number {
+function compileTopLevel(unit: Unit, source: string, tree: SyntaxTree): number {
   const builder = new Builder(unit, null, source, "", false);
-  for (const statement of topStatements(tree)) {
+  for (const statement of topLevelStatements(tree)) {
     if (statement.type === "FunctionDeclaration") {
       const name = statement.id?.name ?? "";
       const top = unit.top.get(name);
@@ -101,12 +101,12 @@ function compileConstants(builder: Builder, node: Extract<Node, { type: "Variabl
     if (value === undefined) builder.emitLiteral(id, undefined);
     else if (isFunction) builder.unit.compilers.closure(builder, value, id.type === "Identifier" ? id.name : "");
     else builder.unit.compilers.expression(builder, value);
-    bind(builder, id, "top");
+    bindPattern(builder, id, "top");
   }
 }
 
 /** The top-level statements that are compiled or rejected, with `export` removed. */
-function topStatements(tree: SyntaxTree): readonly Node[] {
+function topLevelStatements(tree: SyntaxTree): readonly Node[] {
   return tree.body.flatMap((statement): Node[] => {
     if (isTypeOnly(statement)) return [];
     if (statement.type !== "ExportNamedDeclaration") return [statement];
@@ -115,7 +115,7 @@ function topStatements(tree: SyntaxTree): readonly Node[] {
   });
 }
 
-function programOf(unit: Unit): Program {
+function buildProgram(unit: Unit): Program {
   const topNames = [...unit.top.keys()];
   const topValues = [...unit.top].map(([name, { code }]): Value => {
     return code === undefined ? unset : Object.freeze({ prototype: "function", name, code, scope: null });

@@ -64,7 +64,7 @@ export function loadName(builder: Builder, node: Node, name: string): void {
       return builder.emitLiteral(node, undefined);
     case "early":
     case "unknown":
-      reportUnusable(builder, node, name, resolution.kind);
+      reportUnusableName(builder, node, name, resolution.kind);
       return builder.emitLiteral(node, undefined);
   }
 }
@@ -78,7 +78,7 @@ export function storeName(builder: Builder, node: Node, name: string): void {
     return storeLocal(builder, node, resolution.local);
   }
   if (resolution.kind === "early" || resolution.kind === "unknown")
-    reportUnusable(builder, node, name, resolution.kind);
+    reportUnusableName(builder, node, name, resolution.kind);
   else if (resolution.kind === "top" && resolution.top.code === undefined)
     builder.reportProblem(node, errorMessages.assignedTop(name));
   else if (resolution.kind === "global") builder.reportProblem(node, errorMessages.assignedGlobal(name));
@@ -105,7 +105,7 @@ export function scopeDistanceTo(builder: Builder, wanted: SlotScope): number {
   return hops;
 }
 
-function reportUnusable(builder: Builder, node: Node, name: string, kind: "early" | "unknown"): void {
+function reportUnusableName(builder: Builder, node: Node, name: string, kind: "early" | "unknown"): void {
   builder.reportProblem(
     node,
     kind === "early" ? errorMessages.usedEarly(name) : errorMessages.unknown(name, findSimilarName(builder, name)),

@@ -6,7 +6,7 @@ import { type Node, withoutTypes, type Of } from "./syntax.ts";
 export type Binding = "const" | "let" | "assign" | "top";
 
 /** Destructures the top of the stack into the names of a pattern. */
-export function bind(builder: Builder, pattern: Node, binding: Binding): void {
+export function bindPattern(builder: Builder, pattern: Node, binding: Binding): void {
   const target = withoutTypes(pattern);
   switch (target.type) {
     case "Identifier":
@@ -17,7 +17,7 @@ export function bind(builder: Builder, pattern: Node, binding: Binding): void {
       const given = builder.emit(target, "unlessUndefined");
       builder.unit.compilers.expression(builder, target.right);
       builder.patchJumps([given]);
-      return bind(builder, target.left, binding);
+      return bindPattern(builder, target.left, binding);
     }
     case "ObjectPattern":
       return bindObject(builder, target, binding);
@@ -77,7 +77,7 @@ function bindObject(builder: Builder, pattern: Of<"ObjectPattern">, binding: Bin
           "copy the object and `delete` the field",
         );
       builder.emit(part, "restFields", builder.unit.literals.push(Object.freeze(names)) - 1);
-      bind(builder, part.argument, binding);
+      bindPattern(builder, part.argument, binding);
       continue;
     }
     const name = staticKeyOf(builder, part.key, part.computed);
@@ -89,7 +89,7 @@ function bindObject(builder: Builder, pattern: Of<"ObjectPattern">, binding: Bin
       names.push(name);
       builder.emit(part, "get", builder.unit.internLiteral(name));
     }
-    bind(builder, part.value, binding);
+    bindPattern(builder, part.value, binding);
   }
   builder.emit(pattern, "pop");
 }
@@ -100,10 +100,10 @@ function bindArray(builder: Builder, pattern: Of<"ArrayPattern">, binding: Bindi
     builder.emit(element, "dup");
     if (element.type === "RestElement") {
       builder.emit(element, "restElements", index);
-      bind(builder, element.argument, binding);
+      bindPattern(builder, element.argument, binding);
     } else {
       builder.emit(element, "element", index);
-      bind(builder, element, binding);
+      bindPattern(builder, element, binding);
     }
   });
   builder.emit(pattern, "pop");

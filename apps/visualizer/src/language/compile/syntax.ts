@@ -17,7 +17,10 @@ export function parse({ name, text }: SourceText): SyntaxTree | Problem {
   try {
     return TypeScript.parse(text, { ecmaVersion: "latest", sourceType: "module", locations: true });
   } catch (error) {
-    return syntaxProblem(name, error as Error & { readonly loc?: { readonly line: number; readonly column: number } });
+    return toSyntaxProblem(
+      name,
+      error as Error & { readonly loc?: { readonly line: number; readonly column: number } },
+    );
   }
 }
 
@@ -97,7 +100,7 @@ function hasFunctionInChildren(part: object): boolean {
   return Object.entries(part).some(([name, child]) => name !== "loc" && containsFunction(child));
 }
 
-function syntaxProblem(source: string, error: Error & { readonly loc?: { line: number; column: number } }): Problem {
+function toSyntaxProblem(source: string, error: Error & { readonly loc?: { line: number; column: number } }): Problem {
   const line = error.loc?.line ?? 1;
   const column = (error.loc?.column ?? 0) + 1;
   return { position: { source, line, column }, message: `${error.message.replace(/\s*\(\d+:\d+\)$/, "")}.` };

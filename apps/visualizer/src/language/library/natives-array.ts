@@ -1,6 +1,6 @@
 import { fail, LimitReached } from "../errors.ts";
 import { limits } from "../limits.ts";
-import { invokeCallback, charge, chargeList, type Machine, requireMutable } from "../machine.ts";
+import { invokeCallback, consumeBudget, accountForArray, type Machine, requireMutable } from "../machine.ts";
 import { joinText, textOf, previewValue } from "./text.ts";
 import type { FunctionValue, Value } from "../types.ts";
 import { isFunctionValue, isStrictlyEqual } from "../values.ts";
@@ -28,7 +28,7 @@ function visitElements(
 ): { readonly element: Value; readonly index: number } | undefined {
   const callee = requireFunction(args[0], caller);
   const { length } = list;
-  charge(machine, length);
+  consumeBudget(machine, length);
   for (let index = 0; index < length && index < list.length; index += 1) {
     const element = list[index];
     if (visit(element, invokeCallback(machine, callee, [element, index, list], caller))) return { element, index };
@@ -44,7 +44,7 @@ function flatten(machine: Machine, list: readonly Value[], depth: number, level 
   if (level > limits.valueDepth) throw new LimitReached(errorMessages.tooDeepValue);
   const flat: Value[] = [];
   for (const element of list) {
-    charge(machine, 1);
+    consumeBudget(machine, 1);
     if (Array.isArray(element) && depth >= 1) flat.push(...flatten(machine, element, depth - 1, level + 1));
     else flat.push(element);
     if (flat.length > limits.arrayLength) throw new LimitReached(errorMessages.listTooLong(limits.arrayLength));
@@ -55,24 +55,24 @@ function flatten(machine: Machine, list: readonly Value[], depth: number, level 
 function sortedCopy(machine: Machine, list: readonly Value[], args: readonly Value[], caller: string): Value[] {
   if (args[0] === undefined) fail(errorMessages.needsComparison);
   const callee = requireFunction(args[0], caller);
-  charge(machine, list.length);
+  consumeBudget(machine, list.length);
   return list.toSorted((left, right) => numberOr(invokeCallback(machine, callee, [left, right], caller), Number.NaN));
 }
 
 function reduce(machine: Machine, list: readonly Value[], args: readonly Value[]): Value {
   const callee = requireFunction(args[0], "reduce");
   if (list.length === 0 && args.length < 2) fail(errorMessages.emptyReduce);
-  charge(machine, list.length);
+  consumeBudget(machine, list.length);
   let total = args.length < 2 ? list[0] : args[1];
   for (let index = args.length < 2 ? 1 : 0; index < list.length; index += 1) {
-    charge(machine, 1);
+    consumeBudget(machine, 1);
     total = invokeCallback(machine, callee, [total, list[index], index, list], "reduce");
   }
   return total;
 }
 
 function indexOf(machine: Machine, list: readonly Value[], [wanted, from]: readonly Value[], alsoNaN: boolean): number {
-  charge(machine, list.length);
+  consumeBudget(machine, list.length);
   const least = Math.trunc(numberOr(from, 0)) || 0;
   const first = least < 0 ? list.length + least : least;
   return list.findIndex(
@@ -82,7 +82,7 @@ function indexOf(machine: Machine, list: readonly Value[], [wanted, from]: reado
 
 function push(machine: Machine, list: Value[], args: readonly Value[]): number {
   requireMutable(list);
-  chargeList(machine, list.length + args.length);
+  accountForArray(machine, list.length + args.length);
   return list.push(...args);
 }
 
@@ -114,13 +114,13 @@ const transformMethods: Readonly<Record<string, ArrayMethod>> = {
   },
   flat: (machine, list, args) => flatten(machine, list, numberOr(args[0], 1)),
   slice(machine, list, args) {
-    charge(machine, list.length);
+    consumeBudget(machine, list.length);
     return list.slice(numberOr(args[0], 0), numberOr(args[1], list.length));
   },
   concat(machine, list, args) {
     let { length } = list;
     for (const arg of args) length += Array.isArray(arg) ? arg.length : 1;
-    chargeList(machine, length);
+    accountForArray(machine, length);
     return list.slice().concat(...args);
   },
   join: (machine, list, args) => joinText(machine, list, args[0] === undefined ? "," : textOf(machine, args[0])),
@@ -137,7 +137,7 @@ const mutatingMethods: Readonly<Record<string, ArrayMethod>> = {
   },
   shift(machine, list) {
     requireMutable(list);
-    charge(machine, list.length);
+    consumeBudget(machine, list.length);
     return list.shift();
   },
   sort(machine, list, args) {

@@ -1,6 +1,13 @@
 import { cloneValue } from "../clone.ts";
 import { fail } from "../errors.ts";
-import { invokeCallback, charge, chargeList, chargeText, type Machine, requireMutable } from "../machine.ts";
+import {
+  invokeCallback,
+  consumeBudget,
+  accountForArray,
+  accountForString,
+  type Machine,
+  requireMutable,
+} from "../machine.ts";
 import { requireFunction } from "./natives-array.ts";
 import { toFieldName } from "./properties.ts";
 import { jsonOf, primitiveOf, previewValue, textOf } from "./text.ts";
@@ -19,12 +26,12 @@ type Fields = { readonly [name: string]: Value };
 function fieldsOf(machine: Machine, value: Value, caller: string): Fields {
   if (value === undefined || value === null) fail(errorMessages.needsArgument(caller, "an object", String(value)));
   if (!isContainer(value) || isFunctionValue(value)) return {};
-  charge(machine, Array.isArray(value) ? value.length : 1);
+  consumeBudget(machine, Array.isArray(value) ? value.length : 1);
   return value as Fields;
 }
 
-function chargeForList(machine: Machine, list: Value[]): Value[] {
-  chargeList(machine, list.length);
+function accountForList(machine: Machine, list: Value[]): Value[] {
+  accountForArray(machine, list.length);
   return list;
 }
 
@@ -36,7 +43,7 @@ function assign(machine: Machine, [target, ...sources]: readonly Value[]): Value
   for (const source of sources) {
     if (source === undefined || source === null) continue;
     for (const [name, value] of Object.entries(fieldsOf(machine, source, "Object.assign"))) {
-      charge(machine, 1);
+      consumeBudget(machine, 1);
       (target as { [name: string]: Value })[toFieldName(name)] = value;
     }
   }
@@ -47,12 +54,12 @@ function fromEntries(machine: Machine, [entries]: readonly Value[]): Value {
   if (!Array.isArray(entries))
     return fail(errorMessages.needsArgument("Object.fromEntries", "an array", previewValue(entries)));
   const result: { [name: string]: Value } = {};
-  charge(machine, entries.length);
+  consumeBudget(machine, entries.length);
   for (const entry of entries as Value[]) {
     if (!Array.isArray(entry)) fail(errorMessages.needsArgument("Object.fromEntries", "pairs", previewValue(entry)));
     const [key, value] = entry as Value[];
     const name = toFieldName(key);
-    chargeText(machine, name.length);
+    accountForString(machine, name.length);
     result[name] = value;
   }
   return result;
@@ -67,12 +74,12 @@ function arrayFrom(machine: Machine, [source, mapper]: readonly Value[]): Value 
 
 function sourceElements(machine: Machine, source: Value): Value[] {
   if (typeof source === "string") {
-    chargeList(machine, source.length);
+    accountForArray(machine, source.length);
     return Array.from(source);
   }
   if (!isContainer(source)) return fail(errorMessages.needsArgument("Array.from", "an array", previewValue(source)));
   if (Array.isArray(source)) {
-    chargeList(machine, source.length);
+    accountForArray(machine, source.length);
     return source.slice();
   }
   // As in `Array.from({ length: 3 })`.
@@ -80,20 +87,20 @@ function sourceElements(machine: Machine, source: Value): Value[] {
   const wanted = Math.trunc(Number(primitiveOf(machine, parts["length"] ?? 0)));
   // A negative or NaN length would increase or corrupt the instruction budget.
   const length = wanted > 0 ? wanted : 0;
-  chargeList(machine, length);
+  accountForArray(machine, length);
   return Array.from({ length }, (_, index) => parts[index]);
 }
 
 function toNumbers(machine: Machine, args: readonly Value[]): number[] {
-  charge(machine, args.length);
+  consumeBudget(machine, args.length);
   return args.map((arg) => Number(primitiveOf(machine, arg)));
 }
 
-function cloneAndCharge(machine: Machine, value: Value): Value {
+function cloneWithinBudget(machine: Machine, value: Value): Value {
   return cloneValue(value, (object) => {
     if (isFunctionValue(object as Value))
       fail(errorMessages.functionNotCopied((object as { readonly name: string }).name));
-    charge(machine, 1 + (Array.isArray(object) ? object : Object.keys(object)).length);
+    consumeBudget(machine, 1 + (Array.isArray(object) ? object : Object.keys(object)).length);
   });
 }
 
@@ -106,11 +113,14 @@ const makeError: Native = {
 /** All built-in functions. Compiled programs refer to them by index. */
 export const natives: readonly Native[] = [
   makeError,
-  { name: "Object.keys", call: (m, [value]) => chargeForList(m, Object.keys(fieldsOf(m, value, "Object.keys"))) },
-  { name: "Object.values", call: (m, [value]) => chargeForList(m, Object.values(fieldsOf(m, value, "Object.values"))) },
+  { name: "Object.keys", call: (m, [value]) => accountForList(m, Object.keys(fieldsOf(m, value, "Object.keys"))) },
+  {
+    name: "Object.values",
+    call: (m, [value]) => accountForList(m, Object.values(fieldsOf(m, value, "Object.values"))),
+  },
   {
     name: "Object.entries",
-    call: (m, [value]) => chargeForList(m, Object.entries(fieldsOf(m, value, "Object.entries"))),
+    call: (m, [value]) => accountForList(m, Object.entries(fieldsOf(m, value, "Object.entries"))),
   },
   { name: "Object.assign", call: assign },
   { name: "Object.fromEntries", call: fromEntries },
@@ -132,7 +142,7 @@ export const natives: readonly Native[] = [
   { name: "String", call: (m, args) => (args.length === 0 ? "" : textOf(m, args[0])) },
   { name: "Boolean", call: (_, [value]) => Boolean(value) },
   { name: "JSON.stringify", call: (m, args) => jsonOf(m, args[0], args[2]) },
-  { name: "structuredClone", call: (m, [value]) => cloneAndCharge(m, value) },
+  { name: "structuredClone", call: (m, [value]) => cloneWithinBudget(m, value) },
 ];
 
 /** The index of each built-in function, by name. */

@@ -1,5 +1,5 @@
 import { fail } from "../errors.ts";
-import { charge, chargeList, chargeText, type Machine } from "../machine.ts";
+import { consumeBudget, accountForArray, accountForString, type Machine } from "../machine.ts";
 import { previewValue } from "./text.ts";
 import type { Value } from "../types.ts";
 import { errorMessages } from "../error-messages.ts";
@@ -18,7 +18,7 @@ function numberArgument(value: Value, caller: string, fallback: number): number 
 
 function pad(machine: Machine, owner: string, args: readonly Value[], name: string): string {
   const length = numberArgument(args[0], name, 0);
-  chargeText(machine, Math.max(length, owner.length));
+  accountForString(machine, Math.max(length, owner.length));
   const filler = args[1] === undefined ? " " : stringArgument(args[1], name);
   return name === "padStart" ? owner.padStart(length, filler) : owner.padEnd(length, filler);
 }
@@ -26,7 +26,7 @@ function pad(machine: Machine, owner: string, args: readonly Value[], name: stri
 function repeat(machine: Machine, owner: string, args: readonly Value[], name: string): string {
   const count = Math.trunc(numberArgument(args[0], name, 0));
   if (!(count >= 0)) fail(errorMessages.needsArgument(name, "a non-negative number", previewValue(args[0])));
-  chargeText(machine, count * owner.length);
+  accountForString(machine, count * owner.length);
   return owner.repeat(owner === "" ? 0 : count);
 }
 
@@ -38,19 +38,19 @@ function split(machine: Machine, owner: string, args: readonly Value[], name: st
           stringArgument(args[0], name),
           args[1] === undefined ? undefined : numberArgument(args[1], name, 0),
         );
-  chargeList(machine, parts.length);
+  accountForArray(machine, parts.length);
   return parts;
 }
 
-function chargeForResult(machine: Machine, result: string, touched: number = result.length): string {
-  chargeText(machine, touched);
+function accountForResult(machine: Machine, result: string, touched: number = result.length): string {
+  accountForString(machine, touched);
   return result;
 }
 
 function findSubstring(machine: Machine, owner: string, args: readonly Value[], name: string): number {
   const wanted = stringArgument(args[0], name);
   // In the worst case, a search reads each character once per character of the pattern.
-  charge(machine, (owner.length >> 4) * (1 + (wanted.length >> 4)));
+  consumeBudget(machine, (owner.length >> 4) * (1 + (wanted.length >> 4)));
   return owner.indexOf(wanted, numberArgument(args[1], name, 0));
 }
 
@@ -81,9 +81,9 @@ export const stringMethods: ReadonlyMap<string, TextMethod<string>> = new Map<st
       owner.slice(numberArgument(args[0], name, 0), numberArgument(args[1], name, owner.length)),
   ],
   ["split", split],
-  ["toUpperCase", (machine, owner) => chargeForResult(machine, owner.toUpperCase())],
-  ["toLowerCase", (machine, owner) => chargeForResult(machine, owner.toLowerCase())],
-  ["trim", (machine, owner) => chargeForResult(machine, owner.trim(), owner.length)],
+  ["toUpperCase", (machine, owner) => accountForResult(machine, owner.toUpperCase())],
+  ["toLowerCase", (machine, owner) => accountForResult(machine, owner.toLowerCase())],
+  ["trim", (machine, owner) => accountForResult(machine, owner.trim(), owner.length)],
   ["padStart", pad],
   ["padEnd", pad],
   ["repeat", repeat],

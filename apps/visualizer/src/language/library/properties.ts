@@ -1,5 +1,5 @@
 import { fail } from "../errors.ts";
-import { chargeList, chargeText, type Machine, requireMutable } from "../machine.ts";
+import { accountForArray, accountForString, type Machine, requireMutable } from "../machine.ts";
 import { arrayMethods } from "./natives-array.ts";
 import type { Value } from "../types.ts";
 import { type Container, isContainer, isFunctionValue, isPrimitive } from "../values.ts";
@@ -42,7 +42,7 @@ export function setAt(machine: Machine, owner: Value, key: Value, value: Value):
   machine.thread.allocated += 1;
   if (!Array.isArray(container)) {
     const name = toFieldName(key);
-    chargeText(machine, name.length);
+    accountForString(machine, name.length);
     container[name] = value;
   } else if (key === "length") setLength(container, value);
   else {
@@ -50,7 +50,7 @@ export function setAt(machine: Machine, owner: Value, key: Value, value: Value):
     if (!Number.isInteger(index) || index < 0 || index > container.length) {
       fail(errorMessages.badIndex(previewValue(key), container.length));
     }
-    if (index === container.length) chargeList(machine, index + 1);
+    if (index === container.length) accountForArray(machine, index + 1);
     container[index] = value;
   }
 }

@@ -1,6 +1,6 @@
 import { fail, LimitReached } from "../errors.ts";
 import { limits } from "../limits.ts";
-import { charge, chargeText, type Machine } from "../machine.ts";
+import { consumeBudget, accountForString, type Machine } from "../machine.ts";
 import type { Value } from "../types.ts";
 import { describeValue, isContainer, isFunctionValue, isPrimitive, type Primitive } from "../values.ts";
 import { errorMessages } from "../error-messages.ts";
@@ -17,7 +17,7 @@ export function textOf(machine: Machine, value: Value, depth = 0): string {
 /** The elements of a list as one string. Throws LimitReached for a list that contains itself. */
 export function joinText(machine: Machine, list: readonly Value[], separator: string, depth = 0): string {
   if (depth > limits.valueDepth) throw new LimitReached(errorMessages.tooDeepValue);
-  charge(machine, list.length);
+  consumeBudget(machine, list.length);
   let text = "";
   for (let index = 0; index < list.length; index += 1) {
     const element = list[index];
@@ -25,7 +25,7 @@ export function joinText(machine: Machine, list: readonly Value[], separator: st
     if (element !== undefined && element !== null) text += textOf(machine, element, depth);
     if (text.length > limits.textLength) break;
   }
-  chargeText(machine, text.length);
+  accountForString(machine, text.length);
   return text;
 }
 
@@ -38,18 +38,18 @@ export function primitiveOf(machine: Machine, value: Value): Primitive {
 export function jsonOf(machine: Machine, value: Value, indent: Value): string | undefined {
   const plain = toJsonValue(machine, value, 0);
   const text = JSON.stringify(plain, null, typeof indent === "number" ? Math.min(indent, 10) : 0) as string | undefined;
-  if (text !== undefined) chargeText(machine, text.length);
+  if (text !== undefined) accountForString(machine, text.length);
   return text;
 }
 
 function toJsonValue(machine: Machine, value: Value, depth: number): unknown {
   if (!isContainer(value)) {
-    if (typeof value === "string") chargeText(machine, value.length);
+    if (typeof value === "string") accountForString(machine, value.length);
     return value;
   }
   if (isFunctionValue(value)) return undefined;
   if (depth > limits.valueDepth) return fail(errorMessages.tooDeepValue);
-  charge(machine, 1 + (Array.isArray(value) ? value : Object.keys(value)).length);
+  consumeBudget(machine, 1 + (Array.isArray(value) ? value : Object.keys(value)).length);
   if (Array.isArray(value)) return value.map((element) => toJsonValue(machine, element, depth + 1));
   return Object.fromEntries(
     Object.entries(value).map(([name, field]) => [name, toJsonValue(machine, field, depth + 1)]),

@@ -1,5 +1,5 @@
 import { fail, Thrown } from "../errors.ts";
-import { charge, chargeList, chargeText, type Machine, requireMutable } from "../machine.ts";
+import { consumeBudget, accountForArray, accountForString, type Machine, requireMutable } from "../machine.ts";
 import { deleteAt, getAt, getField, toFieldName, setAt } from "../library/properties.ts";
 import { previewValue, textOf } from "../library/text.ts";
 import type { Scope, Value } from "../types.ts";
@@ -16,7 +16,7 @@ function pop(machine: Machine): Value {
   return machine.thread.stack.pop();
 }
 
-function top(machine: Machine): Value {
+function peek(machine: Machine): Value {
   const { stack } = machine.thread;
   return stack[stack.length - 1];
 }
@@ -25,20 +25,20 @@ function push(machine: Machine, value: Value): void {
   machine.thread.stack.push(value);
 }
 
-function scopeAbove(scope: Scope, hops: number): Scope {
+function ancestorScope(scope: Scope, hops: number): Scope {
   let found = scope;
   for (let left = hops; left > 0; left -= 1) found = found.up as Scope;
   return found;
 }
 
-function literal(machine: Machine, index: number): Value {
+function literalAt(machine: Machine, index: number): Value {
   return machine.program.literals[index];
 }
 
 function iterableElements(machine: Machine, value: Value): readonly Value[] {
   if (Array.isArray(value)) return value as readonly Value[];
   if (typeof value !== "string") return fail(errorMessages.notIterable(previewValue(value)));
-  chargeList(machine, value.length);
+  accountForArray(machine, value.length);
   return Array.from(value);
 }
 
@@ -50,33 +50,33 @@ function copyFields(machine: Machine, source: Fields, target: { [name: string]: 
     target[name] = source[name];
     count += 1;
   }
-  charge(machine, count);
+  consumeBudget(machine, count);
 }
 
 /** The instructions that operate on the stack and on variables. */
 export const variableOperations = {
-  literal: (m, index) => push(m, literal(m, index)),
+  literal: (m, index) => push(m, literalAt(m, index)),
   pop: (m) => pop(m),
-  dup: (m) => push(m, top(m)),
+  dup: (m) => push(m, peek(m)),
   /** Copies the two topmost values. */
   dup2: (m) => {
     const { stack } = m.thread;
     stack.push(stack[stack.length - 2], stack[stack.length - 1]);
   },
   /** Puts a copy of the topmost value below the `count` topmost ones. */
-  tuck: (m, count) => m.thread.stack.splice(-count, 0, top(m)),
+  tuck: (m, count) => m.thread.stack.splice(-count, 0, peek(m)),
   /** Moves the value that lies `above` positions below the top of the stack to the top. */
   lift: (m, above) => {
     const [value] = m.thread.stack.splice(-1 - above, 1);
     push(m, value);
   },
   load: (m, slot) => push(m, m.frame.scope.slots[slot]),
-  loadAbove: (m, slot, hops) => push(m, scopeAbove(m.frame.scope, hops).slots[slot]),
+  loadAbove: (m, slot, hops) => push(m, ancestorScope(m.frame.scope, hops).slots[slot]),
   store: (m, slot) => {
     m.frame.scope.slots[slot] = pop(m);
   },
   storeAbove: (m, slot, hops) => {
-    const { slots } = scopeAbove(m.frame.scope, hops);
+    const { slots } = ancestorScope(m.frame.scope, hops);
     requireMutable(slots);
     slots[slot] = pop(m);
   },
@@ -119,19 +119,19 @@ export const dataOperations = {
   },
   setField: (m, name) => {
     const value = pop(m);
-    (top(m) as { [name: string]: Value })[literal(m, name) as string] = value;
+    (peek(m) as { [name: string]: Value })[literalAt(m, name) as string] = value;
   },
   setKey: (m) => {
     const value = pop(m);
     const key = toFieldName(pop(m));
-    chargeText(m, key.length);
-    (top(m) as { [name: string]: Value })[key] = value;
+    accountForString(m, key.length);
+    (peek(m) as { [name: string]: Value })[key] = value;
   },
   spreadObject: (m) => {
     const source = pop(m);
     if (source === undefined || source === null) return;
     if (!isContainer(source) || isFunctionValue(source)) fail(errorMessages.notSpreadable(previewValue(source)));
-    copyFields(m, source as Fields, top(m) as { [name: string]: Value });
+    copyFields(m, source as Fields, peek(m) as { [name: string]: Value });
   },
   array: (m) => {
     m.thread.allocated += 1;
@@ -139,12 +139,12 @@ export const dataOperations = {
   },
   append: (m) => {
     const value = pop(m);
-    (top(m) as Value[]).push(value);
+    (peek(m) as Value[]).push(value);
   },
   spreadArray: (m) => {
     const added = iterableElements(m, pop(m));
-    const list = top(m) as Value[];
-    chargeList(m, list.length + added.length);
+    const list = peek(m) as Value[];
+    accountForArray(m, list.length + added.length);
     list.push(...added);
   },
   template: (m, count) => {
@@ -152,10 +152,10 @@ export const dataOperations = {
     let text = "";
     for (let index = stack.length - count; index < stack.length; index += 1) text += textOf(m, stack[index]);
     for (let left = count; left > 0; left -= 1) stack.pop();
-    chargeText(m, text.length);
+    accountForString(m, text.length);
     stack.push(text);
   },
-  get: (m, name) => push(m, getField(pop(m), literal(m, name) as string)),
+  get: (m, name) => push(m, getField(pop(m), literalAt(m, name) as string)),
   getAt: (m) => {
     const key = pop(m);
     push(m, getAt(pop(m), key));
@@ -175,14 +175,14 @@ export const dataOperations = {
   element: (m, index) => push(m, iterableElements(m, pop(m))[index]),
   restElements: (m, from) => {
     const list = iterableElements(m, pop(m));
-    chargeList(m, list.length);
+    accountForArray(m, list.length);
     push(m, list.slice(from));
   },
   restFields: (m, names) => {
     const source = pop(m);
     const rest: { [name: string]: Value } = {};
     if (!isContainer(source) || isFunctionValue(source)) fail(errorMessages.notSpreadable(previewValue(source)));
-    const taken = literal(m, names) as readonly string[];
+    const taken = literalAt(m, names) as readonly string[];
     copyFields(m, source as Fields, rest);
     for (const name of taken) delete rest[name];
     push(m, rest);

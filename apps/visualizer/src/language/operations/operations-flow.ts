@@ -1,6 +1,6 @@
 import { fail } from "../errors.ts";
 import { limits } from "../limits.ts";
-import { beginCall, charge, codeAt, enterTopFrame, type Machine } from "../machine.ts";
+import { beginCall, consumeBudget, codeAt, enterTopFrame, type Machine } from "../machine.ts";
 import { checkSize } from "../measure.ts";
 import { arrayMethods } from "../library/natives-array.ts";
 import { natives } from "../library/natives-global.ts";
@@ -13,12 +13,12 @@ import { isFunctionValue } from "../values.ts";
 import { errorMessages } from "../error-messages.ts";
 
 /** Encodes a call in one operand: the argument count (-1 for a list on the stack) and whether the call is awaited. */
-export function encodeCallShape(count: number, awaited: boolean): number {
+export function encodeCallOperand(count: number, awaited: boolean): number {
   return ((count + 1) << 1) | (awaited ? 1 : 0);
 }
 
 /** Pushes a call's arguments unless they are already on the stack, and returns their number. */
-function argumentCount(machine: Machine, shape: number): number {
+function pushArguments(machine: Machine, shape: number): number {
   const count = (shape >> 1) - 1;
   if (count >= 0) return count;
   const { stack } = machine.thread;
@@ -56,7 +56,7 @@ function callValue(m: Machine, callee: Value, what: string, shape: number, count
 function callMethod(m: Machine, name: string, shape: number, count: number, extra: number): void {
   const { stack } = m.thread;
   const owner = stack[stack.length - count - extra];
-  charge(m, 1);
+  consumeBudget(m, 1);
   if (Array.isArray(owner)) {
     const method = arrayMethods.get(name) ?? fail(errorMessages.methodMissing(name, "an array"));
     stack.push(method(m, owner, popArguments(m, count, extra)));
@@ -73,18 +73,18 @@ function callMethod(m: Machine, name: string, shape: number, count: number, extr
 
 /** The instructions for calls, returns and function values. */
 export const callOperations = {
-  callTop: (m, code, shape) => callUserFunction(m, { code, scope: null }, shape, argumentCount(m, shape), 0),
+  callTop: (m, code, shape) => callUserFunction(m, { code, scope: null }, shape, pushArguments(m, shape), 0),
   call: (m, _, shape) => {
     const { stack } = m.thread;
-    const count = argumentCount(m, shape);
+    const count = pushArguments(m, shape);
     callValue(m, stack[stack.length - count - 1], "The called value", shape, count, 1);
   },
   callMethod: (m, name, shape) => {
-    callMethod(m, m.program.literals[name] as string, shape, argumentCount(m, shape), 1);
+    callMethod(m, m.program.literals[name] as string, shape, pushArguments(m, shape), 1);
   },
   /** Calls a method by computed key. The stack holds the object, the key and the arguments. */
   callAt: (m, _, shape) => {
-    const count = argumentCount(m, shape);
+    const count = pushArguments(m, shape);
     const { stack } = m.thread;
     const key = stack[stack.length - count - 1];
     const owner = stack[stack.length - count - 2];
@@ -92,14 +92,14 @@ export const callOperations = {
     else callMethod(m, toFieldName(key), shape, count, 2);
   },
   callNative: (m, index, shape) => {
-    charge(m, 1);
+    consumeBudget(m, 1);
     const native = natives[index] as (typeof natives)[number];
-    m.thread.stack.push(native.call(m, popArguments(m, argumentCount(m, shape), 0)));
+    m.thread.stack.push(native.call(m, popArguments(m, pushArguments(m, shape), 0)));
   },
   callHost: (m, index, shape) => {
     const host = m.program.hostNames.awaitable[index] as string;
     if (m.nesting > 0) fail(errorMessages.hostInSyncCode(host));
-    m.thread.state = { kind: "waiting", host, args: popArguments(m, argumentCount(m, shape), 0) };
+    m.thread.state = { kind: "waiting", host, args: popArguments(m, pushArguments(m, shape), 0) };
     m.running = false;
   },
   return: (m) => {

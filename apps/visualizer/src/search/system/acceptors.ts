@@ -58,12 +58,12 @@ export class Acceptors {
     const reply = applied.world.network[0]?.body;
     return {
       acceptor: this.#intern(index, after),
-      response: after.failure === undefined ? this.#responses.number(valueKey(reply), () => reply) : undefined,
+      response: after.failure === undefined ? this.#responses.intern(valueKey(reply), () => reply) : undefined,
       failure: after.failure && `${after.name}: ${after.failure.message}`,
     };
   }
 
   #intern(index: number, acceptor: Acceptor): number {
-    return this.#states.number(`${index} ${valueKey(acceptor.disk)}`, () => ({ index, acceptor }));
+    return this.#states.intern(`${index} ${valueKey(acceptor.disk)}`, () => ({ index, acceptor }));
   }
 }

@@ -137,7 +137,7 @@ export class Generals {
   ): Move {
     const { index, runs, giveUps } = this.at(number);
     const run = new LocalRun(this.#compiled, world, index);
-    for (const action of actions) run.take(action);
+    for (const action of actions) run.applyAction(action);
     run.runUntilBlocked(change.mayCall ?? false);
     const general = run.world.generals[index] as General;
     const sent = run.sent.map((message) => {
@@ -162,7 +162,7 @@ export class Generals {
     const place = `${index} ${runs} ${giveUps} ${phase} ${proposer} ${open?.depth ?? 0}`;
     const key = `${place} ${thread === undefined ? valueKey(memory) : threadKey(thread)} ${answers}`;
     const isPruned = counterOf(memory) > this.#counterMax;
-    return this.#states.number(key, () => ({ index, world, phase, runs, giveUps, isPruned }));
+    return this.#states.intern(key, () => ({ index, world, phase, runs, giveUps, isPruned }));
   }
 }
 
@@ -187,7 +187,7 @@ class LocalRun {
     this.#index = index;
   }
 
-  take(action: Action): void {
+  applyAction(action: Action): void {
     const applied = apply(this.#compiled, this.world, action);
     if (applied.kind === "impossible") throw new Error(applied.why);
     this.#recordStep(applied.world, applied.events);

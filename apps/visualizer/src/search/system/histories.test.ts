@@ -13,7 +13,7 @@ function historyIdOf(
   histories: Histories,
   events: readonly (readonly [general: number, told?: Value, message?: string])[],
 ): number {
-  let history = histories.empty();
+  let history = histories.emptyHistoryId();
   for (const [general, told, message = names[general]] of events) {
     const common = {
       general,
@@ -25,14 +25,14 @@ function historyIdOf(
     const operation = { ...common, called: 0, returned: undefined, result: undefined };
     const event =
       told === undefined ? ({ kind: "called", operation } as const) : ({ kind: "returned", result: told } as const);
-    history = histories.after(history, general, moveOf(event));
+    history = histories.extend(history, general, createMove(event));
   }
   return history;
 }
 
 let moves = 0;
 
-function moveOf(event: Move["events"][number]): Move {
+function createMove(event: Move["events"][number]): Move {
   return { number: moves++, to: 0, isDecided: false, sent: [], events: [event], failure: undefined };
 }
 
@@ -48,7 +48,7 @@ describe("interned operation histories", () => {
   it("are equal regardless of the call and return order of two concurrent operations", () => {
     const number = historyIdOf(histories, [[0], [1], [0, lee], [1, ross]]);
     expect(historyIdOf(histories, [[1], [0], [1, ross], [0, lee]])).toBe(number);
-    expect(histories.violation(number)).toBeUndefined();
+    expect(histories.findViolation(number)).toBeUndefined();
   });
 
   it("differ if one operation returned before the other was called, and get their own verdicts", () => {
@@ -56,8 +56,8 @@ describe("interned operation histories", () => {
     const before = historyIdOf(histories, [[0], [0, lee], [1], [1, ross]]);
     const together = historyIdOf(histories, [[0], [1], [0, lee], [1, ross]]);
     expect(new Set([after, before, together]).size).toBe(3);
-    expect(histories.violation(after)).toBeUndefined();
-    expect(histories.violation(before)).toContain("Lee received");
+    expect(histories.findViolation(after)).toBeUndefined();
+    expect(histories.findViolation(before)).toContain("Lee received");
   });
 
   it("attribute a result to the client's latest operation after an earlier unknown outcome", () => {
@@ -71,7 +71,7 @@ describe("interned operation histories", () => {
         [0, stateSignedBy(last)],
       ]);
     });
-    expect(told.map((number) => histories.violation(number))).toEqual([undefined, undefined]);
+    expect(told.map((number) => histories.findViolation(number))).toEqual([undefined, undefined]);
   });
 
   it("distinguish transition functions that differ only in their captured variables", () => {
@@ -80,7 +80,7 @@ describe("interned operation histories", () => {
     const machine = "async function general() { for (const n of [1, 2]) await execute('k', () => n, ''); }";
     const player = new RunBuilder(compilePreset("launch", { texts: { engine, machine } })).start(0);
     const numbers = player.world.operations.map((operation) =>
-      histories.after(histories.empty(), 0, moveOf({ kind: "called", operation })),
+      histories.extend(histories.emptyHistoryId(), 0, createMove({ kind: "called", operation })),
     );
     expect(new Set(numbers).size).toBe(2);
   });
@@ -92,9 +92,9 @@ describe("interned operation histories", () => {
     const actionValue = getFunction(on.program, "count");
     const common = { general: 0, key: "k", action: "count", actionValue, message: "Lee" };
     const operation = { ...common, called: 0, returned: undefined, result: undefined };
-    const called = uncheckable.after(uncheckable.empty(), 0, moveOf({ kind: "called", operation }));
-    const history = uncheckable.after(called, 0, moveOf({ kind: "returned", result: "Lee" }));
-    expect(uncheckable.violation(history)).toBeUndefined();
+    const called = uncheckable.extend(uncheckable.emptyHistoryId(), 0, createMove({ kind: "called", operation }));
+    const history = uncheckable.extend(called, 0, createMove({ kind: "returned", result: "Lee" }));
+    expect(uncheckable.findViolation(history)).toBeUndefined();
     expect(uncheckable.undecided).toMatch(/^No verdict: count failed when the checker replayed it: /);
   });
 

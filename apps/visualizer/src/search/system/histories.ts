@@ -18,7 +18,7 @@ export class Histories {
   readonly #compiled: CompiledScenario;
   readonly #start: Pick<World, "generals">;
   readonly #histories = new InternTable<History>();
-  readonly #after = new PairCache<number>();
+  readonly #extend = new PairCache<number>();
   readonly #violations = new Map<number, string | undefined>();
   /** The reason why the first undecided history could not be checked. */
   undecided: string | undefined;
@@ -29,14 +29,14 @@ export class Histories {
   }
 
   /** The id of the empty history. */
-  empty(): number {
+  emptyHistoryId(): number {
     return this.#intern({ operations: [], events: 0 });
   }
 
   /** Returns the id of the history extended by the calls and returns of one atomic client step. */
-  after(history: number, general: number, move: Move): number {
+  extend(history: number, general: number, move: Move): number {
     if (move.events.length === 0) return history;
-    return this.#after.get(history, move.number, () => {
+    return this.#extend.get(history, move.number, () => {
       let next = this.#histories.at(history);
       for (const event of move.events) next = appendEvent(next, general, event);
       return this.#intern(next);
@@ -44,18 +44,18 @@ export class Histories {
   }
 
   /** Describes the violation in a history, if any. */
-  violation(history: number): string | undefined {
+  findViolation(history: number): string | undefined {
     if (this.#violations.has(history)) return this.#violations.get(history);
     const { operations } = this.#histories.at(history);
     const verdict = checkLinearizability(this.#compiled, { generals: this.#start.generals, operations });
     if (verdict.kind === "undecided") this.undecided ??= verdict.words;
-    const violation = verdict.kind === "violation" ? verdict.words : undefined;
-    this.#violations.set(history, violation);
-    return violation;
+    const findViolation = verdict.kind === "violation" ? verdict.words : undefined;
+    this.#violations.set(history, findViolation);
+    return findViolation;
   }
 
   #intern(history: History): number {
-    return this.#histories.number(keyOfHistory(history.operations), () => history);
+    return this.#histories.intern(keyOfHistory(history.operations), () => history);
   }
 }
 

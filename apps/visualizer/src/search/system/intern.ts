@@ -4,18 +4,18 @@ export class InternTable<Item> {
   readonly #items: Item[] = [];
 
   /** Returns the number of a key. For a new key, calls `make` with the assigned number to create its item. */
-  number(key: string, make: (number: number) => Item): number {
+  intern(key: string, make: (intern: number) => Item): number {
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
-    const number = this.#items.length;
-    this.#numbers.set(key, number);
-    this.#items.push(make(number));
-    return number;
+    const intern = this.#items.length;
+    this.#numbers.set(key, intern);
+    this.#items.push(make(intern));
+    return intern;
   }
 
   /** The item of an assigned number. */
-  at(number: number): Item {
-    return this.#items[number] as Item;
+  at(intern: number): Item {
+    return this.#items[intern] as Item;
   }
 
   get size(): number {

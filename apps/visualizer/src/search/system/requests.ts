@@ -25,8 +25,8 @@ export class Requests {
   intern(message: Message, general: number, acceptor: number): number {
     const { handler, body } = message;
     const key = `${handler} ${acceptor} ${valueKey(body)}`;
-    const late = this.#interned.number(key, (number) => ({ general: -1, acceptor, message, late: number }));
+    const late = this.#interned.intern(key, (number) => ({ general: -1, acceptor, message, late: number }));
     if (general < 0) return late;
-    return this.#interned.number(`${general} ${key}`, () => ({ general, acceptor, message, late }));
+    return this.#interned.intern(`${general} ${key}`, () => ({ general, acceptor, message, late }));
   }
 }

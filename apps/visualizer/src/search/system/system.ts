@@ -50,14 +50,14 @@ export class SearchSystem implements System<SearchState> {
     this.#counts = { generals, acceptors, pending: generals + acceptors + 5 };
     const state = start.generals.map((_, index) => this.#generals.initialState(index));
     for (const index of start.acceptors.keys()) state.push(this.#acceptors.initialState(index));
-    state.push(this.#histories.empty(), 0, 0, 0, none);
+    state.push(this.#histories.emptyHistoryId(), 0, 0, 0, none);
     this.initial = [state];
   }
 
   readonly key = (state: SearchState): SearchState => state;
 
   readonly invariant = (state: SearchState): string | undefined => {
-    const violation = this.#histories.violation(state[this.#historyIndex] as number);
+    const violation = this.#histories.findViolation(state[this.#historyIndex] as number);
     return violation && reasons.violation + violation;
   };
 
@@ -81,8 +81,8 @@ export class SearchSystem implements System<SearchState> {
   }
 
   /** Decodes a transition label into its choice. */
-  choiceOf(label: string): Choice {
-    return this.#choices[Number(label)] as Choice;
+  choiceOf(createLabel: string): Choice {
+    return this.#choices[Number(createLabel)] as Choice;
   }
 
   /** Whether the last choice before this state was a silent step, which delivers no response. */
@@ -108,7 +108,7 @@ export class SearchSystem implements System<SearchState> {
     return false;
   }
 
-  #label(choice: Choice): () => string {
+  #createLabel(choice: Choice): () => string {
     return () => String(this.#choices.push(choice) - 1);
   }
 
@@ -147,20 +147,20 @@ export class SearchSystem implements System<SearchState> {
       const next = (state as number[]).with(index, blank);
       next[budgetIndex] = wipes + 1;
       next[this.#chain] = acceptor;
-      emit(next, this.#label({ kind: "wipe", acceptor }));
+      emit(next, this.#createLabel({ kind: "wipe", acceptor }));
     }
   }
 
   #deliver(state: SearchState, index: number, request: number, emit: Emit<SearchState>): void {
-    this.#serve((state as number[]).toSpliced(index, 1), request, false, emit);
+    this.#serveRequest((state as number[]).toSpliced(index, 1), request, false, emit);
     const budgetIndex = this.#historyIndex + 3;
     const duplicates = state[budgetIndex] as number;
     if (duplicates >= this.#options.duplicates) return;
-    this.#serve((state as number[]).with(budgetIndex, duplicates + 1), request, true, emit);
+    this.#serveRequest((state as number[]).with(budgetIndex, duplicates + 1), request, true, emit);
   }
 
   /** Serves a request at an acceptor. The request has already been removed from the state, unless it is a copy. */
-  #serve(before: SearchState, request: number, isCopied: boolean, emit: Emit<SearchState>): void {
+  #serveRequest(before: SearchState, request: number, isCopied: boolean, emit: Emit<SearchState>): void {
     const pendingRequest = this.#requests.at(request);
     const { general, acceptor, message } = pendingRequest;
     if (!this.#mayAcceptorStep(before, acceptor)) return;
@@ -171,7 +171,8 @@ export class SearchSystem implements System<SearchState> {
     const broken = served.failure && reasons.failure + served.failure;
     const silent = state.with(this.#chain, acceptor);
     // If nothing was written, this is equivalent to the request still being in flight.
-    if (state[index] !== before[index] || broken) emit(silent, this.#label({ ...choice, isAnswered: false }), broken);
+    if (state[index] !== before[index] || broken)
+      emit(silent, this.#createLabel({ ...choice, isAnswered: false }), broken);
     if (general < 0 || served.response === undefined) return;
     const response = this.#acceptors.responseAt(served.response);
     const move = this.#generals.moveOnResponse(state[general] as number, pendingRequest, served.response, response);
@@ -187,11 +188,11 @@ export class SearchSystem implements System<SearchState> {
     const next = [...state];
     next[general] = move.to;
     next[this.#chain] = none;
-    next[this.#historyIndex] = this.#histories.after(state[this.#historyIndex] as number, general, move);
+    next[this.#historyIndex] = this.#histories.extend(state[this.#historyIndex] as number, general, move);
     if (move.isDecided) this.#markRequestsLate(next, general);
     if (move.sent.length > 0) next.push(...move.sent);
     sortFrom(next, this.#counts.pending);
-    emit(next, this.#label(choice), move.failure && reasons.failure + move.failure);
+    emit(next, this.#createLabel(choice), move.failure && reasons.failure + move.failure);
   }
 
   /** Marks a client's earlier requests as late, so that their responses are ignored. */

@@ -142,13 +142,13 @@ export interface RowText {
  */
 export function textsOf({ marks, arrows }: Layout): readonly RowText[] {
   const texts = new Map<number, RowText>();
-  const add = (y: number, text: string, kind: string) => {
+  const addRowText = (y: number, text: string, kind: string) => {
     if (!texts.has(y)) texts.set(y, { y, text, kind });
   };
-  for (const { mark, y } of marks) add(y, mark.label, mark.kind);
+  for (const { mark, y } of marks) addRowText(y, mark.label, mark.kind);
   for (const { arrow, y1, y2 } of arrows) {
-    add(y1, `${arrow.from} → ${arrow.to} ${arrow.label}`, "arrow");
-    if (arrow.toAt !== undefined) add(y2, `${arrow.to} gets ${arrow.label}`, "arrow");
+    addRowText(y1, `${arrow.from} → ${arrow.to} ${arrow.label}`, "arrow");
+    if (arrow.toAt !== undefined) addRowText(y2, `${arrow.to} gets ${arrow.label}`, "arrow");
   }
   return [...texts.values()].toSorted((a, b) => a.y - b.y);
 }

@@ -10,7 +10,7 @@ const pageEntries = 1_000;
  * Returns the key at which the last `entriesMax` registers of a range start, or the start of the range if it has fewer.
  * This is only a hint, because other stores may hold different keys.
  */
-export async function startOfLastKeys(
+export async function findTailStart(
   store: AcceptorStore,
   { from, end }: KeyRange,
   { entriesMax, bytesMax }: { readonly entriesMax: number; readonly bytesMax: number },

@@ -28,7 +28,7 @@ function createStore(registers: Map<string, Register>, meanwhile: () => void) {
   return { store: { list } as unknown as AcceptorStore, reads };
 }
 
-const contextOf = (store: AcceptorStore, ranges: RangeCache): StoreRanges => {
+const createScanContext = (store: AcceptorStore, ranges: RangeCache): StoreRanges => {
   return { store, ranges, pageEntriesMax: 40, pageBytesMax: 1e6, total: () => 0 };
 };
 
@@ -42,7 +42,7 @@ describe("RangeCache", () => {
       let counter = 0;
       const bytesMax = seed % 3 === 0 ? 20_000 : 1e9;
       const ranges = new RangeCache(bytesMax, (bytes) => expect(bytes).toBeLessThanOrEqual(bytesMax));
-      const write = () => {
+      const writeRandomRegister = () => {
         const key = keyOf(randomBelow(200));
         const isPromise = randomBelow(4) === 0;
         const register = isPromise ? { ...registerAt(++counter), value: undefined } : registerAt(++counter);
@@ -51,11 +51,11 @@ describe("RangeCache", () => {
         ranges.written(key, registers.get(key));
       };
       const disk = createStore(registers, () => {
-        for (let left = randomBelow(4); left > 0; left--) write();
+        for (let left = randomBelow(4); left > 0; left--) writeRandomRegister();
       });
-      const context = contextOf(disk.store, ranges);
+      const context = createScanContext(disk.store, ranges);
       for (let step = 0; step < 200; step++) {
-        for (let left = randomBelow(3); left > 0; left--) write();
+        for (let left = randomBelow(3); left > 0; left--) writeRandomRegister();
         const [after, end] = [keyOf(randomBelow(200)), randomBelow(2) === 0 ? keyOf(randomBelow(250)) : undefined];
         const body = {
           kind: "scan",
@@ -84,7 +84,7 @@ describe("RangeCache", () => {
   it("returns only the checksum to a requester that has the same registers", async () => {
     const registers = new Map(Array.from({ length: 30 }, (_, index) => [keyOf(index), registerAt(index + 1)]));
     const { store, reads } = createStore(registers, () => undefined);
-    const context = contextOf(store, new RangeCache(1e9, () => undefined));
+    const context = createScanContext(store, new RangeCache(1e9, () => undefined));
     const request = { kind: "scan", after: keyOf(4), values: true, entriesMax: 10 } as const;
     const { keys, end, sum } = await scanRange(request, context);
     expect([keys.length, end]).toEqual([10, keyOf(14)]);
@@ -97,7 +97,7 @@ describe("RangeCache", () => {
 
   it("limits the number of cached ranges, even if they are empty", async () => {
     const { store, reads } = createStore(new Map(), () => undefined);
-    const context = contextOf(store, new RangeCache(1e9, () => undefined));
+    const context = createScanContext(store, new RangeCache(1e9, () => undefined));
     const list = (index: number) => {
       const [after, end] = [`${keyOf(index)}a`, `${keyOf(index)}b`];
       return scanRange({ kind: "scan", after, end, values: false, entriesMax: 9 }, context);
@@ -112,7 +112,7 @@ describe("RangeCache", () => {
   it("is cleared after many writes without a listing", async () => {
     const { store, reads } = createStore(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
     const taken: number[] = [];
-    const context = contextOf(store, new RangeCache(1e9, (bytes) => taken.push(bytes)));
+    const context = createScanContext(store, new RangeCache(1e9, (bytes) => taken.push(bytes)));
     const list = () => scanRange({ kind: "scan", after: "", values: false, entriesMax: 9 }, context);
     await list();
     await list();

@@ -2,7 +2,7 @@ import type { Register } from "@quorate/synod";
 import { compareKeys } from "../../encoding/keys.ts";
 import { isInRange, keyAfter } from "../../encoding/ranges.ts";
 import { findFirstIndex } from "../../encoding/search.ts";
-import { addToChecksum, emptySum, hashOf } from "../../encoding/checksum.ts";
+import { addToChecksum, emptySum, hashKeyAndBallot } from "../../encoding/checksum.ts";
 
 type Entry = readonly [key: string, register: Register];
 
@@ -80,10 +80,10 @@ export class RangeCache {
   }
 
   /** Returns the cached prefix of a range, or undefined if there is none. */
-  page({ after, end, entriesMax, bytesMax }: RangeQuery): CachedPage | undefined {
+  getPage({ after, end, entriesMax, bytesMax }: RangeQuery): CachedPage | undefined {
     this.#applyQueuedWrites();
     let cursor = keyAfter(after);
-    let index = this.#indexOf(cursor);
+    let index = this.#findRangeIndex(cursor);
     const entries: Entry[] = [];
     let [sum, bytes] = [emptySum, 0];
     for (; ; index++) {
@@ -123,14 +123,15 @@ export class RangeCache {
     if (end !== undefined && compareKeys(from, end) >= 0) return;
     this.#clearInterval(from, end);
     const range = { from, end, entries: [...entries], hashes: entries.map(hashOfEntry), usedAt: ++this.#uses };
-    this.#ranges.splice(this.#indexOf(from) + 1, 0, range);
+    this.#ranges.splice(this.#findRangeIndex(from) + 1, 0, range);
     this.#bytes += weightOf(range.entries);
-    for (const [key, register] of written) this.#put(key, register);
+    for (const [key, register] of written) this.#updateEntry(key, register);
     this.#evictToLimit();
   }
 
   #evictToLimit(): void {
-    while (this.#bytes > this.#bytesMax || this.#ranges.length > rangesMax) this.#drop(leastRecentlyUsed(this.#ranges));
+    while (this.#bytes > this.#bytesMax || this.#ranges.length > rangesMax)
+      this.#dropRange(leastRecentlyUsed(this.#ranges));
     this.#onBytes(this.#bytes);
   }
 
@@ -141,7 +142,7 @@ export class RangeCache {
       (end !== undefined && compareKeys(range.from, end) >= 0);
     for (const range of this.#ranges.filter((each) => !isDisjoint(each))) {
       if (compareKeys(range.from, from) < 0) this.#truncate(range, from);
-      else this.#drop(range);
+      else this.#dropRange(range);
     }
   }
 
@@ -152,7 +153,7 @@ export class RangeCache {
     range.end = end;
   }
 
-  #drop(range: CachedRange): void {
+  #dropRange(range: CachedRange): void {
     this.#ranges.splice(this.#ranges.indexOf(range), 1);
     this.#bytes -= weightOf(range.entries);
   }
@@ -168,12 +169,12 @@ export class RangeCache {
     const written = this.#written;
     if (written.length === 0) return;
     this.#written = [];
-    for (const [key, register] of written) this.#put(key, register);
+    for (const [key, register] of written) this.#updateEntry(key, register);
     this.#evictToLimit();
   }
 
-  #put(key: string, register: Register | undefined): void {
-    const range = this.#ranges[this.#indexOf(key)];
+  #updateEntry(key: string, register: Register | undefined): void {
+    const range = this.#ranges[this.#findRangeIndex(key)];
     if (range === undefined || !isInRange(key, range)) return;
     const { entries, hashes } = range;
     const at = lowerBoundIndex(entries, key);
@@ -194,7 +195,7 @@ export class RangeCache {
   }
 
   /** Returns the index of the last cached range that starts at or before a key, or -1 if there is none. */
-  #indexOf(key: string): number {
+  #findRangeIndex(key: string): number {
     const ranges = this.#ranges;
     return findFirstIndex(ranges.length, (place) => compareKeys((ranges[place] as CachedRange).from, key) > 0) - 1;
   }
@@ -210,7 +211,7 @@ function leastRecentlyUsed(ranges: readonly CachedRange[]): CachedRange {
 }
 
 function hashOfEntry([key, { accepted }]: Entry): number {
-  return hashOf(key, accepted);
+  return hashKeyAndBallot(key, accepted);
 }
 
 function bytesOf([key, { value }]: Entry): number {

@@ -4,7 +4,7 @@ import type { FencedBody } from "../../api/frame.ts";
 import type { AcceptorStore } from "../../api/ports.ts";
 import { compareKeys } from "../../encoding/keys.ts";
 import { isInRange, keyAfter } from "../../encoding/ranges.ts";
-import { addToChecksum, emptySum, hashOf } from "../../encoding/checksum.ts";
+import { addToChecksum, emptySum, hashKeyAndBallot } from "../../encoding/checksum.ts";
 import type { CachedPage, RangeQuery, RangeCache } from "./range-cache.ts";
 
 type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
@@ -47,7 +47,7 @@ export async function scanRange(
 }
 
 async function readRangePage(part: RangeQuery, { store, ranges }: Source): Promise<CachedPage> {
-  const known = ranges?.page(part);
+  const known = ranges?.getPage(part);
   if (known !== undefined) return known;
   const { after, end, entriesMax, bytesMax } = part;
   const keep = ranges?.beginRead();
@@ -62,5 +62,5 @@ async function readRangePage(part: RangeQuery, { store, ranges }: Source): Promi
 }
 
 function checksumOf(entries: readonly (readonly [string, Register])[]): number {
-  return entries.reduce((sum, [key, { accepted }]) => addToChecksum(sum, hashOf(key, accepted)), emptySum);
+  return entries.reduce((sum, [key, { accepted }]) => addToChecksum(sum, hashKeyAndBallot(key, accepted)), emptySum);
 }

@@ -6,7 +6,7 @@ import { AlarmScheduler } from "./alarm-scheduler.ts";
 const startMs = 1_700_000_000_000;
 
 /** Creates a register whose alarms are due after the given delays, in milliseconds. */
-const withAlarms = (alarms: Readonly<Record<string, number>>, set = "op"): Current => ({
+const registerWithAlarms = (alarms: Readonly<Record<string, number>>, set = "op"): Current => ({
   payload: new Uint8Array(0),
   revision: "r",
   version: 1,
@@ -36,14 +36,14 @@ function setUp({ rank = 0, behindMs = 0 } = {}) {
 
 it("the alarm scheduler fires the alarms of an instance in order, each when it is due", async () => {
   const { clock, alarms, fired } = setUp();
-  alarms.stored("machine/m/a", withAlarms({ late: 9_000, soon: 1_000 }), true);
-  alarms.stored("machine/m/b", withAlarms({ taken: 2_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ late: 9_000, soon: 1_000 }), true);
+  alarms.stored("machine/m/b", registerWithAlarms({ taken: 2_000 }), true);
   expect(alarms.size).toBe(2);
   await clock.advance(999);
   expect(fired).toEqual([]);
   await clock.advance(500);
   expect(fired).toEqual([["machine/m/a", "soon"]]);
-  alarms.stored("machine/m/a", withAlarms({ late: 9_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ late: 9_000 }), true);
   alarms.stored("machine/m/b", undefined, true);
   await clock.advance(20_000);
   expect(fired.map(([, name]) => name)).toEqual(["soon", "late"]);
@@ -51,19 +51,19 @@ it("the alarm scheduler fires the alarms of an instance in order, each when it i
 
 it("R24: alarms fire by the cluster time, not by the local clock", async () => {
   const { clock, alarms, fired, state } = setUp({ behindMs: 600_000 });
-  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ one: 1_000 }), true);
   await clock.advance(500_000);
   expect(fired).toEqual([]);
   // The wrong clock is corrected.
   state.behindMs = 0;
-  alarms.stored("machine/m/a", withAlarms({ two: 501_000 }, "later"), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ two: 501_000 }, "later"), true);
   await clock.advance(1_300);
   expect(fired).toEqual([["machine/m/a", "two"]]);
 });
 
 it("an alarm fires after a takeover delay if another member last wrote the instance", async () => {
   const { clock, alarms, fired } = setUp();
-  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), false);
+  alarms.stored("machine/m/a", registerWithAlarms({ one: 1_000 }), false);
   await clock.advance(1_300);
   expect(fired).toEqual([]);
   await clock.advance(400);
@@ -74,7 +74,7 @@ it("alarms that are overdue at startup fire in order of due time, and a failed o
   const { clock, alarms, fired, state } = setUp({ behindMs: -100_000 });
   state.failures = 1;
   for (const ms of [5_000, 1_000, 9_000, 3_000]) {
-    alarms.stored(`machine/m/${ms}`, withAlarms({ late: ms }), true);
+    alarms.stored(`machine/m/${ms}`, registerWithAlarms({ late: ms }), true);
     await clock.advance(100);
   }
   expect(fired).toEqual([]);
@@ -85,12 +85,12 @@ it("alarms that are overdue at startup fire in order of due time, and a failed o
 it("a member takes over another member's alarm promptly after a long period of failed firings", async () => {
   const { clock, alarms, fired, state } = setUp();
   state.failures = Number.POSITIVE_INFINITY;
-  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ one: 1_000 }), true);
   await clock.advance(100_000);
   state.failures = 0;
   await clock.advance(1_500);
   alarms.stored("machine/m/a", undefined, true);
-  alarms.stored("machine/m/b", withAlarms({ two: 110_000 }), false);
+  alarms.stored("machine/m/b", registerWithAlarms({ two: 110_000 }), false);
   await clock.advance(15_000);
   expect(fired).toEqual([
     ["machine/m/a", "one"],
@@ -101,19 +101,19 @@ it("a member takes over another member's alarm promptly after a long period of f
 it("an alarm is retried after the requested delay, unless a new alarm has replaced it", async () => {
   const { clock, alarms, fired, state } = setUp();
   state.againMs = 10_000;
-  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ one: 1_000 }), true);
   await clock.advance(9_000);
   expect(fired).toHaveLength(1);
   await clock.advance(3_000);
   expect(fired).toHaveLength(2);
-  alarms.stored("machine/m/a", withAlarms({ two: 13_000 }, "later"), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ two: 13_000 }, "later"), true);
   await clock.advance(1_500);
   expect(fired.at(-1)).toEqual(["machine/m/a", "two"]);
 });
 
 it("an alarm fires on time after the wall clock jumps forward", async () => {
   const { clock, alarms, fired, state } = setUp();
-  alarms.stored("machine/m/a", withAlarms({ one: 600_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ one: 600_000 }), true);
   await clock.advance(10_000);
   state.behindMs = -580_000;
   await clock.advance(9_000);
@@ -132,12 +132,12 @@ it("an instance's next alarm does not fire until the previous firing has finishe
     time: () => startMs + clock.now(),
     fire: async (register, { name }) => {
       fired.push([name, clock.now()]);
-      if (name === "one") alarms.stored(register, withAlarms({ two: 1_000 }), true);
+      if (name === "one") alarms.stored(register, registerWithAlarms({ two: 1_000 }), true);
       await new Promise<void>((resolve) => void clock.after(1_000, resolve));
       return undefined;
     },
   });
-  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ one: 1_000 }), true);
   await clock.advance(5_000);
   expect(fired).toEqual([
     ["one", 1_000],
@@ -149,10 +149,10 @@ it("an instance's next alarm does not fire until the previous firing has finishe
 it("repeated retries of a stuck alarm do not lengthen the takeover delay", async () => {
   const { clock, alarms, fired, state } = setUp();
   state.againMs = 10_000;
-  alarms.stored("machine/m/a", withAlarms({ stuck: 1_000 }), false);
+  alarms.stored("machine/m/a", registerWithAlarms({ stuck: 1_000 }), false);
   await clock.advance(200_000);
   state.againMs = undefined;
-  alarms.stored("machine/m/b", withAlarms({ two: 201_000 }), false);
+  alarms.stored("machine/m/b", registerWithAlarms({ two: 201_000 }), false);
   await clock.advance(3_000);
   expect(fired.at(-1)).toEqual(["machine/m/b", "two"]);
   expect(fired.length).toBeGreaterThan(15);
@@ -162,9 +162,9 @@ it("repeated retries of a stuck alarm do not lengthen the takeover delay", async
 it("an alarm fires on time while other alarms keep being set in the past", async () => {
   const { clock, alarms, fired } = setUp();
   await clock.advance(20_000);
-  alarms.stored("machine/m/a", withAlarms({ one: 21_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ one: 21_000 }), true);
   for (let turn = 0; turn < 20; turn++) {
-    alarms.stored(`machine/m/past-${turn}`, withAlarms({ past: -100_000 }), true);
+    alarms.stored(`machine/m/past-${turn}`, registerWithAlarms({ past: -100_000 }), true);
     await clock.advance(100);
   }
   expect(fired).toContainEqual(["machine/m/a", "one"]);
@@ -173,7 +173,7 @@ it("an alarm fires on time while other alarms keep being set in the past", async
 
 it("an alarm that was set while the clocks were wrong fires promptly after they are corrected", async () => {
   const { clock, alarms, fired, state } = setUp({ behindMs: 600_000 });
-  alarms.stored("machine/m/a", withAlarms({ one: 5_000 }), true);
+  alarms.stored("machine/m/a", registerWithAlarms({ one: 5_000 }), true);
   await clock.advance(4_000);
   state.behindMs = 0;
   await clock.advance(2_500);

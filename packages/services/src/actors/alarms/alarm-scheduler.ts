@@ -66,10 +66,10 @@ export class AlarmScheduler {
     this.#tasks.begin({
       rankOf: (register) => {
         const isOwn = this.#own.has(register);
-        const isLate = this.#isLate(register);
+        const isOverdue = this.#isOverdue(register);
         // One member fires all overdue alarms, which preserves their order.
-        const rank = isOwn ? 0 : rankOf(isLate ? "" : register);
-        if (rank === 0 && isLate && this.#clock.now() <= this.#discoveryDeadline) {
+        const rank = isOwn ? 0 : rankOf(isOverdue ? "" : register);
+        if (rank === 0 && isOverdue && this.#clock.now() <= this.#discoveryDeadline) {
           this.#tasks.pause(quietMs);
           return 0;
         }
@@ -81,7 +81,7 @@ export class AlarmScheduler {
         if (alarm === undefined || this.#firing.has(register)) return;
         const now = time();
         // The timer was set from an earlier estimate of the cluster time.
-        if (now === undefined || now < alarm.at) return this.#defer(() => this.#schedule(register, alarm));
+        if (now === undefined || now < alarm.at) return this.#defer(() => this.#scheduleAlarm(register, alarm));
         this.#firing.add(register);
         const retryMs = await fire(register, alarm).catch(() => {
           // A voter that was suspended must stop retrying the alarms that it set.
@@ -94,7 +94,7 @@ export class AlarmScheduler {
         this.#defer(() => {
           if (this.#next.get(register) !== next) return;
           if (next === alarm) this.#tasks.set(register, retryMs ?? 0, alarm.at);
-          else this.#schedule(register, next);
+          else this.#scheduleAlarm(register, next);
         });
       },
     });
@@ -109,7 +109,7 @@ export class AlarmScheduler {
   /** Retries the overdue alarms immediately, for example because the state machine code has changed. */
   retryNow(): void {
     const now = this.#clusterTime();
-    for (const [register, alarm] of this.#next) if (alarm.at <= now) this.#schedule(register, alarm);
+    for (const [register, alarm] of this.#next) if (alarm.at <= now) this.#scheduleAlarm(register, alarm);
   }
 
   /** Whether the last firing of the instance's alarms left one that must be retried. */
@@ -136,7 +136,7 @@ export class AlarmScheduler {
       this.#tasks.clear(register);
     } else if (known?.name !== next.name || !isSameAlarm(known, next)) {
       this.#next.set(register, next);
-      this.#schedule(register, next);
+      this.#scheduleAlarm(register, next);
     }
   }
 
@@ -146,7 +146,7 @@ export class AlarmScheduler {
     if (Math.abs(jumpedMs) > jumpMs) {
       this.#offsetMs = offsetMs;
       if (jumpedMs > lateMs) this.#discoveryDeadline = this.#clock.now() + discoveryWindowMs;
-      for (const [register, alarm] of this.#next) this.#schedule(register, alarm);
+      for (const [register, alarm] of this.#next) this.#scheduleAlarm(register, alarm);
     }
     this.#cancelJumpCheck = this.#clock.after(jumpCheckMs, () => this.#checkForTimeJump());
   }
@@ -155,7 +155,7 @@ export class AlarmScheduler {
     return this.#time() ?? this.#clock.wall?.() ?? 0;
   }
 
-  #isLate(register: string): boolean {
+  #isOverdue(register: string): boolean {
     const { at = Number.POSITIVE_INFINITY } = this.#next.get(register) ?? {};
     return at < this.#clusterTime() - lateMs;
   }
@@ -168,7 +168,7 @@ export class AlarmScheduler {
     this.#clock.after(0, task);
   }
 
-  #schedule(register: string, { at }: NamedAlarm): void {
+  #scheduleAlarm(register: string, { at }: NamedAlarm): void {
     const remainingMs = at - this.#clusterTime();
     if (this.#time() === undefined) this.#tasks.set(register, Math.max(unknownTimePollMs, remainingMs), at);
     else this.#tasks.setPunctual(register, remainingMs, at);

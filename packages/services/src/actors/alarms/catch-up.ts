@@ -56,7 +56,7 @@ export async function runAfterDueAlarms<Result>(
     } catch (error) {
       if (!(error instanceof AlarmsDue)) throw error;
       const firing = [...error.alarms].map(async ([register, alarm]) => {
-        const retryMs = await fireOrJoin(node, register, alarm);
+        const retryMs = await startOrJoinFiring(node, register, alarm);
         if (isPostponed(retryMs)) skipped.add(register);
         else if (retryMs !== undefined) throw alarmTimeoutError();
       });
@@ -68,7 +68,7 @@ export async function runAfterDueAlarms<Result>(
 /** The alarms that operations are firing, by replica and register. Concurrent operations share them. */
 const firings = new WeakMap<Replica, Map<string, Promise<number | undefined>>>();
 
-function fireOrJoin(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
+function startOrJoinFiring(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
   const all = firings.get(node.replica()) ?? new Map<string, Promise<number | undefined>>();
   firings.set(node.replica(), all);
   const firing =

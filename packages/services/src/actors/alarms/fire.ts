@@ -62,7 +62,12 @@ export async function fireAlarm(
   if (!node.machines.has(machine)) return outdatedRetryMs;
   const deadline = requestDeadline(node);
   const instance = { machine, id, register, deadline, keepsFailures: supportsPendingWork(node) };
-  const { retryMs, remaining } = await fireOne(node, instance, alarm, await prepareAlarmCall(node, instance, alarm));
+  const { retryMs, remaining } = await fireSingleAlarm(
+    node,
+    instance,
+    alarm,
+    await prepareAlarmCall(node, instance, alarm),
+  );
   const now = clusterTime(node);
   // Alarms set from now on wait for the next call. Otherwise one that keeps rescheduling itself would never return.
   const due = remaining.filter((each) => each.at <= now && (each.name !== alarm.name || !isSameAlarm(each, alarm)));
@@ -71,10 +76,10 @@ export async function fireAlarm(
   );
   const batch = { failedIndex: Number.POSITIVE_INFINITY };
   const fired = await Promise.all(
-    calls.map(([each, call], index) => fireOne(node, instance, each, call, batch, index)),
+    calls.map(([each, call], index) => fireSingleAlarm(node, instance, each, call, batch, index)),
   );
   for (const [index, [each, call]] of calls.entries()) {
-    if (fired[index]?.isDeferred === true) fired[index] = await fireOne(node, instance, each, call);
+    if (fired[index]?.isDeferred === true) fired[index] = await fireSingleAlarm(node, instance, each, call);
   }
   const nextMs = retryMs ?? fired.find((each) => each.retryMs !== undefined)?.retryMs;
   node.alarms.setWaiting(register, nextMs !== undefined);
@@ -91,7 +96,7 @@ async function prepareAlarmCall(node: MachineContext, instance: Instance, alarm:
 }
 
 /** Runs the transition of an alarm and clears the alarm in one change, so that it fires exactly once (R24). */
-async function fireOne(
+async function fireSingleAlarm(
   node: MachineContext,
   instance: Instance,
   alarm: NamedAlarm,

@@ -17,12 +17,12 @@ export function isAnnouncement(request: Uint8Array): boolean {
 }
 
 /** Announces unclaimed effects to the other voters, and rereads the instances that those report as stale. */
-export async function announce(node: EffectContext, offers: readonly Offer[]): Promise<void> {
+export async function announceEffects(node: EffectContext, offers: readonly Offer[]): Promise<void> {
   if (node.replica().status().stage.kind !== "member") return;
   const announced: Announced = offers.map(({ register, topic }) => [register, topic]);
   const responses = await askOtherVoters(node, encodeTagged(peerProtocol.announcement, announced), timeoutMs);
   const stale = responses.flatMap((response) => (response.length > 0 ? decodeJson<readonly string[]>(response) : []));
-  await readAll(node, stale, node.clock.now() + timeoutMs);
+  await readInstances(node, stale, node.clock.now() + timeoutMs);
 }
 
 /**
@@ -35,10 +35,10 @@ export async function serveAnnouncement(node: EffectContext, request: Uint8Array
     effects.ready.isWanted(topic) && !effects.hasOffer({ register, topic });
   const missing = decodeJson<Announced>(request.subarray(1)).filter(isMissing);
   const registers = missing.map(([register]) => register);
-  await readAll(node, registers, node.clock.now() + timeoutMs / 2);
+  await readInstances(node, registers, node.clock.now() + timeoutMs / 2);
   return encodeJson(missing.filter(isMissing).map(([register]) => register));
 }
 
-async function readAll(node: EffectContext, registers: readonly string[], deadline: number): Promise<void> {
+async function readInstances(node: EffectContext, registers: readonly string[], deadline: number): Promise<void> {
   await Promise.allSettled([...new Set(registers)].map((register) => readEffects(node, register, deadline)));
 }

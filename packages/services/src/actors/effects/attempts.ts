@@ -32,7 +32,7 @@ export const lostMessage = "the worker stopped responding during the attempt";
  * Whether the effect may be crashing its workers, and has one attempt left. A worker gets only one such effect at a time.
  * Otherwise the effects that were claimed together with the cause would be retried with it until all have failed.
  */
-export function isSuspect({ attempt, attempts, error }: PendingEffect): boolean {
+export function isCrashSuspect({ attempt, attempts, error }: PendingEffect): boolean {
   return error === lostMessage && attempt >= 2 && attempt === attempts - 1;
 }
 

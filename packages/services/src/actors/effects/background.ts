@@ -1,7 +1,7 @@
 import { clusterTime } from "../../base/cluster-time.ts";
 import { rankOf } from "../../leases/lease.ts";
 import { remainingRolloutMs } from "../transitions/internal-call.ts";
-import { announce } from "./announcements.ts";
+import { announceEffects } from "./announcements.ts";
 import type { EffectContext } from "./context.ts";
 import type { EffectTasks } from "./effect-index.ts";
 import { expireAttempts } from "./results.ts";
@@ -13,6 +13,6 @@ export function createEffectTasks(node: EffectContext): EffectTasks {
     time: () => clusterTime(node),
     rolloutLeftMs: (at) => remainingRolloutMs(node, at),
     expire: (register) => expireAttempts(node, register),
-    announce: (offers) => announce(node, offers),
+    announce: (offers) => announceEffects(node, offers),
   };
 }

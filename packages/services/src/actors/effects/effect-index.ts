@@ -7,7 +7,7 @@ import type { LeaseExpiry } from "../../leases/expiry.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
 import { type PendingEffect, parseTag } from "../transitions/tag.ts";
-import { remainingBackoffMs, claimableEffects, isSuspect, workerKeyOf } from "./attempts.ts";
+import { remainingBackoffMs, claimableEffects, isCrashSuspect, workerKeyOf } from "./attempts.ts";
 import { workerPrefix } from "./worker-prefix.ts";
 import { type Offer, ReadyQueues, topicOf } from "./ready-queues.ts";
 import { WaitingPolls } from "./waiting-polls.ts";
@@ -94,7 +94,7 @@ export class EffectIndex {
       rankOf: tasks.rankOf,
       act: async (register) => {
         const retryMs = await tasks.expire(register);
-        this.#schedule(register, retryMs ?? 1);
+        this.#scheduleDeadline(register, retryMs ?? 1);
       },
     });
   }
@@ -108,7 +108,7 @@ export class EffectIndex {
 
   /** Checks all effects again, because the machine code has changed. */
   retryNow(): void {
-    for (const register of this.#entries.keys()) this.#schedule(register, 0);
+    for (const register of this.#entries.keys()) this.#scheduleDeadline(register, 0);
   }
 
   /** Must be called when the local store writes an instance. */
@@ -116,7 +116,7 @@ export class EffectIndex {
     const { effects = [] } = parseTag(current?.tag);
     if (effects.length === 0 && !this.#entries.has(register)) return;
     const machine = this.#options.machines.get(instanceOf(register).machine);
-    const summaries = effects.map((effect) => summarize(effect, decodeStamp(effect.code, machine).version));
+    const summaries = effects.map((effect) => summarizeEffect(effect, decodeStamp(effect.code, machine).version));
     this.#updateEntry(register, summaries, isOwn);
   }
 
@@ -168,7 +168,7 @@ export class EffectIndex {
     for (const worker of workersOf(effects)) this.#claimed.add(worker, register);
     const signatureOf = (all: readonly Summary[]): string =>
       deadlineSignature(this.#effectsWithDeadline(register, all));
-    if (isRetimed || signatureOf(effects) !== signatureOf(old?.effects ?? [])) this.#schedule(register, 0);
+    if (isRetimed || signatureOf(effects) !== signatureOf(old?.effects ?? [])) this.#scheduleDeadline(register, 0);
     this.polls.changed(register);
     if (this.#cancelTick !== undefined) return;
     this.#offsetMs = this.#time() - this.#options.clock.now();
@@ -207,15 +207,18 @@ export class EffectIndex {
   }
 
   /** Schedules the check for the instance's next deadline. */
-  #schedule(register: string, minDelayMs: number): void {
+  #scheduleDeadline(register: string, minDelayMs: number): void {
     const effectsWithDeadline = this.#effectsWithDeadline(register, this.#entries.get(register)?.effects ?? []);
     if (effectsWithDeadline.length === 0) return this.#deadlines.clear(register);
-    const leftMs = ({ claim, at }: Summary): number =>
+    const msUntilDeadline = ({ claim, at }: Summary): number =>
       claim === undefined ? (this.#tasks?.rolloutLeftMs(at) ?? 0) : at - this.#time();
     const lacksLease = workersOf(effectsWithDeadline).some(
       (worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker),
     );
-    const inMs = Math.min(...effectsWithDeadline.map(leftMs), lacksLease ? leaseCheckMs : Number.POSITIVE_INFINITY);
+    const inMs = Math.min(
+      ...effectsWithDeadline.map(msUntilDeadline),
+      lacksLease ? leaseCheckMs : Number.POSITIVE_INFINITY,
+    );
     this.#deadlines.set(register, Math.max(minDelayMs, inMs), Math.min(...effectsWithDeadline.map(({ at }) => at)));
   }
 
@@ -230,7 +233,7 @@ export class EffectIndex {
       this.#offsetMs = offsetMs;
       for (const [register, { effects }] of this.#entries) {
         if (effects.some(({ attempt }) => attempt > 0)) this.#updateEntry(register, effects, false, true);
-        else this.#schedule(register, 0);
+        else this.#scheduleDeadline(register, 0);
       }
     }
     const waiting = this.#nextUnclaimedOffers();
@@ -256,10 +259,10 @@ export class EffectIndex {
   }
 }
 
-function summarize(effect: PendingEffect, version: number): Summary {
+function summarizeEffect(effect: PendingEffect, version: number): Summary {
   const { id, type, attempt, at, queue, claim, input = "" } = effect;
   const bytes = Buffer.byteLength(input);
-  return { id, type, attempt, at, queue, claim, version, bytes, isSuspect: isSuspect(effect) } as Summary;
+  return { id, type, attempt, at, queue, claim, version, bytes, isSuspect: isCrashSuspect(effect) } as Summary;
 }
 
 function workersOf(effects: readonly Summary[]): string[] {

@@ -71,11 +71,11 @@ describe("polling for effects", () => {
     );
     await jobs.sleep(400);
     const spies = names.map((name) => vi.spyOn(jobs.nodes.node(name).replica(), "change"));
-    const drain = async (via: string): Promise<string[]> => {
+    const claimAll = async (via: string): Promise<string[]> => {
       const { effects } = await jobs.poll(via, { limit: 4, waitMs: 2_000 });
-      return effects.length === 0 ? [] : [...effects.map(({ id }) => id), ...(await drain(via))];
+      return effects.length === 0 ? [] : [...effects.map(({ id }) => id), ...(await claimAll(via))];
     };
-    const ids = (await Promise.all([...names, ...names].map(drain))).flat();
+    const ids = (await Promise.all([...names, ...names].map(claimAll))).flat();
     expect([ids.length, new Set(ids).size]).toEqual([300, 300]);
     expect(spies.flatMap((spy) => spy.mock.calls).length).toBeLessThan(345);
   });

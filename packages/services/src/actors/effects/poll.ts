@@ -11,7 +11,7 @@ import {
   formatClaim,
   claimableEffects,
   withClaim,
-  isSuspect,
+  isCrashSuspect,
   withClaimReleased,
   suspectSuffix,
   workerKeyOf,
@@ -241,7 +241,7 @@ async function claimFromInstance(node: EffectContext, register: string, quota: C
   const update = (effects: readonly PendingEffect[]): PendingEffect[] => {
     let bytes = 0;
     return claimableEffects(effects)
-      .filter((effect) => effect.type === quota.type && isSuspect(effect) === quota.areSuspect)
+      .filter((effect) => effect.type === quota.type && isCrashSuspect(effect) === quota.areSuspect)
       .filter((effect) => decodeStamp(effect.code, machine).version <= quota.version)
       .filter((effect) => remainingBackoffMs(effect, now) <= clockMarginMs)
       .slice(0, quota.count)

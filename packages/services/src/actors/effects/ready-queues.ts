@@ -97,17 +97,17 @@ export class ReadyQueues {
 
   /** Whether a worker has recently polled this node for the topic. */
   isWanted(topic: string): boolean {
-    this.#sweep();
+    this.#dropUnusedQueues();
     return this.#queues.has(topic);
   }
 
   /** The queues from which a worker takes effects of these types. */
   queuesFor(machine: string, types: readonly string[], worker: WorkerScope, isSuspect = false): ReadyQueue[] {
-    this.#sweep();
+    this.#dropUnusedQueues();
     const scope = JSON.stringify([worker.version, worker.rights.within("write", instancePrefix(machine))]);
     return types.map((type) => {
       const topic = topicOf(machine, type, isSuspect);
-      const queue = this.#queues.get(topic)?.get(scope) ?? this.#create(topic, scope, worker);
+      const queue = this.#queues.get(topic)?.get(scope) ?? this.#createQueue(topic, scope, worker);
       queue.usedAtMs = this.#clock.now();
       return queue;
     });
@@ -150,7 +150,7 @@ export class ReadyQueues {
     });
   }
 
-  #create(topic: string, scope: string, worker: WorkerScope): ReadyQueue {
+  #createQueue(topic: string, scope: string, worker: WorkerScope): ReadyQueue {
     if (this.#queueCount >= 2 * typesMax) {
       throw new ServiceError("OVERLOADED", `workers may poll a node for at most ${typesMax} effect types in total`);
     }
@@ -169,7 +169,7 @@ export class ReadyQueues {
     return queue;
   }
 
-  #sweep(): void {
+  #dropUnusedQueues(): void {
     const now = this.#clock.now();
     if (now - this.#sweptAtMs < unusedMs) return;
     this.#sweptAtMs = now;

@@ -102,11 +102,11 @@ export async function expireAttempts(node: EffectContext, register: string): Pro
   for (const effect of effects) if (effect.claim === undefined) await failIfRolledBack(node, register, effect);
   const running = effects.filter(({ claim }) => claim !== undefined);
   const delays: number[] = [];
-  const postpone = (error: unknown): void => {
+  const recordRetryDelay = (error: unknown): void => {
     if (!(error instanceof Postponed)) throw error;
     delays.push(error.retryMs);
   };
-  await Promise.all(running.map((effect) => expireAttempt(node, register, effect, deadline).catch(postpone)));
+  await Promise.all(running.map((effect) => expireAttempt(node, register, effect, deadline).catch(recordRetryDelay)));
   return delays.length === 0 ? undefined : Math.min(...delays);
 }
 

@@ -45,16 +45,16 @@ export class WaitingPolls {
 
   /** Ends the current polls, so that their workers move to another node. */
   failOver(): void {
-    this.#end(new ServiceError("NO_QUORUM", "this node has lost its quorum or changed its role; poll again"));
+    this.#endAll(new ServiceError("NO_QUORUM", "this node has lost its quorum or changed its role; poll again"));
   }
 
   /** Ends the current polls and rejects later ones. */
   stop(): void {
     this.#stopped = new ServiceError("DRAINING", "the node is shutting down; poll another node");
-    this.#end(this.#stopped);
+    this.#endAll(this.#stopped);
   }
 
-  #end(failure: ServiceError): void {
+  #endAll(failure: ServiceError): void {
     for (const poll of this.#all) {
       poll.failure = failure;
       poll.wake();

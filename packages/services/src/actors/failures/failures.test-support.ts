@@ -35,19 +35,19 @@ export const dueAlarm = (transition: string, input?: unknown, at = 1): object =>
 
 /** The calls that the tests make on one node. */
 export function createTestClient(node: RequestContext) {
-  const soon = (): number => node.clock.now() + 20_000;
+  const newDeadline = (): number => node.clock.now() + 20_000;
   const listPage = (query: Partial<FailureQuery> = {}) =>
-    listFailures(node, { machine: "", id: "", kind: "", after: "", limit: 0, ...query }, soon());
+    listFailures(node, { machine: "", id: "", kind: "", after: "", limit: 0, ...query }, newDeadline());
   return {
-    soon,
+    soon: newDeadline,
     page: listPage,
     run: (transition: string, input?: unknown, id = "a") =>
-      execute(node, { machine: "job", id, transition, input }, soon()),
-    state: async (id = "a") => (await readState(node, "job", id, soon())).state,
-    pending: (id = "a") => readPendingWork(node, "job", id, soon()),
+      execute(node, { machine: "job", id, transition, input }, newDeadline()),
+    state: async (id = "a") => (await readState(node, "job", id, newDeadline())).state,
+    pending: (id = "a") => readPendingWork(node, "job", id, newDeadline()),
     list: async (query: Partial<FailureQuery> = {}) => (await listPage(query)).entries,
     firstId: async () => (await listPage()).entries[0]?.failureId ?? "",
-    retry: (failureId: string) => retryFailure(node, failureId, soon()),
-    discard: (failureId: string) => discardFailure(node, failureId, soon()),
+    retry: (failureId: string) => retryFailure(node, failureId, newDeadline()),
+    discard: (failureId: string) => discardFailure(node, failureId, newDeadline()),
   };
 }

@@ -192,13 +192,10 @@ describe("R35: retrying a failure", () => {
     const { node, run, failEffect, firstId, retry, pending, soon, list } = setUp();
     await run("do", { effects: mail, send: [messageTo("b")] });
     const message = firstOf((await pending()).messages);
-    const report = () => recordFailure(node, register, { kind: "message", message }, cause, soon());
-    expect([await report(), await report(), await retry(await firstId()), await report()]).toEqual([
-      true,
-      false,
-      true,
-      false,
-    ]);
+    const reportFailure = () => recordFailure(node, register, { kind: "message", message }, cause, soon());
+    expect([await reportFailure(), await reportFailure(), await retry(await firstId()), await reportFailure()]).toEqual(
+      [true, false, true, false],
+    );
     const effect = await failEffect();
     await retry(await firstId());
     const earlier = { ...effect, attempt: 5 };

@@ -11,7 +11,7 @@ import { type Tag, attributeToUser, parseTag, writeWithTag, unlessStateless } fr
 import { levelTooLow } from "../transitions/transition-result.ts";
 import {
   describeAlarmExcess,
-  hasWork,
+  hasMessagesOrEffects,
   instanceBytes,
   describeSizeExcess,
   describeWorkExcess,
@@ -73,12 +73,13 @@ function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
     );
   }
   const tag = choice === "discard" ? { ...given, outbox: [], effects: [] } : given;
-  if (hasWork(tag) && choice === "") {
+  if (hasMessagesOrEffects(tag) && choice === "") {
     const counts = `${tag.outbox?.length ?? 0} undelivered messages and ${tag.effects?.length ?? 0} pending effects`;
     const advice = `set pendingWork (--pending-work) to "restore" to run them, possibly a second time, or to "discard"`;
     throw invalidArgument("pendingWork", `the backup entry has ${counts}; ${advice}`);
   }
-  if (hasWork(tag) && !supportsPendingWork(node)) throw new ServiceError("MEMBER_OUTDATED", levelTooLow.message);
+  if (hasMessagesOrEffects(tag) && !supportsPendingWork(node))
+    throw new ServiceError("MEMBER_OUTDATED", levelTooLow.message);
   // Unless the caller is an administrator, the restored work runs with the caller's permissions (R27).
   const { actor, rights } = node.caller;
   if (actor === undefined || rights?.isAdministrator === true) return tag;
@@ -102,7 +103,7 @@ function mergePendingWork({ outbox = [], effects = [] }: Tag, restored: Tag): Ta
 }
 
 function findLimitExcess({ valueBytesMax }: MachineContext, payload: Uint8Array, tag: Tag): string | undefined {
-  if (!hasWork(tag)) return undefined;
+  if (!hasMessagesOrEffects(tag)) return undefined;
   const write = writeWithTag({ payload }, tag);
   const bytes = instanceBytes(write.payload, write.tag);
   return describeWorkExcess(tag, valueBytesMax) ?? describeSizeExcess(bytes, valueBytesMax);

@@ -135,7 +135,7 @@ async function applyToReceiver(
   { dueBy, isLate, waitFor }: ApplyOptions,
 ): Promise<void> {
   const isUnblocked = ({ delivery }: Item): boolean => (obstacles.get(delivery)?.kind ?? "rejected") === "rejected";
-  const postpone = (from: number, ready: Promise<void>): void => {
+  const postponeItems = (from: number, ready: Promise<void>): void => {
     for (const { delivery } of items.slice(from)) {
       if (!obstacles.has(delivery)) obstacles.set(delivery, { kind: "slow", ready });
     }
@@ -152,7 +152,7 @@ async function applyToReceiver(
       continue;
     }
     // Machines that run in this process evaluate synchronously.
-    if (index > 0 && !hasWaited && isLate()) return postpone(index, Promise.resolve());
+    if (index > 0 && !hasWaited && isLate()) return postponeItems(index, Promise.resolve());
     const alarm = dueAlarmOf(draft.current, dueBy(delivery.receiver));
     if (alarm !== undefined) {
       obstacles.set(delivery, earlier ?? { kind: "alarm", alarm });
@@ -161,7 +161,7 @@ async function applyToReceiver(
     let decision = change(draft.current);
     while (decision instanceof PendingDecision) {
       evaluateAhead(items.slice(index + 1).filter(isUnblocked), wasFull ? { from: draft.current } : decision);
-      if (!(await waitFor(decision.ready))) return postpone(index, decision.ready);
+      if (!(await waitFor(decision.ready))) return postponeItems(index, decision.ready);
       hasWaited = true;
       decision = change(draft.current);
     }

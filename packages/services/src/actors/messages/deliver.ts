@@ -61,7 +61,7 @@ export class BatchDelivery {
     const preparing = new Set<Promise<void>>();
     for (const route of routes) {
       const done: Promise<void> = this.#prepare(route, outboxes.get(route.sender))
-        .catch((error: unknown) => this.#settle([route], { kind: "error", error }))
+        .catch((error: unknown) => this.#settleRoutes([route], { kind: "error", error }))
         .then((prepared) => {
           preparing.delete(done);
           if (prepared !== undefined) ready.push(prepared);
@@ -102,7 +102,8 @@ export class BatchDelivery {
    */
   async #prepare(route: Route, outbox: Promise<readonly PendingMessage[]> | undefined): Promise<Prepared | undefined> {
     // Another member has made progress, or the messages are gone.
-    if (!route.isOwn || route.stage === "gone") return this.#settle([route], { kind: "done", hasProgressed: false });
+    if (!route.isOwn || route.stage === "gone")
+      return this.#settleRoutes([route], { kind: "done", hasProgressed: false });
     const isOnRoute = (message: PendingMessage): boolean => receiverOf(message) === route.receiver;
     const all = route.messages ?? nextDeliveryOf((await outbox)?.filter(isOnRoute) ?? []).messages;
     const messages = route.isAlone ? all.slice(0, 1) : all;
@@ -111,8 +112,9 @@ export class BatchDelivery {
       messages.map((message) => prepareCall(this.#node, { ...message, ...origin }, this.#deadline)),
     );
     const [first, call] = [messages[0], calls[0]];
-    if (first === undefined || call === undefined) return this.#settle([route], { kind: "done", hasProgressed: false });
-    if (call.kind === "later") return this.#settle([route], call);
+    if (first === undefined || call === undefined)
+      return this.#settleRoutes([route], { kind: "done", hasProgressed: false });
+    if (call.kind === "later") return this.#settleRoutes([route], call);
     const changes = new Map<string, Change<TransitionResult>>();
     const failures: [PendingMessage, FailureCause][] = [];
     for (const [index, message] of messages.entries()) {
@@ -125,7 +127,7 @@ export class BatchDelivery {
     if (call.kind !== "ready") return void this.#recordFailures(route, failures);
     const delivery = { route, sender, receiver, changes, mayOverfill, first };
     const waiting = route.isWaitingForReceiver ? await this.#checkIfStillBlocked(delivery) : undefined;
-    return waiting === undefined ? delivery : this.#settle([route], waiting);
+    return waiting === undefined ? delivery : this.#settleRoutes([route], waiting);
   }
 
   /**
@@ -201,13 +203,14 @@ export class BatchDelivery {
         const obstacle = obstacles.get(delivery);
         if (obstacle === undefined) {
           const isOverfilled = overfilled.has(receiver);
-          this.#settle([route], { kind: "done", hasProgressed: hasProgressed(delivery), isOverfilled });
+          this.#settleRoutes([route], { kind: "done", hasProgressed: hasProgressed(delivery), isOverfilled });
         } else if (obstacle.kind === "slow") {
           slow.push(delivery);
           ready = obstacle.ready;
         } else if (obstacle.kind === "alarm") due.push(delivery);
-        else if (obstacle.kind === "rejected") void this.#recordFailures(route, this.#causesOf(obstacle.rejected));
-        else this.#settle([route], waitingOutcome(obstacle) as Outcome);
+        else if (obstacle.kind === "rejected")
+          void this.#recordFailures(route, this.#reportRejections(obstacle.rejected));
+        else this.#settleRoutes([route], waitingOutcome(obstacle) as Outcome);
       }
       if (slow.length > 0) void this.#commitWhenReady(slow, ready, group.some(hasProgressed) ? 1 : stalls + 1);
       if (due.length > 0) void this.#commitAfterAlarms(due, obstacles, stalls);
@@ -222,7 +225,7 @@ export class BatchDelivery {
     // Prepare the remaining messages again, so that their time and permissions are recent.
     if (this.#node.clock.now() > this.#deadline) {
       const routes = deliveries.map(({ route }) => route);
-      return this.#settle(routes, { kind: "done", hasProgressed: false });
+      return this.#settleRoutes(routes, { kind: "done", hasProgressed: false });
     }
     await ready;
     await this.#commit(deliveries, stalls);
@@ -260,16 +263,16 @@ export class BatchDelivery {
   #handleError(deliveries: readonly Prepared[], error: unknown): void {
     const routes = deliveries.map(({ route }) => route);
     if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") {
-      return this.#settle(routes, { kind: "error", error });
+      return this.#settleRoutes(routes, { kind: "error", error });
     }
     const [only, ...others] = deliveries;
     if (only === undefined || others.length > 0 || only.changes.size > 1)
-      return this.#settle(routes, { kind: "too-large" });
+      return this.#settleRoutes(routes, { kind: "too-large" });
     const message = `the sender and the receiver are too large for one transaction: ${error.message}`;
     void this.#recordFailures(only.route, [[only.first, { reason: error.reason, message }]]);
   }
 
-  #causesOf(all: readonly Rejected[]): [PendingMessage, FailureCause][] {
+  #reportRejections(all: readonly Rejected[]): [PendingMessage, FailureCause][] {
     return all.map(({ message, ran }) => {
       const { machine, id, transition } = message;
       // The runner has already logged a transition that it killed.
@@ -288,10 +291,10 @@ export class BatchDelivery {
       (error: unknown): Outcome => ({ kind: "error", error }),
     );
     this.#hooks.routes.cache(route, []);
-    this.#settle([route], outcome);
+    this.#settleRoutes([route], outcome);
   }
 
-  #settle(routes: readonly Route[], outcome: Outcome): undefined {
+  #settleRoutes(routes: readonly Route[], outcome: Outcome): undefined {
     for (const route of routes) this.#hooks.settle(route, outcome);
   }
 }

@@ -108,7 +108,7 @@ export class MessageDispatcher {
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
     const bytes = (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
     this.#routes.stored(register, parseTag(current?.tag).outbox ?? [], bytes, isOwn);
-    this.#updateGauge();
+    this.#updatePendingGauge();
   }
 
   /** Ends the retry delay of all messages, for example because the machine code has changed. */
@@ -140,18 +140,18 @@ export class MessageDispatcher {
     route.isOwn = isOwn;
     if (!isOwn) {
       route.takeovers = 0;
-      this.#unblock(route);
+      this.#unblockRoute(route);
     }
-    if (route.stage !== "active") this.#schedule(route);
+    if (route.stage !== "active") this.#scheduleRoute(route);
   }
 
   #onRouteRemoved(route: Route): void {
     if (route.stage === "ready") this.#ready.remove(route);
     this.#timers.clear(route.name);
-    this.#unblock(route);
+    this.#unblockRoute(route);
   }
 
-  #schedule(route: Route): void {
+  #scheduleRoute(route: Route): void {
     if (route.isOwn) this.#enqueue(route);
     else this.#retryAfter(route, overdueMs);
   }
@@ -206,21 +206,21 @@ export class MessageDispatcher {
     this.#isDispatchDue = true;
     this.#clock.defer(() => {
       this.#isDispatchDue = false;
-      if (this.#node !== undefined) this.#dispatch(this.#node);
+      if (this.#node !== undefined) this.#startBatches(this.#node);
     });
   }
 
-  #dispatch(node: MachineContext): void {
+  #startBatches(node: MachineContext): void {
     const limits = { bytesMax: node.valueBytesMax / 2, sizeOf: (key: string) => node.replica().sizeAtHand?.(key) };
     while (!this.#isStopped && this.#committing < committingMax) {
       if (this.#active >= activeMax || this.#activeBytes >= activeBytesMax) return;
       const batch = this.#ready.take(limits);
       if (batch === undefined) return;
-      void this.#deliver(node, batch);
+      void this.#deliverBatch(node, batch);
     }
   }
 
-  async #deliver(node: MachineContext, batch: Batch): Promise<void> {
+  async #deliverBatch(node: MachineContext, batch: Batch): Promise<void> {
     for (const route of batch.routes) route.stage = "active";
     const routes = batch.routes.filter((route) => !this.#tryHandOver(route));
     const share = Math.ceil(batch.bytes / batch.routes.length);
@@ -228,18 +228,18 @@ export class MessageDispatcher {
     this.#committing += routes.length;
     this.#active += routes.length;
     this.#activeBytes += routes.length * share;
-    const settle = (route: Route, outcome: Outcome): void => {
+    const handleOutcome = (route: Route, outcome: Outcome): void => {
       if (this.#receiving.get(route.receiver) === route) this.#receiving.delete(route.receiver);
       this.#active--;
       this.#activeBytes -= share;
-      if (route.stage === "active" && !this.#isStopped) this.#settle(node, route, outcome);
-      this.#updateGauge();
+      if (route.stage === "active" && !this.#isStopped) this.#handleOutcome(node, route, outcome);
+      this.#updatePendingGauge();
       this.#scheduleDispatch();
     };
     const startedAt = this.#clock.now();
-    await new BatchDelivery(node, { routes: this.#routes, settle }).run(routes);
+    await new BatchDelivery(node, { routes: this.#routes, settle: handleOutcome }).run(routes);
     this.#committing -= routes.length;
-    this.#release(batch, this.#clock.now() - startedAt);
+    this.#releaseBatch(batch, this.#clock.now() - startedAt);
   }
 
   /**
@@ -247,7 +247,7 @@ export class MessageDispatcher {
    * its own transitions can run. Otherwise it would be locked nearly all the time, and each batch would find only a few
    * messages.
    */
-  #release(batch: Batch, tookMs: number): void {
+  #releaseBatch(batch: Batch, tookMs: number): void {
     const paused = this.#ready.activeSenders(batch);
     this.#ready.release(batch, (register) => !paused.has(register));
     this.#scheduleDispatch();
@@ -258,7 +258,7 @@ export class MessageDispatcher {
     });
   }
 
-  #settle(node: MachineContext, route: Route, outcome: Outcome): void {
+  #handleOutcome(node: MachineContext, route: Route, outcome: Outcome): void {
     if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
     route.isWaitingForReceiver = outcome.kind === "full" || outcome.kind === "later";
     if (!route.isOwn) return this.#retryAfter(route, overdueMs);
@@ -267,7 +267,7 @@ export class MessageDispatcher {
     if (outcome.kind === "error") return this.#backOff(route);
     route.isAlone = outcome.kind === "too-large";
     if (outcome.kind === "too-large") return this.#enqueue(route);
-    if (outcome.isOverfilled !== true) this.#unblock(route);
+    if (outcome.isOverfilled !== true) this.#unblockRoute(route);
     // One attempt without progress is normal, because the messages may have changed since they were prepared.
     if (outcome.hasProgressed || route.attempts++ === 0) this.#enqueue(route);
     else this.#backOff(route);
@@ -283,7 +283,7 @@ export class MessageDispatcher {
    */
   #waitForSpace(node: MachineContext, route: Route, { message, isOutboxFull }: Outcome & { kind: "full" }): void {
     if (!isOutboxFull) {
-      this.#unblock(route);
+      this.#unblockRoute(route);
       return this.#backOff(route);
     }
     const nowMs = this.#clock.now();
@@ -303,14 +303,14 @@ export class MessageDispatcher {
       .finally(() => route.stage === "active" && this.#retryAfter(route, retryMsMin));
   }
 
-  #unblock(route: Route): void {
+  #unblockRoute(route: Route): void {
     if (route.blockedSinceMs === undefined) return;
     route.blockedSinceMs = undefined;
     route.mayOverfill = false;
     this.#blocked.delete(route.sender, route.receiver);
   }
 
-  #updateGauge(): void {
+  #updatePendingGauge(): void {
     if (this.#node !== undefined) this.#node.workCounters.messagesPending = this.#routes.pending;
   }
 }

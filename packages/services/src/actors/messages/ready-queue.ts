@@ -48,24 +48,24 @@ export class ReadyQueue {
     route.skips = 0;
     this.#from.add(route.sender, route);
     this.#to.add(route.receiver, route);
-    this.#addTurn(route);
+    this.#enqueueInFlow(route);
   }
 
   remove(route: Route): void {
-    this.#drop(route);
+    this.#unindexRoute(route);
     // Other routes that waited for the removed route's registers may have been queued behind it.
-    this.#resume(route.sender);
-    this.#resume(route.receiver);
+    this.#requeueRoutesOf(route.sender);
+    this.#requeueRoutesOf(route.receiver);
   }
 
-  #drop(route: Route): void {
+  #unindexRoute(route: Route): void {
     this.#from.delete(route.sender, route);
     this.#to.delete(route.receiver, route);
     this.#turns.delete(route.flow, route);
     if (this.#turns.get(route.flow).size === 0) this.#flows.delete(route.flow);
   }
 
-  #addTurn(route: Route): void {
+  #enqueueInFlow(route: Route): void {
     this.#turns.add(route.flow, route);
     this.#flows.add(route.flow);
   }
@@ -85,7 +85,7 @@ export class ReadyQueue {
       const batch = this.#buildBatch(first, limits);
       if (batch.routes.length === 0) continue;
       for (const route of batch.routes) {
-        this.#drop(route);
+        this.#unindexRoute(route);
         this.#busy.add(route.sender, route);
         this.#busy.add(route.receiver, route);
       }
@@ -113,16 +113,16 @@ export class ReadyQueue {
     for (const route of routes) {
       for (const register of [route.sender, route.receiver].filter(isSelected)) {
         this.#busy.delete(register, route);
-        this.#resume(register);
+        this.#requeueRoutesOf(register);
       }
     }
   }
 
   /** Queues the first routes of a register that has become free. Their batch collects the others. */
-  #resume(register: string): void {
+  #requeueRoutesOf(register: string): void {
     if (this.#isBusy(register)) return;
     for (const [next] of [this.#from.get(register), this.#to.get(register)]) {
-      if (next !== undefined) this.#addTurn(next);
+      if (next !== undefined) this.#enqueueInFlow(next);
     }
   }
 
@@ -131,7 +131,7 @@ export class ReadyQueue {
     const registers = new Set<string>();
     let [bytes, messages] = [0, 0];
     const isFull = (): boolean => routes.size >= routesMax || messages >= messagesMax;
-    const admit = (route: Route): boolean => {
+    const addToBatch = (route: Route): boolean => {
       if (routes.has(route)) return true;
       const { sender, receiver } = route;
       if ((this.#isBusy(sender) || this.#isBusy(receiver)) && ++route.skips <= skipsMax) return true;
@@ -148,7 +148,7 @@ export class ReadyQueue {
     // Outgoing messages go before incoming ones, whose replies would otherwise fill the outbox.
     const candidates = [[first], ...free.flatMap((register) => [this.#from.get(register), this.#to.get(register)])];
     for (const list of candidates) {
-      for (const route of list) if (!admit(route)) return { routes: [...routes], bytes };
+      for (const route of list) if (!addToBatch(route)) return { routes: [...routes], bytes };
     }
     return { routes: [...routes], bytes };
   }

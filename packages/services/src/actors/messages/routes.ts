@@ -126,7 +126,7 @@ export class Routes {
   /** The routes from and to a register. */
   *involving(register: string): Iterable<Route> {
     yield* this.#byReceiver.get(register);
-    yield* this.#routesFrom(register);
+    yield* this.#routesOfSender(register);
   }
 
   /** Returns a number that is higher than all earlier ones. */
@@ -138,7 +138,7 @@ export class Routes {
   stored(sender: string, outbox: readonly PendingMessage[], senderBytes: number, isOwn: boolean): void {
     if (outbox.length === 0 && !this.#bySender.has(sender)) return;
     const groups = Map.groupBy(outbox, receiverOf);
-    for (const route of this.#routesFrom(sender)) if (!groups.has(route.receiver)) this.#remove(route);
+    for (const route of this.#routesOfSender(sender)) if (!groups.has(route.receiver)) this.#remove(route);
     for (const [receiver, messages] of groups) {
       const route = this.#update(sender, receiver, messages, isOwn);
       route.storedAt = this.nextSequence();
@@ -153,7 +153,7 @@ export class Routes {
    */
   confirmed(sender: string, outbox: readonly PendingMessage[], { startedAt, delivered, isOwn }: Confirmation): void {
     const groups = Map.groupBy(outbox, receiverOf);
-    for (const route of this.#routesFrom(sender)) {
+    for (const route of this.#routesOfSender(sender)) {
       if (groups.has(route.receiver)) continue;
       const mayHaveNewer = route.storedAt > startedAt && !delivered.has(route.storedLast);
       if (!mayHaveNewer && route.confirmedAt < startedAt) this.#remove(route);
@@ -175,7 +175,7 @@ export class Routes {
     this.#cachedBytes += bytes;
   }
 
-  #routesFrom(sender: string): Iterable<Route> {
+  #routesOfSender(sender: string): Iterable<Route> {
     return this.#bySender.get(sender)?.values() ?? [];
   }
 

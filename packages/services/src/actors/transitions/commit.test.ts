@@ -155,22 +155,27 @@ describe("a call from an alarm, message or effect result", () => {
 
   it("may run an internal transition, and passes the source effect to it", async () => {
     const { node } = createActorNode();
-    const decide = async (fields: { transition: string; input?: string; effect?: { name: string; id: string } }) => {
+    const evaluateCall = async (fields: {
+      transition: string;
+      input?: string;
+      effect?: { name: string; id: string };
+    }) => {
       const prepared = await prepareCall(node, { ...call, ...fields }, farDeadline());
       return prepared.kind === "ready" ? prepared.change(undefined) : prepared;
     };
-    expect(await decide({ transition: "secret" })).toMatchObject({ kind: "write" });
-    expect(await decide({ transition: "context", input: "5", effect: { name: "mail", id: "e" } })).toMatchObject({
+    expect(await evaluateCall({ transition: "secret" })).toMatchObject({ kind: "write" });
+    expect(await evaluateCall({ transition: "context", input: "5", effect: { name: "mail", id: "e" } })).toMatchObject({
       output: { output: '{"id":"a","machine":"actor","effect":"mail"}' },
     });
   });
 
   it("waits for an unknown transition only while a rollout of other code may be in progress", async () => {
     const { node } = createActorNode();
-    const prepare = (fields: object) => prepareCall(node, { ...call, transition: "new", ...fields }, farDeadline());
+    const prepareTestCall = (fields: object) =>
+      prepareCall(node, { ...call, transition: "new", ...fields }, farDeadline());
     const failed = { kind: "failed", reason: "UNKNOWN_TRANSITION" };
-    expect(await prepare({})).toMatchObject({ kind: "later" });
-    expect(await prepare({ at: 0 })).toMatchObject(failed);
-    expect(await prepare({ code: node.machines.get("actor")!.fingerprint })).toMatchObject(failed);
+    expect(await prepareTestCall({})).toMatchObject({ kind: "later" });
+    expect(await prepareTestCall({ at: 0 })).toMatchObject(failed);
+    expect(await prepareTestCall({ code: node.machines.get("actor")!.fingerprint })).toMatchObject(failed);
   });
 });

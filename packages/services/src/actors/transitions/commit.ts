@@ -17,7 +17,13 @@ import {
   parseTag,
 } from "./tag.ts";
 import { type TransitionResult, type RunnerResult, levelTooLow } from "./transition-result.ts";
-import { describeAlarmExcess, hasWork, instanceBytes, describeSizeExcess, describeWorkExcess } from "./work-limits.ts";
+import {
+  describeAlarmExcess,
+  hasMessagesOrEffects,
+  instanceBytes,
+  describeSizeExcess,
+  describeWorkExcess,
+} from "./work-limits.ts";
 
 type Applied = TransitionRun & { readonly kind: "applied" };
 type Stored = Pick<Current, "payload" | "tag">;
@@ -61,12 +67,12 @@ export function toDecision(
 
   const before = parseTag(current?.tag);
   const added = addsWork ? createPendingWork(result, current, writer) : {};
-  const tag = nextTag(before, result, added, writer);
+  const tag = buildNextTag(before, result, added, writer);
   const alarms = result.alarms === undefined ? undefined : describeAlarmExcess(tag);
   if (alarms !== undefined) return { kind: "keep", output: transitionFailure(`the instance would have ${alarms}`) };
   const text = isPlain && (before.version ?? 1) === tag.version ? current?.tag : encodeTag(tag);
   const write = payload === undefined ? deletionWrite(tag) : ({ kind: "write", payload, tag: text } as const);
-  const excess = hasWork(tag) ? rejectIfOverLimit(write, current, tag, added, hostOf(writer)) : undefined;
+  const excess = hasMessagesOrEffects(tag) ? rejectIfOverLimit(write, current, tag, added, hostOf(writer)) : undefined;
   if (excess !== undefined) return { kind: "keep", output: excess };
   if (payload !== undefined) return { ...write, output };
   const absent = { ...output, isAbsent: true } as const;
@@ -139,7 +145,7 @@ function createPendingWork({ send = [], effects = {} }: Applied, current: Stored
   };
 }
 
-function nextTag(before: Tag, result: Applied, added: Tag, writer: Writer): Tag {
+function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer): Tag {
   const outbox = [...(before.outbox ?? []), ...(added.outbox ?? [])];
   if (result.isDeleted === true) return { outbox };
   const kept = (before.effects ?? []).filter(({ name }) => !Object.hasOwn(result.effects ?? {}, name));
@@ -173,10 +179,10 @@ function rejectIfOverLimit(
   const oversize = describeSizeExcess(bytes, valueBytesMax);
   // A transition that does not grow the instance must run, or an instance above the limit could not finish its work.
   const growth = oversize !== undefined && bytes > instanceBytes(current?.payload, current?.tag) ? oversize : undefined;
-  const excess = (hasWork(added) ? describeWorkExcess(tag, valueBytesMax, tagBytes) : undefined) ?? growth;
+  const excess = (hasMessagesOrEffects(added) ? describeWorkExcess(tag, valueBytesMax, tagBytes) : undefined) ?? growth;
   if (excess === undefined) return undefined;
   const alone = instanceBytes(write.payload, encodeTag({ ...tag, outbox: [], effects: [], ...added }));
-  if (hasWork(added) || (write.payload?.length ?? 0) > valueBytesMax) {
+  if (hasMessagesOrEffects(added) || (write.payload?.length ?? 0) > valueBytesMax) {
     const permanent = describeWorkExcess(added, valueBytesMax) ?? describeSizeExcess(alone, valueBytesMax);
     if (permanent !== undefined) return transitionFailure(`the instance would have ${permanent}`);
   }

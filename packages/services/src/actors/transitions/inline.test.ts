@@ -53,14 +53,14 @@ it("an in-process transition is rejected if it exceeds the limit on the number o
       },
     },
   });
-  const set = (count: number, length: number) =>
+  const setAlarms = (count: number, length: number) =>
     inlineChange(setting, stepOf("set", JSON.stringify({ type: "", count, length }), { now: 1, seed: 1 }))(undefined);
-  expect(set(100, 500)).toMatchObject({ kind: "write" });
-  expect(set(101, 1)).toMatchObject({
+  expect(setAlarms(100, 500)).toMatchObject({ kind: "write" });
+  expect(setAlarms(101, 1)).toMatchObject({
     kind: "keep",
     output: { isMistake: true, message: expect.stringContaining("101 alarms") },
   });
-  expect(set(1, 100_000)).toMatchObject({
+  expect(setAlarms(1, 100_000)).toMatchObject({
     kind: "keep",
     output: { isMistake: true, message: expect.stringContaining("65536") },
   });

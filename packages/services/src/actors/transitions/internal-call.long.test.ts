@@ -14,14 +14,14 @@ async function start(names: readonly [string, ...string[]], options: (name: stri
     optionsOf: (name) => ({ machines: inlineMachines([job]), ...options(name) }),
   });
   const node = (name = "a") => withCaller(cluster.node(name), system);
-  const calls = (name = "a") => createTestClient(node(name));
+  const clientOf = (name = "a") => createTestClient(node(name));
   /** Starts the only attempt of an effect, which then times out. */
   const abandonEffect = async (onError: string, timeoutMs: number) => {
-    await calls().run("do", { effects: { mail: { type: "mail", onError, timeoutMs, retry: { attempts: 1 } } } });
-    const until = calls().soon();
+    await clientOf().run("do", { effects: { mail: { type: "mail", onError, timeoutMs, retry: { attempts: 1 } } } });
+    const until = clientOf().soon();
     await poll(node(), { machine: "job", types: ["mail"], limit: 1, until, lease: undefined, running: new Map() });
   };
-  return { cluster, calls, abandon: abandonEffect };
+  return { cluster, calls: clientOf, abandon: abandonEffect };
 }
 
 const noteMessage = (input: string) => ({ machine: "job", id: "a", transition: "note", input });
@@ -31,25 +31,25 @@ describe("R35: pending work whose transition makes the state too large", () => {
 
   async function startAlmostFull() {
     const started = await start(["a"], () => ({}));
-    const { cluster, calls } = started;
-    await calls().run("note", "x".repeat(600_000));
+    const { cluster, calls: clientOf } = started;
+    await clientOf().run("note", "x".repeat(600_000));
     const failures = async () => {
-      await cluster.until(async () => (await calls().list()).length > 0);
-      return await calls().list();
+      await cluster.until(async () => (await clientOf().list()).length > 0);
+      return await clientOf().list();
     };
     return { ...started, failures };
   }
 
   it("becomes a failure if it is an alarm, which then no longer blocks its instance", async () => {
-    const { calls, failures } = await startAlmostFull();
-    await calls().run("do", { alarms: { wake: dueAlarm("double") } });
-    await calls().run("note", "next");
+    const { calls: clientOf, failures } = await startAlmostFull();
+    await clientOf().run("do", { alarms: { wake: dueAlarm("double") } });
+    await clientOf().run("note", "next");
     expect(await failures()).toMatchObject([{ work: { kind: "alarm" }, cause }]);
   });
 
   it("becomes a failure if it is a message", async () => {
-    const { calls, failures } = await startAlmostFull();
-    await calls().run("do", { send: [{ machine: "job", id: "a", transition: "double" }] }, "sender");
+    const { calls: clientOf, failures } = await startAlmostFull();
+    await clientOf().run("do", { send: [{ machine: "job", id: "a", transition: "double" }] }, "sender");
     expect(await failures()).toMatchObject([{ work: { kind: "message" }, cause }]);
   });
 
@@ -72,33 +72,33 @@ describe("R30: a voter without state machines during a long outage of the voter 
   }
 
   it("keeps a message pending until that voter returns", async () => {
-    const { cluster, calls } = await start(names, machinesOnlyOnA);
+    const { cluster, calls: clientOf } = await start(names, machinesOnlyOnA);
     cluster.node("a").messages.stop();
-    await calls().run("do", { send: [noteMessage("hello")] }, "sender");
+    await clientOf().run("do", { send: [noteMessage("hello")] }, "sender");
     await simulateOutage(cluster);
-    await cluster.until(async () => (await calls().pending("sender")).messages.length === 0);
-    expect([await calls().state(), await calls().list()]).toEqual([["hello"], []]);
+    await cluster.until(async () => (await clientOf().pending("sender")).messages.length === 0);
+    expect([await clientOf().state(), await clientOf().list()]).toEqual([["hello"], []]);
   });
 
   it("keeps the error of an effect pending until that voter returns", async () => {
-    const { cluster, calls, abandon: abandonEffect } = await start(names, machinesOnlyOnA);
+    const { cluster, calls: clientOf, abandon: abandonEffect } = await start(names, machinesOnlyOnA);
     await abandonEffect("note", 60_000);
     await simulateOutage(cluster);
-    await cluster.until(async () => (await calls().pending()).effects.length === 0);
-    expect([await calls().state(), await calls().list()]).toMatchObject([[{ code: "EFFECT_TIMEOUT" }], []]);
+    await cluster.until(async () => (await clientOf().pending()).effects.length === 0);
+    expect([await clientOf().state(), await clientOf().list()]).toMatchObject([[{ code: "EFFECT_TIMEOUT" }], []]);
   });
 });
 
 it("R26: a node starts although release 0.2.0 restored an instance with malformed metadata", async () => {
-  const { cluster, calls } = await start(["a"], () => ({}));
+  const { cluster, calls: clientOf } = await start(["a"], () => ({}));
   for (const [id, tag] of ['{"outbox":5}', '{"outbox":[null]}', '{"effects":{"length":1}}'].entries()) {
     const write = { kind: "write", payload: Buffer.from("[]"), tag, output: undefined } as const;
     const replica = cluster.node("a").replica();
-    await replica.change(`machine/job/${id}`, () => write, calls().soon());
+    await replica.change(`machine/job/${id}`, () => write, clientOf().soon());
   }
   await cluster.stop("a");
   await cluster.start("a");
-  await calls().run("do", { send: [noteMessage("hello")] }, "sender");
-  await cluster.until(async () => ((await calls().state()) as unknown[]).length > 0);
-  expect(await calls().state()).toEqual(["hello"]);
+  await clientOf().run("do", { send: [noteMessage("hello")] }, "sender");
+  await cluster.until(async () => ((await clientOf().state()) as unknown[]).length > 0);
+  expect(await clientOf().state()).toEqual(["hello"]);
 });

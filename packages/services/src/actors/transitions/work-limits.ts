@@ -62,6 +62,6 @@ export function describeExcess(payload: Uint8Array | undefined, tag: Tag, bytesM
 }
 
 /** Whether the instance's metadata holds a message or an effect. */
-export function hasWork({ outbox = [], effects = [] }: Tag): boolean {
+export function hasMessagesOrEffects({ outbox = [], effects = [] }: Tag): boolean {
   return outbox.length > 0 || effects.length > 0;
 }

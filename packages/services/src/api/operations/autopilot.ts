@@ -12,19 +12,19 @@ export const autopilotStatus: Operation<unknown, AutopilotStatus> = {
 export const Autopilot: Service<"Autopilot"> = {
   Status: autopilotStatus,
   Set: {
-    ...configure(({ voters, replaceAfterMs: text }) => {
+    ...settingsOperation(({ voters, replaceAfterMs: text }) => {
       const replaceAfterMs = text === undefined ? undefined : parseUint64("replace_after_ms", text);
       return { kind: "set", voters, replaceAfterMs };
     }),
     auditSubject: ({ voters = "unchanged", replaceAfterMs = "unchanged" }) =>
       `voters ${voters}, replace_after_ms ${replaceAfterMs}`,
   },
-  Pause: configure(() => ({ kind: "pause" })),
-  Resume: configure(() => ({ kind: "resume" })),
-  Disable: configure(() => ({ kind: "disable" })),
+  Pause: settingsOperation(() => ({ kind: "pause" })),
+  Resume: settingsOperation(() => ({ kind: "resume" })),
+  Disable: settingsOperation(() => ({ kind: "disable" })),
 };
 
-function configure<Request>(decode: (request: Request) => SettingsChange): Operation<Request, AutopilotStatus> {
+function settingsOperation<Request>(decode: (request: Request) => SettingsChange): Operation<Request, AutopilotStatus> {
   return {
     permission: () => administrator,
     run: async ({ autopilot }, request, { deadline }) => await autopilot.configure(decode(request), deadline),

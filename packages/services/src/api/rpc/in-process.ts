@@ -93,13 +93,13 @@ class InProcessCall implements RpcCall {
     this.#events = events;
     const send = (bytes: Buffer | undefined): boolean => {
       if (!this.isClosed()) this.#requests.push(bytes);
-      this.#schedule();
+      this.#scheduleDelivery();
       this.#needsDrain ||= this.#isServerPaused;
       return !this.#needsDrain;
     };
     const setPaused = (isPaused: boolean): void => {
       this.#isClientPaused = isPaused;
-      this.#schedule();
+      this.#scheduleDelivery();
     };
     this.client = {
       // The node keeps views on a request, and the client may reuse its buffer.
@@ -120,7 +120,7 @@ class InProcessCall implements RpcCall {
         if (bytes === undefined) this.finish(transportFailure(12, "the call has no request message"));
         else void this.#serve(method, bytes);
       };
-      this.#deliver();
+      this.#deliverQueued();
     });
   }
 
@@ -148,7 +148,7 @@ class InProcessCall implements RpcCall {
 
   read(onRequest: (request: unknown) => void, onEnd: () => void): void {
     this.#reader = (bytes) => (bytes === undefined ? onEnd() : onRequest(this.#method?.requestDeserialize(bytes)));
-    this.#schedule();
+    this.#scheduleDelivery();
   }
 
   pause(): void {
@@ -156,14 +156,14 @@ class InProcessCall implements RpcCall {
   }
 
   resume(): void {
-    if (this.#isServerPaused) this.#schedule();
+    if (this.#isServerPaused) this.#scheduleDelivery();
     this.#isServerPaused = false;
   }
 
   write(response: unknown, onSent?: () => void): void {
     if (this.isClosed()) return;
     this.#responses.push({ encode: () => (this.#method as Method).responseSerialize(response), onSent });
-    this.#schedule();
+    this.#scheduleDelivery();
   }
 
   /** Ends the call after the queued responses. */
@@ -173,7 +173,7 @@ class InProcessCall implements RpcCall {
     this.#ending = ending;
     this.#requests.length = 0;
     for (const listener of this.#closeListeners) listener();
-    this.#schedule();
+    this.#scheduleDelivery();
   }
 
   /** Ends the call immediately and discards the queued responses. */
@@ -182,7 +182,7 @@ class InProcessCall implements RpcCall {
     // The client must not see a complete stream if a response is missing.
     if (this.#responses.length > 0) this.#ending = ending;
     for (const { onSent } of this.#responses.splice(0)) onSent?.();
-    this.#schedule();
+    this.#scheduleDelivery();
   }
 
   async #serve(method: Method, bytes: Buffer | undefined): Promise<void> {
@@ -196,16 +196,16 @@ class InProcessCall implements RpcCall {
     }
   }
 
-  #schedule(): void {
+  #scheduleDelivery(): void {
     if (this.#isScheduled || this.#hasEnded) return;
     this.#isScheduled = true;
     this.#server.services.clock.defer(() => {
       this.#isScheduled = false;
-      this.#deliver();
+      this.#deliverQueued();
     });
   }
 
-  #deliver(): void {
+  #deliverQueued(): void {
     if (this.#hasEnded) return;
     while (this.#reader !== undefined && !this.#isServerPaused && this.#requests.length > 0) {
       this.#reader(this.#requests.shift());

@@ -162,7 +162,7 @@ export class RpcServer {
       deadline: deadlineOf(services.clock, operation.timeoutMs?.(services) ?? services.requestTimeoutMs, rpc.timeoutMs),
       idempotencyKey,
       toRelayed,
-      peer: peerOf(context, rpc),
+      peer: peerVerificationOf(context, rpc),
       signal: cancellation?.signal,
       isClosed: () => rpc.isClosed(),
       traceparent: services.tracing && rpc.metadata("traceparent"),
@@ -194,7 +194,7 @@ export class RpcServer {
   /** Authorizes the start of a stream. The caller is always identified, since authentication may be enabled while it is open. */
   async open<Input>(path: string, rule: AccessRule<Input>, input: Input, rpc: RpcCall): Promise<RequestContext> {
     const context = this.#streamContext(rpc);
-    await authorize(context, rule, input, { name: path, peer: peerOf(context, rpc) });
+    await authorize(context, rule, input, { name: path, peer: peerVerificationOf(context, rpc) });
     return context;
   }
 
@@ -225,7 +225,7 @@ export class RpcServer {
 }
 
 /** The certificate of a proxying node does not identify its client, whose permissions must be current (R27). */
-function peerOf({ caller }: RequestContext, rpc: RpcCall): Call["peer"] {
+function peerVerificationOf({ caller }: RequestContext, rpc: RpcCall): Call["peer"] {
   return caller instanceof ProxiedClient ? undefined : rpc.peer;
 }
 

@@ -96,7 +96,7 @@ export class Session {
     this.ended = this.#ending.promise;
     this.#pipeline = pipeline;
     this.#stream = stream;
-    this.#responses = new SessionResponses(context, stream, () => this.#advance());
+    this.#responses = new SessionResponses(context, stream, () => this.#processQueue());
     stream.onClose(() => this.#end());
     stream.read(
       (message) => this.#receive(message),
@@ -112,7 +112,7 @@ export class Session {
   /** Accepts no more requests, and ends the stream once the accepted ones are answered. */
   endInput(): void {
     if (this.#input === "open") this.#input = "ended";
-    this.#advance();
+    this.#processQueue();
   }
 
   /** Answers every running request and ends the stream, so a request without a response was not started. */
@@ -125,14 +125,14 @@ export class Session {
   respond(id: number | string, result: SessionResult): void {
     this.#running--;
     this.#responses.add(id, result);
-    if (this.#isPaused || this.#input !== "open") this.#advance();
+    if (this.#isPaused || this.#input !== "open") this.#processQueue();
   }
 
   blockUntil(admission: Promise<void>): void {
     this.#isBlocked = true;
     const unblock = (): void => {
       this.#isBlocked = false;
-      this.context.clock.defer(() => this.#advance());
+      this.context.clock.defer(() => this.#processQueue());
     };
     admission.then(unblock, unblock);
   }
@@ -157,13 +157,14 @@ export class Session {
       // No request of this message has started; earlier ones are still answered.
       this.#input = error as Error;
     }
-    this.#advance();
+    this.#processQueue();
   }
 
   /** Starts queued requests, applies backpressure, and ends the stream after the last response. */
-  #advance(): void {
+  #processQueue(): void {
     if (this.isEnded) return;
-    while (this.#next < this.#queue.length && !this.#isFull()) this.#start(this.#queue[this.#next++] as SessionCall);
+    while (this.#next < this.#queue.length && !this.#isFull())
+      this.#startCall(this.#queue[this.#next++] as SessionCall);
     this.#isPaused = this.#isFull();
     if (this.#isPaused) return this.#stream.pause();
     this.#queue = [];
@@ -176,7 +177,7 @@ export class Session {
     return this.#isBlocked || this.#running >= operationsMax || this.#responses.unreadBytes >= unreadBytesMax;
   }
 
-  #start(call: SessionCall): void {
+  #startCall(call: SessionCall): void {
     const { operation } = call;
     call.operation = undefined;
     this.#running++;

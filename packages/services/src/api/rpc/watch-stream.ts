@@ -54,7 +54,7 @@ export class WatchStream {
     this.ended = this.#ending.promise;
     this.#context = context;
     this.#stream = stream;
-    this.#unregister = context.watchers.join(() => this.#drain());
+    this.#unregister = context.watchers.join(() => this.#announceDraining());
     stream.onClose(() => this.#end());
     stream.read(
       (request) => this.#receive(request),
@@ -64,16 +64,16 @@ export class WatchStream {
         this.#endIfDone();
       },
     );
-    if (!this.#isEnded) this.#heartbeat();
+    if (!this.#isEnded) this.#sendHeartbeat();
   }
 
   #receive(request: WatchRequestReceived): void {
     if (this.#isEnded) return;
     try {
       if (isMalformed(request)) throw malformedError(request.malformed);
-      const { create, cancel, progress } = request;
-      if (create) this.#create(create);
-      else if (cancel !== undefined) this.#cancel(cancel);
+      const { create: createWatch, cancel: cancelWatch, progress } = request;
+      if (createWatch) this.#createWatch(createWatch);
+      else if (cancelWatch !== undefined) this.#cancelWatch(cancelWatch);
       else if (progress !== undefined) this.#requestProgress(progress);
       else throw new ServiceError("INVALID_ARGUMENT", "a watch request must set `create`, `cancel` or `progress`");
     } catch (error) {
@@ -82,7 +82,7 @@ export class WatchStream {
     }
   }
 
-  #create({ id, keysOnly, after, target, machine, key, prefix }: WatchCreateReceived): void {
+  #createWatch({ id, keysOnly, after, target, machine, key, prefix }: WatchCreateReceived): void {
     if (this.#watches.has(id))
       throw new ServiceError("INVALID_ARGUMENT", `watch id ${id} is already in use on this stream`);
     try {
@@ -91,9 +91,9 @@ export class WatchStream {
       const range = machine ? { name: machine.id, prefix: machine.prefix } : { name: key, prefix: prefix ?? "" };
       const watch = startAuthorizedWatch(this.#context, { ...range, machine: machine?.name, keysOnly, after });
       this.#watches.set(id, watch);
-      void this.#forward(id, watch);
+      void this.#forwardEvents(id, watch);
     } catch (error) {
-      this.#fail(id, error);
+      this.#failWatch(id, error);
     }
   }
 
@@ -103,7 +103,7 @@ export class WatchStream {
     this.#watches.get(id)?.progress();
   }
 
-  #cancel(id: number): void {
+  #cancelWatch(id: number): void {
     this.#progressRequested.delete(id);
     this.#watches.get(id)?.close();
     this.#watches.delete(id);
@@ -111,7 +111,7 @@ export class WatchStream {
   }
 
   /** Sends the events of a watch to the client until the watch ends. Never rejects. */
-  async #forward(id: number, watch: Subscription): Promise<void> {
+  async #forwardEvents(id: number, watch: Subscription): Promise<void> {
     try {
       for (;;) {
         if (this.#unreadBytes + this.#batchBytes >= unreadBytesMax) {
@@ -120,19 +120,19 @@ export class WatchStream {
         const events = await watch.next();
         if (events === undefined || this.#watches.get(id) !== watch) return;
         for (const event of events) {
-          if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#add(id, toWireEvent(event));
+          if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#queueEvent(id, toWireEvent(event));
         }
       }
     } catch (error) {
       if (this.#watches.get(id) !== watch) return;
       // The error is queued before the watch is removed, because removing the last watch ends a half-closed stream that
       // has nothing to send.
-      this.#fail(id, error);
-      this.#cancel(id);
+      this.#failWatch(id, error);
+      this.#cancelWatch(id);
     }
   }
 
-  #add(id: number, event: WatchEvent): void {
+  #queueEvent(id: number, event: WatchEvent): void {
     const last = this.#batch.at(-1);
     if (last?.id === id) last.events?.push(event);
     else this.#batch.push({ id, events: [event] });
@@ -141,7 +141,7 @@ export class WatchStream {
     else this.#scheduleFlush();
   }
 
-  #fail(id: number, thrown: unknown): void {
+  #failWatch(id: number, thrown: unknown): void {
     const { kind: _, ...error } = toWireError(this.#context, "watch", thrown);
     this.#batch.push({ id, events: [], error });
     this.#scheduleFlush();
@@ -178,13 +178,13 @@ export class WatchStream {
   }
 
   /** The first heartbeat is immediate, so that the client knows that the stream is open. */
-  #heartbeat(): void {
+  #sendHeartbeat(): void {
     if (!this.#hasWrittenSinceHeartbeat && this.#stream.unsent === 0) this.#write({});
     this.#hasWrittenSinceHeartbeat = false;
-    this.#cancelHeartbeat = this.#context.clock.after(heartbeatMs, () => this.#heartbeat());
+    this.#cancelHeartbeat = this.#context.clock.after(heartbeatMs, () => this.#sendHeartbeat());
   }
 
-  #drain(): void {
+  #announceDraining(): void {
     if (this.#isEnded) return;
     this.#flush();
     this.#write({ draining: true });

@@ -20,14 +20,14 @@ async function setUp(standbys: readonly string[], voters: readonly [string, ...s
   for (const name of [...voters, ...standbys]) await register(name);
   const configure = (change: SettingsChange) => cluster.node("n1").autopilot.configure(change, Infinity);
   await configure({ kind: "set", replaceAfterMs });
-  const members = (via = "n1"): string => {
+  const formatMembers = (via = "n1"): string => {
     const { configuration } = statusOf(via);
     const names = configuration?.kind === "stable" ? decidersOf(configuration).map(({ node }) => node) : ["joint"];
     return names.toSorted().join(" ");
   };
   const status = (via = "n1") => cluster.node(via).autopilot.status(Infinity);
   const epoch = (): number | undefined => statusOf("n1").configuration?.epoch;
-  return { cluster, register, configure, members, status, epoch };
+  return { cluster, register, configure, members: formatMembers, status, epoch };
 }
 
 async function addWitness(cluster: VirtualCluster): Promise<void> {
@@ -40,7 +40,7 @@ async function addWitness(cluster: VirtualCluster): Promise<void> {
 
 describe("a dead voter", () => {
   it("is replaced exactly once after the replace-after delay, which the status announces", async () => {
-    const { cluster, members, status } = await setUp(["s1", "s2"]);
+    const { cluster, members: formatMembers, status } = await setUp(["s1", "s2"]);
     await cluster.sleep(replaceAfterMs);
     expect(await status()).toMatchObject({ state: "idle", reason: "healthy" });
     await cluster.stop("n3");
@@ -49,20 +49,20 @@ describe("a dead voter", () => {
     expect((await status()).explanation).toMatch(
       /^will replace the unreachable voter n3 with s1 in \ds, unless it returns$/,
     );
-    expect((await cluster.until(() => members() === "n1 n2 s1")) - stoppedAtMs).toBeGreaterThan(replaceAfterMs);
+    expect((await cluster.until(() => formatMembers() === "n1 n2 s1")) - stoppedAtMs).toBeGreaterThan(replaceAfterMs);
     await cluster.sleep(2 * replaceAfterMs);
     const history = [{ action: { cause: "dead", add: "s1", remove: "n3" }, outcome: "done" }];
     expect(await status("s1")).toMatchObject({ state: "idle", history });
   });
 
   it("is kept while autopilot is paused", async () => {
-    const { cluster, members, configure, status } = await setUp(["s1"]);
+    const { cluster, members: formatMembers, configure, status } = await setUp(["s1"]);
     await configure({ kind: "pause" });
     await cluster.stop("n3");
     await cluster.sleep(3 * replaceAfterMs);
-    expect([members(), await status()]).toMatchObject(["n1 n2 n3", { state: "paused", next: { add: "s1" } }]);
+    expect([formatMembers(), await status()]).toMatchObject(["n1 n2 n3", { state: "paused", next: { add: "s1" } }]);
     await configure({ kind: "resume" });
-    await cluster.until(() => members() === "n1 n2 s1");
+    await cluster.until(() => formatMembers() === "n1 n2 s1");
   });
 
   it("is replaced by a node of the same name that restarted with an empty disk", async () => {
@@ -76,21 +76,21 @@ describe("a dead voter", () => {
   });
 
   it("is replaced only a full replace-after delay after the restart of an observing voter", async () => {
-    const { cluster, members } = await setUp(["s1"]);
+    const { cluster, members: formatMembers } = await setUp(["s1"]);
     await cluster.sleep(replaceAfterMs);
     await cluster.stop("n3");
     await cluster.sleep(replaceAfterMs);
     await cluster.stop("n2");
     await cluster.start("n2");
     const restartedAtMs = cluster.now();
-    expect((await cluster.until(() => members() === "n1 n2 s1")) - restartedAtMs).toBeGreaterThan(replaceAfterMs);
+    expect((await cluster.until(() => formatMembers() === "n1 n2 s1")) - restartedAtMs).toBeGreaterThan(replaceAfterMs);
   });
 
   it("is replaced by the next standby if a promotion fails", async () => {
-    const { cluster, members, status } = await setUp(["s1", "s2"]);
+    const { cluster, members: formatMembers, status } = await setUp(["s1", "s2"]);
     cluster.network.filter((frame, _, to) => (to !== "s1" || frame.to === "" ? "deliver" : "drop"));
     await cluster.stop("n3");
-    await cluster.until(() => members() === "n1 n2 s2");
+    await cluster.until(() => formatMembers() === "n1 n2 s2");
     const { history } = await status();
     expect(history.map(({ action, outcome }) => `${action.add} ${outcome}`)).toEqual(["s1 failed", "s2 done"]);
   });
@@ -105,7 +105,7 @@ it("autopilot does not replace a voter that another voter can still reach", asyn
 });
 
 it("autopilot does not undo an operator's membership change that races with its own", async () => {
-  const { cluster, configure, members } = await setUp(["s1", "s2"]);
+  const { cluster, configure, members: formatMembers } = await setUp(["s1", "s2"]);
   await cluster.start("manual");
   for (const name of ["n1", "n2", "n3"]) {
     const replica = cluster.node(name).replica();
@@ -118,33 +118,35 @@ it("autopilot does not undo an operator's membership change that races with its 
   }
   await configure({ kind: "set", voters: 5 });
   await cluster.sleep(2 * replaceAfterMs);
-  expect(members()).toBe("manual n1 n2 n3");
+  expect(formatMembers()).toBe("manual n1 n2 n3");
 });
 
 it("autopilot grows to the target size, keeps voters that an operator adds, and shrinks when the target is lowered", async () => {
-  const { cluster, configure, members, status } = await setUp(["s1", "s2"], ["n1"]);
+  const { cluster, configure, members: formatMembers, status } = await setUp(["s1", "s2"], ["n1"]);
   await configure({ kind: "set", voters: 3 });
-  await cluster.until(async () => members() === "n1 s1 s2" && (await status()).state === "idle");
+  await cluster.until(async () => formatMembers() === "n1 s1 s2" && (await status()).state === "idle");
   await cluster.start("x");
   await cluster.reconfigure("n1", ["n1", "s1", "s2", "x"]);
   await cluster.sleep(2 * replaceAfterMs);
-  expect([members(), (await status()).reason]).toEqual(["n1 s1 s2 x", "above-target"]);
+  expect([formatMembers(), (await status()).reason]).toEqual(["n1 s1 s2 x", "above-target"]);
   // The current number of voters is a valid target, although it is even.
   await expect(configure({ kind: "set", voters: 6 })).rejects.toThrow("voters must be odd, got 6");
   await configure({ kind: "set", voters: 4 });
   await configure({ kind: "set", voters: 1 });
-  await cluster.until(() => members() === "n1");
+  await cluster.until(() => formatMembers() === "n1");
 });
 
 it("autopilot spreads the voters over zones, with one change per replace-after period", async () => {
-  const { cluster, members } = await setUp(["s1@a", "s2@b", "s3@c"], ["n1@a", "n2@a", "n3@a"]);
-  const firstAtMs = await cluster.until(() => members() === "n1 n2 s2");
-  expect((await cluster.until(() => members() === "n1 s2 s3")) - firstAtMs).toBeGreaterThanOrEqual(replaceAfterMs);
+  const { cluster, members: formatMembers } = await setUp(["s1@a", "s2@b", "s3@c"], ["n1@a", "n2@a", "n3@a"]);
+  const firstAtMs = await cluster.until(() => formatMembers() === "n1 n2 s2");
+  expect((await cluster.until(() => formatMembers() === "n1 s2 s3")) - firstAtMs).toBeGreaterThanOrEqual(
+    replaceAfterMs,
+  );
 });
 
 describe("a leaving voter", () => {
   it("is replaced without waiting for replace-after, even if all voters leave together", async () => {
-    const { cluster, configure, members } = await setUp(["s1", "s2", "s3"]);
+    const { cluster, configure, members: formatMembers } = await setUp(["s1", "s2", "s3"]);
     await configure({ kind: "set", replaceAfterMs: 3_600_000 });
     const leave = async (name: string): Promise<boolean> => {
       const { autopilot, clock } = cluster.node(name);
@@ -153,7 +155,7 @@ describe("a leaving voter", () => {
       return hasLeft;
     };
     expect(await Promise.all(["n1", "n2", "n3"].map(leave))).toEqual([true, true, true]);
-    await cluster.until(() => members("s1") === "s1 s2 s3");
+    await cluster.until(() => formatMembers("s1") === "s1 s2 s3");
     await cluster.node("s1").directory.refresh();
     const invited = cluster.node("s1").directory.entries.filter(({ kind }) => kind === "absent");
     expect(invited.map(({ name }) => name).toSorted()).toEqual(["n1", "n2", "n3"]);
@@ -170,7 +172,7 @@ describe("a leaving voter", () => {
   });
 
   it("is not removed because of a stale leaving flag after all nodes restart", async () => {
-    const { cluster, register, members, status } = await setUp([]);
+    const { cluster, register, members: formatMembers, status } = await setUp([]);
     expect(await cluster.node("n3").autopilot.leave(Infinity)).toBe(false);
     await cluster.until(async () => (await status()).nodes.some(({ note }) => note === "leaving"));
     await cluster.start("s1");
@@ -182,14 +184,14 @@ describe("a leaving voter", () => {
     cluster.node("n3").autopilot.stop();
     await cluster.node("n1").autopilot.configure({ kind: "resume" }, Infinity);
     await cluster.sleep(replaceAfterMs);
-    expect([members(), (await status()).history]).toEqual(["n1 n2 n3", []]);
+    expect([formatMembers(), (await status()).history]).toEqual(["n1 n2 n3", []]);
     // With the flag cleared, a short outage is not mistaken for a departure.
     await cluster.stop("n3");
     await cluster.until(async () => (await status()).reason === "voter-unreachable");
   });
 
   it("gives up promptly without a standby, and stays a voter after a restart", async () => {
-    const { cluster, register, members } = await setUp([]);
+    const { cluster, register, members: formatMembers } = await setUp([]);
     const startedAtMs = cluster.now();
     expect(await cluster.node("n3").autopilot.leave(Infinity)).toBe(false);
     expect(cluster.now() - startedAtMs).toBeLessThan(2_000);
@@ -199,16 +201,16 @@ describe("a leaving voter", () => {
     await cluster.start("s1");
     await register("s1");
     await cluster.sleep(2 * replaceAfterMs);
-    expect(members()).toBe("n1 n2 n3");
+    expect(formatMembers()).toBe("n1 n2 n3");
   });
 });
 
 it("autopilot replaces a suspended voter and keeps the witness", async () => {
-  const { cluster, configure, members, status } = await setUp(["s1"], ["n1", "n2"]);
+  const { cluster, configure, members: formatMembers, status } = await setUp(["s1"], ["n1", "n2"]);
   await addWitness(cluster);
   await expect(configure({ kind: "set", voters: 3 })).rejects.toThrow("voters must be 2 in a cluster with a witness");
   await cluster.stop("n2");
-  await cluster.until(() => members() === "n1 s1 w");
+  await cluster.until(() => formatMembers() === "n1 s1 w");
   expect((await status()).nodes.map(({ name, role }) => `${name} ${role}`)).toEqual([
     "n1 voter",
     "w witness",
@@ -217,14 +219,14 @@ it("autopilot replaces a suspended voter and keeps the witness", async () => {
 });
 
 it("autopilot replaces a dead suspended voter immediately if the sole voter is leaving", async () => {
-  const { cluster, configure, members } = await setUp(["s1", "s2"], ["n1", "n2"]);
+  const { cluster, configure, members: formatMembers } = await setUp(["s1", "s2"], ["n1", "n2"]);
   await addWitness(cluster);
   await configure({ kind: "set", replaceAfterMs: 3_600_000 });
   await cluster.stop("n2");
   await cluster.until(() => suspendedIn(cluster.node("n1").replica().status().configuration!) !== undefined);
   const { autopilot, clock } = cluster.node("n1");
   expect(await autopilot.leave(clock.now() + 20_000)).toBe(true);
-  await cluster.until(() => members("w") === "s1 s2 w");
+  await cluster.until(() => formatMembers("w") === "s1 s2 w");
 });
 
 it("autopilot sends no probes or reads while it is disabled", async () => {

@@ -118,7 +118,7 @@ export class Autopilot {
 
   /** Reads the settings from a quorum, and explains the decision that follows from the latest survey. */
   async status(deadline: number): Promise<AutopilotStatus> {
-    return await this.#computeStatus(await this.#read(deadline));
+    return await this.#computeStatus(await this.#readState(deadline));
   }
 
   /** Changes the settings, and resolves with the resulting status. */
@@ -162,7 +162,7 @@ export class Autopilot {
     const { clock, log, replica } = this.#node;
     const startedAtMs = clock.now();
     this.#phase = "running";
-    await this.#step().catch((error: unknown) => {
+    await this.#runIteration().catch((error: unknown) => {
       const isExpected = error instanceof OperationError || error instanceof ServiceError;
       log[isExpected ? "debug" : "warn"]({ err: error }, "autopilot could not reach a decision");
     });
@@ -177,15 +177,15 @@ export class Autopilot {
     if (isOn || this.#leaving) this.#sleep(Math.max(0, startedAtMs + intervalMs - clock.now()));
   }
 
-  async #step(): Promise<void> {
+  async #runIteration(): Promise<void> {
     const { clock, replica, directory, requestTimeoutMs } = this.#node;
     const { stage, store, process = "", configuration: known } = replica().status();
     if (stage.kind !== "member" || known === undefined || roleIn(known, store) !== "voter") return this.#reset();
     // The directory is read only on a node that knows it is a voter.
     this.#node.role.refresh();
-    if (this.#state !== undefined) await this.#survey(this.#state);
+    if (this.#state !== undefined) await this.#probeCluster(this.#state);
     const deadline = clock.now() + requestTimeoutMs;
-    const [before] = await Promise.all([this.#read(deadline), directory.refresh()]);
+    const [before] = await Promise.all([this.#readState(deadline), directory.refresh()]);
     const isFirst = this.#state === undefined;
     this.#state = before;
     if (before === undefined) {
@@ -194,12 +194,12 @@ export class Autopilot {
     }
     // The configuration is taken after the read, so that it is at least as recent as the autopilot state.
     const { configuration = known } = replica().status();
-    const current = reconcileState(before, configuration, (attempt) => this.#ageOf(attempt));
+    const current = reconcileState(before, configuration, (attempt) => this.#attemptAgeMs(attempt));
     const unmarked = clearLeavingOfRestarted(current, { observations: this.#latestObservations() });
     const state = withLeaving(unmarked, store, this.#leaving && process);
     const view = this.#buildView(state, configuration);
     const decision = decideAutopilot(view);
-    this.#publish(buildAutopilotStatus(state, view, decision), view);
+    this.#publishStatus(buildAutopilotStatus(state, view, decision), view);
     if (isFirst) this.#wake();
 
     const attempt = this.#planAttempt(decision, view, store);
@@ -217,21 +217,21 @@ export class Autopilot {
     this.#settled = { stores: "", sinceMs: 0 };
   }
 
-  async #read(deadline: number): Promise<AutopilotState | undefined> {
+  async #readState(deadline: number): Promise<AutopilotState | undefined> {
     const replica = this.#node.replica();
     return decodeState((await replica.read(autopilotRegister, deadline))?.payload, replica.status().cluster);
   }
 
-  async #survey({ settings }: AutopilotState): Promise<void> {
+  async #probeCluster({ settings }: AutopilotState): Promise<void> {
     const timeoutMs = surveyIntervalMs(settings.replaceAfterMs);
-    const standbys = selectStandbysToProbe(this.#candidates(), this.#rejectedAtMs);
+    const standbys = selectStandbysToProbe(this.#listCandidates(), this.#rejectedAtMs);
     const reports = await runSurvey(this.#node, standbys, timeoutMs);
     this.#surveyedAtMs = this.#node.clock.now();
     this.#full = reports.flatMap(({ full = [] }) => full);
     this.#observations = recordSurvey(this.#observations, reports, { nowMs: this.#surveyedAtMs, timeoutMs });
   }
 
-  #candidates(): readonly Candidate[] {
+  #listCandidates(): readonly Candidate[] {
     return this.#node.directory.standbys().map(({ name, url, store, zone, machines = [], neverPromote }) => {
       return { node: name as NodeId, address: url, store: store as StoreId, zone, machines, neverPromote };
     });
@@ -264,15 +264,15 @@ export class Autopilot {
       leaving: confirmedLeaving(state, { configuration, observations }),
       full: this.#full,
       zones: new Map(zones),
-      candidates: this.#candidates(),
+      candidates: this.#listCandidates(),
       machines: [...machines.keys()],
       observations,
-      attempts: attempts.map((attempt) => ({ ...attempt, ageMs: this.#ageOf(attempt) })),
+      attempts: attempts.map((attempt) => ({ ...attempt, ageMs: this.#attemptAgeMs(attempt) })),
       settledMs: clock.now() - this.#settled.sinceMs,
     };
   }
 
-  #ageOf({ id, outcome }: StoredAttempt): number {
+  #attemptAgeMs({ id, outcome }: StoredAttempt): number {
     const nowMs = this.#node.clock.now();
     const key = `${id} ${outcome}`;
     if (!this.#seenAtMs.has(key)) this.#seenAtMs.set(key, nowMs);
@@ -287,12 +287,12 @@ export class Autopilot {
     await this.#node.directory.refresh().catch(() => undefined);
     const { configuration } = this.#node.replica().status();
     if (configuration === undefined) return offStatus;
-    const state = reconcileState(stored, configuration, (attempt) => this.#ageOf(attempt));
+    const state = reconcileState(stored, configuration, (attempt) => this.#attemptAgeMs(attempt));
     const view = this.#buildView(state, configuration);
     return buildAutopilotStatus(state, view, decideAutopilot(view));
   }
 
-  #publish(status: AutopilotStatus, view: AutopilotView): void {
+  #publishStatus(status: AutopilotStatus, view: AutopilotView): void {
     const { clock, log } = this.#node;
     const { state, reason, explanation } = status;
     const isTransient = reason === "observing" || reason === "degraded" || state === "changing";

@@ -139,13 +139,13 @@ export function withRegistration(
   // A member that has not learned of its removal would otherwise regain its rights, and overwrite the entry that lets
   // it return as a standby (G8).
   if (isMember) throw new ServiceError("STORE_MISMATCH", `store ${node.store} of ${node.name} is no longer a member`);
-  const collides = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
+  const isPartialMatch = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
   const member = conflictingMembers(node, configuration).find(({ store }) => responded.get(store) !== false);
   if (member !== undefined) throw conflictError("MEMBER_EXISTS", node, `member ${member.node}`, member.address);
   const isOwn = ({ tokenHash }: DirectoryEntry): boolean => tokenHash !== undefined && tokenHash === node.tokenHash;
   const standbys = others.filter((entry) => entry.kind === "standby" && !isOwn(entry));
   const rival = standbys.find(
-    (entry) => responded.get(entry.store) === true || (collides(entry.name, entry.url) && isAlive(entry)),
+    (entry) => responded.get(entry.store) === true || (isPartialMatch(entry.name, entry.url) && isAlive(entry)),
   );
   if (rival !== undefined) throw conflictError("NAME_EXISTS", node, `standby ${rival.name}`, rival.url);
   const isSuperseded = (entry: DirectoryEntry): boolean =>

@@ -15,18 +15,19 @@ import {
 } from "./content.ts";
 import { missedSweepsMax, sweepMs } from "./directory.ts";
 
-const node = (name: string, store = name) => ({ name, url: `http://${name}:1`, store, tokenHash: store });
+const registrationOf = (name: string, store = name) => ({ name, url: `http://${name}:1`, store, tokenHash: store });
 
 describe("directory entries", () => {
   const configuration = stableConfigurationOf(["n1", "n2"]);
-  const register = (entries: Entries, entry: ReturnType<typeof node>, isAlive = true): Entries =>
+  const register = (entries: Entries, entry: ReturnType<typeof registrationOf>, isAlive = true): Entries =>
     withRegistration(entries, entry, configuration, () => isAlive);
 
   it("are limited in number, for both running standbys and stopped nodes", () => {
     let entries: Entries = [];
     for (const nowMs of [1, 2]) {
-      for (let index = 0; index < standbysMax; index++) entries = register(entries, node(`s${nowMs}-${index}`));
-      expect(() => register(entries, node("another"))).toThrow(`at most ${standbysMax} standbys`);
+      for (let index = 0; index < standbysMax; index++)
+        entries = register(entries, registrationOf(`s${nowMs}-${index}`));
+      expect(() => register(entries, registrationOf("another"))).toThrow(`at most ${standbysMax} standbys`);
       entries = withoutStandbys(entries, () => true, { keepsToken: true, nowMs });
     }
     expect(entries.map(({ sinceMs }) => sinceMs)).toEqual(Array.from({ length: absentMax }, () => 2));
@@ -34,17 +35,19 @@ describe("directory entries", () => {
   });
 
   it("reject a standby whose name or URL belongs to a running node", () => {
-    const entries = register([], node("s"));
-    const namesake = { ...node("s", "other"), url: "http://other:1" };
+    const entries = register([], registrationOf("s"));
+    const namesake = { ...registrationOf("s", "other"), url: "http://other:1" };
     expect(() => register(entries, namesake)).toThrow("conflicts with standby s");
-    expect(() => register(entries, { ...node("t"), url: "http://s:1" })).toThrow("conflicts with standby s");
-    expect(() => register(entries, node("n2"))).toThrow("conflicts with member n2");
+    expect(() => register(entries, { ...registrationOf("t"), url: "http://s:1" })).toThrow("conflicts with standby s");
+    expect(() => register(entries, registrationOf("n2"))).toThrow("conflicts with member n2");
     expect(register(entries, namesake, false)).toMatchObject([{ store: "other" }]);
   });
 
   it("accept a node that returns with a new store", () => {
-    expect(register(register([], node("s")), node("s", "new"))).toMatchObject([{ store: "new" }]);
-    expect(register([], { ...node("n2", "new"), url: "http://127.0.0.1:4050" })).toMatchObject([{ kind: "standby" }]);
+    expect(register(register([], registrationOf("s")), registrationOf("s", "new"))).toMatchObject([{ store: "new" }]);
+    expect(register([], { ...registrationOf("n2", "new"), url: "http://127.0.0.1:4050" })).toMatchObject([
+      { kind: "standby" },
+    ]);
   });
 });
 
@@ -75,7 +78,7 @@ describe("the directory of standbys", () => {
   });
 
   it("ignores the entries of a restored backup", async () => {
-    const payload = encodeDirectory("the old cluster", [{ ...node("old"), kind: "standby" }]);
+    const payload = encodeDirectory("the old cluster", [{ ...registrationOf("old"), kind: "standby" }]);
     const testbed = await StandbyCluster.of(["a"], {
       restore: [{ key: directoryRegister, payload, version: 7, tag: undefined }],
     });

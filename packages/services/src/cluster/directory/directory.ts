@@ -103,7 +103,7 @@ export class Directory {
   /** Reads the directory from a quorum. Concurrent callers share a read, which starts after their calls. */
   refresh(): Promise<void> {
     if (this.#reading === undefined) {
-      this.#reading = this.#read().finally(() => {
+      this.#reading = this.#readFromQuorum().finally(() => {
         this.#reading = undefined;
       });
       return this.#reading;
@@ -155,16 +155,20 @@ export class Directory {
     const { configuration: known } = this.#node.replica().status();
     await this.#rejectCopy(node, deadline);
     const responded = await this.#probe(known ? conflictingClaims(this.#entries, node, known) : [], deadline);
-    const retention = this.#retention();
-    const add: Update = (entries, current) => withRegistration(entries, node, current, isAlive, responded, retention);
+    const retentionPolicy = this.#retentionPolicy();
+    const add: Update = (entries, current) =>
+      withRegistration(entries, node, current, isAlive, responded, retentionPolicy);
     await this.#update(add, deadline);
     this.heard(node.store);
   }
 
   /** Takes a standby that is stopping off the list. It can register again with its own token. */
   async deregister(store: string, deadline: number): Promise<void> {
-    const retention = this.#retention();
-    await this.#update((entries) => withoutStandbys(entries, (entry) => entry.store === store, retention), deadline);
+    const retentionPolicy = this.#retentionPolicy();
+    await this.#update(
+      (entries) => withoutStandbys(entries, (entry) => entry.store === store, retentionPolicy),
+      deadline,
+    );
   }
 
   /**
@@ -192,7 +196,7 @@ export class Directory {
     this.#cancelSweep?.();
   }
 
-  async #read(): Promise<void> {
+  async #readFromQuorum(): Promise<void> {
     const { clock, replica, requestTimeoutMs, isVoter } = this.#node;
     const { cluster, configuration } = replica().status();
     if (this.#isStopped || !isVoter() || !supports(configuration, "roles")) return;
@@ -220,7 +224,7 @@ export class Directory {
     return output.isChanged;
   }
 
-  #retention(): Retention {
+  #retentionPolicy(): Retention {
     return { keepsToken: this.#node.access().userIndex.users.isEnabled, nowMs: this.#nowMs() };
   }
 
@@ -275,7 +279,7 @@ export class Directory {
     if (this.#entries.length === 0 && !this.#isOutdated) return;
     const { clock, log } = this.#node;
     this.#cancelSweep = clock.after(sweepMs, () => {
-      void this.#sweep()
+      void this.#removeStaleEntries()
         .catch((error: unknown) => log.debug({ err: error }, "failed to update the directory of standbys"))
         .finally(() => {
           this.#cancelSweep = undefined;
@@ -284,7 +288,7 @@ export class Directory {
     });
   }
 
-  async #sweep(): Promise<void> {
+  async #removeStaleEntries(): Promise<void> {
     const { clock, replica, requestTimeoutMs, isVoter } = this.#node;
     if (!isVoter()) return this.#missed.clear();
     await this.refresh();
@@ -294,12 +298,12 @@ export class Directory {
       entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax;
     const conflicting = await this.#conflictingStandbys();
     const isGone = (entry: DirectoryEntry): boolean => isExpired(entry) || conflicting.has(entry.store);
-    const retention = this.#retention();
+    const retentionPolicy = this.#retentionPolicy();
     const nowMs = replica().time?.();
     const change: Update = (entries, configuration) => {
       // A standby that is being promoted must keep its entry.
       if (configuration.kind === "joint") return entries;
-      const current = withoutStandbys(reconcileEntries(entries, configuration, nowMs), isGone, retention);
+      const current = withoutStandbys(reconcileEntries(entries, configuration, nowMs), isGone, retentionPolicy);
       return withSuspects(current, (entry) => missed(entry) > missedSweepsMax);
     };
     const { configuration } = replica().status();

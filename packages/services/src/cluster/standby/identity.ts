@@ -64,12 +64,12 @@ export class ProxiedClient extends Caller {
 }
 
 function parseProxiedCredentials(metadata: string, proxyNode: Caller): Credentials {
-  const { authorization, certified, from: client, isNode = false, unlessUser = [] } = parse(metadata);
+  const { authorization, certified, from: client, isNode = false, unlessUser = [] } = decodeCredentials(metadata);
   const from = (): string => `${client} via ${proxyNode.from()}`;
   return { authorization, certified: () => certified, from, isNode, unlessUser };
 }
 
-function parse(metadata: string): Presented {
+function decodeCredentials(metadata: string): Presented {
   try {
     const presented = JSON.parse(Buffer.from(metadata, "base64url").toString()) as Presented;
     const { authorization = "", certified = "", from, isNode = false, unlessUser = [] } = presented;

@@ -7,30 +7,34 @@ import { queryRetirement, mayErase } from "./retirement.ts";
 import { viewOf } from "./view.ts";
 
 const membersOf = (names: string) => names.split("").map((name) => memberNamed(name, name));
-const view = (epoch: number, names: string, joining = "", cluster = "c"): ClusterView => ({
+const clusterViewOf = (epoch: number, names: string, joining = "", cluster = "c"): ClusterView => ({
   cluster,
   epoch,
   level: 4,
   members: membersOf(names),
   joining: membersOf(joining),
 });
-const removal = view(3, "bcd");
+const removal = clusterViewOf(3, "bcd");
 
 it.each<[string, boolean, Record<string, ClusterView>]>([
   ["true if a majority has adopted the removal", true, { b: removal, d: removal }],
   [
     "true if a majority of a later configuration has adopted the removal",
     true,
-    { d: view(7, "def"), e: view(7, "def") },
+    { d: clusterViewOf(7, "def"), e: clusterViewOf(7, "def") },
   ],
   ["false if only one of three members has adopted the removal", false, { b: removal }],
   [
     "false if the other members are still in the joint configuration",
     false,
-    { b: removal, c: view(2, "abc", "bcd"), d: view(2, "abc", "bcd") },
+    { b: removal, c: clusterViewOf(2, "abc", "bcd"), d: clusterViewOf(2, "abc", "bcd") },
   ],
   ["false if the second response is from a standby", false, { b: removal, s: removal }],
-  ["false if the second response is from another cluster", false, { b: removal, c: view(3, "bcd", "", "other") }],
+  [
+    "false if the second response is from another cluster",
+    false,
+    { b: removal, c: clusterViewOf(3, "bcd", "", "other") },
+  ],
 ])("mayErase for a removed store returns %s", (_, expected, views) => {
   const reports = Object.entries(views).map(([store, seen]) => ({ store, view: seen }));
   expect(mayErase("a", removal, reports)).toBe(expected);

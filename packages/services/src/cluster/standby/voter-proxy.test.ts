@@ -7,7 +7,7 @@ import { callUnary } from "./unary.ts";
 
 const { KV, Lease, Lock, Watch, Standby } = services;
 const put = { key: "k", value: Buffer.from("v") };
-const claimIdentity = (presented: object) => ({
+const identityMetadata = (presented: object) => ({
   [proxiedForKey]: Buffer.from(JSON.stringify(presented)).toString("base64url"),
 });
 const proxiedPut = { form: KV.Put.path, request: KV.Put.requestSerialize(put) };
@@ -125,14 +125,14 @@ describe("a call proxied by a standby", () => {
   it("is trusted to state a client certificate only if it comes from a node", async () => {
     const testbed = await startWithStandby(["a"]);
     const guest = await testbed.enableAuthentication("a");
-    const root = claimIdentity({ certified: "root", from: "here" });
+    const root = identityMetadata({ certified: "root", from: "here" });
     for (const token of [undefined, guest]) {
       await expect(testbed.call("a", Standby.Call, proxiedPut, token, root)).rejects.toMatchObject({
         outcome: "not-applied",
       });
     }
     const { pass } = testbed.node("s").access;
-    await expect(testbed.call("a", Standby.Call, proxiedPut, pass, claimIdentity({ from: 1 }))).rejects.toThrow(
+    await expect(testbed.call("a", Standby.Call, proxiedPut, pass, identityMetadata({ from: 1 }))).rejects.toThrow(
       "malformed",
     );
     await testbed.call("a", Standby.Call, proxiedPut, pass, root);
@@ -148,7 +148,7 @@ describe("a call proxied by a standby", () => {
     };
     const call = testbed
       .callee("a")
-      .connection.call(Watch.Watch.path, undefined, events, claimIdentity({ isNode: true, from: "" }));
+      .connection.call(Watch.Watch.path, undefined, events, identityMetadata({ isNode: true, from: "" }));
     call.write(Watch.Watch.requestSerialize({ create: { key: "k" } }));
     await testbed.enableAuthentication("a");
     await testbed.call("a", KV.Put, put, testbed.token);
@@ -175,10 +175,10 @@ describe("a call proxied by a standby", () => {
       [1, 2].map(async () => (await testbed.call("s", Lease.Grant, { ttlMs: 600_000 })).id),
     );
     await testbed.call("s", Lock.Acquire, { name: "l", lease: held });
-    const wait = (timeoutMs: number) =>
+    const waitForLock = (timeoutMs: number) =>
       callUnary(testbed.callee("s"), Lock.Acquire, { name: "l", lease, waitMs: 30_000 }, timeoutMs, {});
-    expect(await wait(2_000).response).toMatchObject({ acquired: false });
-    const waiting = wait(60_000);
+    expect(await waitForLock(2_000).response).toMatchObject({ acquired: false });
+    const waiting = waitForLock(60_000);
     await testbed.cluster.sleep(1_000);
     const pending = testbed.node("s").relay.pending;
     waiting.cancel();

@@ -118,7 +118,9 @@ export class Voters {
       if (voter === undefined || callee === undefined) {
         if (last?.reason === "MACHINE_OUTDATED") break;
         tried.clear();
-        await this.#pause(Math.min(last === undefined ? call.deadline : clock.now() + pauseMs, call.deadline));
+        await this.#waitForHeartbeat(
+          Math.min(last === undefined ? call.deadline : clock.now() + pauseMs, call.deadline),
+        );
         continue;
       }
       tried.add(voter);
@@ -208,7 +210,7 @@ export class Voters {
   }
 
   /** Resolves at `until`, or after the next heartbeat. */
-  #pause(until: number): Promise<void> {
+  #waitForHeartbeat(until: number): Promise<void> {
     const { clock } = this.#node;
     return waitForCallback<void>(clock, Math.max(1, until - clock.now()), (wake) => {
       this.#waiters.add(wake);

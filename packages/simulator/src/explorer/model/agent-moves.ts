@@ -34,9 +34,9 @@ export class AgentMoves {
   readonly #agents: readonly Interner<Agent>[];
   readonly #requests = new Interner<ModelRequest>(keyOfRequest);
   readonly #owners: number[] = [];
-  readonly #moves = new Map<string, readonly AgentMove[]>();
+  readonly #possibleSteps = new Map<string, readonly AgentMove[]>();
   readonly #sentRequests: (readonly SentRequest[] | undefined)[][] = [];
-  readonly #proposals: (readonly Proposal[] | undefined)[][] = [];
+  readonly #sentProposals: (readonly Proposal[] | undefined)[][] = [];
 
   constructor(core: Core, stores: readonly StoreId[], count: number) {
     this.#core = core;
@@ -44,49 +44,56 @@ export class AgentMoves {
     this.#agents = Array.from({ length: count }, () => new Interner<Agent>(keyOfAgent));
   }
 
-  number(index: number, agent: Agent): number {
-    return this.#interner(index).intern(agent);
+  internAgent(index: number, lookupAgent: Agent): number {
+    return this.#internerAt(index).intern(lookupAgent);
   }
 
-  agent(index: number, number: number): Agent {
-    return this.#interner(index).lookup(number);
+  lookupAgent(index: number, internAgent: number): Agent {
+    return this.#internerAt(index).lookup(internAgent);
   }
 
-  request(number: number): ModelRequest {
-    return this.#requests.lookup(number);
+  lookupRequest(internAgent: number): ModelRequest {
+    return this.#requests.lookup(internAgent);
   }
 
   /** Interns a request. `owner` is the index of the agent that sent it, or -1 for none. */
-  internRequest(owner: number, request: ModelRequest): number {
-    const number = this.#requests.intern(request);
-    this.#owners[number] ??= owner;
-    return number;
+  internRequest(senderOf: number, lookupRequest: ModelRequest): number {
+    const internAgent = this.#requests.intern(lookupRequest);
+    this.#owners[internAgent] ??= senderOf;
+    return internAgent;
   }
 
-  owner(requestId: number): number {
+  senderOf(requestId: number): number {
     return this.#owners[requestId] ?? -1;
   }
 
   /** Returns every request that the agent has sent. */
-  sentRequests(index: number, number: number): readonly SentRequest[] {
-    return ((this.#sentRequests[index] ??= [])[number] ??= this.#sentBy(this.agent(index, number)));
+  sentRequests(index: number, internAgent: number): readonly SentRequest[] {
+    return ((this.#sentRequests[index] ??= [])[internAgent] ??= this.#listSentRequests(
+      this.lookupAgent(index, internAgent),
+    ));
   }
 
   /** Returns the accept requests for the data register that the agent has sent. */
-  proposals(index: number, number: number): readonly Proposal[] {
-    return ((this.#proposals[index] ??= [])[number] ??= this.agent(index, number).sent.flatMap(
-      (requestId) => proposalOf(requestId, this.request(requestId)) ?? [],
+  sentProposals(index: number, internAgent: number): readonly Proposal[] {
+    return ((this.#sentProposals[index] ??= [])[internAgent] ??= this.lookupAgent(index, internAgent).sent.flatMap(
+      (requestId) => proposalOf(requestId, this.lookupRequest(requestId)) ?? [],
     ));
   }
 
   /** Returns an agent's steps. `viewKey` is the cache key for the view that `buildView` returns. */
-  moves(index: number, number: number, viewKey: string, buildView: () => Observable): readonly AgentMove[] {
-    return getOrInsert(this.#moves, `${index}/${number}/${viewKey}`, () =>
-      this.#computeSteps(index, number, buildView()),
+  possibleSteps(
+    index: number,
+    internAgent: number,
+    viewKey: string,
+    buildView: () => Observable,
+  ): readonly AgentMove[] {
+    return getOrInsert(this.#possibleSteps, `${index}/${internAgent}/${viewKey}`, () =>
+      this.#computeSteps(index, internAgent, buildView()),
     );
   }
 
-  #computeSteps(index: number, number: number, { storeStates, highest }: Observable): readonly AgentMove[] {
+  #computeSteps(index: number, internAgent: number, { storeStates, highest }: Observable): readonly AgentMove[] {
     const histories = new Map(storeStates.map(({ durable }) => [durable.state.history.length, durable.state.history]));
     const view: View = {
       core: this.#core,
@@ -106,33 +113,33 @@ export class AgentMoves {
         const places = storeIndexesOf(view, to ?? this.#core.dataQuorum(configuration));
         return this.internRequest(index, { attempt, configuration, places, body, round });
       },
-      request: (id) => this.request(id),
+      request: (id) => this.lookupRequest(id),
     };
-    const before = this.agent(index, number);
-    const moves = new Map<string, AgentMove>();
-    for (const { agent, ...step } of stepsOfAgent(before, view)) {
+    const before = this.lookupAgent(index, internAgent);
+    const possibleSteps = new Map<string, AgentMove>();
+    for (const { agent: lookupAgent, ...step } of stepsOfAgent(before, view)) {
       const { label, read, broken, taken } = step;
-      const next = this.number(index, agent);
+      const next = this.internAgent(index, lookupAgent);
       // Different sets of responses may lead to the same step.
       const name = `${next}/${read === undefined ? "" : label}/${broken}/${taken?.places.join()}`;
-      if (moves.has(name) || (next === number && broken === undefined && taken === undefined)) continue;
-      moves.set(name, { ...step, next, broken: broken ?? this.#findBallotReuse(agent) });
+      if (possibleSteps.has(name) || (next === internAgent && broken === undefined && taken === undefined)) continue;
+      possibleSteps.set(name, { ...step, next, broken: broken ?? this.#findBallotReuse(lookupAgent) });
     }
-    return [...moves.values()];
+    return [...possibleSteps.values()];
   }
 
-  #sentBy(agent: Agent): readonly SentRequest[] {
-    return agent.sent.map((requestId) => ({
+  #listSentRequests(lookupAgent: Agent): readonly SentRequest[] {
+    return lookupAgent.sent.map((requestId) => ({
       requestId,
-      isOpen: agent.open.includes(requestId),
-      places: this.request(requestId).places,
+      isOpen: lookupAgent.open.includes(requestId),
+      places: this.lookupRequest(requestId).places,
     }));
   }
 
   /** Checks that a ballot never carries two values (R15). */
-  #findBallotReuse(agent: Agent): string | undefined {
-    const accepts = agent.sent.flatMap((number) => {
-      const { body } = this.request(number);
+  #findBallotReuse(lookupAgent: Agent): string | undefined {
+    const accepts = lookupAgent.sent.flatMap((internAgent) => {
+      const { body } = this.lookupRequest(internAgent);
       return body.kind === "accept" ? [body] : [];
     });
     const again = accepts.some((one, index) =>
@@ -147,7 +154,7 @@ export class AgentMoves {
     return again ? "one ballot carries two values" : undefined;
   }
 
-  #interner(index: number): Interner<Agent> {
+  #internerAt(index: number): Interner<Agent> {
     const found = this.#agents[index];
     if (found === undefined) throw new Error(`a model has no agent ${index}`);
     return found;

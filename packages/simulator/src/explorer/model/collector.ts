@@ -56,11 +56,15 @@ export function keyOfCollector({ history, phase, lastCounter, sent, open }: Coll
 
 /** Every step the collector may take next. */
 export function stepsOfCollector(agent: Collector, view: View): readonly AgentStep<Collector>[] {
-  const adopt = (history: ConfigurationHistory): Collector | undefined =>
+  const adoptHistory = (history: ConfigurationHistory): Collector | undefined =>
     hasCountersFrom(agent.plan.counters, history)
       ? { ...agent, history, phase: { kind: "idle" }, open: [] }
       : undefined;
-  return [...startRoundSteps(agent, view), ...quorumResponseSteps(agent, view), ...adoptionSteps(agent, view, adopt)];
+  return [
+    ...startRoundSteps(agent, view),
+    ...quorumResponseSteps(agent, view),
+    ...adoptionSteps(agent, view, adoptHistory),
+  ];
 }
 
 function startRoundSteps(agent: Collector, view: View): readonly AgentStep<Collector>[] {

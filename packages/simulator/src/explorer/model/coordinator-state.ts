@@ -163,7 +163,7 @@ export function applyEvents(agent: Coordinator, events: readonly ChangeEvent[], 
     if (isNext && after.wanted === undefined)
       after = { ...withoutRound(after, after.register), register: { kind: "none" } };
   }
-  return finishIfAdopted(after);
+  return finishAdoptedChange(after);
 }
 
 /** Ends a failover once the next configuration is chosen, whichever it is, and sends it to every member (W2, W4). */
@@ -179,7 +179,7 @@ function finishFailover(agent: Coordinator, events: readonly ChangeEvent[], view
 
 /** Returns the coordinator after it sends the requests that these effects call for. */
 export function applyEffects(agent: Coordinator, effects: readonly Effect[], view: View): Coordinator {
-  return finishIfAdopted(effects.reduce<Coordinator>((each, effect) => applyEffect(each, effect, view), agent));
+  return finishAdoptedChange(effects.reduce<Coordinator>((each, effect) => applyEffect(each, effect, view), agent));
 }
 
 /** Appends a configuration entry to the coordinator's history. It is adopted once the state machine depends on it. */
@@ -271,7 +271,7 @@ function recipientsOf({ change }: Coordinator, members: MemberSet): Quorum {
 }
 
 /** Once a majority has adopted the successor, nothing is left to decide and only timeouts remain. */
-function finishIfAdopted(agent: Coordinator): Coordinator {
+function finishAdoptedChange(agent: Coordinator): Coordinator {
   const stage = agent.change?.stage;
   if (stage?.kind !== "leaving" || stage.step === "install" || stage.sinceMs === undefined) return agent;
   return { ...extendHistory(agent, stage.link), ...idleState, isDone: true };

@@ -41,11 +41,11 @@ import { describeConfiguration } from "./text.ts";
 export function createCoordinator(plan: CoordinatorPlan, history: ConfigurationHistory): Coordinator {
   const counters = { lastRegisterCounter: noCounter, lastDataCounter: noCounter };
   const idle: Coordinator = { kind: "coordinator", plan, incarnation: 0, history, ...idleState, ...counters, sent: [] };
-  return plan.startEpoch === undefined ? beginAndProbe(idle) : idle;
+  return plan.startEpoch === undefined ? startPlannedChange(idle) : idle;
 }
 
 /** Starts the plan's change from the coordinator's current configuration, and answers its probes. */
-function beginAndProbe(idle: Coordinator): Coordinator {
+function startPlannedChange(idle: Coordinator): Coordinator {
   const { plan, history } = idle;
   const current = history.at(-1);
   if (plan.target === undefined || current === undefined) return idle;
@@ -79,7 +79,7 @@ function beginAndProbe(idle: Coordinator): Coordinator {
 
 /** Every step the coordinator may take next. */
 export function stepsOfCoordinator(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  if (isWaiting(agent)) return [...startChangeSteps(agent, view), ...failoverSteps(agent, view)];
+  if (awaitsStartEpoch(agent)) return [...startChangeSteps(agent, view), ...failoverSteps(agent, view)];
   if (agent.isDone && agent.plan.startEpoch !== undefined) return [];
   return [
     ...registerSteps(agent, view),
@@ -94,7 +94,7 @@ export function stepsOfCoordinator(agent: Coordinator, view: View): readonly Age
 }
 
 /** Whether the coordinator waits for the epoch from which it starts. */
-function isWaiting({ plan, change, wanted, isDone, incarnation }: Coordinator): boolean {
+function awaitsStartEpoch({ plan, change, wanted, isDone, incarnation }: Coordinator): boolean {
   return plan.startEpoch !== undefined && change === undefined && wanted === undefined && !isDone && incarnation === 0;
 }
 
@@ -104,7 +104,7 @@ function startChangeSteps(agent: Coordinator, view: View): readonly AgentStep<Co
   return view.histories.flatMap((history) => {
     const from = history.at(-1)?.configuration;
     if (from?.kind !== "stable" || from.epoch !== startEpoch) return [];
-    return [{ agent: beginAndProbe({ ...agent, history }), label: `${name} starts a change to ${target}` }];
+    return [{ agent: startPlannedChange({ ...agent, history }), label: `${name} starts a change to ${target}` }];
   });
 }
 

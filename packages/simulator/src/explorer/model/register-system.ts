@@ -78,8 +78,8 @@ class RegisterTransitions {
       model.storeStates[storeIndex + 1]?.kind === kind ? [] : [storeIndex + 1],
     );
     this.initial = [
-      ...model.storeStates.map((storeState) => this.#stores.number(storeState)),
-      ...model.agents.map((agent, index) => this.#agents.number(index, agent)),
+      ...model.storeStates.map((storeState) => this.#stores.internState(storeState)),
+      ...model.agents.map((agent, index) => this.#agents.internAgent(index, agent)),
       this.#chosen.intern({ proposals: this.#initialProposals, configurations: [] }),
     ];
   }
@@ -111,12 +111,12 @@ class RegisterTransitions {
   #emitDeliveries(state: RegisterState, index: number, emit: Emit<RegisterState>): void {
     for (const { requestId, isOpen, places } of this.#agents.sentRequests(index, this.#agentIdAt(state, index))) {
       for (const storeIndex of places) {
-        if (this.#isDead(storeIndex)) continue;
-        const request = this.#agents.request(requestId);
+        if (this.#isStoreDead(storeIndex)) continue;
+        const request = this.#agents.lookupRequest(requestId);
         const move = this.#stores.afterDelivery(state[storeIndex] ?? 0, requestId, isOpen, request);
         if (move === undefined) continue;
         const label = (): string => `${this.#model.stores[storeIndex]} takes ${describeRequest(request)}`;
-        this.#emitMove(state, storeIndex, move, label, emit);
+        this.#emitStoreTransition(state, storeIndex, move, label, emit);
       }
     }
   }
@@ -126,7 +126,7 @@ class RegisterTransitions {
     const number = state[storeIndex] ?? 0;
     const emitLocalStep = (kind: LocalStep, what: string): void => {
       const move = this.#stores.afterLocalStep(number, kind);
-      if (move) this.#emitMove(state, storeIndex, move, `${stores[storeIndex]} ${what}`, emit);
+      if (move) this.#emitStoreTransition(state, storeIndex, move, `${stores[storeIndex]} ${what}`, emit);
     };
     if (crashes) emitLocalStep("sync", "syncs and answers");
     if (crashes) emitLocalStep("crash", "dies before it synced");
@@ -137,21 +137,21 @@ class RegisterTransitions {
     const { stores } = this.#model;
     const number = this.#agentIdAt(state, index);
     const highest = highestChosenBallot(this.chosenValuesOf(state));
-    const isOwn = (requestId: number): boolean => this.#agents.owner(requestId) === index;
+    const isOwnRequest = (requestId: number): boolean => this.#agents.senderOf(requestId) === index;
     let viewKey = ballotLabel(highest);
     for (let storeIndex = 0; storeIndex < stores.length; storeIndex++) {
-      viewKey += ` ${this.#stores.observableStateId(state[storeIndex] ?? 0, index, isOwn)}`;
+      viewKey += ` ${this.#stores.observableStateId(state[storeIndex] ?? 0, index, isOwnRequest)}`;
     }
     const storeStates = (): readonly StoreState[] =>
-      stores.map((_, storeIndex) => this.#stores.state(state[storeIndex] ?? 0));
-    const moves = this.#agents.moves(index, number, viewKey, () => ({ storeStates: storeStates(), highest }));
+      stores.map((_, storeIndex) => this.#stores.lookupState(state[storeIndex] ?? 0));
+    const moves = this.#agents.possibleSteps(index, number, viewKey, () => ({ storeStates: storeStates(), highest }));
     for (const { next: agent, label, read, broken, taken } of moves) {
       const next = state.slice();
       next[stores.length + index] = agent;
-      const { open } = this.#agents.agent(index, agent);
-      const isOpen = (requestId: number): boolean => !isOwn(requestId) || open.includes(requestId);
+      const { open } = this.#agents.lookupAgent(index, agent);
+      const isOpen = (requestId: number): boolean => !isOwnRequest(requestId) || open.includes(requestId);
       for (let storeIndex = 0; storeIndex < stores.length; storeIndex++) {
-        next[storeIndex] = this.#stores.pruned(next[storeIndex] ?? 0, `${index}/${agent}`, isOpen);
+        next[storeIndex] = this.#stores.withoutClosedResponses(next[storeIndex] ?? 0, `${index}/${agent}`, isOpen);
       }
       const judged =
         read && this.#storeCheckResult(next, checkRead(this.chosenValuesOf(state), read, this.#sentProposals(next)));
@@ -161,10 +161,10 @@ class RegisterTransitions {
 
   /** Applies a request to the stores in the step that sends it. */
   #deliverImmediately(next: number[], { requestId, places }: NonNullable<AgentMove["taken"]>): string | undefined {
-    const request = this.#agents.request(requestId);
+    const request = this.#agents.lookupRequest(requestId);
     let found: string | undefined;
     for (const storeIndex of places) {
-      if (this.#isDead(storeIndex)) continue;
+      if (this.#isStoreDead(storeIndex)) continue;
       const move = this.#stores.afterDelivery(next[storeIndex] ?? 0, requestId, true, request);
       if (move === undefined) continue;
       next[storeIndex] = move.next;
@@ -174,7 +174,7 @@ class RegisterTransitions {
     return found;
   }
 
-  #emitMove(
+  #emitStoreTransition(
     state: RegisterState,
     storeIndex: number,
     { next: storeState, votes, broken }: StoreTransition,
@@ -193,8 +193,10 @@ class RegisterTransitions {
   /** Counts a new vote, and returns a violation if choosing its value causes one. */
   #countVote(next: number[], vote: number): string | undefined {
     const { stores, core } = this.#model;
-    const voters = stores.filter((_, storeIndex) => this.#stores.state(next[storeIndex] ?? 0).votes.includes(vote));
-    const request = this.#agents.request(vote);
+    const voters = stores.filter((_, storeIndex) =>
+      this.#stores.lookupState(next[storeIndex] ?? 0).votes.includes(vote),
+    );
+    const request = this.#agents.lookupRequest(vote);
     const chosen = this.chosenValuesOf(next);
     const proposal = proposalOf(vote, request);
     if (!isChosenBy(core, request, voters)) {
@@ -224,7 +226,7 @@ class RegisterTransitions {
     }
   }
 
-  #isDead(storeIndex: number): boolean {
+  #isStoreDead(storeIndex: number): boolean {
     const { dead, stores } = this.#model;
     return dead.length > 0 && dead.includes(stores[storeIndex] ?? ("" as StoreId));
   }
@@ -232,7 +234,7 @@ class RegisterTransitions {
   #sentProposals(state: RegisterState): readonly Proposal[] {
     const sent = [...this.#initialProposals];
     for (let index = 0; index < this.#model.agents.length; index++) {
-      sent.push(...this.#agents.proposals(index, this.#agentIdAt(state, index)));
+      sent.push(...this.#agents.sentProposals(index, this.#agentIdAt(state, index)));
     }
     return sent;
   }

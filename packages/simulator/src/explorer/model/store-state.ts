@@ -82,7 +82,7 @@ export function crash(state: StoreState): StoreState {
 }
 
 /** Removes a record that holds only a promise, and raises the store's promise floor to cover it. */
-export function sweep(state: StoreState): StoreState {
+export function dropPromiseRecord(state: StoreState): StoreState {
   const memory = dropPromiseOf(state.memory);
   return memory === state.memory ? state : { ...state, memory, durable: memory };
 }

@@ -7,7 +7,7 @@ import {
   keyOfStoreState,
   keyOfSentResponse,
   pruneResponses,
-  sweep,
+  dropPromiseRecord,
   sync,
   withoutVotes,
 } from "./store-state.ts";
@@ -39,7 +39,7 @@ export class StoreTransitions {
   readonly #observableStates = new Interner<string>((key) => key);
   readonly #afterDelivery: (Map<number, StoreTransition | Idle> | undefined)[] = [];
   readonly #afterLocalStep = new Map<string, Map<number, StoreTransition | Idle>>();
-  readonly #pruned = new Map<string, Map<number, number>>();
+  readonly #withoutClosedResponses = new Map<string, Map<number, number>>();
   readonly #observableStateIds = new Map<number, number>();
 
   constructor(core: Core, syncs: boolean) {
@@ -47,70 +47,81 @@ export class StoreTransitions {
     this.#syncs = syncs;
   }
 
-  number(state: StoreState): number {
-    return this.#storeStates.intern(state);
+  internState(lookupState: StoreState): number {
+    return this.#storeStates.intern(lookupState);
   }
 
-  state(number: number): StoreState {
-    return this.#storeStates.lookup(number);
+  lookupState(internState: number): StoreState {
+    return this.#storeStates.lookup(internState);
   }
 
   /** Returns the transition caused by delivering a request to a store. */
-  afterDelivery(number: number, requestId: number, isOpen: boolean, request: ModelRequest): StoreTransition | Idle {
+  afterDelivery(
+    internState: number,
+    requestId: number,
+    isOpen: boolean,
+    request: ModelRequest,
+  ): StoreTransition | Idle {
     const index = requestId * 2 + (isOpen ? 1 : 0);
     const moves = (this.#afterDelivery[index] ??= new Map<number, StoreTransition | Idle>());
-    return this.#transition(moves, number, (before) =>
+    return this.#cachedTransition(moves, internState, (before) =>
       deliver(this.#core, before, { request, requestId, isOpen }, this.#syncs),
     );
   }
 
   /** Returns the transition caused by a local step: sync, crash or sweep. */
-  afterLocalStep(number: number, kind: LocalStep): StoreTransition | Idle {
+  afterLocalStep(internState: number, kind: LocalStep): StoreTransition | Idle {
     const moves = getOrInsert(this.#afterLocalStep, kind, () => new Map());
-    return this.#transition(moves, number, localSteps[kind]);
+    return this.#cachedTransition(moves, internState, localSteps[kind]);
   }
 
   /** Returns the store without its responses to closed requests. `owner` identifies the requester's state. */
-  pruned(number: number, owner: string, isOpen: (requestId: number) => boolean): number {
-    const known = getOrInsert(this.#pruned, owner, () => new Map());
-    return getOrInsert(known, number, () => this.#storeStates.intern(pruneResponses(this.state(number), isOpen)));
+  withoutClosedResponses(internState: number, owner: string, isOpen: (requestId: number) => boolean): number {
+    const known = getOrInsert(this.#withoutClosedResponses, owner, () => new Map());
+    return getOrInsert(known, internState, () =>
+      this.#storeStates.intern(pruneResponses(this.lookupState(internState), isOpen)),
+    );
   }
 
   /** Returns the store without its votes for decided proposals. */
-  withoutVotes(number: number, settled: readonly number[]): number {
-    const before = this.state(number);
-    if (before.votes.length === 0) return number;
+  withoutVotes(internState: number, settled: readonly number[]): number {
+    const before = this.lookupState(internState);
+    if (before.votes.length === 0) return internState;
     const after = withoutVotes(before, settled);
-    return after === before ? number : this.#storeStates.intern(after);
+    return after === before ? internState : this.#storeStates.intern(after);
   }
 
   /** Returns an ID for the part of the store's state that a requester can observe. */
-  observableStateId(number: number, requester: number, isRequesters: (requestId: number) => boolean): number {
-    return getOrInsert(this.#observableStateIds, number * 16 + requester, () => {
-      const { responses, durable } = this.state(number);
-      const given = responses.filter(({ requestId }) => isRequesters(requestId)).map(keyOfSentResponse);
+  observableStateId(internState: number, requester: number, isOwnRequest: (requestId: number) => boolean): number {
+    return getOrInsert(this.#observableStateIds, internState * 16 + requester, () => {
+      const { responses, durable } = this.lookupState(internState);
+      const given = responses.filter(({ requestId }) => isOwnRequest(requestId)).map(keyOfSentResponse);
       return this.#observableStates.intern(`${keyOfHistory(durable.state.history)}|${given.toSorted().join(";")}`);
     });
   }
 
-  #transition(cache: Map<number, StoreTransition | Idle>, number: number, step: Step): StoreTransition | Idle {
-    return getOrInsert(cache, number, () => this.#computeTransition(number, step));
+  #cachedTransition(
+    cache: Map<number, StoreTransition | Idle>,
+    internState: number,
+    step: Step,
+  ): StoreTransition | Idle {
+    return getOrInsert(cache, internState, () => this.#computeTransition(internState, step));
   }
 
-  #computeTransition(number: number, step: Step): StoreTransition | Idle {
-    const before = this.state(number);
+  #computeTransition(internState: number, step: Step): StoreTransition | Idle {
+    const before = this.lookupState(internState);
     let after: StoreState;
     try {
       after = step(before);
     } catch (error) {
       // The store stopped with an error, which is a violation.
-      return { next: number, votes: [], broken: messageOf(error) };
+      return { next: internState, votes: [], broken: messageOf(error) };
     }
     if (after === before) return undefined;
     const next = this.#storeStates.intern(after);
-    if (next === number) return undefined;
+    if (next === internState) return undefined;
     return { next, votes: after.votes.filter((vote) => !before.votes.includes(vote)), broken: undefined };
   }
 }
 
-const localSteps: Readonly<Record<LocalStep, Step>> = { sync, crash, sweep };
+const localSteps: Readonly<Record<LocalStep, Step>> = { sync, crash, sweep: dropPromiseRecord };

@@ -49,11 +49,11 @@ export function createStore({ store }: Member, history: ConfigurationHistory, da
 
 /** Runs a request through the production code for the epoch check, the acceptor and configuration adoption. */
 export function stepStore(store: Store, request: ModelRequest): StoreStep {
-  return passesFence(store, request) ? stepFenced(store, request) : { store, answer: undefined };
+  return passesEpochCheck(store, request) ? processRequest(store, request) : { store, answer: undefined };
 }
 
 /** Whether the store may process the request (R2, R12). Throws if one epoch has two configurations (R3). */
-export function passesFence({ state }: Store, { configuration, body }: ModelRequest): boolean {
+export function passesEpochCheck({ state }: Store, { configuration, body }: ModelRequest): boolean {
   const header = { cluster, to: state.identity.store, epoch: configuration.epoch, configuration: configuration.id };
   const rejection = new Fence(
     () => state,
@@ -64,7 +64,7 @@ export function passesFence({ state }: Store, { configuration, body }: ModelRequ
 }
 
 /** Processes a request that has passed the epoch check. */
-export function stepFenced(
+export function processRequest(
   store: Store,
   { configuration, body }: Pick<ModelRequest, "configuration" | "body">,
 ): StoreStep {

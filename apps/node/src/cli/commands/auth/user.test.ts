@@ -1,20 +1,22 @@
 import type { AuthChange } from "@quorate/client";
 import { expect, it } from "vitest";
-import { clientError, runCli } from "../../fake-cluster.test-support.ts";
+import { createClientError, runCli } from "../../fake-cluster.test-support.ts";
 
 it("user add deletes the new user if granting a role fails, but never deletes an existing user", async () => {
   const users = new Set(["bob"]);
-  const change = async (wanted: AuthChange): Promise<object> => {
-    if ("giveRole" in wanted) throw clientError("NAME_NOT_FOUND", "not-applied", 5);
+  const fakeAuthChange = async (wanted: AuthChange): Promise<object> => {
+    if ("giveRole" in wanted) throw createClientError("NAME_NOT_FOUND", "not-applied", 5);
     if ("deleteUser" in wanted) users.delete(wanted.deleteUser);
     if ("addUser" in wanted) {
-      if (users.has(wanted.addUser)) throw clientError("NAME_EXISTS", "not-applied", 6);
+      if (users.has(wanted.addUser)) throw createClientError("NAME_EXISTS", "not-applied", 6);
       users.add(wanted.addUser);
     }
     return {};
   };
   for (const name of ["ada", "bob"]) {
-    const { code, stderr } = await runCli(["user", "add", name, "--role", "reder"], { auth: { change } });
+    const { code, stderr } = await runCli(["user", "add", name, "--role", "reder"], {
+      auth: { change: fakeAuthChange },
+    });
     expect([code, stderr]).toEqual([4, expect.stringContaining(name === "ada" ? "NAME_NOT_FOUND" : "NAME_EXISTS")]);
   }
   expect([...users]).toEqual(["bob"]);

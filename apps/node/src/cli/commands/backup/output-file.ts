@@ -23,7 +23,7 @@ export function addOverwriteOption(command: Command): Command {
  */
 export async function checkOutput(shell: Shell, file: string, { since, passphraseFile }: OutputFlags): Promise<string> {
   const stdout = statOfSink(shell.stdout);
-  const output = file === "-" ? stdout : await statOf(file);
+  const output = file === "-" ? stdout : await tryStat(file);
   const isStdout = file === "-" || isSameFile(output, stdout);
   if (shell.stdout.isTTY === true && (file === "-" || (output !== undefined && output.rdev === stdout?.rdev))) {
     throw outputError("standard output is a terminal, which would corrupt the backup", "redirect it, or name a file");
@@ -35,7 +35,7 @@ export async function checkOutput(shell: Shell, file: string, { since, passphras
     ["--since", since],
     ["--passphrase-file", passphraseFile],
   ]) {
-    if (input === undefined || !isSameFile(output, await statOf(input))) continue;
+    if (input === undefined || !isSameFile(output, await tryStat(input))) continue;
     throw outputError(
       `the backup would replace the ${flag} file ${input}, which a restore needs`,
       "choose another name",
@@ -52,7 +52,7 @@ export async function checkOutput(shell: Shell, file: string, { since, passphras
 
 /** Whether `file` is "-" or another name for standard output, such as /dev/stdout. */
 export async function isStandardOutput({ stdout }: Shell, file: string): Promise<boolean> {
-  return file === "-" || isSameFile(await statOf(file), statOfSink(stdout));
+  return file === "-" || isSameFile(await tryStat(file), statOfSink(stdout));
 }
 
 /** Runs `write` on the output. A regular file appears atomically, once it is complete. */
@@ -78,8 +78,9 @@ export async function writeOutput<Result>(
   const interrupted = shell.interruption();
   const cancel = new Promise<never>((_, reject) => {
     const state = file === "-" ? "the output is incomplete" : `${file} is unchanged`;
-    const stop = (): void => reject(new BackupError("INTERRUPTED", `interrupted; ${state}`, "run it again"));
-    interrupted.addEventListener("abort", stop, { once: true });
+    const rejectAsInterrupted = (): void =>
+      reject(new BackupError("INTERRUPTED", `interrupted; ${state}`, "run it again"));
+    interrupted.addEventListener("abort", rejectAsInterrupted, { once: true });
   });
   try {
     const result = await Promise.race([write(target), cancel]);
@@ -109,7 +110,7 @@ function statOfSink(sink: Sink): Stats | undefined {
   return descriptor === undefined ? undefined : fstatSync(descriptor);
 }
 
-function statOf(path: string): Promise<Stats | undefined> {
+function tryStat(path: string): Promise<Stats | undefined> {
   return stat(path).catch(() => undefined);
 }
 

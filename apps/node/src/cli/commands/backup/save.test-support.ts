@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Backup, Client } from "@quorate/client";
 import { Command } from "commander";
-import { execute, interruption, runTo } from "../../execute.ts";
+import { execute, createInterruptSignal, runProcessGroup } from "../../execute.ts";
 import { handleWriteErrors } from "../../write-errors.ts";
 import { runProgram } from "../../program.ts";
 
@@ -23,6 +23,13 @@ if (process.argv[1] === import.meta.filename) {
   handleWriteErrors(stdout);
   const client = { backup: async () => createBackup(2_000), close: () => {} } as unknown as Client;
   const streams = { argv: process.argv.slice(2), env: {}, stdin, stdout, stderr };
-  const rest = { now: () => 0, pause: async () => {}, connect: () => client, execute, runTo, interruption };
+  const rest = {
+    now: () => 0,
+    pause: async () => {},
+    connect: () => client,
+    execute,
+    runTo: runProcessGroup,
+    interruption: createInterruptSignal,
+  };
   process.exitCode = await runProgram({ ...streams, ...rest }, new Command("start"));
 }

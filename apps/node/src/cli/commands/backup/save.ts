@@ -87,7 +87,7 @@ async function writeBackupFile(
     import("../../../backup/backup-set.ts"),
   ]);
   const { clusterId: cluster, takenAt, epoch, members } = backup;
-  const present = entryPagesOf(backup);
+  const present = readEntryPages(backup);
   const differential =
     since === undefined ? undefined : await diffAgainstFullBackup(since, passphrase, { cluster, present });
   const metadata: BackupMetadata = {
@@ -108,6 +108,6 @@ async function writeBackupFile(
   return { metadata, totals, isEncrypted: passphrase !== undefined, fileBytes: writer.bytes };
 }
 
-async function* entryPagesOf({ entries }: Backup): AsyncGenerator<readonly Entry[], void, void> {
+async function* readEntryPages({ entries }: Backup): AsyncGenerator<readonly Entry[], void, void> {
   for await (const page of entries) yield page.map(({ value, ...entry }) => ({ ...entry, payload: value }));
 }

@@ -10,11 +10,11 @@ async function readEntries(
   format?: Format,
 ): Promise<readonly SourceEntry[]> {
   const bytes = Buffer.from(input);
-  async function* chunks(): AsyncGenerator<Uint8Array> {
+  async function* generateChunks(): AsyncGenerator<Uint8Array> {
     for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
   }
   const [reader, entries] = [new EntryReader(format), [] as SourceEntry[]];
-  for await (const records of readJsonRecords(chunks()))
+  for await (const records of readJsonRecords(generateChunks()))
     entries.push(...records.flatMap((one) => reader.read(one) ?? []));
   return entries;
 }
@@ -77,8 +77,8 @@ describe("import formats", () => {
   });
 
   it("reads concatenated etcd responses, and entries that were extracted from their array", async () => {
-    const page = (key: string): string => `{"header":{},"kvs":[{"key":"${base64(key)}"}]}\n`;
-    expect(toKeyValuePairs(await readEntries(`${page("a")}\ufeff${page("b")}`))).toEqual([
+    const etcdResponseWith = (key: string): string => `{"header":{},"kvs":[{"key":"${base64(key)}"}]}\n`;
+    expect(toKeyValuePairs(await readEntries(`${etcdResponseWith("a")}\ufeff${etcdResponseWith("b")}`))).toEqual([
       ["a", ""],
       ["b", ""],
     ]);

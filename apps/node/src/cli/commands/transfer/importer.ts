@@ -66,7 +66,7 @@ class Importer {
       const onProgress = (count: number): void => line.show(count, undefined);
       const plan = await validateInput(client, this.#input, this.#flags, onProgress).finally(() => line.finish());
       for (const warning of plan.warnings) shell.stderr.write(`warning: ${warning}\n`);
-      if (dryRun) await this.#runPass("compared", plan, (write) => this.#compare(write));
+      if (dryRun) await this.#runPass("compared", plan, (write) => this.#compareWithStored(write));
       else if (ifExists === "fail" && (await this.#mayConflict(plan))) await this.#checkConflicts(plan);
       this.#warnOfTtlMismatches();
       if (!dryRun) {
@@ -107,13 +107,13 @@ class Importer {
     const line = createCountLine(this.#session.shell, "compared", "keys");
     let done = 0;
     await forEachConcurrently(plan.writes(), async (write) => {
-      await this.#compare(write);
+      await this.#compareWithStored(write);
       line.show(++done, plan.total);
     }).finally(() => line.finish());
   }
 
   /** Predicts the result of a write, and records whether an unchanged key differs from the input in having a TTL. */
-  async #compare(write: Write): Promise<keyof Counts> {
+  async #compareWithStored(write: Write): Promise<keyof Counts> {
     const result = await this.#predictResult(write);
     const hasTtl = result === "unchanged" ? await this.#hasTtl(write.key) : undefined;
     if (hasTtl === undefined || hasTtl === (write.ttlMs !== undefined)) return result;

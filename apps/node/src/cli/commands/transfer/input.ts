@@ -75,15 +75,15 @@ async function createInput(name: string, isPiped: boolean, handle: FileHandle): 
 
 async function spoolToTempFile(stream: AsyncIterable<string | Uint8Array>): Promise<FileHandle> {
   const path = join(tmpdir(), `quorate-import-${randomUUID()}`);
-  const fail = (error: Error): never => {
+  const throwCopyError = (error: Error): never => {
     const next = "free space there, set TMPDIR to another directory, or import from a file";
     throw new InvalidInput(`cannot copy the input to ${tmpdir()}: ${error.message}`, next);
   };
-  const handle = await open(path, "wx+", 0o600).catch(fail);
+  const handle = await open(path, "wx+", 0o600).catch(throwCopyError);
   try {
     // Unlink the file immediately, so that no copy of the data remains even if the process is killed.
-    await rm(path).catch(fail);
-    for await (const chunk of stream) await handle.appendFile(chunk).catch(fail);
+    await rm(path).catch(throwCopyError);
+    for await (const chunk of stream) await handle.appendFile(chunk).catch(throwCopyError);
     return handle;
   } catch (error) {
     await handle.close();

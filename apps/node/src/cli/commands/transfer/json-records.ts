@@ -143,7 +143,7 @@ class Splitter {
 
   #consumeToken(character: string, at: number): void {
     const array = this.#array;
-    if (this.#outer === undefined) this.#startOuter(character, at);
+    if (this.#outer === undefined) this.#startTopLevel(character, at);
     else if (array?.depth === this.#depth) {
       if (character === "," || character === "]") this.#endElement(character, at);
       else if (this.#element === undefined) {
@@ -156,7 +156,7 @@ class Splitter {
     if (character === '"') this.#isInString = true;
     else if (character === "{") this.#depth++;
     else if (character === "[") this.#openArray(at);
-    else if ((character === "}" || character === "]") && --this.#depth === 0) this.#endOuter(at);
+    else if ((character === "}" || character === "]") && --this.#depth === 0) this.#endTopLevel(at);
     this.#matchKvsName(character);
   }
 
@@ -176,7 +176,7 @@ class Splitter {
     return this.#array === undefined ? this.#outer : this.#element;
   }
 
-  #startOuter(character: string, at: number): void {
+  #startTopLevel(character: string, at: number): void {
     const position = { line: this.line };
     if (character !== "{" && character !== "[") {
       throw new BadRecord(position, `expected a JSON object or array, got ${JSON.stringify(character)}`, sources);
@@ -202,7 +202,7 @@ class Splitter {
     if (character === "]") this.#array = undefined;
   }
 
-  #endOuter(at: number): void {
+  #endTopLevel(at: number): void {
     this.#copyUpTo(at + 1);
     const record = parseRecord("top", this.#outer as PartialValue);
     if (!Array.isArray(record.value)) this.#records.push(record);

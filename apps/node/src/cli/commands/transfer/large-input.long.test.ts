@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { testNodes } from "../../../embedded/cluster.test-support.ts";
+import { createTestNodes } from "../../../embedded/cluster.test-support.ts";
 
 const main = fileURLToPath(new URL("../../../main.ts", import.meta.url));
 /** Slightly less than the longest record. Anything that takes quadratic time at this size exceeds the timeout. */
@@ -39,7 +39,7 @@ it.each<[string, () => string, RegExp]>([
   "quorate import rejects %s without exceeding a heap of 128 MB",
   { timeout: 150_000 },
   async (name, inputOf, message) => {
-    const nodes = testNodes();
+    const nodes = createTestNodes();
     const [{ url }, file] = [await nodes.start("n1"), nodes.directoryOf("keys.json")];
     writeFileSync(file, inputOf());
     const node = ["--conditions=@quorate/source", "--max-old-space-size=128", main];

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { type Client, type ListOptions, connect } from "@quorate/client";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { addAdministrator, testNodes } from "../../../embedded/cluster.test-support.ts";
-import { type CliRunOptions, type CliRunResult, clientError, runCli } from "../../fake-cluster.test-support.ts";
+import { addAdministrator, createTestNodes } from "../../../embedded/cluster.test-support.ts";
+import { type CliRunOptions, type CliRunResult, createClientError, runCli } from "../../fake-cluster.test-support.ts";
 
 const hour = 3_600_000;
 const valueBytesMax = 4_096;
@@ -10,7 +10,7 @@ let [url, file] = ["", ""];
 let client: Client;
 
 beforeEach(async () => {
-  const nodes = testNodes();
+  const nodes = createTestNodes();
   ({ url } = await nodes.start("n1", { valueBytesMax }));
   file = nodes.directoryOf("keys.jsonl");
   client = connect({ endpoints: [url] });
@@ -21,9 +21,10 @@ function run(argv: readonly string[], input = "", given: CliRunOptions = {}): Pr
   return runCli([...argv, "--endpoints", url], { connect, stdin: [Buffer.from(input)], ...given });
 }
 
-const jsonl = (...entries: readonly object[]): string => entries.map((one) => `${JSON.stringify(one)}\n`).join("");
+const toJsonLines = (...entries: readonly object[]): string =>
+  entries.map((one) => `${JSON.stringify(one)}\n`).join("");
 const numberedEntries = (count: number): string =>
-  jsonl(...Array.from({ length: count }, (_, index) => ({ key: `k${1_000 + index}`, value: "v" })));
+  toJsonLines(...Array.from({ length: count }, (_, index) => ({ key: `k${1_000 + index}`, value: "v" })));
 
 async function importJson(input: string, ...flags: readonly string[]): Promise<unknown> {
   const { code, stdout, stderr } = await run(["import", "-", "-w", "json", ...flags], input);
@@ -34,8 +35,9 @@ async function importJson(input: string, ...flags: readonly string[]): Promise<u
 /** The values as Latin-1, each followed by its TTL in hours if it has one. */
 async function readStoredKeys(options: ListOptions = {}): Promise<Record<string, string>> {
   const entries: Record<string, string> = {};
-  for await (const { key, value, ttlMs } of client.list({ withTtl: true, ...options })) {
-    entries[key] = Buffer.from(value).toString("latin1") + (ttlMs === undefined ? "" : ` ${Math.round(ttlMs / hour)}h`);
+  for await (const { key: encodeKey, value, ttlMs } of client.list({ withTtl: true, ...options })) {
+    entries[encodeKey] =
+      Buffer.from(value).toString("latin1") + (ttlMs === undefined ? "" : ` ${Math.round(ttlMs / hour)}h`);
   }
   return entries;
 }
@@ -74,7 +76,7 @@ describe("quorate export", () => {
       "b/timed": "x 1h",
     });
     const permanent = await run(["export", "--prefix", "a/timed", "--no-ttl"]);
-    expect(permanent.stdout).toBe(jsonl({ key: "a/timed", value: "x" }));
+    expect(permanent.stdout).toBe(toJsonLines({ key: "a/timed", value: "x" }));
   });
 
   it("reports the key count and the file, and suggests --prefix for an argument that ends with a slash", async () => {
@@ -94,7 +96,7 @@ describe("quorate export", () => {
   it("leaves no file after a failure, and marks standard output so that an import rejects it", async () => {
     async function* list(): AsyncGenerator<object> {
       yield { key: "a", value: Buffer.alloc(70_000, "x") };
-      throw clientError("NO_QUORUM", "not-applied", 14);
+      throw createClientError("NO_QUORUM", "not-applied", 14);
     }
     const failing = withClientOverrides(() => ({ list: list as unknown as Client["list"] }));
     expect([(await run(["export", file], "", failing)).code, existsSync(file)]).toEqual([5, false]);
@@ -137,9 +139,9 @@ describe("quorate import", () => {
 
   it.each([
     ["invalid JSON", "{]\n", "line 601"],
-    ["a duplicate key", jsonl({ key: "k1002", value: "w" }), "line 601.*line 3"],
-    ["a long key", jsonl({ key: "z".repeat(1_025), value: "" }), "line 601.*1025"],
-    ["a value above the node's limit", jsonl({ key: "z", value: "v".repeat(4_097) }), "line 601.*4096.*4097"],
+    ["a duplicate key", toJsonLines({ key: "k1002", value: "w" }), "line 601.*line 3"],
+    ["a long key", toJsonLines({ key: "z".repeat(1_025), value: "" }), "line 601.*1025"],
+    ["a value above the node's limit", toJsonLines({ key: "z", value: "v".repeat(4_097) }), "line 601.*4096.*4097"],
   ])("writes nothing if the last line has %s", async (_, last, facts) => {
     const { code, stderr } = await run(["import", "-"], numberedEntries(600) + last);
     expect([code, stderr]).toEqual([3, expect.stringMatching(new RegExp(`standard input, ${facts}.*not-applied`))]);
@@ -149,7 +151,7 @@ describe("quorate import", () => {
   it("applies --if-exists, and predicts its counts with --dry-run", async () => {
     await client.put("same", "1");
     await client.put("taken", "old");
-    const input = jsonl(
+    const input = toJsonLines(
       { key: "new", value: "1" },
       { key: "same", value: "1" },
       { key: "taken", value: "1", ttlMs: hour },
@@ -173,9 +175,10 @@ describe("quorate import", () => {
     await client.put("a/expiring", "1", { ttlMs: hour });
     await client.put("b/expiring", "1", { ttlMs: hour });
     await client.put("permanent", "1");
-    const matching = jsonl({ key: "a", value: "1" }, { key: "a/expiring", value: "1", ttlMs: 2 * hour });
+    const matching = toJsonLines({ key: "a", value: "1" }, { key: "a/expiring", value: "1", ttlMs: 2 * hour });
     expect(await run(["import", "-"], matching)).toMatchObject({ code: 0, stderr: "" });
-    const input = matching + jsonl({ key: "b/expiring", value: "1" }, { key: "permanent", value: "1", ttlMs: hour });
+    const input =
+      matching + toJsonLines({ key: "b/expiring", value: "1" }, { key: "permanent", value: "1", ttlMs: hour });
     for (const flags of [[], ["--dry-run"]]) {
       const { code, stderr } = await run(["import", "-", ...flags], input);
       expect(code).toBe(0);
@@ -195,11 +198,11 @@ describe("quorate import", () => {
   });
 
   it("rejects etcd leases and non-UTF-8 keys unless a flag says how to handle them", async () => {
-    const key = (text: string): string => Buffer.from(text, "latin1").toString("base64");
+    const encodeKey = (text: string): string => Buffer.from(text, "latin1").toString("base64");
     const kvs = [
-      { key: key("a/%\xc3\xa9\xff"), value: "MQ==" },
-      { key: key("a/leased"), lease: 255 },
-      { key: key("b") },
+      { key: encodeKey("a/%\xc3\xa9\xff"), value: "MQ==" },
+      { key: encodeKey("a/leased"), lease: 255 },
+      { key: encodeKey("b") },
     ];
     const input = JSON.stringify({ header: {}, kvs, more: true });
     expect((await run(["import", "-"], input)).stderr).toMatch(/entry 1.*--escape-keys/s);
@@ -252,11 +255,11 @@ describe("quorate import", () => {
     const attempted = new Set<string>();
     const lossy = withClientOverrides((real) => ({
       async put(...args) {
-        const [key, , options] = args;
-        if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
-        attempted.add(key);
-        if (key === "k1000") await real.put(...args);
-        throw clientError("OUTCOME_UNKNOWN", "unknown", 14);
+        const [encodeKey, , options] = args;
+        if (options?.ifAbsent !== true || attempted.has(encodeKey)) return await real.put(...args);
+        attempted.add(encodeKey);
+        if (encodeKey === "k1000") await real.put(...args);
+        throw createClientError("OUTCOME_UNKNOWN", "unknown", 14);
       },
     }));
     const { code, stdout } = await run(["import", "-", "-w", "json"], numberedEntries(2), lossy);
@@ -269,11 +272,11 @@ describe("quorate import", () => {
     const attempted = new Set<string>();
     const lossy = withClientOverrides((real) => ({
       async put(...args) {
-        const [key, , options] = args;
-        if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
-        attempted.add(key);
-        if (key === "k1001") await real.put(...args);
-        throw clientError("OUTCOME_UNKNOWN", "unknown", 14);
+        const [encodeKey, , options] = args;
+        if (options?.ifAbsent !== true || attempted.has(encodeKey)) return await real.put(...args);
+        attempted.add(encodeKey);
+        if (encodeKey === "k1001") await real.put(...args);
+        throw createClientError("OUTCOME_UNKNOWN", "unknown", 14);
       },
     }));
     const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numberedEntries(2), lossy);
@@ -291,7 +294,10 @@ describe("quorate import", () => {
     await client.auth.change({ giveRole: { user: "app", role: "app" } });
     const { token = "" } = await client.auth.change({ addToken: "app" });
     expect((await run(["auth", "enable", "--token", root])).code).toBe(0);
-    const denied = await run(["import", "-", "--token", token], numberedEntries(2) + jsonl({ key: "z", value: "" }));
+    const denied = await run(
+      ["import", "-", "--token", token],
+      numberedEntries(2) + toJsonLines({ key: "z", value: "" }),
+    );
     expect([denied.code, denied.stderr]).toEqual([3, expect.stringMatching(/line 3.*PERMISSION_DENIED/)]);
     expect(await run(["export", "--token", root])).toMatchObject({ code: 0, stdout: " " });
     expect((await run(["import", "-", "--token", token], numberedEntries(2))).code).toBe(0);
