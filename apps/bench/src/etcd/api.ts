@@ -1,12 +1,10 @@
 import { fileURLToPath } from "node:url";
 import {
-  type ChannelCredentials,
+  Client,
   type ClientDuplexStream,
-  type ClientOptions,
   type MethodDefinition,
   type ServiceDefinition,
   credentials,
-  makeGenericClientConstructor,
 } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 
@@ -102,15 +100,9 @@ export interface EtcdConnection {
   close(): void;
 }
 
-const Generic = makeGenericClientConstructor({}, "etcd") as unknown as new (
-  address: string,
-  credentials: ChannelCredentials,
-  options: ClientOptions,
-) => InstanceType<ReturnType<typeof makeGenericClientConstructor>>;
-
 /** Connects to an etcd node at `http://host:port`; the connection is made by the first call. */
 export function connectEtcd(endpoint: string): EtcdConnection {
-  const client = new Generic(new URL(endpoint).host, credentials.createInsecure(), {
+  const client = new Client(new URL(endpoint).host, credentials.createInsecure(), {
     "grpc.use_local_subchannel_pool": 1,
     "grpc.enable_channelz": 0,
     // etcd returns a range in one message, regardless of its size.

@@ -4,7 +4,7 @@ import { cpus, loadavg, release, totalmem } from "node:os";
 import type { Tools } from "../workloads/cell.ts";
 
 /** The environment in which the results were measured. */
-export interface MachineFacts {
+export interface MachineFacts extends Tools {
   readonly processor: string;
   readonly cores: number;
   readonly memoryGiB: number;
@@ -12,8 +12,6 @@ export interface MachineFacts {
   readonly node: string;
   readonly quorate: string;
   readonly commit: string;
-  readonly etcd: string | undefined;
-  readonly h2load: string | undefined;
   readonly startedAt: string;
   /** The one-minute load average before the run. */
   readonly loadBefore: number;

@@ -26,6 +26,11 @@ export function ratioToBaseline(cell: string, contender: string, baseline: strin
   return ratioQuery(metricQuery(cell, contender, name), metricQuery(cell, baseline, name));
 }
 
+/** A contender's metric as a multiple of another of its metrics in the cell. */
+export function ratioOfMetrics(cell: string, contender: string, name: string, baselineName: string): Query {
+  return ratioQuery(metricQuery(cell, contender, name), metricQuery(cell, contender, baselineName));
+}
+
 /** The highest throughput of these contenders in each repetition. */
 export function maxThroughput(cell: string, contenders: readonly string[]): Query {
   return (results) => maxOfSeries(contenders.map((contender) => metricQuery(cell, contender)(results)));

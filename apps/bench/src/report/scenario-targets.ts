@@ -11,9 +11,9 @@ import { contenders } from "../workloads/contenders.ts";
 import { listCellId } from "../workloads/lists.ts";
 import { sharedKeysCellId } from "../workloads/shared.ts";
 import { watchCellId } from "../workloads/watches.ts";
-import { maxThroughput, metricQuery, ratioQuery, ratioToBaseline } from "./results.ts";
+import { maxThroughput, metricQuery, ratioOfMetrics, ratioQuery, ratioToBaseline } from "./results.ts";
 import { zipSeries } from "../samples/statistics.ts";
-import type { Target } from "./targets.ts";
+import { atLeast, atMost, type Target } from "./targets.ts";
 
 const { etcdH2loadAlone, etcdUnary, quorateSession, quorateSessions, quorateUnary } = contenders;
 
@@ -24,9 +24,7 @@ const faultTargets: readonly Target[] = faults
   .flatMap((fault): Target[] => [
     {
       measure: `longest client pause at a healthy node, in excess of the fault-free run: ${fault}`,
-      sense: "at most",
-      required: 100,
-      unit: "ms",
+      ...atMost(100, "ms"),
       values: (results) =>
         zipSeries(
           metricQuery(faultsId, "quorate", `${fault}GapMs`)(results),
@@ -36,9 +34,7 @@ const faultTargets: readonly Target[] = faults
     },
     {
       measure: `failed operations at healthy nodes: ${fault}`,
-      sense: "at most",
-      required: 0,
-      unit: "failed",
+      ...atMost(0, "failed"),
       values: metricQuery(faultsId, "quorate", `${fault}Failed`),
     },
   ]);
@@ -48,32 +44,24 @@ const shared = sharedKeysCellId(256);
 const sharedTargets: readonly Target[] = [
   {
     measure: "put of shared keys through all nodes, 256 in flight: grpc-js vs etcd's leader",
-    sense: "at least",
-    required: 1,
-    unit: "x",
+    ...atLeast(1, "x"),
     values: ratioToBaseline(shared, quorateUnary, etcdUnary),
   },
   {
     measure: "put of shared keys, one session per node, vs etcd's fastest generator",
-    sense: "at least",
-    required: 1.3,
-    unit: "x",
+    ...atLeast(1.3, "x"),
     values: ratioQuery(metricQuery(shared, quorateSessions), maxThroughput(shared, [etcdH2loadAlone, etcdUnary])),
   },
   {
     measure: "put of shared keys, one session per node: CPU time per put vs a single session",
-    sense: "at most",
-    required: 1.6,
-    unit: "x",
+    ...atMost(1.6, "x"),
     values: ratioToBaseline(shared, quorateSessions, quorateSession, "nodeMicros"),
   },
 ];
 
 const wideAreaTargets: readonly Target[] = regions.map((region) => ({
   measure: `wide area, read-modify-write in ${region}: median latency vs round-trip time to the nearest node`,
-  sense: "at most",
-  required: 1.1,
-  unit: "x",
+  ...atMost(1.1, "x"),
   values: (results) => {
     const latencies = metricQuery(wideAreaId, "quorate", `${region}P50Ms`)(results);
     return new Map([...latencies].map(([repetition, ms]) => [repetition, ms / nearestRoundTripMs(region)]));
@@ -87,34 +75,23 @@ const manyKeysTargets: readonly Target[] = [
   ].map(
     ([client = "", ours = ""]): Target => ({
       measure: `list of 1,000 keys ${client} vs etcd's linearizable range`,
-      sense: "at least",
-      required: 1,
-      unit: "x",
+      ...atLeast(1, "x"),
       values: ratioToBaseline(listCellId(1_000), ours, etcdUnary),
     }),
   ),
   {
     measure: "10,000 watchers at 1,000 puts/s: p99 latency from put to delivery",
-    sense: "at most",
-    required: 100,
-    unit: "ms",
+    ...atMost(100, "ms"),
     values: metricQuery(watchCellId(10_000), quorateSession, "p99Ms"),
   },
   {
     measure: "10,000 watchers: put throughput with vs without watchers",
-    sense: "at least",
-    required: 0.8,
-    unit: "x",
-    values: ratioQuery(
-      metricQuery(watchCellId(10_000), quorateSession, "putsPerSecond"),
-      metricQuery(watchCellId(10_000), quorateSession, "unwatchedPerSecond"),
-    ),
+    ...atLeast(0.8, "x"),
+    values: ratioOfMetrics(watchCellId(10_000), quorateSession, "putsPerSecond", "unwatchedPerSecond"),
   },
   {
     measure: "transfers between 2 of 10,000 accounts: session vs etcd transactions",
-    sense: "at least",
-    required: 0.5,
-    unit: "x",
+    ...atLeast(0.5, "x"),
     values: ratioToBaseline("txn/2", quorateSession, etcdUnary),
   },
 ];
@@ -130,86 +107,58 @@ export const scenarioTargets: readonly Target[] = [
   ...messageWorkloads.map(
     ({ id, title }): Target => ({
       measure: `messages vs two-key transactions: ${title}`,
-      sense: "at least",
-      required: 0.5,
-      unit: "x",
+      ...atLeast(0.5, "x"),
       values: ratioToBaseline(id, messageContenders.messages, messageContenders.transactions),
     }),
   ),
   {
     measure: "100,000 idle instances: Paxos rounds",
-    sense: "at most",
-    required: 0,
-    unit: "/s",
+    ...atMost(0, "/s"),
     values: metricQuery(idleId, "quorate", "roundsPerSecond"),
   },
   {
     measure: "1,000 vs 50 waiters: CPU per lock handover",
-    sense: "at most",
-    required: 2,
-    unit: "x",
+    ...atMost(2, "x"),
     values: ratioToBaseline(handoverId, handoverContender(1_000), handoverContender(50), "handoverCpuMs"),
   },
   {
     measure: "10,000,000 vs 10,000 keys: put throughput",
-    sense: "at least",
-    required: 0.8,
-    unit: "x",
+    ...atLeast(0.8, "x"),
     values: ratioToBaseline(largest, scaleContender(10_000_000), scaleContender(10_000)),
   },
   {
     measure: "10,000,000 vs 10,000 keys: resident memory of the largest node",
-    sense: "at most",
-    required: 1.5,
-    unit: "x",
+    ...atMost(1.5, "x"),
     values: ratioToBaseline(largest, scaleContender(10_000_000), scaleContender(10_000), "residentMiB"),
   },
   {
     measure: "9 vs 3 members on the same CPUs: put throughput",
-    sense: "at least",
-    required: 0.3,
-    unit: "x",
+    ...atLeast(0.3, "x"),
     values: ratioToBaseline(membersId, membersContender(9), membersContender(3)),
   },
   {
     measure: "2 voters and a witness vs 3 voters: put throughput",
-    sense: "at least",
-    required: 1,
-    unit: "x",
+    ...atLeast(1, "x"),
     values: ratioToBaseline(witnessId, layouts.witness, layouts.voters),
   },
   {
     measure: "catch-up time of a member that missed 1,000 writes among 100,000 keys",
-    sense: "at most",
-    required: 10_000,
-    unit: "ms",
+    ...atMost(10_000, "ms"),
     values: metricQuery(repairId, "quorate", "wholeMs"),
   },
   {
     measure: "rejoining member: foreground p99 with vs without catch-up",
-    sense: "at most",
-    required: 1.5,
-    unit: "x",
-    values: ratioQuery(
-      metricQuery(repairId, "quorate", "duringP99Ms"),
-      metricQuery(repairId, "quorate", "withoutP99Ms"),
-    ),
+    ...atMost(1.5, "x"),
+    values: ratioOfMetrics(repairId, "quorate", "duringP99Ms", "withoutP99Ms"),
   },
   {
     measure: "change from 3 to 4 members with 1,000,000 keys: keys copied",
-    sense: "at least",
-    required: 50_000,
-    unit: "/s",
+    ...atLeast(50_000, "/s"),
     values: metricQuery(changeCellId(1_000_000), "quorate", "copyPerSecond"),
   },
   {
     measure: "change from 3 to 4 members: foreground p99 during vs before the change",
-    sense: "at most",
-    required: 2,
-    unit: "x",
-    values: ratioQuery(
-      metricQuery(changeCellId(1_000_000), "quorate", "duringP99Ms"),
-      metricQuery(changeCellId(1_000_000), "quorate", "beforeP99Ms"),
-    ),
+    ...atMost(2, "x"),
+    values: ratioOfMetrics(changeCellId(1_000_000), "quorate", "duringP99Ms", "beforeP99Ms"),
   },
 ];

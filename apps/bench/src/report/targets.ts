@@ -13,6 +13,16 @@ export interface Target {
   readonly values: Query;
 }
 
+type Bound = Omit<Target, "measure" | "values">;
+
+export function atLeast(required: number, unit: Target["unit"], stretch?: Pick<Target, "aim">): Bound {
+  return { sense: "at least", required, ...stretch, unit };
+}
+
+export function atMost(required: number, unit: Target["unit"], stretch?: Pick<Target, "aim">): Bound {
+  return { sense: "at most", required, ...stretch, unit };
+}
+
 /** The result of evaluating a target. */
 export interface Verdict {
   readonly target: Target;
@@ -58,19 +68,13 @@ const bestEtcdModifyRates: Query = (results) => {
 export const throughputTargets: readonly Target[] = [
   {
     measure: "put, 256 in flight: unary gRPC (h2load) vs etcd's leader",
-    sense: "at least",
-    required: 0.7,
-    aim: 1,
-    unit: "x",
+    ...atLeast(0.7, "x", { aim: 1 }),
     values: ratioToBaseline("put/256/128B", quorateH2load, etcdH2load),
   },
   ...[256, 1024].map(
     (inFlight): Target => ({
       measure: `put, ${inFlight} in flight: session vs etcd's fastest generator`,
-      sense: "at least",
-      required: 2.5,
-      aim: 4,
-      unit: "x",
+      ...atLeast(2.5, "x", { aim: 4 }),
       values: ratioQuery(
         metricQuery(`put/${inFlight}/128B`, quorateSession),
         maxThroughput(`put/${inFlight}/128B`, etcdContenders),
@@ -84,53 +88,38 @@ export const throughputTargets: readonly Target[] = [
   ].map(
     ([name, ours = "", theirs = ""]): Target => ({
       measure: `put, sequential: mean latency vs etcd, ${name}`,
-      sense: "at most",
-      required: 1,
-      aim: 0.8,
-      unit: "x",
+      ...atMost(1, "x", { aim: 0.8 }),
       values: ratioToBaseline("put/1/128B", ours, theirs, "meanMs"),
     }),
   ),
   {
     measure: "linearizable get, 256 in flight: unary gRPC (h2load)",
-    sense: "at least",
-    required: 1.2,
-    unit: "x",
+    ...atLeast(1.2, "x"),
     values: ratioToBaseline("get/256/128B", quorateH2load, etcdH2load),
   },
   {
     measure: "linearizable get, 256 in flight: session vs etcd's fastest generator",
-    sense: "at least",
-    required: 4,
-    unit: "x",
+    ...atLeast(4, "x"),
     values: ratioQuery(metricQuery("get/256/128B", quorateSession), maxThroughput("get/256/128B", etcdContenders)),
   },
   {
     measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and txn, both through grpc-js",
-    sense: "at least",
-    required: 2,
-    unit: "x",
+    ...atLeast(2, "x"),
     values: ratioToBaseline("modify/256/128B", quorateUnary, etcdUnary),
   },
   {
     measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and put, both through h2load",
-    sense: "at least",
-    required: 2,
-    unit: "x",
+    ...atLeast(2, "x"),
     values: ratioQuery(metricQuery("modify/256/128B", quorateH2load), bestEtcdModifyRates),
   },
   {
     measure: "read-modify-write, 256 in flight: session vs etcd's get and txn through grpc-js",
-    sense: "at least",
-    required: 6,
-    unit: "x",
+    ...atLeast(6, "x"),
     values: ratioToBaseline("modify/256/128B", quorateSession, etcdUnary),
   },
   {
     measure: "read-modify-write, 256 in flight: session vs etcd's get and put through h2load, if faster",
-    sense: "at least",
-    required: 6,
-    unit: "x",
+    ...atLeast(6, "x"),
     values: ratioQuery(metricQuery("modify/256/128B", quorateSession), bestEtcdModifyRates),
   },
   ...[
@@ -139,24 +128,18 @@ export const throughputTargets: readonly Target[] = [
   ].map(
     ([name, ours = ""]): Target => ({
       measure: `list of 1,000 keys, sequential: mean latency vs etcd, ${name}`,
-      sense: "at most",
-      required: 1,
-      unit: "x",
+      ...atMost(1, "x"),
       values: ratioToBaseline("list/1/128B", ours, etcdUnary, "meanMs"),
     }),
   ),
   {
     measure: "one hot key, 1024 in flight: session",
-    sense: "at least",
-    required: 50_000,
-    unit: "/s",
+    ...atLeast(50_000, "/s"),
     values: metricQuery("hot/1024/128B", quorateSession),
   },
   {
     measure: "one hot key, 1024 in flight: failed operations",
-    sense: "at most",
-    required: 0,
-    unit: "failed",
+    ...atMost(0, "failed"),
     values: metricQuery("hot/1024/128B", quorateSession, "failed"),
   },
 ];

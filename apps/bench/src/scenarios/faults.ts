@@ -7,7 +7,7 @@ import { startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
-import { type Cell, VALUE_BYTES } from "../workloads/cell.ts";
+import { type Cell, installedSystems, recordInterleaved, VALUE_BYTES } from "../workloads/cell.ts";
 import { countErrors } from "../samples/statistics.ts";
 
 /** The faults injected into one node while clients use the others. `calm` is the fault-free baseline. */
@@ -34,14 +34,7 @@ export function faultsCell(): Cell {
   return {
     id: faultsId,
     title: "one of three nodes paused, isolated or killed: longest client pauses at the other nodes",
-    async run({ repetitions, tools, record }) {
-      const systems: readonly System[] = tools.etcd === undefined ? ["quorate"] : ["quorate", "etcd"];
-      for (let repetition = 1; repetition <= repetitions; repetition++) {
-        for (const system of systems) {
-          record(await measureSample(system, repetition));
-        }
-      }
-    },
+    run: (context) => recordInterleaved(context, installedSystems(context), measureSample),
   };
 }
 

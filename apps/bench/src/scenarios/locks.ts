@@ -3,7 +3,7 @@ import { type Client, QuorateError } from "@quorate/client";
 import type { StoreCluster } from "../clusters/cluster.ts";
 import { totalCpuSeconds } from "../clusters/process.ts";
 import type { Sample } from "../samples/sample.ts";
-import type { Cell } from "../workloads/cell.ts";
+import { type Cell, recordInterleaved } from "../workloads/cell.ts";
 import { inParallel, withCluster } from "./clients.ts";
 
 /** The queue lengths that are compared. */
@@ -30,16 +30,14 @@ export function handoverCell(): Cell {
   return {
     id: handoverId,
     title: `CPU per lock handover with ${waiterCounts.join(" and ")} waiters at three nodes`,
-    run: ({ repetitions, record }) =>
+    run: (context) =>
       withCluster({ members: 3 }, async (cluster, clients) => {
         // Warms up the JIT, so that the first queue length is not at a disadvantage.
         await measureHandovers(cluster, clients, "warm-up", 70);
-        for (let repetition = 1; repetition <= repetitions; repetition++) {
-          for (const waiters of waiterCounts) {
-            const measured = await measureHandovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
-            record({ contender: handoverContender(waiters), repetition, ...measured });
-          }
-        }
+        await recordInterleaved(context, waiterCounts, async (waiters, repetition) => {
+          const measured = await measureHandovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
+          return { contender: handoverContender(waiters), repetition, ...measured };
+        });
       }),
   };
 }

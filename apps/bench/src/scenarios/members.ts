@@ -1,7 +1,7 @@
 import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import { endpointsOf } from "../workloads/testbed.ts";
-import { type Cell, VALUE_BYTES } from "../workloads/cell.ts";
+import { type Cell, recordInterleaved, VALUE_BYTES } from "../workloads/cell.ts";
 import { IN_FLIGHT, measurePuts } from "./puts.ts";
 
 /** The cluster sizes to compare. */
@@ -21,15 +21,12 @@ export function membersCell(): Cell {
   return {
     id: membersId,
     title: `puts with 3 to 9 members, ${IN_FLIGHT} in flight, ${VALUE_BYTES} B`,
-    async run({ repetitions, warmUpMs, measureMs, record }) {
-      for (let repetition = 1; repetition <= repetitions; repetition++) {
-        for (const members of memberCounts) {
-          await using cluster = await startQuorate({ members });
-          await using generator = await startGenerator([{ kind: "session", endpoints: endpointsOf(cluster) }]);
-          const load = { keys: KEYS, seed: repetition, warmUpMs: 2 * warmUpMs, measureMs };
-          record({ contender: membersContender(members), repetition, ...(await measurePuts(generator, load)) });
-        }
-      }
-    },
+    run: ({ warmUpMs, measureMs, ...context }) =>
+      recordInterleaved(context, memberCounts, async (members, repetition) => {
+        await using cluster = await startQuorate({ members });
+        await using generator = await startGenerator([{ kind: "session", endpoints: endpointsOf(cluster) }]);
+        const load = { keys: KEYS, seed: repetition, warmUpMs: 2 * warmUpMs, measureMs };
+        return { contender: membersContender(members), repetition, ...(await measurePuts(generator, load)) };
+      }),
   };
 }

@@ -3,7 +3,7 @@ import { type Client, QuorateError } from "@quorate/client";
 import type { StoreCluster } from "../clusters/cluster.ts";
 import { scrapeMetricTotal, measureUsage } from "../clusters/counters.ts";
 import type { Sample } from "../samples/sample.ts";
-import type { Cell } from "../workloads/cell.ts";
+import { type Cell, recordInterleaved } from "../workloads/cell.ts";
 import { inParallel, withCluster } from "./clients.ts";
 import { countErrors } from "../samples/statistics.ts";
 
@@ -62,15 +62,10 @@ export function messageCell({ id, title, senders, receivers, wantsReply }: Messa
         ];
         for (const { operation } of loads)
           await measureClosedLoop(cluster, clients, operation, 1, warmUpMs + jitWarmUpMs);
-        for (let repetition = 1; repetition <= repetitions; repetition++) {
-          for (const { contender, operation, each } of loads) {
-            record({
-              contender,
-              repetition,
-              ...(await measureClosedLoop(cluster, clients, operation, each, measureMs)),
-            });
-          }
-        }
+        await recordInterleaved({ repetitions, record }, loads, async ({ contender, operation, each }, repetition) => {
+          const measured = await measureClosedLoop(cluster, clients, operation, each, measureMs);
+          return { contender, repetition, ...measured };
+        });
       }),
   };
 }

@@ -12,12 +12,7 @@ const START_MS = 60_000;
 const PER_SECOND_MIN = 500;
 
 /** Writes every key once, as fast as the cluster allows. */
-export function preload(
-  generator: Generator,
-  keys: Keys,
-
-  log: Context["log"],
-): Promise<LoadReport> {
+export function preload(generator: Generator, keys: Keys, log: Context["log"]): Promise<LoadReport> {
   log(`writing ${keys.count} keys`);
   const withinMs = START_MS + (keys.count * 1_000) / PER_SECOND_MIN;
   return generator.preload({ what: "put", keys, valueBytes: VALUE_BYTES, inFlight: PRELOAD_IN_FLIGHT, withinMs });

@@ -51,11 +51,9 @@ export function repairCell(): Cell {
         if (unrepaired === undefined || away === undefined || repaired === undefined) {
           throw new Error("some measurement intervals of the load are missing");
         }
-        const [first, without, during] = [
-          decodeLatencies(before),
-          decodeLatencies(unrepaired),
-          decodeLatencies(repaired),
-        ];
+        const first = decodeLatencies(before);
+        const without = decodeLatencies(unrepaired);
+        const during = decodeLatencies(repaired);
         const metrics = {
           missed: away.operations,
           wholeMs,

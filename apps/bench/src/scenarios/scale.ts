@@ -6,7 +6,7 @@ import { startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Sample } from "../samples/sample.ts";
 import { endpointsOf } from "../workloads/testbed.ts";
-import { type Cell, type Context, VALUE_BYTES } from "../workloads/cell.ts";
+import { type Cell, type Context, recordInterleaved, VALUE_BYTES } from "../workloads/cell.ts";
 import { preload, measurePuts } from "./puts.ts";
 
 /** The key counts to compare with {@link BASE}. */
@@ -45,11 +45,7 @@ export function scaleCell(count: number): Cell {
       const prepared: Prepared[] = [];
       try {
         for (const each of [BASE, count]) prepared.push(await startPreloadedCluster(each, context.log));
-        for (let repetition = 1; repetition <= context.repetitions; repetition++) {
-          for (const one of prepared) {
-            context.record(await measureSample(one, repetition, context));
-          }
-        }
+        await recordInterleaved(context, prepared, (one, repetition) => measureSample(one, repetition, context));
       } finally {
         await Promise.all(prepared.flatMap(({ cluster, generator }) => [generator.close(), cluster.close()]));
       }

@@ -7,7 +7,7 @@ import type { Load } from "../generators/load.ts";
 import { decodeLatencies } from "../generators/recorder.ts";
 import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
-import { type Cell, VALUE_BYTES } from "../workloads/cell.ts";
+import { type Cell, installedSystems, recordInterleaved, VALUE_BYTES } from "../workloads/cell.ts";
 
 /** The regions of the CASPaxos paper: West US 2, West Central US, Southeast Asia. Each has one node, in this order. */
 export const regions = ["W2", "WC", "SEA"] as const;
@@ -37,14 +37,10 @@ export function wideAreaCell(): Cell {
   return {
     id: wideAreaId,
     title: "read-modify-write from each of three regions, with round-trip times of 21.8, 169 and 189.2 ms",
-    async run({ repetitions, tools, record, log }) {
-      const systems: readonly System[] = tools.etcd === undefined ? ["quorate"] : ["quorate", "etcd"];
-      for (let repetition = 1; repetition <= repetitions; repetition++) {
-        for (const system of systems) {
-          record(await measureSample(system, repetition, log));
-        }
-      }
-    },
+    run: (context) =>
+      recordInterleaved(context, installedSystems(context), (system, repetition) =>
+        measureSample(system, repetition, context.log),
+      ),
   };
 }
 

@@ -1,3 +1,4 @@
+import type { System } from "../clusters/cluster.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Testbed } from "./testbed.ts";
 
@@ -34,4 +35,20 @@ export interface Context {
   readonly record: (sample: Sample) => void;
   /** Prints a progress message. */
   readonly log: (line: string) => void;
+}
+
+/** Measures each variant once per repetition, so that drift over time affects all of them, and records the samples. */
+export async function recordInterleaved<Variant>(
+  { repetitions, record }: Pick<Context, "repetitions" | "record">,
+  variants: readonly Variant[],
+  measure: (variant: Variant, repetition: number) => Promise<Sample>,
+): Promise<void> {
+  for (let repetition = 1; repetition <= repetitions; repetition++) {
+    for (const variant of variants) record(await measure(variant, repetition));
+  }
+}
+
+/** The systems that can be measured with the installed tools. */
+export function installedSystems({ tools }: Context): readonly System[] {
+  return tools.etcd === undefined ? ["quorate"] : ["quorate", "etcd"];
 }

@@ -1,5 +1,5 @@
 import type { Keys } from "../generators/load.ts";
-import { type Cell, type Context, VALUE_BYTES } from "./cell.ts";
+import { type Cell, type Context, recordInterleaved, VALUE_BYTES } from "./cell.ts";
 import { type Contender, contendersFor, keyOwnerByContender, measureContender, type Task } from "./contenders.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 
@@ -25,16 +25,10 @@ export async function measureInterleaved(
   contenders: readonly Contender[] = contendersFor(task, context),
 ): Promise<void> {
   await warmUpJit(context, task, keysFor, contenders);
-  for (let repetition = 1; repetition <= context.repetitions; repetition++) {
-    for (const contender of contenders) {
-      const keys = await keysFor(contender);
-      context.record({
-        contender,
-        repetition,
-        ...(await measureContender(context, contender, { ...task, keys, repetition })),
-      });
-    }
-  }
+  await recordInterleaved(context, contenders, async (contender, repetition) => {
+    const keys = await keysFor(contender);
+    return { contender, repetition, ...(await measureContender(context, contender, { ...task, keys, repetition })) };
+  });
 }
 
 /** Formats a size, such as 128 B or 4 KiB. */

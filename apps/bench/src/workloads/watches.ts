@@ -3,7 +3,7 @@ import type { Load, LoadReport } from "../generators/load.ts";
 import { decodeLatencies } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import { sumErrors } from "../samples/statistics.ts";
-import { type Cell, type Context, VALUE_BYTES } from "./cell.ts";
+import { type Cell, type Context, recordInterleaved, VALUE_BYTES } from "./cell.ts";
 import { type Contender, contenders, keyOwnerByContender, loadMetrics } from "./contenders.ts";
 
 /** The watcher counts to measure. */
@@ -28,13 +28,10 @@ export function watchCell(watchers: number): Cell {
     id: watchCellId(watchers),
     title: `${watchers} watchers of ${KEYS.count} keys at ${PER_SECOND} puts/s`,
     async run(context) {
-      const { repetitions, tools, record } = context;
-      const systems = [contenders.quorateSession, ...(tools.etcd === undefined ? [] : [contenders.etcdUnary])];
-      for (let repetition = 1; repetition <= repetitions; repetition++) {
-        for (const contender of systems) {
-          record(await measureSample(context, contender, watchers, repetition));
-        }
-      }
+      const systems = [contenders.quorateSession, ...(context.tools.etcd === undefined ? [] : [contenders.etcdUnary])];
+      await recordInterleaved(context, systems, (system, repetition) =>
+        measureSample(context, system, watchers, repetition),
+      );
     },
   };
 }
