@@ -16,11 +16,8 @@ export interface Certificates {
 export async function makeCertificates(directory: string): Promise<Certificates> {
   const folder = join(directory, "certs");
   await promisify(execFile)(process.execPath, [quorateScript(), "cert", "node", "--client", "client", "--out", folder]);
-  const [ca, cert, key] = ["ca.pem", "client.pem", "client.key"].map((file) => join(folder, file)) as [
-    string,
-    string,
-    string,
-  ];
-  const own = ["--cert-file", join(folder, "node.pem"), "--key-file", join(folder, "node.key")];
-  return { flags: [...own, "--trusted-ca-file", ca, "--client-cert-auth"], client: { ca, cert, key } };
+  const pathOf = (file: string): string => join(folder, file);
+  const client = { ca: pathOf("ca.pem"), cert: pathOf("client.pem"), key: pathOf("client.key") };
+  const own = ["--cert-file", pathOf("node.pem"), "--key-file", pathOf("node.key")];
+  return { flags: [...own, "--trusted-ca-file", client.ca, "--client-cert-auth"], client };
 }

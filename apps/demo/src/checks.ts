@@ -54,22 +54,20 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
   const unknown = sumOf(sent.map((increments) => increments.unknown.length));
   const refused = sumOf(sent.map((increments) => increments.refused.length));
   return [
-    buildCheck("every acknowledged increment was applied", lost.length, lost, `${acknowledged} acknowledged`),
+    buildCheck("every acknowledged increment was applied", lost, `${acknowledged} acknowledged`),
     buildCheck(
       "no increment was applied twice",
-      doubledCount,
       doubled,
       `${acknowledged} acknowledged, ${unknown} with unknown outcome`,
+      doubledCount,
     ),
     buildCheck(
       "no rejected or unsent increment was applied",
-      unexpected.length,
       unexpected,
       `${refused} rejected, none applied; ${unknown} with unknown outcome, ${unknownApplied} applied`,
     ),
     buildCheck(
       "every counter equals the number of its increments",
-      wrongSums.length,
       wrongSums,
       states.map(([id, { value }]) => `${id} ${value}`).join(", "),
     ),
@@ -98,13 +96,8 @@ export function checkLaunches(
   const shown = invalid.map(({ id, state }) => `${id} by ${state.launchedBy?.join(" and ")}`);
   const enough = launched.length === 0 ? ["no launch happened"] : shown;
   return [
-    buildCheck(
-      "every launch had sign-offs from two different clients",
-      enough.length,
-      enough,
-      `${launched.length} launches`,
-    ),
-    buildCheck("every launch reported to a client happened", notLaunched.length, notLaunched, seen.join(", ")),
+    buildCheck("every launch had sign-offs from two different clients", enough, `${launched.length} launches`),
+    buildCheck("every launch reported to a client happened", notLaunched, seen.join(", ")),
   ];
 }
 
@@ -117,7 +110,7 @@ export function checkOrders(signed: LaunchState, unsigned: LaunchState): Check {
     ...(unsigned.limit === "passed" ? [] : ["the order without a second sign-off did not expire"]),
   ];
   const claim = "a launch order expires unless it gets a second sign-off in time";
-  return buildCheck(claim, wrong.length, wrong, "one launched, one expired during the membership changes");
+  return buildCheck(claim, wrong, "one launched, one expired during the membership changes");
 }
 
 /** Checks that all surviving nodes return the same counters. */
@@ -127,7 +120,7 @@ export function checkAgreement(countersByNode: Readonly<Record<string, Counters>
   const differing = others.filter(([, counters]) => JSON.stringify(counters) !== expected).map(([node]) => node);
   const nodes = Object.keys(countersByNode);
   const offenders = nodes.length < 2 ? ["fewer than two nodes were read"] : differing;
-  return buildCheck("every surviving node reads the same counters", offenders.length, offenders, nodes.join(", "));
+  return buildCheck("every surviving node reads the same counters", offenders, nodes.join(", "));
 }
 
 /** Checks that the final membership is the requested one. */
@@ -136,8 +129,7 @@ export function checkMembers(expected: readonly string[], actual: readonly strin
   const shown = `${actual.toSorted().join(", ")}${joint ? ", with a change in progress" : ""}`;
   return buildCheck(
     "the final membership is as requested",
-    wrong ? 1 : 0,
-    [`expected ${expected.join(", ")}, got ${shown}`],
+    wrong ? [`expected ${expected.join(", ")}, got ${shown}`] : [],
     shown,
   );
 }
@@ -149,8 +141,7 @@ export function checkReplacement(history: readonly AutopilotAttempt[], dead: str
   const isRight = done.length === 1 && only?.cause === "dead" && only.remove === dead && only.add === standby;
   return buildCheck(
     "autopilot replaced the dead voter with the standby, and changed nothing else",
-    isRight ? 0 : 1,
-    [`expected ${standby} for ${dead}, got ${JSON.stringify(done)}`],
+    isRight ? [] : [`expected ${standby} for ${dead}, got ${JSON.stringify(done)}`],
     `${standby} for ${dead}`,
   );
 }
@@ -166,18 +157,18 @@ export function checkLoad(phases: readonly Phase[], clients: readonly string[], 
   );
   const longest = phases.reduce((most, { longestPauseMs }) => Math.max(most, longestPauseMs), 0);
   return [
-    buildCheck("every client made progress in every phase", idle.length, idle, clients.join(", ")),
-    buildCheck(
-      `no client paused longer than ${pauseMaxMs / 1_000} s`,
-      shown.length,
-      shown,
-      `longest ${Math.round(longest)} ms`,
-    ),
+    buildCheck("every client made progress in every phase", idle, clients.join(", ")),
+    buildCheck(`no client paused longer than ${pauseMaxMs / 1_000} s`, shown, `longest ${Math.round(longest)} ms`),
   ];
 }
 
-/** Builds a check, which passes if `failures` is 0. */
-export function buildCheck(claim: string, failures: number, offenders: readonly string[], detail: string): Check {
+/** Builds a check, which passes if there are no failures. `offenders` may list only the first of them. */
+export function buildCheck(
+  claim: string,
+  offenders: readonly string[],
+  detail: string,
+  failures = offenders.length,
+): Check {
   if (failures === 0) return { passed: true, claim, detail };
   const more = failures > OFFENDERS_SHOWN ? ", …" : "";
   return { passed: false, claim, detail: `${failures}: ${offenders.slice(0, OFFENDERS_SHOWN).join(", ")}${more}` };

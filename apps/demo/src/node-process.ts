@@ -91,7 +91,7 @@ export function spawnNode(options: NodeOptions): NodeProcess {
       log(error.message);
       resolve({ code: null, signal: null });
     });
-    child.once("close", (code, signalAndWait) => resolve({ code, signal: signalAndWait }));
+    child.once("close", (code, signal) => resolve({ code, signal }));
   });
   const ready = waitForReadyLine(child.stdout, log);
   forEachLine(child.stderr, log);
@@ -147,8 +147,8 @@ export function formatLastLogLines(logs: readonly string[]): string {
 }
 
 /** Formats an exit status, such as `SIGKILL` or `exit code 5`. */
-export function formatExit({ code, signal: signalAndWait }: Exit): string {
-  return signalAndWait ?? `exit code ${code}`;
+export function formatExit({ code, signal }: Exit): string {
+  return signal ?? `exit code ${code}`;
 }
 
 function nodeFlags({ name, directory, flags }: NodeOptions): string[] {

@@ -244,8 +244,7 @@ async function runChecks(
       checkMembers(["n4", "n5", "n6", "n7"], names, joint),
       buildCheck(
         "the removed node shut down with exit code 0",
-        removed.code === 0 ? 0 : 1,
-        [`it exited with ${formatExit(removed)}`],
+        removed.code === 0 ? [] : [`it exited with ${formatExit(removed)}`],
         "n1",
       ),
       ...checkLoad(statistics.phases(), firstClients, PAUSE_MAX_MS),
