@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type RunResult, run } from "../run.ts";
 import { root } from "../workspace.ts";
@@ -14,13 +14,8 @@ export interface Example {
 /** Returns the runnable examples in the README of a folder relative to the repository, or none if it has no README. */
 export function readExamples(path: string): readonly Example[] {
   const file = join(path, "README.md");
-  let text: string;
-  try {
-    text = readFileSync(join(root, file), "utf8");
-  } catch {
-    return [];
-  }
-  return parseExamples(text, file);
+  if (!existsSync(join(root, file))) return [];
+  return parseExamples(readFileSync(join(root, file), "utf8"), file);
 }
 
 /** Parses the runnable examples of a Markdown text. `file` is used in their `place`. */

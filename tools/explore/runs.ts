@@ -39,49 +39,27 @@ export interface ExploreReport {
 
 const depthMax = 10_000;
 
+function productionRun(
+  { name, about, statesMax }: Pick<Scope, "name" | "about" | "statesMax">,
+  search: (limits: { readonly statesMax: number; readonly depthMax: number }) => Exploration,
+  ends: Scope["ends"] = "fixpoint",
+): ExploreRun {
+  const good = "no violation in the production code";
+  return { name, about, statesMax, ends, isWrong: false, good, run: (bound) => search({ statesMax: bound, depthMax }) };
+}
+
 /** All scopes of the production code, and the 2016 teaching engine with and without its bug. */
 export const runs: readonly ExploreRun[] = [
-  ...scopes.map(
-    ({ name, about, statesMax, ends, system }): ExploreRun => ({
-      name,
-      about,
-      statesMax,
-      ends,
-      isWrong: false,
-      good: "no violation in the production code",
-      run: (bound) => explore(system(shippedCore), { statesMax: bound, depthMax }),
-    }),
+  ...scopes.map((scope) => productionRun(scope, (limits) => explore(scope.system(shippedCore), limits), scope.ends)),
+  ...transactionScopes.map((scope) => productionRun(scope, (limits) => explore(transactionSystem(scope), limits))),
+  ...groupScopes.map((scope) =>
+    productionRun(scope, (limits) =>
+      scope.read === undefined
+        ? explore(groupSystem(scope), limits)
+        : explore(groupReadSystem({ ...scope, read: scope.read }), limits),
+    ),
   ),
-  ...transactionScopes.map(
-    (scope): ExploreRun => ({
-      ...scope,
-      ends: "fixpoint",
-      isWrong: false,
-      good: "no violation in the production code",
-      run: (bound) => explore(transactionSystem(scope), { statesMax: bound, depthMax }),
-    }),
-  ),
-  ...groupScopes.map(
-    (scope): ExploreRun => ({
-      ...scope,
-      ends: "fixpoint",
-      isWrong: false,
-      good: "no violation in the production code",
-      run: (bound) =>
-        scope.read === undefined
-          ? explore(groupSystem(scope), { statesMax: bound, depthMax })
-          : explore(groupReadSystem({ ...scope, read: scope.read }), { statesMax: bound, depthMax }),
-    }),
-  ),
-  ...snapshotScopes.map(
-    (scope): ExploreRun => ({
-      ...scope,
-      ends: "fixpoint",
-      isWrong: false,
-      good: "no violation in the production code",
-      run: (bound) => explore(snapshotSystem(scope), { statesMax: bound, depthMax }),
-    }),
-  ),
+  ...snapshotScopes.map((scope) => productionRun(scope, (limits) => explore(snapshotSystem(scope), limits))),
   {
     name: "2016",
     about:

@@ -3,11 +3,16 @@ import { join } from "node:path";
 import { captureOutput } from "../run.ts";
 import { type Manifest, root, workspacePackages } from "../workspace.ts";
 
-/** Unpacks the tarball of `@quorate/node` into a folder and adds its dependencies, as the lockfile pins them. */
-export async function unpackProgram(tarball: string, folder: string): Promise<void> {
+/** Extracts a package tarball into a folder, and returns its manifest. */
+export async function extractPackage(tarball: string, folder: string): Promise<Manifest> {
   mkdirSync(folder, { recursive: true });
   await captureOutput("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
-  const manifest: Manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  return readManifestIn(folder);
+}
+
+/** Unpacks the tarball of `@quorate/node` into a folder and adds its dependencies, as the lockfile pins them. */
+export async function unpackProgram(tarball: string, folder: string): Promise<void> {
+  const manifest = await extractPackage(tarball, folder);
   const modules = join(folder, "node_modules");
   for (const name of Object.keys(manifest.dependencies ?? {})) {
     if (!existsSync(join(modules, name))) copyPackage(findInWorkspace(name), name, modules, modules);
@@ -23,15 +28,14 @@ function copyPackage(path: string, name: string, common: string, own: string): v
   const destination = join(existsSync(join(common, name)) ? own : common, name);
   if (existsSync(destination)) return;
   cpSync(path, destination, { recursive: true, dereference: true, filter: (file) => shouldCopy(file, path) });
-  const { dependencies = {}, optionalDependencies = {} } = JSON.parse(
-    readFileSync(join(path, "package.json"), "utf8"),
-  ) as Manifest;
+  const { dependencies = {}, optionalDependencies = {} } = readManifestIn(path);
   const beside = path.slice(0, -name.length - 1);
   const installed = Object.keys(optionalDependencies).filter((optional) => existsSync(join(beside, optional)));
   for (const needed of [...Object.keys(dependencies), ...installed]) {
     const found = realpathSync(join(beside, needed));
-    const known = join(common, needed, "package.json");
-    if (existsSync(known) && readVersion(known) === readVersion(join(found, "package.json"))) continue;
+    const known = join(common, needed);
+    if (existsSync(join(known, "package.json")) && readManifestIn(known).version === readManifestIn(found).version)
+      continue;
     copyPackage(found, needed, common, join(destination, "node_modules"));
   }
 }
@@ -45,8 +49,8 @@ function shouldCopy(file: string, path: string): boolean {
   return folder !== "node_modules" && !/\.(d\.[cm]?ts|map)$/.test(file);
 }
 
-function readVersion(manifest: string): string {
-  return (JSON.parse(readFileSync(manifest, "utf8")) as Manifest).version;
+function readManifestIn(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
 }
 
 function findInWorkspace(name: string): string {

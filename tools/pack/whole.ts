@@ -1,10 +1,10 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { prepareImageContext } from "./image.ts";
 import { packAll } from "./pack.ts";
-import { unpackProgram } from "./program.ts";
+import { extractPackage, unpackProgram } from "./program.ts";
 import { captureOutput, run } from "../run.ts";
 import { type Manifest, root } from "../workspace.ts";
 
@@ -29,9 +29,7 @@ try {
   const packages = new Map<string, Unpacked>();
   for (const tarball of await packAll(work)) {
     const folder = join(work, basename(tarball, ".tgz"));
-    mkdirSync(folder);
-    await captureOutput("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
-    const manifest: Manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+    const manifest = await extractPackage(tarball, folder);
     packages.set(manifest.name, { folder, manifest });
   }
   mkdirSync(target, { recursive: true });
@@ -74,8 +72,7 @@ async function packSelfContained({ manifest }: Unpacked, packages: ReadonlyMap<s
 /** Commits the contents of the program's tarball on top of the branch. Returns the command that installs it. */
 async function commitProgram(branch: string): Promise<string> {
   const folder = join(work, "program");
-  mkdirSync(folder);
-  await captureOutput("tar", ["-xzf", join(target, "quorate-node.tgz"), "-C", folder, "--strip-components=1"]);
+  await extractPackage(join(target, "quorate-node.tgz"), folder);
   // A separate index leaves this clone's working tree and staged changes untouched.
   const [name, email] = ["quorate", "quorate@localhost"];
   // The commit is generated, so it must not require a configured Git identity.
