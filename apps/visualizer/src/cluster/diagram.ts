@@ -1,5 +1,5 @@
 import type { Chronicle, FramePath, StageView } from "@quorate/simulator/stage";
-import type { Arrow, Diagram, Mark } from "../ui/space-time/model.ts";
+import { type Arrow, type Diagram, type Mark, partitionPoint } from "../ui/space-time/model.ts";
 import { feedText, frameText, frameStyleOf } from "./labels.ts";
 
 /** Node colours, reused cyclically if there are more nodes. */
@@ -54,14 +54,8 @@ export function diagramOf({ entries, paths }: Chronicle, nodes: StageView["nodes
 
 /** The row of a step, or of the nearest earlier step that has one. */
 export function rowOfStep(steps: readonly number[], step: number): number {
-  let low = 0;
-  let high = steps.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((steps[middle] as number) <= step) low = middle + 1;
-    else high = middle;
-  }
-  return Math.max(0, low - 1);
+  const reached = partitionPoint(steps, (each) => each <= step);
+  return Math.max(0, reached - 1);
 }
 
 function arrowOf(path: FramePath, rowOf: (step: number) => number): Arrow {

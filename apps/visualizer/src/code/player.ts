@@ -85,23 +85,22 @@ export class Player {
   }
 
   #tick(nowMs: number): void {
-    if (this.playing.peek().kind === "end") {
-      if (!this.#runSlice()) return this.stop();
-      this.#frame = requestAnimationFrame((laterMs) => this.#tick(laterMs));
-      return;
-    }
+    const hasMore = this.playing.peek().kind === "end" ? this.#runSlice() : this.#runDueSteps(nowMs);
+    if (hasMore) this.#frame = requestAnimationFrame((laterMs) => this.#tick(laterMs));
+    else this.stop();
+  }
+
+  /** Runs the steps that are due at the selected speed. Returns false when finished. */
+  #runDueSteps(nowMs: number): boolean {
     const elapsedMs = Math.min(catchUpMs, nowMs - (this.#lastMs ?? nowMs));
     this.#lastMs = nowMs;
     // Tolerate slightly early frames, so that a speed of 60 yields 60 steps per second.
     this.#stepsDue += (elapsedMs * this.speed.peek()) / 1000;
     while (this.#stepsDue >= 0.95) {
       this.#stepsDue -= 1;
-      if (!this.#advance()) {
-        this.stop();
-        return;
-      }
+      if (!this.#advance()) return false;
     }
-    this.#frame = requestAnimationFrame((laterMs) => this.#tick(laterMs));
+    return true;
   }
 
   #advance(): boolean {

@@ -1,8 +1,6 @@
-import { deliver, deliverRoundTrip, drop, pressPage, pressButtons, deliverRejections } from "./instructions.ts";
+import { completePhase, next, deliver, drop, pressPage, pressButtons, deliverRejections } from "./instructions.ts";
 import type { Lesson, LessonView } from "./types.ts";
 import { completedOperations, hasSentRequests, countOutcomes, hasEnded, countDelivered } from "./views.ts";
-
-const next = "To next message";
 
 const isViolated = ({ verdict }: LessonView): boolean => verdict.kind === "violation";
 
@@ -16,10 +14,8 @@ const quorumOfOne: Lesson = {
         "So far, a quorum has been a majority. This faulty engine treats any single acceptor as a quorum. Lee completes both phases with A0 alone.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 100", "Lee", "A0"),
-        ...pressButtons("Lee", next),
-        ...deliverRoundTrip("accept 100", "Lee", "A0"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 100", "Lee", "A0"),
+        ...completePhase("accept 100", "Lee", "A0"),
       ],
       isDone: (view) => hasEnded(view, "Lee"),
     },
@@ -28,10 +24,8 @@ const quorumOfOne: Lesson = {
         "Ross uses only A1, which has never seen Lee's value. The page checks that the results are linearizable: that they could have come from running the operations one at a time, in an order consistent with real time.",
       instructions: [
         ...pressButtons("Ross", "Start", next),
-        ...deliverRoundTrip("prepare 101", "Ross", "A1"),
-        ...pressButtons("Ross", next),
-        ...deliverRoundTrip("accept 101", "Ross", "A1"),
-        ...pressButtons("Ross", next),
+        ...completePhase("prepare 101", "Ross", "A1"),
+        ...completePhase("accept 101", "Ross", "A1"),
       ],
       isDone: (view) => hasEnded(view, "Ross"),
     },
@@ -73,10 +67,8 @@ const ballotReused: Lesson = {
       words: "Lee's first order is chosen normally, and the acceptors promise ballot 200 for his second order.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
-        ...deliverRoundTrip("accept 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 100", "Lee", "A0", "A1"),
+        ...completePhase("accept 100", "Lee", "A0", "A1"),
       ],
       isDone: (view) => completedOperations(view, "Lee").length > 0 && hasSentRequests(view, "Lee", "accept", 2),
     },
@@ -93,7 +85,7 @@ const ballotReused: Lesson = {
     {
       words:
         "The third order, “attack”, is sent with ballot 200 again. A1 and A2 accept it, so the write is acknowledged to Lee.",
-      instructions: [...deliverRoundTrip("accept 200", "Lee", "A1", "A2"), ...pressButtons("Lee", next)],
+      instructions: completePhase("accept 200", "Lee", "A1", "A2"),
       isDone: (view) => hasEnded(view, "Lee"),
     },
     {
@@ -111,10 +103,8 @@ const ballotReused: Lesson = {
       words:
         "Both acceptors report a value accepted at ballot 200, but the lists differ. Ross takes the first one, and the order “attack” is lost.",
       instructions: [
-        ...deliverRoundTrip("prepare 501", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
-        ...deliverRoundTrip("accept 501", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
+        ...completePhase("prepare 501", "Ross", "A0", "A1"),
+        ...completePhase("accept 501", "Ross", "A0", "A1"),
       ],
       isDone: (view) => hasEnded(view, "Ross"),
     },

@@ -9,21 +9,24 @@ export type Instruction =
 
 /** An instruction as the label of the lesson's main button. Different instructions have different labels. */
 export function instructionLabel(instruction: Instruction): string {
-  const { press: pressButtons } = instruction;
+  const { press } = instruction;
   switch (instruction.kind) {
     case "general":
-      return generalActions[pressButtons]?.(instruction.general) ?? `${pressButtons} ${instruction.general}`;
+      return generalActions[press]?.(instruction.general) ?? `${press} ${instruction.general}`;
     case "message":
-      return `${pressButtons} ${instruction.title}`;
+      return `${press} ${instruction.title}`;
     case "acceptor":
-      return pressButtons.replace(/^\w+/, `$& ${instruction.acceptor}`);
+      return press.replace(/^\w+/, `$& ${instruction.acceptor}`);
     case "page":
-      return pressButtons === "To the end" ? "Go to the end of the run" : pressButtons;
+      return press === "To the end" ? "Go to the end of the run" : press;
   }
 }
 
+/** The label of the button that runs a general until it waits for messages. */
+export const next = "To next message";
+
 const generalActions: Readonly<Record<string, (name: string) => string>> = {
-  "To next message": (name) => `Let ${name} continue`,
+  [next]: (name) => `Let ${name} continue`,
   "Finish call": (name) => `Run ${name}'s next operation`,
   "Time out": (name) => `Time out ${name}'s request`,
 };
@@ -42,10 +45,14 @@ export function deliverRoundTrip(
   general: string,
   ...acceptors: readonly string[]
 ): readonly Instruction[] {
-  return acceptors.flatMap((acceptor) => [
-    ...deliver(`${request} · ${general} → ${acceptor}`),
-    ...deliver(`${responseNameOf(request)} · ${acceptor} → ${general}`),
-  ]);
+  return acceptors.flatMap((acceptor) =>
+    deliver(`${request} · ${general} → ${acceptor}`, `${responseNameOf(request)} · ${acceptor} → ${general}`),
+  );
+}
+
+/** Like `deliverRoundTrip`, and then lets the general act on the responses. */
+export function completePhase(request: string, general: string, ...acceptors: string[]): readonly Instruction[] {
+  return [...deliverRoundTrip(request, general, ...acceptors), ...pressButtons(general, next)];
 }
 
 /** The instructions to deliver a request to acceptors that reject it, and each rejection back. */
@@ -54,10 +61,9 @@ export function deliverRejections(
   general: string,
   ...acceptors: readonly string[]
 ): readonly Instruction[] {
-  return acceptors.flatMap((acceptor) => [
-    ...deliver(`${request} · ${general} → ${acceptor}`),
-    ...deliver(`refusal of ${request} · ${acceptor} → ${general}`),
-  ]);
+  return acceptors.flatMap((acceptor) =>
+    deliver(`${request} · ${general} → ${acceptor}`, `refusal of ${request} · ${acceptor} → ${general}`),
+  );
 }
 
 /** The instructions to deliver the messages with these titles. */

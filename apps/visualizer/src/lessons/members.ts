@@ -1,4 +1,4 @@
-import { deliver, deliverRoundTrip, pressButtons, deliverRejections } from "./instructions.ts";
+import { completePhase, next, deliver, deliverRoundTrip, pressButtons, deliverRejections } from "./instructions.ts";
 import type { Lesson } from "./types.ts";
 import {
   completedOperations,
@@ -10,8 +10,6 @@ import {
   countDelivered,
 } from "./views.ts";
 
-const next = "To next message";
-
 const flatBallots: Lesson = {
   id: "flat-ballots",
   title: "Ballots without epochs (broken)",
@@ -21,8 +19,7 @@ const flatBallots: Lesson = {
       words: "Lee signs off. A0, A1 and A2 all accept his value.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 100", "Lee", "A0", "A1"),
         ...deliverRoundTrip("accept 100", "Lee", "A0", "A1"),
         ...deliver("accept 100 · Lee → A2"),
         ...pressButtons("Lee", next),
@@ -34,8 +31,7 @@ const flatBallots: Lesson = {
         "Grant signs off with the higher ballot 102. His accept request reaches only A2, and then he crashes. His write is never acknowledged.",
       instructions: [
         ...pressButtons("Grant", "Start", next),
-        ...deliverRoundTrip("prepare 102", "Grant", "A0", "A2"),
-        ...pressButtons("Grant", next),
+        ...completePhase("prepare 102", "Grant", "A0", "A2"),
         ...deliver("accept 102 · Grant → A2"),
         ...pressButtons("Grant", "Crash"),
       ],
@@ -56,10 +52,8 @@ const flatBallots: Lesson = {
         "Ross copies the latest value that he has seen to a majority of the new set. From epoch 3, the new set decides alone. A2 also adopts epoch 3.",
       instructions: [
         ...pressButtons("Ross", next),
-        ...deliverRoundTrip("install", "Ross", "A1", "A3"),
-        ...pressButtons("Ross", next),
-        ...deliverRoundTrip("adopt epoch 3", "Ross", "A1", "A3"),
-        ...pressButtons("Ross", next),
+        ...completePhase("install", "Ross", "A1", "A3"),
+        ...completePhase("adopt epoch 3", "Ross", "A1", "A3"),
         ...deliver("adopt epoch 3 · Ross → A2"),
       ],
       isDone: (view) => hasSentRequests(view, "Ross", "promise") && countDelivered(view, "adopt", "Ross", "A2") > 0,
@@ -67,10 +61,8 @@ const flatBallots: Lesson = {
     {
       words: "Now Ross signs off. A1 and A3 never promised Grant's ballot, so they accept ballot 101.",
       instructions: [
-        ...deliverRoundTrip("prepare 101", "Ross", "A1", "A3"),
-        ...pressButtons("Ross", next),
-        ...deliverRoundTrip("accept 101", "Ross", "A1", "A3"),
-        ...pressButtons("Ross", next),
+        ...completePhase("prepare 101", "Ross", "A1", "A3"),
+        ...completePhase("accept 101", "Ross", "A1", "A3"),
       ],
       isDone: (view) => completedOperations(view, "Ross").length > 0 && hasEnded(view, "Ross"),
     },
@@ -81,10 +73,8 @@ const flatBallots: Lesson = {
         ...pressButtons("Lee", "Start", next),
         ...deliverRejections("prepare 200", "Lee", "A0", "A1"),
         ...pressButtons("Lee", next),
-        ...deliverRoundTrip("prepare 300", "Lee", "A2", "A3"),
-        ...pressButtons("Lee", next),
-        ...deliverRoundTrip("accept 300", "Lee", "A2", "A3"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 300", "Lee", "A2", "A3"),
+        ...completePhase("accept 300", "Lee", "A2", "A3"),
       ],
       isDone: (view) => completedOperations(view, "Lee").length > 1,
     },
@@ -107,10 +97,8 @@ const joint: Lesson = {
         "Lee signs off while the cluster has three acceptors. A0 and A1 accept his value. The first digit of his ballot, 10100, is the epoch: the version of the membership.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 10100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
-        ...deliverRoundTrip("accept 10100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 10100", "Lee", "A0", "A1"),
+        ...completePhase("accept 10100", "Lee", "A0", "A1"),
       ],
       isDone: (view) => hasEnded(view, "Lee"),
     },
@@ -131,20 +119,14 @@ const joint: Lesson = {
     },
     {
       words: "Now the new set can safely decide alone. A majority of it adopts this configuration as epoch 3.",
-      instructions: [
-        ...pressButtons("Ross", next),
-        ...deliverRoundTrip("adopt epoch 3", "Ross", "A2", "A3", "A4"),
-        ...pressButtons("Ross", next),
-      ],
+      instructions: [...pressButtons("Ross", next), ...completePhase("adopt epoch 3", "Ross", "A2", "A3", "A4")],
       isDone: (view) => countOutcomes(view, "Ross", "adopt", "quorum") > 1 && hasSentRequests(view, "Ross", "promise"),
     },
     {
       words: "Ross signs off using three acceptors that took no part in Lee's write. They still return Lee's sign-off.",
       instructions: [
-        ...deliverRoundTrip("prepare 30101", "Ross", "A2", "A3", "A4"),
-        ...pressButtons("Ross", next),
-        ...deliverRoundTrip("accept 30101", "Ross", "A2", "A3", "A4"),
-        ...pressButtons("Ross", next),
+        ...completePhase("prepare 30101", "Ross", "A2", "A3", "A4"),
+        ...completePhase("accept 30101", "Ross", "A2", "A3", "A4"),
       ],
       isDone: (view) => hasEnded(view, "Ross"),
     },

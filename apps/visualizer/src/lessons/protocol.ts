@@ -1,9 +1,16 @@
-import { pressAcceptor, deliver, deliverRoundTrip, drop, pressButtons, deliverRejections } from "./instructions.ts";
+import {
+  completePhase,
+  next,
+  pressAcceptor,
+  deliver,
+  deliverRoundTrip,
+  drop,
+  pressButtons,
+  deliverRejections,
+} from "./instructions.ts";
 import { firstQuestions } from "./questions.ts";
 import type { Lesson } from "./types.ts";
 import { completedOperations, hasSentRequests, countOutcomes, generalOf, hasEnded, countDelivered } from "./views.ts";
-
-const next = "To next message";
 
 const oneProposer: Lesson = {
   id: "one-proposer",
@@ -32,7 +39,7 @@ const oneProposer: Lesson = {
     {
       words:
         "Each acceptor writes the value to disk before it responds. As soon as a majority has done so, the value is chosen, even if Lee never receives the responses.",
-      instructions: [...deliverRoundTrip("accept 100", "Lee", "A0", "A1"), ...pressButtons("Lee", next)],
+      instructions: completePhase("accept 100", "Lee", "A0", "A1"),
       isDone: (view) => hasEnded(view, "Lee"),
     },
   ],
@@ -49,21 +56,13 @@ const conflict: Lesson = {
     {
       words:
         "Lee collects promises for ballot 100, which means attempt 1 of proposer 0. Two proposers never use the same ballot.",
-      instructions: [
-        ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
-      ],
+      instructions: [...pressButtons("Lee", "Start", next), ...completePhase("prepare 100", "Lee", "A0", "A1")],
       isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
     {
       words:
         "Before Lee's accept requests arrive, Ross sends prepare with the higher ballot 101. The same two acceptors promise it.",
-      instructions: [
-        ...pressButtons("Ross", "Start", next),
-        ...deliverRoundTrip("prepare 101", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
-      ],
+      instructions: [...pressButtons("Ross", "Start", next), ...completePhase("prepare 101", "Ross", "A0", "A1")],
       isDone: (view) => hasSentRequests(view, "Ross", "accept"),
     },
     {
@@ -75,17 +74,15 @@ const conflict: Lesson = {
     },
     {
       words: "Ross still has the highest ballot at A0 and A1, so they accept his value.",
-      instructions: [...deliverRoundTrip("accept 101", "Ross", "A0", "A1"), ...pressButtons("Ross", next)],
+      instructions: completePhase("accept 101", "Ross", "A0", "A1"),
       isDone: (view) => hasEnded(view, "Ross"),
     },
     {
       words:
         "Lee retries with ballot 200. The promises return the accepted value, a list with Ross's name, and Lee adds his own. The replicated variable that holds the list is called a register. Each write computes its new value from the previous one.",
       instructions: [
-        ...deliverRoundTrip("prepare 200", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
-        ...deliverRoundTrip("accept 200", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 200", "Lee", "A0", "A1"),
+        ...completePhase("accept 200", "Lee", "A0", "A1"),
       ],
       isDone: (view) => hasEnded(view, "Lee"),
     },
@@ -105,11 +102,7 @@ const lostAccept: Lesson = {
   steps: [
     {
       words: "Lee collects promises and sends his accept requests.",
-      instructions: [
-        ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
-      ],
+      instructions: [...pressButtons("Lee", "Start", next), ...completePhase("prepare 100", "Lee", "A0", "A1")],
       isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
     {
@@ -128,16 +121,12 @@ const lostAccept: Lesson = {
     {
       words:
         "Ross sends prepare to all acceptors. A0 and A1 promise 101, and A0 also reports Lee's value, accepted at ballot 100. Ross cannot tell whether that value was chosen, so he must build on it.",
-      instructions: [
-        ...pressButtons("Ross", "Start", next),
-        ...deliverRoundTrip("prepare 101", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
-      ],
+      instructions: [...pressButtons("Ross", "Start", next), ...completePhase("prepare 101", "Ross", "A0", "A1")],
       isDone: (view) => hasSentRequests(view, "Ross", "accept"),
     },
     {
       words: "Ross's new value includes Lee's sign-off, so both sign-offs are chosen together.",
-      instructions: [...deliverRoundTrip("accept 101", "Ross", "A0", "A1"), ...pressButtons("Ross", next)],
+      instructions: completePhase("accept 101", "Ross", "A0", "A1"),
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
@@ -160,11 +149,9 @@ const duel: Lesson = {
         "Both generals collect promises, Lee first. Ross has the higher ballot, so the acceptors will refuse Lee's accept requests.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 100", "Lee", "A0", "A1"),
         ...pressButtons("Ross", "Start", next),
-        ...deliverRoundTrip("prepare 101", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
+        ...completePhase("prepare 101", "Ross", "A0", "A1"),
       ],
       isDone: (view) => hasSentRequests(view, "Lee", "accept") && hasSentRequests(view, "Ross", "accept"),
     },
@@ -173,8 +160,7 @@ const duel: Lesson = {
       instructions: [
         ...deliverRejections("accept 100", "Lee", "A0", "A1"),
         ...pressButtons("Lee", next),
-        ...deliverRoundTrip("prepare 200", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 200", "Lee", "A0", "A1"),
       ],
       isDone: (view) => hasSentRequests(view, "Lee", "accept", 2),
     },
@@ -184,15 +170,14 @@ const duel: Lesson = {
       instructions: [
         ...deliverRejections("accept 101", "Ross", "A0", "A1"),
         ...pressButtons("Ross", next),
-        ...deliverRoundTrip("prepare 301", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
+        ...completePhase("prepare 301", "Ross", "A0", "A1"),
       ],
       isDone: (view) => hasSentRequests(view, "Ross", "accept", 2),
     },
     {
       words:
         "The duel ends when one proposer completes both phases without interruption. Let Ross finish before Lee retries.",
-      instructions: [...deliverRoundTrip("accept 301", "Ross", "A0", "A1"), ...pressButtons("Ross", next)],
+      instructions: completePhase("accept 301", "Ross", "A0", "A1"),
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
@@ -218,8 +203,7 @@ const oneRoundTrip: Lesson = {
         "Lee issues three orders. The first takes the usual two round trips: prepare and promise, then accept and accepted.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 100", "Lee", "A0", "A1"),
         ...deliverRoundTrip("accept 100", "Lee", "A0", "A1"),
       ],
       isDone: (view) => countOutcomes(view, "Lee", "accept", "quorum") > 0,
@@ -232,7 +216,7 @@ const oneRoundTrip: Lesson = {
     },
     {
       words: "The second order is chosen after a single round trip.",
-      instructions: [...deliverRoundTrip("accept 200", "Lee", "A0", "A1"), ...pressButtons("Lee", next)],
+      instructions: completePhase("accept 200", "Lee", "A0", "A1"),
       isDone: (view) => completedOperations(view, "Lee").length >= 2,
     },
   ],
@@ -257,10 +241,8 @@ const minority: Lesson = {
     {
       words: "Lee completes both phases with A0 and A1. The failure does not affect him.",
       instructions: [
-        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
-        ...deliverRoundTrip("accept 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 100", "Lee", "A0", "A1"),
+        ...completePhase("accept 100", "Lee", "A0", "A1"),
       ],
       isDone: (view) => hasEnded(view, "Lee"),
     },
@@ -288,10 +270,8 @@ const minority: Lesson = {
       words: "Ross retries with ballot 301, which is higher than 200, and succeeds.",
       instructions: [
         ...pressButtons("Ross", next),
-        ...deliverRoundTrip("prepare 301", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
-        ...deliverRoundTrip("accept 301", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
+        ...completePhase("prepare 301", "Ross", "A0", "A1"),
+        ...completePhase("accept 301", "Ross", "A0", "A1"),
       ],
       isDone: (view) => hasEnded(view, "Ross"),
     },

@@ -1,8 +1,7 @@
-import { deliver, deliverRoundTrip, pressButtons } from "./instructions.ts";
+import { completePhase, next, deliver, pressButtons } from "./instructions.ts";
 import type { Lesson } from "./types.ts";
 import { completedOperations, hasSentRequests, generalOf, hasEnded, readDisk, countDelivered } from "./views.ts";
 
-const next = "To next message";
 const call = "Finish call";
 
 const learner: Lesson = {
@@ -14,8 +13,7 @@ const learner: Lesson = {
       words: "Lee signs off, but so far only A0 has received his accept request.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
-        ...deliverRoundTrip("prepare 100", "Lee", "A0", "A1"),
-        ...pressButtons("Lee", next),
+        ...completePhase("prepare 100", "Lee", "A0", "A1"),
         ...deliver("accept 100 · Lee → A0"),
       ],
       isDone: (view) => countDelivered(view, "accept", "Lee", "A0") > 0,
@@ -23,11 +21,7 @@ const learner: Lesson = {
     {
       words:
         "Ross is a learner, the third Paxos role. He only asks the acceptors what they have accepted. A0 reports Lee's value and A1 reports none. One acceptor is not a majority, so Ross asks again.",
-      instructions: [
-        ...pressButtons("Ross", "Start", next),
-        ...deliverRoundTrip("tell", "Ross", "A0", "A1"),
-        ...pressButtons("Ross", next),
-      ],
+      instructions: [...pressButtons("Ross", "Start", next), ...completePhase("tell", "Ross", "A0", "A1")],
       isDone: (view) => hasSentRequests(view, "Ross", "tell", 2),
     },
     {
@@ -37,7 +31,7 @@ const learner: Lesson = {
     },
     {
       words: "Two of the three acceptors now report the same ballot, so Ross learns the chosen value before Lee does.",
-      instructions: [...deliverRoundTrip("tell", "Ross", "A0", "A1"), ...pressButtons("Ross", next)],
+      instructions: completePhase("tell", "Ross", "A0", "A1"),
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],

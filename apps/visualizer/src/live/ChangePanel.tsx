@@ -6,10 +6,11 @@ import type { LiveState } from "./state.ts";
 import { describeKeysCopied, phaseRows, describeObservedConfiguration } from "./views.ts";
 import { labels } from "./labels.ts";
 
+const text = labels.change;
+
 /** Shows the progress of a membership change and the preceding configurations. */
 export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Element {
   const { status, membership, seen } = state;
-  const { change: text } = labels;
   const change = status?.change ?? null;
   return (
     <Panel label={text.title} class="live-panel">
@@ -33,7 +34,6 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
 }
 
 function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element {
-  const { change: text } = labels;
   const keys = describeKeysCopied(change);
   return (
     <>

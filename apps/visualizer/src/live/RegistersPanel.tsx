@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Button, Panel, Select } from "../ui/controls.tsx";
-import { PrefixField, Table } from "./list-controls.tsx";
+import { PrefixField, Problem, Table } from "./list-controls.tsx";
 import {
   type ApiResponse,
   type NodeStatus,
@@ -13,6 +13,7 @@ import { type RegisterRow, registerRow } from "./views.ts";
 import { labels } from "./labels.ts";
 import { usePolling } from "./use-polled.ts";
 
+const text = labels.registers;
 const intervalMs = 2_000;
 const timeoutMs = 5_000;
 const limits = [25, 50, 100, 250];
@@ -29,18 +30,13 @@ export function RegistersPanel({ base, status }: { readonly base: string; readon
     // The notice at the top of the page already reports that the node is unreachable.
     onFailure: () => {},
   });
-  const { registers: text } = labels;
   const page = answer?.kind === "ok" ? answer.value : undefined;
   const next = page?.next ?? undefined;
   return (
     <Panel label={text.title} class="live-panel live-wide">
       <p class="live-note">{text.subtitle}</p>
       <QueryForm query={query} onQuery={setQuery} />
-      {answer?.kind === "refused" && (
-        <p class="live-warn" role="status">
-          {labels.refused(answer.detail)}
-        </p>
-      )}
+      <Problem problem={answer?.kind === "refused" ? labels.refused(answer.detail) : undefined} />
       {page !== undefined && page.registers.length === 0 && (
         <p>{query.prefix === "" ? text.none : text.noneWith(query.prefix)}</p>
       )}
@@ -70,7 +66,6 @@ interface QueryFormProps {
 }
 
 function QueryForm({ query, onQuery }: QueryFormProps): JSX.Element {
-  const { registers: text } = labels;
   return (
     <form class="live-query" onSubmit={(event) => event.preventDefault()}>
       <PrefixField
@@ -90,7 +85,6 @@ function QueryForm({ query, onQuery }: QueryFormProps): JSX.Element {
 }
 
 function RegisterTable({ rows }: { readonly rows: readonly RegisterRow[] }): JSX.Element {
-  const { registers: text } = labels;
   return (
     <Table label={text.title} columns={[text.key, text.kind, text.version, text.promised, text.accepted, text.size]}>
       {rows.map(({ key, kind, note, version, promised, accepted, size }) => (

@@ -126,7 +126,6 @@ export const labels = {
     done: "done",
     now: "now",
     seen: "Configurations seen since the page loaded",
-    stableOf: (names: string): string => names,
     jointOf: (old: string, next: string): string => `${old} and ${next}`,
   },
 

@@ -1,6 +1,6 @@
 import { messageOf } from "@quorate/primitives";
 import { StrangeAnswer } from "./decode.ts";
-import { parseMetrics } from "./metrics.ts";
+import { type Metrics, parseMetrics } from "./metrics.ts";
 import type { PollResult, Member, Membership, NodeStatus } from "./node-api.ts";
 import { type MetricsHistory, emptyHistory, appendReading, readingOf } from "./readings.ts";
 
@@ -63,27 +63,25 @@ export function reduceLiveState(state: LiveState, event: LiveEvent): LiveState {
 
 function applyPollResult(state: LiveState, { status, membership, metrics }: PollResult, atMs: number): LiveState {
   const refused = [status, membership, metrics].find(({ kind }) => kind === "refused");
-  const samples = metrics.kind === "ok" ? parseMetrics(metrics.value) : undefined;
   const known = membership.kind === "ok" ? membership.value : state.membership;
   return {
+    ...state,
+    ...(metrics.kind === "ok" && applyMetrics(state, parseMetrics(metrics.value), atMs)),
     status: status.kind === "ok" ? status.value : state.status,
     membership: known,
-    peers:
-      samples === undefined
-        ? state.peers
-        : new Map(
-            (samples.get("quorate_network_peer_up") ?? []).map(({ labels, value }) => [
-              labels["peer"] ?? "",
-              value === 1,
-            ]),
-          ),
-    runsAutopilot:
-      samples === undefined ? state.runsAutopilot : (samples.get("quorate_autopilot_state") ?? []).length > 0,
-    track: samples === undefined ? state.track : appendReading(state.track, readingOf(samples, atMs)),
     seen: known === undefined ? state.seen : recordConfiguration(state.seen, known, atMs),
     answeredAtMs: atMs,
     refusal: refused?.kind === "refused" ? refused.detail : undefined,
     failure: undefined,
+  };
+}
+
+function applyMetrics({ track }: LiveState, metrics: Metrics, atMs: number): Partial<LiveState> {
+  const peers = metrics.get("quorate_network_peer_up") ?? [];
+  return {
+    peers: new Map(peers.map(({ labels, value }) => [labels["peer"] ?? "", value === 1])),
+    runsAutopilot: (metrics.get("quorate_autopilot_state") ?? []).length > 0,
+    track: appendReading(track, readingOf(metrics, atMs)),
   };
 }
 

@@ -72,17 +72,20 @@ export interface QuorumSet {
 }
 
 /** The voter sets of the configuration: one, or the old and the new one while joint. */
-export function quorumSetsOf({ joint, members, joining }: Membership): readonly QuorumSet[] {
-  const toQuorumSet = (name: string, set: Membership["members"]): QuorumSet => ({
-    label: `${name}${labels.members.majority(majorityOf(set.length), set.length)}`,
+export function quorumSetsOf(membership: Membership): readonly QuorumSet[] {
+  return voterSetsOf(membership).map(({ name, set }) => ({
+    label: `${name === "" ? "" : `${name}: `}${labels.members.majority(majorityOf(set.length), set.length)}`,
     stores: new Set(set.map(({ storeId }) => storeId)),
-  });
-  return joint
-    ? [
-        toQuorumSet(`${labels.members.old}: `, filterVoters(members)),
-        toQuorumSet(`${labels.members.new}: `, filterVoters(joining)),
-      ]
-    : [toQuorumSet("", filterVoters(members))];
+  }));
+}
+
+/** The voters of each set, and its name. The single set of a stable configuration has no name. */
+function voterSetsOf({ joint, members, joining }: Membership): readonly { name: string; set: readonly Member[] }[] {
+  if (!joint) return [{ name: "", set: filterVoters(members) }];
+  return [
+    { name: labels.members.old, set: filterVoters(members) },
+    { name: labels.members.new, set: filterVoters(joining) },
+  ];
 }
 
 /** The majority size for `count` members. */
@@ -95,13 +98,7 @@ export function lostMajorityWarnings(state: LiveState): readonly string[] {
   const { membership } = state;
   if (membership === undefined) return [];
   const rows = memberRows(state);
-  const { members, joining, joint } = membership;
-  const sets = joint
-    ? [
-        { name: labels.members.old, set: filterVoters(members) },
-        { name: labels.members.new, set: filterVoters(joining) },
-      ]
-    : [{ name: "", set: canFailOver(membership) ? members : filterVoters(members) }];
+  const sets = canFailOver(membership) ? [{ name: "", set: membership.members }] : voterSetsOf(membership);
   return sets.flatMap(({ name, set }) => {
     const reaches = set.map(({ storeId }) => rows.find((row) => row.storeId === storeId)?.reach);
     const reached = reaches.filter((reach) => reach === "self" || reach === "up").length;
@@ -134,7 +131,7 @@ export function describeConfiguration(membership: Membership): string {
 export function describeObservedConfiguration({ joint, members, joining }: SeenConfiguration): string {
   const names = (set: Membership["members"]): string =>
     set.map(({ name, role = "voter" }) => (role === "voter" ? name : `${name} (${role})`)).join(", ");
-  return joint ? labels.change.jointOf(names(members), names(joining)) : labels.change.stableOf(names(members));
+  return joint ? labels.change.jointOf(names(members), names(joining)) : names(members);
 }
 
 /** One phase of a membership change. Phases are listed in execution order. */

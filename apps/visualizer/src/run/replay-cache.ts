@@ -1,6 +1,7 @@
 import { BoundedMap } from "@quorate/primitives";
 import { type WorldEvent, type CompiledScenario, type World, apply, initialWorld } from "../world/index.ts";
 import { ImpossibleMomentError } from "./errors.ts";
+import { momentOf } from "./tree.ts";
 import type { Moment, Run } from "./types.ts";
 
 /** The number of actions between two checkpoints, which are states cached for the lifetime of the run. */
@@ -77,10 +78,4 @@ export class ReplayCache {
     else this.#recent.set(moment, world);
     return world;
   }
-}
-
-function momentOf({ moments }: Pick<Run, "moments">, id: number): Moment {
-  const moment = moments[id];
-  if (moment === undefined) throw new RangeError(`event ${id} does not exist; the last event is ${moments.length - 1}`);
-  return moment;
 }

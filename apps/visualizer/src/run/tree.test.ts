@@ -27,7 +27,7 @@ describe("run tree", () => {
       heads: [-1],
     });
     expect(currentBranch(start)).toEqual([0]);
-    expect(listBranches(start)).toEqual([{ leaf: 0, forkedAt: 0, isCurrent: true }]);
+    expect(listBranches(start)).toEqual([{ leaf: 0, isCurrent: true }]);
   });
 
   it("appends actions at the cursor without modifying the original run", () => {
@@ -48,8 +48,8 @@ describe("run tree", () => {
     expect(currentBranch(both)).toEqual([0, 1, 4]);
     expect(childrenOf(both, 1)).toEqual([2, 4]);
     expect(listBranches(both)).toEqual([
-      { leaf: 3, forkedAt: 1, isCurrent: false },
-      { leaf: 4, forkedAt: 1, isCurrent: true },
+      { leaf: 3, isCurrent: false },
+      { leaf: 4, isCurrent: true },
     ]);
     expect(currentBranch(withCursorAt(both, 3))).toEqual([0, 1, 2, 3]);
   });

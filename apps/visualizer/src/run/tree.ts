@@ -55,15 +55,17 @@ export function withCursorAt(run: Run, id: number): Run {
 }
 
 /** The ids from the root to a node, both included. Throws a RangeError if there is no such node. */
-export function pathTo({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
+export function pathTo(run: Pick<Run, "moments">, id: number): readonly number[] {
   const path: number[] = [];
-  let moment = moments[id];
-  if (moment === undefined) throw new RangeError(`event ${id} does not exist; the last event is ${moments.length - 1}`);
-  while (moment !== undefined) {
-    path.push(moment.id);
-    moment = moment.parent === undefined ? undefined : moments[moment.parent];
-  }
+  for (let at: number | undefined = id; at !== undefined; at = momentOf(run, at).parent) path.push(at);
   return path.toReversed();
+}
+
+/** The node with this id. Throws a RangeError if there is none. */
+export function momentOf({ moments }: Pick<Run, "moments">, id: number): Moment {
+  const moment = moments[id];
+  if (moment === undefined) throw new RangeError(`event ${id} does not exist; the last event is ${moments.length - 1}`);
+  return moment;
 }
 
 /** The ids from the root, through the cursor, to the end of the current branch. */
@@ -75,16 +77,8 @@ export function currentBranch(run: Run): readonly number[] {
 
 /** All branches of a run, ordered by their leaf, oldest first. */
 export function listBranches(run: Run): readonly Branch[] {
-  const { moments } = run;
-  const children = new Int32Array(moments.length);
-  // Parents precede their children, so each entry is computed before it is needed.
-  const forks = new Int32Array(moments.length);
-  for (const { parent } of moments) if (parent !== undefined) children[parent] = (children[parent] as number) + 1;
-  for (const { id, parent } of moments) {
-    if (parent !== undefined) forks[id] = (children[parent] as number) > 1 ? parent : (forks[parent] as number);
-  }
   const current = currentBranch(run).at(-1);
-  return moments
-    .filter(({ id }) => children[id] === 0)
-    .map(({ id }) => ({ leaf: id, forkedAt: forks[id] as number, isCurrent: id === current }));
+  return run.moments
+    .filter(({ id }) => run.heads[id] === -1)
+    .map(({ id }) => ({ leaf: id, isCurrent: id === current }));
 }

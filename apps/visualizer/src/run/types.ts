@@ -21,8 +21,6 @@ export interface Run {
 /** A path from the root of the tree to a leaf. */
 export interface Branch {
   readonly leaf: number;
-  /** The last node on the path that has other children; 0 if there is none. */
-  readonly forkedAt: number;
   /** Whether this branch continues from the cursor. */
   readonly isCurrent: boolean;
 }

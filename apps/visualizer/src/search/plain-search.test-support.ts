@@ -1,13 +1,6 @@
 import { valueKey } from "../language/index.ts";
-import {
-  type Action,
-  type General,
-  type CompiledScenario,
-  type World,
-  apply,
-  keyOfWorld,
-  initialWorld,
-} from "../world/index.ts";
+import { type Action, type General, type CompiledScenario, type World, apply, initialWorld } from "../world/index.ts";
+import { keyOfWorld } from "../world/key.test-support.ts";
 import type { SearchOptions } from "./bounds.ts";
 import { resolveOptions } from "./options.ts";
 import { actionsOf } from "./replay.ts";

@@ -1,3 +1,4 @@
+import { withDraft } from "./draft.ts";
 import { crashGeneral, restartGeneral, startGeneral, stepGeneral } from "./generals.ts";
 import { crashAcceptor, deliver, duplicateMessage, dropMessage, moveMessage, restartAcceptor } from "./network.ts";
 import { timeOutRequest } from "./requests.ts";
@@ -7,15 +8,15 @@ import type { Action, ActionResult, CompiledScenario, World } from "./types.ts";
 export function apply(compiled: CompiledScenario, world: World, action: Action): ActionResult {
   switch (action.kind) {
     case "start":
-      return startGeneral(compiled, world, action.general);
+      return withDraft(compiled, world, action.general, startGeneral);
     case "step":
-      return stepGeneral(compiled, world, action.general);
+      return withDraft(compiled, world, action.general, stepGeneral);
     case "give-up":
-      return timeOutRequest(compiled, world, action.general);
+      return withDraft(compiled, world, action.general, timeOutRequest);
     case "crash-general":
-      return crashGeneral(compiled, world, action.general);
+      return withDraft(compiled, world, action.general, crashGeneral);
     case "restart-general":
-      return restartGeneral(compiled, world, action.general);
+      return withDraft(compiled, world, action.general, restartGeneral);
     case "deliver":
       return deliver(compiled, world, action.message);
     case "lose":

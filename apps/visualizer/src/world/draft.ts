@@ -17,16 +17,26 @@ export function impossibleResult(why: string): ActionResult {
   return { kind: "impossible", why };
 }
 
-/** Starts a pending change to the client process at an index; undefined if there is no such process. */
-export function beginDraft(compiled: CompiledScenario, world: World, index: number): Draft | undefined {
+/** The result for an action that led to `world`. Counts the action. */
+export function appliedResult(world: World, events: readonly WorldEvent[]): ActionResult {
+  return { kind: "applied", world: { ...world, moment: world.moment + 1 }, events };
+}
+
+/** Runs `change` on a draft of the client process at an index. The action is impossible if there is no such process. */
+export function withDraft(
+  compiled: CompiledScenario,
+  world: World,
+  index: number,
+  change: (draft: Draft) => ActionResult,
+): ActionResult {
   const general = world.generals[index];
-  return general && { compiled, world, general, index, events: [] };
+  if (general === undefined) return impossibleResult(`there is no general ${index}`);
+  return change({ compiled, world, general, index, events: [] });
 }
 
 /** Applies the draft and returns the new simulation state. */
 export function commitDraft({ world, general, index, events }: Draft): ActionResult {
-  const generals = world.generals.with(index, general);
-  return { kind: "applied", world: { ...world, generals, moment: world.moment + 1 }, events };
+  return appliedResult({ ...world, generals: world.generals.with(index, general) }, events);
 }
 
 /** Ends a client's program with a runtime error. */

@@ -1,16 +1,14 @@
 import { type Value, cloneThread, copyValue, globalOf, start, step } from "../language/index.ts";
 import { tryCopyData } from "./data.ts";
-import { type Draft, beginDraft, failProgram, commitDraft, impossibleResult } from "./draft.ts";
+import { type Draft, failProgram, commitDraft, impossibleResult } from "./draft.ts";
 import { createOperationRecorder } from "./operations.ts";
 import { broadcastRequest } from "./requests.ts";
 import { newGeneral } from "./stage.ts";
-import type { ActionResult, CompiledScenario, World } from "./types.ts";
+import type { ActionResult } from "./types.ts";
 
 /** Starts the program of a client process (general) that is not already running it. */
-export function startGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = beginDraft(compiled, world, index);
-  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
-  const { general } = draft;
+export function startGeneral(draft: Draft): ActionResult {
+  const { compiled, general, index } = draft;
   const { name, phase, memory } = general;
   if (phase === "crashed") return impossibleResult(`${name} has crashed and must be restarted first`);
   if (phase === "ready" || phase === "waiting") return impossibleResult(`${name} is already running`);
@@ -22,15 +20,13 @@ export function startGeneral(compiled: CompiledScenario, world: World, index: nu
 }
 
 /** Executes one statement of a client's program. */
-export function stepGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = beginDraft(compiled, world, index);
-  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
+export function stepGeneral(draft: Draft): ActionResult {
   const { name, phase, thread: before } = draft.general;
   if (phase === "waiting") return impossibleResult(`${name} is waiting for messages`);
   if (phase !== "ready" || before === undefined) return impossibleResult(`${name} is not running; press Start`);
   const thread = cloneThread(before);
-  draft.general = { ...draft.general, thread, memory: globalOf(compiled.program, thread, "self") };
-  const result = step(compiled.program, thread, createOperationRecorder(draft));
+  draft.general = { ...draft.general, thread, memory: globalOf(draft.compiled.program, thread, "self") };
+  const result = step(draft.compiled.program, thread, createOperationRecorder(draft));
   switch (result.kind) {
     case "paused":
       break;
@@ -58,9 +54,7 @@ function finishProgram(draft: Draft, result: Value): void {
 }
 
 /** Crashes a client process, discarding its program, memory and pending request. */
-export function crashGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = beginDraft(compiled, world, index);
-  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
+export function crashGeneral(draft: Draft): ActionResult {
   const { general } = draft;
   if (general.phase === "crashed") return impossibleResult(`${general.name} has already crashed`);
   draft.general = {
@@ -76,9 +70,8 @@ export function crashGeneral(compiled: CompiledScenario, world: World, index: nu
 }
 
 /** Restarts a crashed client as a new process with a new proposer id (R1). */
-export function restartGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = beginDraft(compiled, world, index);
-  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
+export function restartGeneral(draft: Draft): ActionResult {
+  const { compiled, world } = draft;
   const { name, phase, attempts } = draft.general;
   if (phase !== "crashed") return impossibleResult(`${name} has not crashed`);
   // The attempt counter continues, so that a response to the old process is never mistaken for one to the new process.

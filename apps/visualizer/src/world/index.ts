@@ -1,7 +1,6 @@
 export { apply, possibleActions } from "./apply.ts";
 export { type Chosen, findChosenValues } from "./chosen.ts";
 export { tryCopyData } from "./data.ts";
-export { keyOfHistory, keyOfWorld } from "./key.ts";
 export { slotsOf } from "./network.ts";
 export { type CompileResult, bounds, engineSource, machineSource, compileScenario, initialWorld } from "./stage.ts";
 export type {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Action, type World, apply, keyOfHistory, compileScenario } from "./index.ts";
+import { type Action, type World, apply, compileScenario } from "./index.ts";
+import { keyOfHistory } from "./key.test-support.ts";
 import { TestRun, compileWith } from "./stage.test-support.ts";
 
 const helpers = `

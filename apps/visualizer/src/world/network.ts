@@ -1,6 +1,6 @@
 import { type CallResult, type Value, callFunction, copyValue, valueKey } from "../language/index.ts";
 import { type Data, tryCopyData } from "./data.ts";
-import { impossibleResult } from "./draft.ts";
+import { appliedResult, impossibleResult, withDraft } from "./draft.ts";
 import { deliverResponse } from "./requests.ts";
 import { newAcceptor } from "./stage.ts";
 import type { Acceptor, ActionResult, Failure, WorldEvent, Message, CompiledScenario, World } from "./types.ts";
@@ -14,15 +14,11 @@ export function deliver(compiled: CompiledScenario, world: World, id: number): A
   if (acceptor >= 0) return serveRequest(compiled, rest, acceptor, message);
   const general = rest.generals.findIndex(({ name }) => name === message.to);
   if (rest.generals[general]?.phase === "crashed") return loseMessage(rest, message, "down");
-  return deliverResponse(compiled, rest, general, message);
+  return withDraft(compiled, rest, general, (draft) => deliverResponse(draft, message));
 }
 
 function loseMessage(world: World, message: Message, why: "chosen" | "down"): ActionResult {
-  return {
-    kind: "applied",
-    world: { ...world, moment: world.moment + 1 },
-    events: [{ kind: "lost", message, why }],
-  };
+  return appliedResult(world, [{ kind: "lost", message, why }]);
 }
 
 function serveRequest(compiled: CompiledScenario, world: World, index: number, message: Message): ActionResult {
@@ -74,9 +70,8 @@ function withAcceptor(
     acceptors: world.acceptors.with(index, acceptor),
     network: [...world.network, ...sent],
     nextMessage: world.nextMessage + sent.length,
-    moment: world.moment + 1,
   };
-  return { kind: "applied", world: next, events };
+  return appliedResult(next, events);
 }
 
 /** The slots that a handler changed. */
@@ -106,11 +101,7 @@ export function duplicateMessage(world: World, id: number): ActionResult {
   if (message === undefined) return impossibleResult(`message ${id} is not in flight`);
   const copy: Message = { ...message, id: world.nextMessage, copyOf: message.copyOf ?? message.id };
   const network = world.network.toSpliced(index + 1, 0, copy);
-  return {
-    kind: "applied",
-    world: { ...world, network, nextMessage: world.nextMessage + 1, moment: world.moment + 1 },
-    events: [{ kind: "duplicated", message, copy }],
-  };
+  return appliedResult({ ...world, network, nextMessage: copy.id + 1 }, [{ kind: "duplicated", message, copy }]);
 }
 
 /** Moves a message right before another one, or to the end. */
@@ -121,7 +112,7 @@ export function moveMessage(world: World, id: number, before: number | undefined
   const index = before === undefined ? rest.length : rest.findIndex((each) => each.id === before);
   if (index < 0) return impossibleResult(`message ${String(before)} must be a different message in flight`);
   const network = rest.toSpliced(index, 0, message);
-  return { kind: "applied", world: { ...world, network, moment: world.moment + 1 }, events: [] };
+  return appliedResult({ ...world, network }, []);
 }
 
 /** Crashes an acceptor's process. Its disk is preserved. */

@@ -13,18 +13,10 @@ import {
   resume,
 } from "../language/index.ts";
 import { tryCopyData } from "./data.ts";
-import {
-  type Draft,
-  beginDraft,
-  failProgram,
-  commitDraft,
-  globalsOf,
-  impossibleResult,
-  functionNameOf,
-} from "./draft.ts";
+import { type Draft, failProgram, commitDraft, globalsOf, impossibleResult, functionNameOf } from "./draft.ts";
 import { createOperationRecorder } from "./operations.ts";
 import { requestNameOf } from "./message-names.ts";
-import type { ActionResult, General, Message, PendingRequest, CompiledScenario, World } from "./types.ts";
+import type { ActionResult, General, Message, PendingRequest, CompiledScenario } from "./types.ts";
 
 /** Sends a request to acceptors and suspends the client until they respond. */
 export function broadcastRequest(draft: Draft, thread: Thread, args: readonly Value[]): void {
@@ -157,9 +149,7 @@ function resumeWithResponses(draft: Draft, names: readonly string[], as: "quorum
 }
 
 /** Times out a waiting client, which continues with the responses that it has. */
-export function timeOutRequest(compiled: CompiledScenario, world: World, index: number): ActionResult {
-  const draft = beginDraft(compiled, world, index);
-  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
+export function timeOutRequest(draft: Draft): ActionResult {
   const { name, pendingRequest } = draft.general;
   if (pendingRequest === undefined) return impossibleResult(`${name} has no pending request`);
   resumeWithResponses(
@@ -171,14 +161,7 @@ export function timeOutRequest(compiled: CompiledScenario, world: World, index: 
 }
 
 /** Delivers a response to a client. It counts once per acceptor, and only if it belongs to the current request. */
-export function deliverResponse(
-  compiled: CompiledScenario,
-  world: World,
-  index: number,
-  message: Message,
-): ActionResult {
-  const draft = beginDraft(compiled, world, index);
-  if (draft === undefined) return impossibleResult(`there is no general ${index}`);
+export function deliverResponse(draft: Draft, message: Message): ActionResult {
   const { pendingRequest } = draft.general;
   const counted =
     pendingRequest !== undefined &&

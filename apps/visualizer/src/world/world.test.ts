@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { replaceOnce, presetOf } from "../texts/presets.ts";
-import { possibleActions, keyOfWorld, compileScenario, initialWorld } from "./index.ts";
+import { possibleActions, compileScenario, initialWorld } from "./index.ts";
+import { keyOfWorld } from "./key.test-support.ts";
 import { TestRun, compileWith } from "./stage.test-support.ts";
 
 const engine = presetOf("launch")?.engine ?? "";

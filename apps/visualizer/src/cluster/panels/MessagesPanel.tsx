@@ -43,8 +43,6 @@ interface FrameRowProps {
 function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): JSX.Element {
   const { id, from, to, messages } = frame;
   const isSelected = viewState.frame.value === id;
-  const applyToFrame = (kind: "deliver" | "lose" | "duplicate") => void controller.execute({ kind, frame: id });
-  const accessibleName = (label: string) => `${label} ${from} to ${to}: ${frameText(frame)}`;
   return (
     <li class={`frame-row ${isSelected ? "is-selected" : ""}`}>
       <button
@@ -67,13 +65,14 @@ function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): J
         </ul>
       )}
       <span class="buttons">
-        <Button label={labels.deliver} name={accessibleName(labels.deliver)} onPress={() => applyToFrame("deliver")} />
-        <Button label={labels.lose} name={accessibleName(labels.lose)} onPress={() => applyToFrame("lose")} />
-        <Button
-          label={labels.duplicate}
-          name={accessibleName(labels.duplicate)}
-          onPress={() => applyToFrame("duplicate")}
-        />
+        {(["deliver", "lose", "duplicate"] as const).map((kind) => (
+          <Button
+            key={kind}
+            label={labels[kind]}
+            name={`${labels[kind]} ${from} to ${to}: ${frameText(frame)}`}
+            onPress={() => void controller.execute({ kind, frame: id })}
+          />
+        ))}
       </span>
     </li>
   );

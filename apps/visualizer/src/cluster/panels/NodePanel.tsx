@@ -1,6 +1,6 @@
 import type { NodeView, StageView, Command } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
-import { Button, Panel } from "../../ui/controls.tsx";
+import { Button, Panel, Select } from "../../ui/controls.tsx";
 import { dataKeys, valueText } from "../registers.ts";
 import type { PageState } from "../state.ts";
 import { CommandButton } from "./CommandButton.tsx";
@@ -15,17 +15,13 @@ export function NodePanel({ state }: { readonly state: PageState }): JSX.Element
   if (view === undefined) return null;
   const node = view.nodes.find(({ name }) => name === viewState.node.value);
   const head = (
-    <label class="field">
-      <span class="visually-hidden">{labels.selectNode}</span>
-      <select
-        value={viewState.node.value}
-        onChange={({ currentTarget }) => (viewState.node.value = currentTarget.value)}
-      >
-        {view.nodes.map(({ name }) => (
-          <option key={name}>{name}</option>
-        ))}
-      </select>
-    </label>
+    <Select
+      label={labels.selectNode}
+      isLabelHidden
+      value={viewState.node.value}
+      values={view.nodes.map(({ name }) => name)}
+      onValue={(name) => (viewState.node.value = name)}
+    />
   );
   return (
     <Panel label={labels.node} tab="node" head={head}>

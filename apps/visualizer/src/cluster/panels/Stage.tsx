@@ -182,12 +182,7 @@ function drawNode(node: NodeView, view: StageView, positions: Positions, { viewS
       key={name}
       class={`node is-${isPaused ? "paused" : stage} ${isStranger ? "is-stranger" : ""} ${isSelected ? "is-selected" : ""}`}
       transform={`translate(${x} ${y})`}
-      role="button"
-      tabIndex={0}
-      aria-label={nodeText(node)}
-      aria-pressed={isSelected ? "true" : "false"}
-      onClick={select}
-      onKeyDown={createEnterHandler(select)}
+      {...toggleAttributes(nodeText(node), isSelected, select)}
     >
       <title>{nodeText(node)}</title>
       <circle class="node-body" r={nodeRadius} />
@@ -245,12 +240,7 @@ function drawFrame({ frame, position, angle }: PositionedFrame, { viewState }: P
       key={frame.id}
       class={`frame look-${frameStyle} ${viewState.frame.value === frame.id ? "is-selected" : ""} ${frame.isCopy ? "is-copy" : ""}`}
       transform={`translate(${position.x.toFixed(1)} ${position.y.toFixed(1)})`}
-      role="button"
-      tabIndex={0}
-      aria-label={label}
-      aria-pressed={viewState.frame.value === frame.id ? "true" : "false"}
-      onClick={select}
-      onKeyDown={createEnterHandler(select)}
+      {...toggleAttributes(label, viewState.frame.value === frame.id, select)}
     >
       <title>{label}</title>
       <circle class="frame-hit" r="16" />
@@ -265,11 +255,13 @@ function lineAttributes({ from, to }: Line): Readonly<Record<"x1" | "y1" | "x2" 
   return { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
 }
 
-function createEnterHandler(act: () => void): (event: KeyboardEvent) => void {
-  return (event) => {
+/** The attributes that make an SVG group act as a toggle button. */
+function toggleAttributes(label: string, isPressed: boolean, onClick: () => void) {
+  const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
     event.stopPropagation();
-    act();
+    onClick();
   };
+  return { role: "button", tabIndex: 0, "aria-label": label, "aria-pressed": isPressed, onClick, onKeyDown } as const;
 }

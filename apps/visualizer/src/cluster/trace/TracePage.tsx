@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { messageOf } from "@quorate/primitives";
-import { Button, Panel } from "../../ui/controls.tsx";
+import { Button, Panel, Select } from "../../ui/controls.tsx";
 import { SpaceTime } from "../../ui/space-time/SpaceTime.tsx";
 import { keyText } from "../labels.ts";
 import {
@@ -169,18 +169,13 @@ function Filters({ events, filter, shown, onFilter }: FiltersProps): JSX.Element
   const nodes = useMemo(() => nodesOf(events), [events]);
   return (
     <form class="trace-filter" aria-label={labels.filter} onSubmit={(event) => event.preventDefault()}>
-      <label class="field">
-        {labels.node}
-        <select
-          value={filter.node}
-          onChange={({ currentTarget }) => onFilter({ ...filter, node: currentTarget.value })}
-        >
-          <option value="">{labels.allNodes}</option>
-          {nodes.map((name) => (
-            <option key={name}>{name}</option>
-          ))}
-        </select>
-      </label>
+      <Select
+        label={labels.node}
+        value={filter.node}
+        values={["", ...nodes]}
+        textOf={(name) => name || labels.allNodes}
+        onValue={(node) => onFilter({ ...filter, node })}
+      />
       <label class="field">
         {labels.key}
         <input

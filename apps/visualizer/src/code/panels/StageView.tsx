@@ -3,7 +3,7 @@ import { Panel } from "../../ui/controls.tsx";
 import { labelPosition, ringPath } from "../../ui/rings.ts";
 import { type WorldEvent, type Message, type World, agreementVerb } from "../../world/index.ts";
 import { type Value, describeValue, fieldsOf } from "../../language/index.ts";
-import { isRejection, messageName } from "../describe.ts";
+import { ballotOwner, isRejection, messageName } from "../describe.ts";
 import { isLate, ownerOfMessage } from "./Network.tsx";
 import type { Page } from "../page.ts";
 import {
@@ -16,7 +16,7 @@ import {
   layoutProcesses,
   stageWidth,
 } from "./stage-layout.ts";
-import { acceptorViews, initialOf } from "./views.ts";
+import { type Cell, acceptorViews, initialOf } from "./views.ts";
 import { labels } from "../labels.ts";
 
 /** The maximum number of steps searched backwards for a proposer's last quorum. */
@@ -225,13 +225,13 @@ function AcceptorDots({ page, places }: { readonly page: Page; readonly places: 
 
 interface SlotLineProps {
   readonly label: string;
-  readonly cell: { readonly text: string; readonly ballot?: number | undefined; readonly isChanged: boolean };
+  readonly cell: Cell;
   readonly page: Page;
   readonly dy: number;
 }
 
 function SlotLine({ label, cell, page, dy }: SlotLineProps): JSX.Element {
-  const owner = cell.ballot === undefined ? undefined : page.session.owners.value[cell.ballot % 100];
+  const owner = cell.ballot === undefined ? undefined : ballotOwner(cell.ballot, page.session.owners.value);
   return (
     <tspan x={slotX} dy={dy} class={cell.isChanged ? "is-changed" : ""}>
       {label.toLowerCase()} <tspan class={owner === undefined ? "" : `ballot-${owner}`}>{cell.text}</tspan>

@@ -147,9 +147,12 @@ function compileArguments(builder: Builder, args: Of<"CallExpression">["argument
   }
   const [first] = args;
   if (first !== undefined) builder.emit(first, "array");
-  for (const arg of args) {
-    expression(builder, arg.type === "SpreadElement" ? arg.argument : arg);
-    builder.emit(arg, arg.type === "SpreadElement" ? "spreadArray" : "append");
-  }
+  for (const arg of args) compileElement(builder, arg);
   return encodeCallOperand(-1, awaited);
+}
+
+/** Appends an element, which may be spread, to the list on top of the stack. */
+export function compileElement(builder: Builder, node: Node): void {
+  builder.unit.compilers.expression(builder, node.type === "SpreadElement" ? node.argument : node);
+  builder.emit(node, node.type === "SpreadElement" ? "spreadArray" : "append");
 }

@@ -1,7 +1,7 @@
 import type { BinaryOperator, LogicalOperator } from "acorn";
 import type { Builder } from "./builder.ts";
 import { compileAssignment, compileUpdate } from "./compile-assignments.ts";
-import { compileAwait, compileCall, compileMember, compileNew } from "./compile-calls.ts";
+import { compileAwait, compileCall, compileElement, compileMember, compileNew } from "./compile-calls.ts";
 import { loadName } from "./names.ts";
 import { staticKeyOf, loadOwnerAndKey } from "./patterns.ts";
 import { isMissing, type Node, withoutTypes, type Of } from "./syntax.ts";
@@ -92,13 +92,7 @@ function compileArray(builder: Builder, node: Of<"ArrayExpression">): void {
   builder.emit(node, "array");
   for (const element of node.elements) {
     if (element === null) builder.reportUnsupported(node, "Arrays with holes are", "write `undefined`");
-    else if (element.type === "SpreadElement") {
-      compileExpression(builder, element.argument);
-      builder.emit(element, "spreadArray");
-    } else {
-      compileExpression(builder, element);
-      builder.emit(element, "append");
-    }
+    else compileElement(builder, element);
   }
 }
 

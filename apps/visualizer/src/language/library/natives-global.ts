@@ -104,46 +104,33 @@ function cloneWithinBudget(machine: Machine, value: Value): Value {
   });
 }
 
-/** `Error(message)`: creates the object with a name and a message that programs throw. */
-const makeError: Native = {
-  name: "Error",
-  call: (machine, [message]) => ({ name: "Error", message: message === undefined ? "" : textOf(machine, message) }),
+const implementations: Readonly<Record<string, Native["call"]>> = {
+  Error: (m, [message]) => ({ name: "Error", message: message === undefined ? "" : textOf(m, message) }),
+  "Object.keys": (m, [value]) => accountForList(m, Object.keys(fieldsOf(m, value, "Object.keys"))),
+  "Object.values": (m, [value]) => accountForList(m, Object.values(fieldsOf(m, value, "Object.values"))),
+  "Object.entries": (m, [value]) => accountForList(m, Object.entries(fieldsOf(m, value, "Object.entries"))),
+  "Object.assign": assign,
+  "Object.fromEntries": fromEntries,
+  "Object.hasOwn": (m, [value, key]) => Object.hasOwn(fieldsOf(m, value, "Object.hasOwn"), toFieldName(key)),
+  "Math.max": (m, args) => Math.max(...toNumbers(m, args)),
+  "Math.min": (m, args) => Math.min(...toNumbers(m, args)),
+  "Math.floor": (m, args) => Math.floor(toNumbers(m, args)[0] ?? Number.NaN),
+  "Math.ceil": (m, args) => Math.ceil(toNumbers(m, args)[0] ?? Number.NaN),
+  "Math.round": (m, args) => Math.round(toNumbers(m, args)[0] ?? Number.NaN),
+  "Math.trunc": (m, args) => Math.trunc(toNumbers(m, args)[0] ?? Number.NaN),
+  "Math.abs": (m, args) => Math.abs(toNumbers(m, args)[0] ?? Number.NaN),
+  "Array.isArray": (_, [value]) => Array.isArray(value),
+  "Array.from": arrayFrom,
+  Number: (m, args) => toNumbers(m, args)[0] ?? 0,
+  "Number.isInteger": (_, [value]) => Number.isInteger(value),
+  String: (m, args) => (args.length === 0 ? "" : textOf(m, args[0])),
+  Boolean: (_, [value]) => Boolean(value),
+  "JSON.stringify": (m, args) => jsonOf(m, args[0], args[2]),
+  structuredClone: (m, [value]) => cloneWithinBudget(m, value),
 };
 
 /** All built-in functions. Compiled programs refer to them by index. */
-export const natives: readonly Native[] = [
-  makeError,
-  { name: "Object.keys", call: (m, [value]) => accountForList(m, Object.keys(fieldsOf(m, value, "Object.keys"))) },
-  {
-    name: "Object.values",
-    call: (m, [value]) => accountForList(m, Object.values(fieldsOf(m, value, "Object.values"))),
-  },
-  {
-    name: "Object.entries",
-    call: (m, [value]) => accountForList(m, Object.entries(fieldsOf(m, value, "Object.entries"))),
-  },
-  { name: "Object.assign", call: assign },
-  { name: "Object.fromEntries", call: fromEntries },
-  {
-    name: "Object.hasOwn",
-    call: (m, [value, key]) => Object.hasOwn(fieldsOf(m, value, "Object.hasOwn"), toFieldName(key)),
-  },
-  { name: "Math.max", call: (m, args) => Math.max(...toNumbers(m, args)) },
-  { name: "Math.min", call: (m, args) => Math.min(...toNumbers(m, args)) },
-  { name: "Math.floor", call: (m, args) => Math.floor(toNumbers(m, args)[0] ?? Number.NaN) },
-  { name: "Math.ceil", call: (m, args) => Math.ceil(toNumbers(m, args)[0] ?? Number.NaN) },
-  { name: "Math.round", call: (m, args) => Math.round(toNumbers(m, args)[0] ?? Number.NaN) },
-  { name: "Math.trunc", call: (m, args) => Math.trunc(toNumbers(m, args)[0] ?? Number.NaN) },
-  { name: "Math.abs", call: (m, args) => Math.abs(toNumbers(m, args)[0] ?? Number.NaN) },
-  { name: "Array.isArray", call: (_, [value]) => Array.isArray(value) },
-  { name: "Array.from", call: arrayFrom },
-  { name: "Number", call: (m, args) => toNumbers(m, args)[0] ?? 0 },
-  { name: "Number.isInteger", call: (_, [value]) => Number.isInteger(value) },
-  { name: "String", call: (m, args) => (args.length === 0 ? "" : textOf(m, args[0])) },
-  { name: "Boolean", call: (_, [value]) => Boolean(value) },
-  { name: "JSON.stringify", call: (m, args) => jsonOf(m, args[0], args[2]) },
-  { name: "structuredClone", call: (m, [value]) => cloneWithinBudget(m, value) },
-];
+export const natives: readonly Native[] = Object.entries(implementations).map(([name, call]) => ({ name, call }));
 
 /** The index of each built-in function, by name. */
 export const nativeIndex: ReadonlyMap<string, number> = new Map(natives.map(({ name }, index) => [name, index]));

@@ -61,34 +61,28 @@ function toRadixString(owner: number, args: readonly Value[], name: string): str
     : fail(errorMessages.needsArgument(name, "a radix from 2 to 36", previewValue(args[0])));
 }
 
+const stringImplementations: Readonly<Record<string, TextMethod<string>>> = {
+  includes: (machine, owner, args, name) => findSubstring(machine, owner, args, name) >= 0,
+  startsWith: (_, owner, args, name) =>
+    owner.startsWith(stringArgument(args[0], name), numberArgument(args[1], name, 0)),
+  endsWith: (_, owner, args, name) =>
+    owner.endsWith(stringArgument(args[0], name), numberArgument(args[1], name, owner.length)),
+  indexOf: findSubstring,
+  at: (_, owner, args, name) => owner.at(numberArgument(args[0], name, 0)),
+  slice: (_, owner, args, name) =>
+    owner.slice(numberArgument(args[0], name, 0), numberArgument(args[1], name, owner.length)),
+  split,
+  toUpperCase: (machine, owner) => accountForResult(machine, owner.toUpperCase()),
+  toLowerCase: (machine, owner) => accountForResult(machine, owner.toLowerCase()),
+  trim: (machine, owner) => accountForResult(machine, owner.trim(), owner.length),
+  padStart: pad,
+  padEnd: pad,
+  repeat,
+  toString: (_: Machine, owner: string) => owner,
+};
+
 /** The built-in string methods, by name. */
-export const stringMethods: ReadonlyMap<string, TextMethod<string>> = new Map<string, TextMethod<string>>([
-  ["includes", (machine, owner, args, name) => findSubstring(machine, owner, args, name) >= 0],
-  [
-    "startsWith",
-    (_, owner, args, name) => owner.startsWith(stringArgument(args[0], name), numberArgument(args[1], name, 0)),
-  ],
-  [
-    "endsWith",
-    (_, owner, args, name) =>
-      owner.endsWith(stringArgument(args[0], name), numberArgument(args[1], name, owner.length)),
-  ],
-  ["indexOf", findSubstring],
-  ["at", (_, owner, args, name) => owner.at(numberArgument(args[0], name, 0))],
-  [
-    "slice",
-    (_, owner, args, name) =>
-      owner.slice(numberArgument(args[0], name, 0), numberArgument(args[1], name, owner.length)),
-  ],
-  ["split", split],
-  ["toUpperCase", (machine, owner) => accountForResult(machine, owner.toUpperCase())],
-  ["toLowerCase", (machine, owner) => accountForResult(machine, owner.toLowerCase())],
-  ["trim", (machine, owner) => accountForResult(machine, owner.trim(), owner.length)],
-  ["padStart", pad],
-  ["padEnd", pad],
-  ["repeat", repeat],
-  ["toString", (_, owner) => owner],
-]);
+export const stringMethods: ReadonlyMap<string, TextMethod<string>> = new Map(Object.entries(stringImplementations));
 
 /** The built-in number methods, by name. */
 export const numberMethods: ReadonlyMap<string, TextMethod<number>> = new Map<string, TextMethod<number>>([

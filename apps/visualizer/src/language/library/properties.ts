@@ -27,7 +27,7 @@ export function getField(owner: Value, name: string): Value {
     return typeof value === "function" ? undefined : (value as Value);
   }
   if (owner === undefined || owner === null) return fail(errorMessages.readOfNothing(name, String(owner)));
-  return typeof owner === "string" ? stringField(owner, name) : undefined;
+  return typeof owner === "string" ? sequenceField(owner, name) : undefined;
 }
 
 /** Reads a field by a computed key. */
@@ -82,16 +82,14 @@ function isInternal(owner: Value, name: string): boolean {
 }
 
 function arrayField(list: readonly Value[], name: string): Value {
-  if (name === "length") return list.length;
   if (arrayMethods.has(name)) fail(errorMessages.methodAsValue(name));
-  const index = Number(name);
-  return Number.isInteger(index) && String(index) === name ? list[index] : undefined;
+  return sequenceField(list, name);
 }
 
-function stringField(text: string, name: string): Value {
-  if (name === "length") return text.length;
+function sequenceField(sequence: string | readonly Value[], name: string): Value {
+  if (name === "length") return sequence.length;
   const index = Number(name);
-  return Number.isInteger(index) && String(index) === name ? text[index] : undefined;
+  return Number.isInteger(index) && String(index) === name ? sequence[index] : undefined;
 }
 
 function setLength(list: Value[], length: Value): void {

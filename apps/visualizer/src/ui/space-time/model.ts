@@ -108,7 +108,8 @@ export function layoutOf(diagram: Diagram, { widthPx, rowPx }: Sizes, rows: Rows
   const xOf = new Map(processes.map(({ process, x }) => [process.id, x]));
   const yOf = (row: number) => (row + 0.5) * rowPx;
   const marks: PlacedMark[] = [];
-  for (let index = firstMarkIndex(diagram.marks, rows.first); index < diagram.marks.length; index++) {
+  const first = partitionPoint(diagram.marks, ({ at }) => at < rows.first);
+  for (let index = first; index < diagram.marks.length; index++) {
     const mark = diagram.marks[index] as Mark;
     if (mark.at > rows.last || marks.length >= drawnMax) break;
     const x = xOf.get(mark.process);
@@ -154,9 +155,8 @@ export function textsOf({ marks, arrows }: Layout): readonly RowText[] {
 }
 
 function marksAt({ marks }: Diagram, row: number): readonly Mark[] {
-  const first = firstMarkIndex(marks, row);
-  let end = first;
-  while (marks[end]?.at === row) end++;
+  const first = partitionPoint(marks, ({ at }) => at < row);
+  const end = partitionPoint(marks, ({ at }) => at <= row);
   return marks.slice(first, end);
 }
 
@@ -191,13 +191,13 @@ export function rowAfterKey(key: string, row: number, rows: number, page: number
   }
 }
 
-/** The index of the first mark at or below a row. */
-function firstMarkIndex(marks: readonly Mark[], row: number): number {
+/** The index of the first item for which `isBefore` is false, by binary search. Such items must follow all others. */
+export function partitionPoint<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number {
   let low = 0;
-  let high = marks.length;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((marks[middle] as Mark).at < row) low = middle + 1;
+    if (isBefore(items[middle] as Item)) low = middle + 1;
     else high = middle;
   }
   return low;
