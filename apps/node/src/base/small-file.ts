@@ -2,24 +2,15 @@ import { open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncDirectory } from "@quorate/store-level";
 
-export interface SmallFileOptions {
-  /** File permissions; the umask decides by default. */
-  readonly mode?: number;
-  /** The owner; the user of this process by default. */
-  readonly owner?: { readonly uid: number; readonly gid: number };
-}
-
 /**
  * Writes a file atomically and durably: after a power failure it has the old or the new content. The next write
- * overwrites a `.new` file that a crash left behind.
+ * overwrites a `.new` file that a crash left behind. Without `mode`, the umask decides the permissions.
  */
-export async function writeSmallFile(path: string, content: string, options: SmallFileOptions = {}): Promise<void> {
-  const { mode = 0o666, owner } = options;
+export async function writeSmallFile(path: string, content: string, { mode }: { mode?: number } = {}): Promise<void> {
   const temporaryPath = `${path}.new`;
   try {
     const file = await open(temporaryPath, "w", mode);
     try {
-      if (owner !== undefined) await file.chown(owner.uid, owner.gid);
       await file.writeFile(content);
       await file.sync();
     } finally {

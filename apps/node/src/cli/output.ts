@@ -58,3 +58,8 @@ export function escapeControls(text: string): string {
     return escaped === character ? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}` : escaped;
   });
 }
+
+/** Writes a single count: as a bare number by default, and otherwise under `name`. */
+export function writeCount(sink: Sink, writeOut: WriteOut | undefined, name: string, count: number): void {
+  writeRows(sink, writeOut ?? "simple", { columns: [name.toUpperCase()], rows: [[String(count)]] }, { [name]: count });
+}

@@ -1,7 +1,7 @@
 import type { Examined, SecurityFinding } from "@quorate/client";
 import { moment, named, untimely } from "@quorate/client/tls";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { authoritiesInUse, issuersOf, findMissingUsage, parseCertificates, sharesAuthority } from "../net/tls/chain.ts";
+import { authoritiesInUse, findMissingUsage, sharesAuthority, isTrusted } from "../net/tls/chain.ts";
 import { authorityExpiresSoon } from "../net/tls/expiry.ts";
 import { type Finding, Findings } from "./finding.ts";
 
@@ -76,8 +76,4 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
     findings.fail("certificate", `other members reject the node's peer certificate, because ${missing}`, todo);
   }
   return findings.all;
-}
-
-function isTrusted(chain: string, authorities: string): boolean {
-  return issuersOf(parseCertificates(chain), parseCertificates(authorities)) !== undefined;
 }

@@ -9,7 +9,7 @@ import type { Logger } from "../base/log.ts";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
 import type { ModuleSnapshot } from "./module-record.ts";
-import { type Request, type Response, unpackResult } from "./messages.ts";
+import { type LoadRequest, type Request, type Response, unpackResult } from "./messages.ts";
 import { tryReadFile } from "../base/try.ts";
 
 /** The memory limit of one process. */
@@ -58,10 +58,7 @@ export interface Usage {
 }
 
 /** The files to load, and the sources to use if the files have changed since. */
-export interface LoadOptions {
-  readonly files: readonly string[];
-  readonly timeoutMs: number;
-  readonly sources: ModuleSnapshot;
+export interface LoadOptions extends LoadRequest {
   readonly log: Logger;
   readonly supervisor?: LoadSupervisor | undefined;
 }

@@ -2,15 +2,16 @@ import type { AlarmChanges, SentMessage, TransitionRun } from "@quorate/machine"
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import type { ModuleSnapshot } from "./module-record.ts";
 
+export interface LoadRequest {
+  readonly files: readonly string[];
+  readonly timeoutMs: number;
+  /** Recorded module sources, which take precedence over the files on disk. */
+  readonly sources: ModuleSnapshot;
+}
+
 /** A message to the machine process. */
 export type Request =
-  | {
-      readonly kind: "load";
-      readonly files: readonly string[];
-      readonly timeoutMs: number;
-      /** Recorded module sources, which take precedence over the files on disk. */
-      readonly sources: ModuleSnapshot;
-    }
+  | ({ readonly kind: "load" } & LoadRequest)
   | { readonly kind: "work"; readonly jobs: readonly Job[] };
 
 /** A message from the machine process. Jobs complete in order. */

@@ -31,8 +31,8 @@ export interface Damage {
   readonly successor: string | null;
 }
 
-/** A member that its cluster has removed. */
-export interface RemovedMember {
+/** A store and the name of its node. */
+export interface NodeStore {
   readonly node: string;
   readonly store: string;
 }
@@ -94,7 +94,7 @@ class MetadataFile<Content> {
 
 export const memberFile: MetadataFile<Membership> = new MetadataFile("quorate-member.json", membership);
 /** The file that shows a supervisor that the member was removed and its data directory is obsolete. */
-export const removedFile: MetadataFile<RemovedMember> = new MetadataFile(
+export const removedFile: MetadataFile<NodeStore> = new MetadataFile(
   "quorate-removed.json",
   v.object({ node: text, store: text }),
 );

@@ -304,7 +304,7 @@ function addDiskMetrics(registry: MetricRegistry, { dataDirectory }: MetricsSour
 
 /** The validity period of each certificate in use: the node's own, and the CAs that it depends on. */
 function addCertificateMetrics(registry: MetricRegistry, { certificates }: MetricsSources): void {
-  const addDiskGauge = (name: string, help: string, field: "validFrom" | "validTo"): void => {
+  const addValidityGauge = (name: string, help: string, field: "validFrom" | "validTo"): void => {
     const read = (): Sample[] =>
       (certificates === undefined ? [] : certificatesInUse(certificates.now)).map(({ origin: source, certificate }) => {
         // Undefined for a certificate that has only alternative names.
@@ -313,12 +313,12 @@ function addCertificateMetrics(registry: MetricRegistry, { certificates }: Metri
       });
     registry.gauge(name, help, read, ["source", "subject", "serial"]);
   };
-  addDiskGauge(
+  addValidityGauge(
     "quorate_tls_certificate_start_timestamp_seconds",
     "Unix time from which the certificate is valid",
     "validFrom",
   );
-  addDiskGauge(
+  addValidityGauge(
     "quorate_tls_certificate_expiry_timestamp_seconds",
     "Unix time at which the certificate expires",
     "validTo",

@@ -137,13 +137,13 @@ export function createNameResolver(
 
 /** Reports the first event immediately, then the count and the slowest of the events in each following minute. */
 class MinuteSummary<Entry> {
-  readonly #report: (entry: Entry, describeCount: number) => void;
+  readonly #report: (entry: Entry, count: number) => void;
   #isQuiet = false;
   #count = 0;
   #slowest: Entry | undefined;
   #slowestMs = 0;
 
-  constructor(report: (entry: Entry, describeCount: number) => void) {
+  constructor(report: (entry: Entry, count: number) => void) {
     this.#report = report;
   }
 

@@ -86,8 +86,8 @@ class Variables {
   }
 
   readChoice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
-    const readText = this.readText(name);
-    return readText === undefined ? undefined : this.#oneOf(name, readText, choices);
+    const text = this.readText(name);
+    return text === undefined ? undefined : this.#oneOf(name, text, choices);
   }
 
   /** Reads a comma-separated variable, omitting entries that are not among `choices`. */
@@ -106,18 +106,18 @@ class Variables {
   }
 
   #readNumber(name: string, isValid: (value: number) => boolean, expected: string): number | undefined {
-    const readText = this.readText(name);
-    if (readText === undefined) return undefined;
-    return isValid(Number(readText)) ? Number(readText) : this.#ignore(name, expected, readText);
+    const text = this.readText(name);
+    if (text === undefined) return undefined;
+    return isValid(Number(text)) ? Number(text) : this.#ignore(name, expected, text);
   }
 
-  #oneOf<Choice extends string>(name: string, readText: string, choices: readonly Choice[]): Choice | undefined {
-    const found = choices.find((readChoice) => readChoice === readText.toLowerCase());
-    return found ?? this.#ignore(name, `one of ${choices.join(", ")}`, readText);
+  #oneOf<Choice extends string>(name: string, text: string, choices: readonly Choice[]): Choice | undefined {
+    const found = choices.find((choice) => choice === text.toLowerCase());
+    return found ?? this.#ignore(name, `one of ${choices.join(", ")}`, text);
   }
 
-  #ignore(name: string, expected: string, readText: string): undefined {
-    this.#warn(`${name} must be ${expected}, got ${JSON.stringify(readText)}, which is ignored`);
+  #ignore(name: string, expected: string, text: string): undefined {
+    this.#warn(`${name} must be ${expected}, got ${JSON.stringify(text)}, which is ignored`);
     return undefined;
   }
 }

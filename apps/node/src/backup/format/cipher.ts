@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:crypto";
 import { promisify } from "node:util";
 import * as v from "valibot";
+import { tryOrUndefined } from "../../base/try.ts";
 import { BackupError, corruptBackupError } from "./backup-error.ts";
 
 const keyBytes = 32;
@@ -76,11 +77,7 @@ export class BackupCipher {
     if (end < 0) throw corruptBackupError("an encrypted frame is too short");
     const cipher = createDecipheriv("aes-256-gcm", this.#key, nonceOf(number)).setAAD(Buffer.of(kind));
     cipher.setAuthTag(ciphertext.subarray(end));
-    try {
-      return Buffer.concat([cipher.update(ciphertext.subarray(0, end)), cipher.final()]);
-    } catch {
-      return undefined;
-    }
+    return tryOrUndefined(() => Buffer.concat([cipher.update(ciphertext.subarray(0, end)), cipher.final()]));
   }
 }
 

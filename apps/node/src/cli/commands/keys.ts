@@ -4,7 +4,7 @@ import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { parseCountArgument, parseDurationArgument, parseOrderArgument } from "../arguments.ts";
 import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
-import { valueAsJson, writeJson, writeRows, writeReport } from "../output.ts";
+import { valueAsJson, writeCount, writeJson, writeRows, writeReport } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell } from "../shell.ts";
 import { type ListFlags, deleteKeysWithPrefix, printKeysWithPrefix, printKeysAtomically, writeTable } from "./lists.ts";
@@ -122,8 +122,7 @@ export function delCommand(shell: Shell): Command {
           key === undefined
             ? await deleteKeysWithPrefix(session, prefix ?? "")
             : (await client.delete(key, { ifRevision, idempotencyKey })).deleted;
-        const rows = { columns: ["DELETED"], rows: [[String(deleted)]] };
-        writeRows(shell.stdout, writeOut ?? "simple", rows, { deleted });
+        writeCount(shell.stdout, writeOut, "deleted", deleted);
       });
     });
 }

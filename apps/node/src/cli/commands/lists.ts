@@ -3,7 +3,7 @@ import { encodeValueForJson } from "../../base/json-value.ts";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { valueAsJson, writeJson, writeRows } from "../output.ts";
+import { valueAsJson, writeCount, writeJson, writeRows } from "../output.ts";
 import type { Shell, Sink } from "../shell.ts";
 import type { Session } from "../command.ts";
 
@@ -134,14 +134,9 @@ function hasUnknownOutcome(error: unknown): boolean {
 }
 
 async function printCount({ shell, writeOut }: Session, listed: AsyncIterable<unknown>): Promise<void> {
-  let addDeletedCount = 0;
-  for await (const _ of listed) addDeletedCount++;
-  writeRows(
-    shell.stdout,
-    writeOut ?? "simple",
-    { columns: ["COUNT"], rows: [[String(addDeletedCount)]] },
-    { count: addDeletedCount },
-  );
+  let count = 0;
+  for await (const _ of listed) count++;
+  writeCount(shell.stdout, writeOut, "count", count);
 }
 
 async function printTable({ client, shell }: Session, options: ListOptions, keysOnly: boolean): Promise<void> {
@@ -159,13 +154,13 @@ async function printTable({ client, shell }: Session, options: ListOptions, keys
 async function printEach<Listed>(
   { shell, writeOut }: Session,
   listed: AsyncIterable<Listed>,
-  formatState: (one: Listed) => string,
+  format: (one: Listed) => string,
   field = "entries",
 ): Promise<void> {
   const isJson = writeOut === "json";
   let before = isJson ? `{"${field}":[` : "";
   for await (const one of listed) {
-    shell.stdout.write(`${before}${formatState(one)}`);
+    shell.stdout.write(`${before}${format(one)}`);
     before = isJson ? "," : "";
   }
   if (isJson) shell.stdout.write(`${before === "," ? "" : before}]}\n`);

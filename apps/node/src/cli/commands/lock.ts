@@ -145,12 +145,7 @@ function writeLeader(
 
 /** Waits until a signal arrives or the lock is lost. */
 async function holdUntilStoppedOrLost(shell: Shell, { signal, name }: Lock, stop: AbortSignal): Promise<void> {
-  await new Promise<void>((resolve) => {
-    for (const either of [signal, stop]) {
-      either.addEventListener("abort", () => resolve());
-      if (either.aborted) resolve();
-    }
-  });
+  if (!signal.aborted && !stop.aborted) await Promise.race([once(signal, "abort"), once(stop, "abort")]);
   if (signal.aborted) reportLockLost(shell, name);
 }
 

@@ -1,7 +1,7 @@
 import type { Client, PendingWork } from "@quorate/client";
 import type { Command } from "commander";
 import { parseCountArgument, parseOrderArgument } from "../arguments.ts";
-import { escapeControls, writeJson, writeRows } from "../output.ts";
+import { escapeControls, writeCount, writeJson, writeRows } from "../output.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
@@ -131,5 +131,5 @@ async function deleteState(
   { ifRevision, idempotencyKey }: StateOptions,
 ): Promise<void> {
   const { deleted } = await client.machine(machine, id).delete({ ifRevision, idempotencyKey });
-  writeRows(shell.stdout, writeOut ?? "simple", { columns: ["DELETED"], rows: [[String(deleted)]] }, { deleted });
+  writeCount(shell.stdout, writeOut, "deleted", deleted);
 }

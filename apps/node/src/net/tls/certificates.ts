@@ -115,13 +115,13 @@ export class Certificates {
   #readIdentities(): Identities {
     const { minVersion } = this.settings;
     const loadIdentity = (side: TlsRoleSettings, verifies: boolean): Identity => {
-      const ownKeyPairs = this.#readKeyPair(side);
+      const pair = this.#readKeyPair(side);
       const authorities =
         side.trustedCaFile === undefined
           ? undefined
           : readAuthorities(side.trustedCaFile, this.#flagNameOf("trustedCaFile", side));
       return {
-        credentials: credentialsOf(ownKeyPairs, authorities, verifies, minVersion),
+        credentials: credentialsOf(pair, authorities, verifies, minVersion),
         authorities,
         server: {
           minVersion,
@@ -130,7 +130,7 @@ export class Certificates {
           // If no CA is configured, trust no CA at all, not even the system's default CAs.
           ca: authorities?.text ?? [],
           allowPartialTrustChain: authorities !== undefined,
-          ...(ownKeyPairs === undefined ? {} : { cert: ownKeyPairs.chain, key: ownKeyPairs.key }),
+          ...(pair === undefined ? {} : { cert: pair.chain, key: pair.key }),
         },
       };
     };

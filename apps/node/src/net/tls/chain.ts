@@ -85,3 +85,8 @@ export function certificatesInUse(identities: Identities): readonly CertificateI
   const own = [identities.clients, identities.peers].flatMap(({ credentials }) => credentials.own ?? []);
   return [...own, ...authoritiesInUse(identities)];
 }
+
+/** Whether the PEM certificate `chain` leads to one of the PEM `authorities`. */
+export function isTrusted(chain: string, authorities: string): boolean {
+  return issuersOf(parseCertificates(chain), parseCertificates(authorities)) !== undefined;
+}

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { hostsOf, named } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
-import { issuersOf, findMissingUsage, parseCertificates } from "./chain.ts";
+import { findMissingUsage, isTrusted } from "./chain.ts";
 
 /** The reasons why peers would reject this node's certificate at its advertised URL. */
 export function findOwnCertificateProblems({ credentials, authorities }: Identity, address: string): readonly string[] {
@@ -16,10 +16,7 @@ export function findOwnCertificateProblems({ credentials, authorities }: Identit
       `${named(certificate, origin)} is valid for ${hosts}, but peers connect to ${host}; issue a certificate that includes it`,
     );
   }
-  if (
-    authorities !== undefined &&
-    issuersOf(parseCertificates(own.chain), parseCertificates(authorities.text)) === undefined
-  ) {
+  if (authorities !== undefined && !isTrusted(own.chain, authorities.text)) {
     problems.push(`${named(certificate, origin)} is not signed by ${authorities.origin}, so peers will reject it`);
   }
   const missing = authorities && findMissingUsage(own.chain, authorities.text);

@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from "node:util";
 import { isReplaceable, findMember, membersOf } from "@quorate/membership";
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
-import { type Damage, type Membership, damageFile, memberFile, removedFile, standbyFile } from "../metadata-files.ts";
+import type { Damage, Membership, NodeStore } from "../metadata-files.ts";
+import { damageFile, memberFile, removedFile, standbyFile } from "../metadata-files.ts";
 import { tryOrUndefined } from "../../base/try.ts";
 
 /** The maximum number of damaged stores that are kept, so that a failing disk does not fill up with them. */
@@ -29,7 +30,7 @@ export class Irreplaceable extends Error {
  * Records that the store is damaged, so that the next start replaces it. Throws {@link Irreplaceable} if it cannot be
  * replaced. `blank` identifies the store if it is open and belongs to no cluster.
  */
-export async function recordDamage(directory: string, reason: string, blank?: BlankStore): Promise<Damage> {
+export async function recordDamage(directory: string, reason: string, blank?: NodeStore): Promise<Damage> {
   const lost =
     membershipToRecover(await damageFile.read(directory)) ??
     (await memberFile.read(directory)) ??
@@ -104,18 +105,13 @@ export async function recordMembership(node: string, directory: string, status: 
   if ((await damageFile.read(directory)) !== undefined) await damageFile.remove(directory);
 }
 
-interface BlankStore {
-  readonly node: string;
-  readonly store: string;
-}
-
 /**
  * Returns the membership to recover if a standby's directory was copied before its promotion. The copy has no data, so
  * moving it aside loses nothing. The members replace it only if they have a quorum without it.
  */
 async function membershipOfCopiedStandby(
   directory: string,
-  blank: BlankStore | undefined,
+  blank: NodeStore | undefined,
 ): Promise<Membership | undefined> {
   const record = await standbyFile.read(directory);
   if (record === undefined || blank === undefined) return undefined;

@@ -4,7 +4,7 @@ import { encodeValueForJson } from "../../../base/json-value.ts";
 import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError, InvalidInput } from "../../failure.ts";
-import { writeRows } from "../../output.ts";
+import { writeCount } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { createCountLine } from "../../count-line.ts";
 import { isStandardOutput, writeOutput } from "../backup/output-file.ts";
@@ -61,7 +61,7 @@ export function exportCommand(shell: Shell): Command {
         const sink = output === "-" ? shell.stderr : shell.stdout;
         const { writeOut = "simple" } = session;
         if (writeOut === "simple") sink.write(formatSummary(exported, output, flags));
-        else writeRows(sink, writeOut, { columns: ["EXPORTED"], rows: [[String(exported)]] }, { exported });
+        else writeCount(sink, writeOut, "exported", exported);
       });
     });
 }
