@@ -131,7 +131,7 @@ describe("the exit code of a multi-seed run", () => {
   const { [allSituations[3] ?? ""]: _, ...others } = situations;
   const all: Summary = { ...emptySummary, seeds: 5_000, situations };
 
-  it("is 1 if 5,000 seeds never reached a coverage goal, which the output names", () => {
+  it("is 1 if 5,000 seeds never reached a coverage point, which the output names", () => {
     expect(determineExit(all, false)).toEqual({ code: 0, lines: [] });
     const lines = [`never reached: ${allSituations[3]}`];
     expect(determineExit({ ...all, situations: others }, false)).toEqual({ code: 1, lines });
@@ -167,7 +167,7 @@ describe("the report of a multi-seed run", () => {
     ]);
   });
 
-  it("lists ten unreached coverage goals for a short run, and all of them for a long one", () => {
+  it("lists ten unreached coverage points for a short run, and all of them for a long one", () => {
     const short = formatReport({ ...emptySummary, seeds: 4_999 });
     expect(short.match(/never: /g)).toHaveLength(10);
     expect(short).toContain(`  and ${allSituations.length - 10} more\n`);

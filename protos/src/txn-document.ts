@@ -36,8 +36,8 @@ const operations =
   '{"get":{"key"}}, {"put":{"key","value"}}, {"delete":{"key"}} or {"execute":{"machine","id","transition","input"}}';
 
 /**
- * Validates a transaction document and converts it to the form that the session protocol uses. Throws a {@link
- * TxnError} if it is invalid. `inputText` encodes a transition's input as JSON.
+ * Validates a transaction document and converts it to the form that the session protocol uses. Throws a
+ * {@link TxnError} if it is invalid. `inputText` encodes a transition's input as JSON.
  */
 export function readTxnDocument(document: unknown, inputText: (input: unknown) => string): Txn<TxnStep> {
   const given = readObject("the transaction", document, ["compare", "then", "else"]);

@@ -60,7 +60,7 @@ it("dragging a line across the diagram partitions the nodes", async () => {
   expect(await putAndReadResult(page, "n1")).toContain("not applied: no quorum");
 });
 
-it("stepping back keeps the later steps as a branch, and the URL restores the run", async () => {
+it("acting after stepping back keeps the later steps as a branch, and the URL restores the run", async () => {
   const page = await openCluster();
   await put(page, "n1");
   for (let count = 0; count < 6; count++) await pressTimeButton(page, "Step");

@@ -24,7 +24,7 @@ describe("chaos command line", () => {
     ["--orders=5", "--witness"],
     ["--secure", "--minutes=1"],
     ["--no-such-flag"],
-  ])("rejects the invalid option %s %s", (...argv) => {
+  ])("rejects the arguments %s %s", (...argv) => {
     expect(() => readOptions(argv)).toThrow(UsageError);
   });
 });

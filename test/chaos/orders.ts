@@ -8,7 +8,7 @@ import { eventually } from "../cluster/support/cluster-fixture.ts";
 import { ShopCluster } from "./orders-cluster.ts";
 import { type Random, createSeededRandom } from "./random.ts";
 
-/** The options of {@link runOrders}. */
+/** The options of {@link runOrdersTest}. */
 export interface OrdersOptions {
   readonly orders: number;
   readonly seed: number;

@@ -166,7 +166,7 @@ async function monitorRun(
   const broken = Promise.all(work);
   broken.catch(() => undefined);
   // A run must include an applied write and read, a process fault and a network fault. A short run is extended until it
-  // does.
+  // does, by at most `OVERTIME_MS`.
   const isIncomplete = (): boolean =>
     !load.keys.outcomes.has("put applied") ||
     !load.keys.outcomes.has("get applied") ||

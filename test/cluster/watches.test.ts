@@ -8,7 +8,7 @@ import { eventually, withCluster } from "./support/cluster-fixture.ts";
 const NAMES = ["n1", "n2", "n3"];
 const KEYS = 20;
 const EVENT_MS = 20_000;
-/** The longest allowed gap between watch events during a failover. It is about one second on an idle machine. */
+/** The longest allowed wait for events after a watch loses its node. It takes about one second on an idle machine. */
 const PAUSE_MAX_MS = 3_000;
 
 /** Writes increasing numbers to a fixed set of keys, and occasionally deletes one. */

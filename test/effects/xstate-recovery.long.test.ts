@@ -65,7 +65,7 @@ it("a spawned grandchild actor is found by its system id, and receives its promi
   expect(await state()).toMatchObject({ context: { type: "DONE" } });
 });
 
-it("an effect is recorded as failed, and not rerun, if its result starts work that is too large, too numerous or not JSON", async () => {
+it("a result that starts oversized, too much or non-JSON work is listed as a failure, without a rerun", async () => {
   const many = enqueueActions(({ enqueue }) => {
     for (let id = 0; id < 101; id++) enqueue.spawnChild("next" as never, { id: String(id) });
   });

@@ -15,7 +15,7 @@ const quick = [
 ].map(mutantNamed);
 
 describe("mutation testing", () => {
-  it("throws if the test that should kill a mutant also fails without it", async () => {
+  it("throws if the test that should kill a mutant does not pass without it", async () => {
     const mutant = mutantNamed("birth-not-kept");
     const killer = {
       by: "scenario",

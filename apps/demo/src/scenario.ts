@@ -166,7 +166,7 @@ function createPhaseRunner({ now, stop, log, onPhase }: ScenarioContext, statist
   };
 }
 
-/** Creates two missile launch orders with a time limit. The client "Lee" signs both, and "Ross" signs only one. */
+/** Creates two missile launch orders with a time limit. The signer "Lee" signs both, and "Ross" signs only one. */
 async function createLaunchOrders(cluster: Cluster): Promise<void> {
   const client = connect({ endpoints: cluster.endpoints(), tls: cluster.tls });
   try {

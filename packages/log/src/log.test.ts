@@ -335,7 +335,7 @@ describe("an append that races with a trim", () => {
     expect(await countCopies()).toBe(1);
   });
 
-  it("is not reported as applied because a second, slower trim read its delayed write", async () => {
+  it("is not mistaken for applied when a second, slower trim reads its delayed write", async () => {
     const { memory: cluster, producer, other, consume, copies: countCopies } = await createProducerAndConsumer();
     await other.append(["theirs"]);
     const [listing, written] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()];

@@ -2,7 +2,7 @@ import { checkExactFields, isRecord, describeValue, isObject } from "./fields.ts
 import { encodeJsonOrThrow } from "./json.ts";
 import { type MachineNames, checkName, checkTransitionName } from "./names.ts";
 
-/** A message that calls a transition on another state machine instance. `message` creates one. */
+/** A message that calls a transition on a state machine instance. `message` creates one. */
 export interface Message {
   /** The name of the receiver's machine. */
   readonly machine: string;

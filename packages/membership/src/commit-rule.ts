@@ -18,8 +18,8 @@ export function joiningMembersOf({ old, new: members }: MemberSets): readonly Me
 
 /**
  * Returns the members that must still respond before a change may commit after its data is copied (R31): the
- * unresponsive joining members or, if there are none, the unresponsive members that are needed to tolerate one more
- * failure.
+ * unresponsive joining members or, if there are none, the other unresponsive members of the new set when
+ * `findMissingMembers` requires them for fault tolerance.
  */
 export function membersBlockingCommit(sets: MemberSets, responses: HeartbeatResponses): readonly Member[] {
   const unresponsive = membersNotIn(joiningMembersOf(sets), responses.responded);

@@ -244,7 +244,7 @@ class OpenReplica implements Replica {
     this.#checkServing(keys);
     const sorted = [...new Set(keys)].toSorted(compareKeys);
     const [only, ...others] = sorted;
-    // A single-key transaction runs as an ordinary change, unless multi-key transactions are using the key: it would
+    // A single-key transaction runs as an ordinary change, unless local transactions use or await the key: it would
     // then have to wait for a gap between their commits.
     if (only === undefined || others.length > 0 || this.#core.transactions.isInUse(only)) {
       const onEachKey: OnKey = (key, result) => {

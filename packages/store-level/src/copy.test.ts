@@ -117,7 +117,7 @@ describe("openStoreCopy", () => {
   });
 });
 
-describe("a multi-batch write", () => {
+describe("the batches of a multi-batch write", () => {
   it("are discarded on reopen unless the final batch was written", async () => {
     const directory = await scratchDirectory();
     const part = { ...batchOf([["a", registerAt(1, 10)]], 1, 5), isUnfinished: true };

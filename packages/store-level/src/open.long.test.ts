@@ -210,7 +210,7 @@ describe("store metadata on open", () => {
     expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("UNSUPPORTED");
   });
 
-  it("rejects a record from before an erase as corrupt, because checksums include the store's id", async () => {
+  it("rejects a record from an erased and reused copy as corrupt, because checksums bind it to that copy", async () => {
     const directory = await createStore(3);
     const copy = await scratchDirectory();
     await copyStore(directory, copy, "");

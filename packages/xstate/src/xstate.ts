@@ -141,7 +141,8 @@ export function fromXState<Machine extends AnyStateMachine>(
   const chart = new Chart(machine);
   const policy = resolvePolicy(chart, options as FromXStateOptions<AnyStateMachine>);
   const warnings = new Warnings(name, policy);
-  // Release 0.2.0 accepted any machine without `invoke`, so unsupported features in such a machine only cause warnings.
+  // Release 0.2.0 accepted any machine without `invoke`, so unsupported actors in such a machine only cause warnings,
+  // unless the `actions` option is set.
   const problems = chart.invokes || options.actions !== undefined ? undefined : [];
   warnings.check(chart.checkSupported(problems), policy, problems ?? []);
   const onInert = problems && ((problem: string) => warnings.warn(problem));

@@ -1,9 +1,9 @@
 /** The operations of a load, implemented for one client. Each rejects on a failure or an unexpected response. */
 export interface Driver {
   put(key: string, value: Buffer): Promise<void>;
-  /** A put that is applied at most once for its idempotency key. Absent in drivers whose client does not support it. */
+  /** A put that is applied at most once for its idempotency key. Only the client library drivers have it. */
   readonly putOnce?: (key: string, value: Buffer, idempotencyKey: string) => Promise<void>;
-  /** A put that expires after {@link TTL_SECONDS}. Absent in drivers whose client does not support it. */
+  /** A put that expires after {@link TTL_SECONDS}. Only the client library drivers have it. */
   readonly putWithTtl?: (key: string, value: Buffer) => Promise<void>;
   /** A linearizable read of an existing key. */
   get(key: string): Promise<void>;

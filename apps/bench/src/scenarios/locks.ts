@@ -58,7 +58,7 @@ export function reclaimCell(names: number): Cell {
         const releasedAt = performance.now();
         let registers = await countRegisters(cluster, clients);
         log(`${baseline} registers before the first lock, ${registers} after the last`);
-        // One register remains for the whole cluster: it stores the lowest fencing token that may be issued.
+        // One register remains for the whole cluster: the bound above which new locks issue their fencing tokens.
         while (registers > baseline + 1 && performance.now() - releasedAt < RECLAIMED_WITHIN_MS) {
           await sleep(250);
           registers = await countRegisters(cluster, clients);

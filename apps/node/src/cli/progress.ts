@@ -1,7 +1,7 @@
 import type { Progress } from "@quorate/client";
 import type { Sink } from "./shell.ts";
 
-/** Shows the progress of one membership change. */
+/** Shows the progress of one membership change or format level upgrade. */
 export interface ProgressLine {
   show(progress: Progress): void;
   /** Leaves the terminal's cursor at the start of an empty line. */

@@ -15,7 +15,7 @@ export class RestartBudget {
     this.#at = performance.now();
   }
 
-  /** How long to wait before running the next transition that is suspected of not terminating. */
+  /** How long to wait before running the next transition that is suspected of hanging or crashing a process. */
   get pauseMs(): number {
     return Math.max(0, (this.#remainingDebtMs() - allowanceMs) / wastedCpuShare);
   }

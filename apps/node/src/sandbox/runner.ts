@@ -148,8 +148,8 @@ export class Runner {
   }
 
   /**
-   * Runs the job in the shared process. Returns undefined if one of its transitions was killed recently and must run in
-   * isolation.
+   * Runs the job in the shared process. Returns undefined if it must run in isolation instead, because one of its
+   * transitions was killed recently or the job was stopped in the shared process.
    */
   async #runShared(subject: Subject, job: Job, steps: readonly Step[]): Promise<Done | Stopped | undefined> {
     const isSuspect = (): boolean => steps.some((step) => this.isSuspect(subject, step));
@@ -164,7 +164,7 @@ export class Runner {
     return done.kind === "stopped" && !done.wasIsolated ? undefined : done;
   }
 
-  /** Runs the job alone in the isolated process, unless its transition is quarantined. */
+  /** Runs the job alone in the isolated process, unless it is blocked after a recent kill in isolation. */
   async #runIsolated({ submittedAt }: Subject, job: Job, step: Step): Promise<Done | Stopped> {
     const attempt = attemptOf(job, step);
     const isSuspect = (): boolean => this.#quarantine.isBlocked(attempt);

@@ -18,7 +18,7 @@ import { createOperationRecorder } from "./operations.ts";
 import { requestNameOf } from "./message-names.ts";
 import type { ActionResult, General, Message, PendingRequest, CompiledScenario } from "./types.ts";
 
-/** Sends a request to acceptors and suspends the client until they respond. */
+/** Sends a request to acceptors and suspends the client until a quorum agrees, none can, or it times out. */
 export function broadcastRequest(draft: Draft, thread: Thread, args: readonly Value[]): void {
   const { world, general, compiled } = draft;
   const [names, handler, request, isQuorum] = args;

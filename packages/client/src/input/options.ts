@@ -36,8 +36,8 @@ export function findOptionsProblem(
   const type = Object.prototype.toString.call(options).slice("[object ".length, -1);
   if (type !== "Object" && type !== "Module") {
     const problem = `options must be an object, got ${typeof options === "object" ? type : typeof options}`;
-    // Reject a string, which may be meant as a revision or lease ID. Ignore a number, which is usually the index that
-    // `Array.map` passes.
+    // A string may be meant as a revision or lease ID, so calls that reject any unknown option reject it too. A number
+    // is usually the index that `Array.map` passes, so only calls that reject all unknown options reject it.
     if (rejected === significant.all || (typeof options === "string" && rejected.length > 0)) return problem;
     warnOnce(`${problem}; the argument is ignored`);
     return undefined;

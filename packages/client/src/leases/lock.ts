@@ -88,7 +88,7 @@ export class Locks {
     const { platform } = this.runner;
     const endsAt = platform.now() + timeoutMs;
     const { timeoutMs: callMs } = this.runner.resolveOptions("lock", { signal });
-    // With a timeout of 0 the call does not wait for the lock, but its one request still gets the default timeout.
+    // With a timeout of 0 the call does not wait for the lock, but its requests still get the default timeout.
     const remainingTimeoutMs = (): number =>
       timeoutMs === 0 ? callMs : Math.max(0, endsAt - platform.now()) + responseMarginMs;
     const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, remainingTimeoutMs()), signal });

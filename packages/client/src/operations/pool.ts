@@ -54,7 +54,7 @@ export class EndpointPool {
     return best;
   }
 
-  /** Returns the preferred endpoint unless it is being avoided. A fast path for {@link nextUntried}. */
+  /** Returns the preferred endpoint unless it is being avoided. A fast path for {@link nextUntriedEndpoint}. */
   getHealthyPreferred(time: number): Endpoint | undefined {
     return this.preferred !== undefined && this.preferred.avoidUntil <= time ? this.preferred : undefined;
   }
@@ -84,8 +84,8 @@ export class EndpointPool {
   }
 
   /**
-   * Replaces the URLs in use with those of the members. The URLs of joining members are used only if no member serves
-   * requests.
+   * Replaces the discovered member URLs, and keeps the configured endpoints. The URLs of joining members are used only
+   * if no member serves requests.
    */
   setMembers(members: readonly string[], joining: readonly string[]): void {
     this.members = this.filterAdvertised(members).slice(0, endpointsMax);

@@ -23,7 +23,7 @@ export class SentAttempts {
   }
 
   /**
-   * Returns the error to report to the caller: the last attempt's error, adjusted for earlier attempts that may have
+   * Returns the error to report to the caller: the one that ended the retries, adjusted for attempts that may have
    * been applied.
    */
   toFinalError(name: string, error: QuorateError): QuorateError {

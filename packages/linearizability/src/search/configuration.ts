@@ -70,7 +70,7 @@ export function contains(numbers: readonly number[], number: number): boolean {
 
 /**
  * The partial linearizations visited at one point of the search. Of two with the same state and the same completed
- * operations, the one that used fewer operations of unknown outcome subsumes the other.
+ * operations, one subsumes the other if it used a subset of the other's operations of unknown outcome.
  */
 export class Visited {
   readonly #spent = new Map<string, (readonly number[])[]>();

@@ -62,8 +62,8 @@ function planNextAction(view: AutopilotView, members: readonly Member[]): Autopi
 
   const swap = findZoneSpreadSwap(view, members);
   if (swap === undefined) return { state: "idle", reason: voters.length > target ? "above-target" : "healthy" };
-  // Delay the swap until the standby has been reachable for long enough, because a zone that has just recovered may
-  // fail again.
+  // Delay the swap until the standby has been reachable, and the members unchanged, for `replaceAfterMs`, because a
+  // zone that has just recovered may fail again.
   const steadyMs = Math.min(view.settledMs, nodeHealthOf(view, swap.add.store).forMs);
   return postponeFor(settings.replaceAfterMs - steadyMs, "rate-limited", {
     state: "ready",

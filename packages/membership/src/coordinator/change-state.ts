@@ -93,7 +93,7 @@ export interface BulkCopy {
   /** The key after which the current or next range starts. */
   readonly cursor: string | undefined;
   /**
-   * Each store's page for the key range that starts at `cursor`, or undefined if the range has not been requested yet.
+   * Each store's page for the key range after `cursor`, or undefined if the range has not been requested yet.
    */
   readonly pages: ReadonlyMap<StoreId, ScanPage> | undefined;
   /** When the current range was requested. */

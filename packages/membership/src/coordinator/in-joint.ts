@@ -160,7 +160,7 @@ function handleHeartbeatResponse(stage: InJoint, { store, phase }: EventOf<"reac
 
 /**
  * Whether a majority of both member sets has adopted the joint configuration. The coordinator's own store must have
- * too, because its next rounds run in that configuration.
+ * too if it is a member, because its next rounds run in that configuration.
  */
 function isAdoptedByQuorum({ self }: ChangeState, { link, adopted }: InJoint): boolean {
   const { configuration } = link;

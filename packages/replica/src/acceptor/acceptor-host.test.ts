@@ -281,7 +281,7 @@ describe("R4: adopting a configuration is a barrier", () => {
   });
 });
 
-describe("AcceptorHost.promisedOf", () => {
+describe("AcceptorHost.cachedPromiseOf", () => {
   it("returns the promise only if the register has a value and a higher promise", async () => {
     const test = await startMember();
     test.request(prepare("promised", 5), test.first);

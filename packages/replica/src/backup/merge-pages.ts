@@ -12,7 +12,7 @@ export interface SnapshotPage {
 
 /**
  * Merges pages from several stores that start at the same key (R6, R25). For each key, keeps the value with the highest
- * ballot. The result ends where the shortest page ends.
+ * ballot. The result ends at the lowest end key of any page.
  */
 export function mergeSnapshotPages(pages: readonly SnapshotPage[]): {
   readonly entries: readonly BackupSnapshotEntry[];

@@ -50,7 +50,7 @@ describe("PackedMap", () => {
     expect(found).toBeGreaterThan(kibibytes === 64 ? 60_000 : 2_000);
   });
 
-  it("does not evict idle entries while others are added and deleted, if less than 80% of its memory is in use", () => {
+  it("does not evict idle entries while others are added and deleted, if under 80% of its memory is live", () => {
     const map = new PackedMap(1024 * kibibyte);
     for (let index = 0; index < 5_000; index++) map.set(`still${index}`, filledBytes(100, 1));
     for (let index = 0; index < 100_000; index++) {

@@ -37,8 +37,8 @@ export interface Identity {
   /** The claim of a node that is bootstrapping a cluster with this store, if any. */
   readonly reservation: Reservation | undefined;
   /**
-   * Set when the store adopts a configuration that excludes it. It is stored because that configuration may later be
-   * truncated from the history (T2).
+   * Set when the store learns that a configuration excluded it. It is stored because that configuration may have been
+   * skipped, or may later be truncated from the history (T2).
    */
   readonly retired?: Retirement;
 }

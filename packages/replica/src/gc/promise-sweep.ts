@@ -73,7 +73,7 @@ export class PromiseSweep {
       findExpiredPromises.size > 0 && !this.#stopped;
       findExpiredPromises = this.#findExpiredPromises()
     ) {
-      // Errors are ignored, because an acceptor that stops reports the reason itself.
+      // A failure means that the acceptor has stopped. It reports the reason itself, so the sweep just stops too.
       await this.#options.drop(findExpiredPromises).catch(() => this.stop());
       // Promises that changed meanwhile were tracked again with a later time, so they stay.
       for (const [key, promised] of findExpiredPromises)

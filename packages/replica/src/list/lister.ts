@@ -33,7 +33,7 @@ const passEntriesMax = 1_000;
 /** The initial delay before a scan is retried because too many stores rejected it. It doubles with each retry. */
 const backoffMinMs = 10;
 
-/** The maximum number of concurrent single-key reads for the keys on which the scanned stores disagree. */
+/** The maximum number of concurrent single-key reads for scanned keys that are locked or not known to be chosen. */
 const readsMax = 64;
 
 /** The limits of one page, and the callback for the keys that it covers. */

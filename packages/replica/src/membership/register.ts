@@ -29,7 +29,7 @@ export class ConfigurationRegister {
     this.#options = options;
   }
 
-  /** Runs a round that determines the configuration chosen in `epoch`, without proposing a new one (R9). */
+  /** Determines the configuration chosen in `epoch`, with a round if necessary, without proposing a new one (R9). */
   consult(epoch: number): Promise<RegisterResult> {
     return this.#enqueue(() => this.#runRound(epoch, (found) => found));
   }

@@ -37,7 +37,7 @@ export class CopyThrottle {
     return Math.floor(this.#entries);
   }
 
-  /** The pause before the next page is requested. It equals the time by which the last page was late. */
+  /** The pause before the next page is requested. It is the time by which the last page was late, up to a limit. */
   get pauseMs(): number {
     return this.#pauseMs;
   }

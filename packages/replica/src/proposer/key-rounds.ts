@@ -43,7 +43,7 @@ export interface KeyRoundsOptions extends Dependencies {
 interface RoundConstraints {
   /** The operations and batches that were queued before the prepare was sent. */
   readonly arrived: ReadonlySet<Operation | ReceivedBatch> | undefined;
-  /** The operations and forwarded batches to apply, if an earlier try has already selected them. */
+  /** The operations and forwarded batches to apply, if this round selected them before it waited for a change. */
   readonly fixed: { readonly operations: readonly Operation[]; readonly batches: readonly ReceivedBatch[] } | undefined;
 }
 

@@ -19,7 +19,7 @@ const promiseBytes = 600;
  * marks are cleared, and no earlier promise is recovered.
  */
 const bytesPerUnsettled = 2048;
-/** The minimum capacity of the set of keys whose promise cannot be recovered from the local store. */
+/** The number of keys that even a small cache can mark as unrecoverable, if it has `bytesPerUnsettledMin` for each. */
 const unsettledMin = 8;
 const bytesPerUnsettledMin = 128;
 

@@ -15,8 +15,8 @@ export interface RepairJobsOptions extends Pick<Dependencies, "self" | "host" | 
 const jobsMax = 4;
 
 /**
- * The concurrency, timeout and attempts per key of the Paxos rounds that rewrite values which could not be copied
- * directly.
+ * The concurrency, timeout and attempts per key of one job's Paxos rounds, which rewrite values that could not be
+ * copied directly.
  */
 const roundsMax = 16;
 const roundMs = 5_000;

@@ -14,8 +14,8 @@ import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "../
 const register = `${timePrefix}fence`;
 
 /**
- * The gap added to fencing tokens in a restore. One lock needs months to issue this many at 1,000 per second, yet the
- * clock in microseconds catches up within hours.
+ * The gap that a restore adds to fencing tokens that are ahead of the clock. One lock needs months to issue this many
+ * at 1,000 per second, yet the clock in microseconds catches up within hours.
  */
 const gap = 1e10;
 

@@ -5,7 +5,7 @@ import { lockPrefix } from "../leases/content.ts";
 import { LockMaintenance } from "./lock-maintenance.ts";
 
 it.each([3, 4])(
-  "lock maintenance tracks a bounded number of unused locks, and still splits a long queue into pages (format level %i)",
+  "lock maintenance limits the tracked unused locks, and still schedules paging a long queue (format level %i)",
   (level) => {
     const replica = new MemoryReplica();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };

@@ -9,8 +9,8 @@ const windowMs = 1_000;
 const pauseMs = 2_000;
 
 /**
- * The node stops forwarding for a while after this many consecutive responses that show no other busy node. Others may
- * start a little later.
+ * The node pauses the forwarding of uncontended transactions after this many consecutive responses that show no other
+ * busy node. One response is not enough, because other nodes may become busy a little later.
  */
 const aloneMax = 32;
 

@@ -46,7 +46,7 @@ export async function transact(node: TxnContext, txn: Txn<TxnStep>, deadline: nu
 
 /**
  * Runs a validated transaction, storing its result through `recorder` if one is given. The transaction may be forwarded
- * to the node that coordinates its keys.
+ * to the cluster's transaction coordinator.
  */
 export async function runPlan(
   node: TxnContext,

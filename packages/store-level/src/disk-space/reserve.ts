@@ -86,6 +86,7 @@ export class DiskReserve {
   #freeBytes = 0;
   /** When free space last decreased. */
   #fellAtMs: number = Number.NEGATIVE_INFINITY;
+  /** When writes were last blocked because free space was exhausted. */
   #exhaustedSinceMs: number = Number.NEGATIVE_INFINITY;
   #measuredAtMs = 0;
   #releasedAtMs: number = Number.NEGATIVE_INFINITY;

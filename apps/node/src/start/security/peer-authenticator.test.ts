@@ -84,7 +84,7 @@ it("PeerAuthenticator requires a key only once a quorum has confirmed it", () =>
   expect([isAccepted(), isAccepted("a")]).toEqual([false, true]);
 });
 
-it("a joining node adopts a received peer key only for the sender's cluster, and an existing member adopts none", () => {
+it("a joining node adopts a received peer key only for the sender's cluster, and a voter adopts none", () => {
   const { status, authenticator, accepts: isAccepted, offer: offerKeys } = createAuthenticator("blank", undefined);
   offerKeys("a", "ours");
   expect([isAccepted(), authenticator.credential()]).toEqual([true, undefined]);

@@ -58,7 +58,7 @@ export class Route {
   attempts = 0;
   /** How often a batch passed the route over because its other register was in use. */
   skips = 0;
-  /** Whether the route must be delivered alone, because its batch was too large for one transaction. */
+  /** Whether to deliver only the first message, on its own, because a batch was too large for one transaction. */
   isAlone = false;
   /** Whether the last delivery found the receiver full, or its code missing. */
   isWaitingForReceiver = false;

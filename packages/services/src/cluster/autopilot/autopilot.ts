@@ -51,7 +51,8 @@ export interface AutopilotContext extends BaseContext {
 }
 
 /**
- * The interval between health probes of the cluster while a member waits to leave, and between that member's checks.
+ * The interval between health probes of the cluster while a member waits to leave. That member checks its progress four
+ * times as often.
  */
 const leavingMs = 100;
 /** A leaving voter gives up after this long without a usable standby. */
