@@ -131,17 +131,17 @@ it("the keyboard help opens, describes every shortcut, and closes", async () => 
   await page.keyboard.press("?");
   const sheet = page.getByRole("dialog", { name: "Keyboard" });
   await sheet.waitFor();
-  const pressKeys = await sheet.getByRole("term").allInnerTexts();
+  const keys = await sheet.getByRole("term").allInnerTexts();
   const meanings = await sheet.getByRole("definition").allInnerTexts();
-  const descriptions = Object.fromEntries(pressKeys.map((key, index) => [key.trim(), meanings[index]]));
+  const descriptions = Object.fromEntries(keys.map((key, index) => [key.trim(), meanings[index]]));
   expect(descriptions).toMatchObject({
     S: "Start the selected general",
     D: "Deliver the selected message",
     Space: "Start or stop auto-run",
     "?": "Show this help",
   });
-  expect(pressKeys.length).toBeGreaterThan(20);
-  expect(meanings).toHaveLength(pressKeys.length);
+  expect(keys.length).toBeGreaterThan(20);
+  expect(meanings).toHaveLength(keys.length);
   await page.keyboard.press("Escape");
   await expectEventually(() => page.getByRole("dialog").count()).toBe(0);
   await page.getByRole("button", { name: "Help", exact: true }).click();

@@ -123,7 +123,7 @@ it("a quiz follows the third lesson and explains a wrong answer", async () => {
 async function lessonLinks(page: Page): Promise<readonly string[]> {
   const links = page.getByRole("main").getByRole("list").first().getByRole("link");
   await links.first().waitFor();
-  const hrefs = await links.evaluateAll((queryAll) => queryAll.map((link) => link.getAttribute("href") ?? ""));
+  const hrefs = await links.evaluateAll((all) => all.map((link) => link.getAttribute("href") ?? ""));
   expect(hrefs.length).toBeGreaterThanOrEqual(LESSONS_MIN);
   return hrefs;
 }

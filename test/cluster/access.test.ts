@@ -6,13 +6,13 @@ const timeoutMs = 20_000;
 
 /** Creates a user with a role and returns a token for that user. */
 async function createUser(
-  connectTo: Client,
+  client: Client,
   user: string,
   role: string,
 ): Promise<{ readonly token: string; readonly id: string }> {
-  await connectTo.auth.change({ addUser: user });
-  await connectTo.auth.change({ giveRole: { user, role } });
-  const { token = "", tokenId: id = "" } = await connectTo.auth.change({ addToken: user });
+  await client.auth.change({ addUser: user });
+  await client.auth.change({ giveRole: { user, role } });
+  const { token = "", tokenId: id = "" } = await client.auth.change({ addToken: user });
   return { token, id };
 }
 

@@ -118,7 +118,7 @@ export class Model {
     },
     txn: (txn) => {
       const succeeded = txn.compare.every((comparison) => this.#isSatisfied(comparison));
-      return { succeeded, results: (succeeded ? txn.then : txn.else).map((applyStep) => this.#applyStep(applyStep)) };
+      return { succeeded, results: (succeeded ? txn.then : txn.else).map((step) => this.#applyStep(step)) };
     },
     get: (input) => {
       const found = this.#find(input);
@@ -177,12 +177,10 @@ export class Model {
     return "absent" in comparison ? found === undefined : found?.revision === comparison.revision;
   }
 
-  #applyStep(applyStep: Step): Result {
-    if ("get" in applyStep) return { value: this.#find(applyStep.get)?.value };
-    if ("put" in applyStep) return { created: this.#put(applyStep.put).created };
-    return "delete" in applyStep
-      ? this.#delete(applyStep.delete, {})
-      : { output: this.#execute(applyStep.execute).output };
+  #applyStep(step: Step): Result {
+    if ("get" in step) return { value: this.#find(step.get)?.value };
+    if ("put" in step) return { created: this.#put(step.put).created };
+    return "delete" in step ? this.#delete(step.delete, {}) : { output: this.#execute(step.execute).output };
   }
 
   #put({ key, value, ttlMs, lease }: Inputs["put"]): { created: boolean; version: number } {

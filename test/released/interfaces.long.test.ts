@@ -28,12 +28,12 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
       "SessionRequest__Output",
       "SessionResponse__Output",
     ],
-    "@quorate/simulator": ["Core", "QuestionBody", "Playback", "Stage", "Situation"],
+    "@quorate/simulator": ["Core", "Playback", "Stage", "Situation"],
   },
   "0.2.0": {
     "@quorate/synod": ["Brand"],
     "@quorate/membership": ["newestLevel"],
-    "@quorate/replica": ["Settling", "QuestionBody", "AnswerBody"],
+    "@quorate/replica": ["Settling", "QuestionBody", "AnswerBody", "Marks"],
     "@quorate/transport-grpc": ["PeerCredentials"],
     // `defineMachine` maps the types of its transitions, which the compiler cannot compare in general, and `TransitionName`
     // omits internal transitions. packages/machine/src/checks.test.ts compiles the uses that must keep working.
@@ -52,7 +52,8 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
       "SessionRequest__Output",
       "PeerMessage__Output",
     ],
-    "@quorate/simulator": ["Playback", "Stage", "Situation"],
+    // The explorer's `Core` and model states use types of the internal entry point `@quorate/replica/steps`, such as `Marks`.
+    "@quorate/simulator": ["Core", "Playback", "Stage", "Situation"],
   },
   "0.3.0": {
     "@quorate/synod": ["Brand"],
@@ -63,7 +64,8 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/machine": ["StateOf", "message", "defineMachine"],
     // Programs get their contexts from `createServices` and do not construct them.
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
-    "@quorate/simulator": ["Situation", "Simulation", "VirtualTime", "Network", "Owner"],
+    "@quorate/replica": ["Marks"],
+    "@quorate/simulator": ["Core", "Situation", "Simulation", "VirtualTime", "Network", "Owner"],
     "@quorate/protos": ["WireReader", "WireWriter"],
   },
 };

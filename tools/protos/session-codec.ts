@@ -109,12 +109,12 @@ function emitReadValue(type: ValueType, previous?: string): string {
     return `(${JSON.stringify(names)} as Record<number, string>)[reader.varint()]`;
   }
   const { message } = type;
-  const initialValue = soleOneof(message) === undefined ? emptyLiteral(message) : "undefined";
-  return `read${message.name}(reader, ${previous === undefined ? initialValue : `${previous} ?? ${initialValue}`})`;
+  const initial = soleOneof(message) === undefined ? emptyLiteral(message) : "undefined";
+  return `read${message.name}(reader, ${previous === undefined ? initial : `${previous} ?? ${initial}`})`;
 }
 
 function emitReadField({ shape, isOmittable }: Property, { name, type }: Field, target: string): string {
-  const containerOf = (initialValue: string): string => (isOmittable ? `(${target} ??= ${initialValue})` : target);
+  const containerOf = (initial: string): string => (isOmittable ? `(${target} ??= ${initial})` : target);
   if (shape === "repeated") return `${containerOf("[]")}.push(${emitReadValue(type)});`;
   if (shape === "map") return `readStringEntry(reader, ${containerOf("Object.create(null)")});`;
   if (shape === "implicit" && isOmittable) {
@@ -148,16 +148,13 @@ function emitReader(message: Message): string {
       `if (${lengths.join(" + ")} > ${limit}) throw new DecodeError("${name} must have at most ${limit} elements");`,
     );
   }
-  const initialValue = soleOneof(message) === undefined ? ` = ${emptyLiteral(message)}` : "";
-  return emitBlock(
-    `export function read${name}(reader: WireReader, m: any${initialValue}, isNested = true): ${name} {`,
-    [
-      "const outer = isNested ? reader.enter() : 0;",
-      emitBlock("for (let field = reader.next(); field !== 0; field = reader.next()) {", loop),
-      "if (isNested) reader.leave(outer);",
-      "return m;",
-    ],
-  );
+  const initial = soleOneof(message) === undefined ? ` = ${emptyLiteral(message)}` : "";
+  return emitBlock(`export function read${name}(reader: WireReader, m: any${initial}, isNested = true): ${name} {`, [
+    "const outer = isNested ? reader.enter() : 0;",
+    emitBlock("for (let field = reader.next(); field !== 0; field = reader.next()) {", loop),
+    "if (isNested) reader.leave(outer);",
+    "return m;",
+  ]);
 }
 
 /** The condition that a value, which is not undefined, differs from the default of its type. */
@@ -229,9 +226,9 @@ function emitFromWire(message: Message): string {
       }
     });
   });
-  const initialValue = soleOneof(message) === undefined ? `const m: any = ${emptyLiteral(message)};` : "let m: any;";
+  const initial = soleOneof(message) === undefined ? `const m: any = ${emptyLiteral(message)};` : "let m: any;";
   const head = `export function fromWire${message.name}(${lines.length === 0 ? "_" : ""}wire: any): ${message.name} {`;
-  return emitBlock(head, [initialValue, ...lines, "return m;"]);
+  return emitBlock(head, [initial, ...lines, "return m;"]);
 }
 
 /**

@@ -47,7 +47,7 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
   const doubled = states.flatMap(([id, { doubledFirst }]) => doubledFirst.map((one) => `${id} ${one}`));
   const doubledCount = states.reduce((sum, [, state]) => sum + state.doubled, 0);
   const wrongSums = states.flatMap(([id, state]) => {
-    const sum = Object.values(state.applied).reduce((sumOf, intervals) => sumOf + size(intervals), 0) + state.doubled;
+    const sum = Object.values(state.applied).reduce((total, intervals) => total + size(intervals), 0) + state.doubled;
     return sum === state.value ? [] : [`${id} is ${state.value}, but has ${sum} increments`];
   });
   const acknowledged = sumOf(sent.map((increments) => increments.acknowledged.length));

@@ -69,12 +69,11 @@ describe("R19: detecting a disk rollback from the write sequence numbers that pe
     await reportDurableBatch("second", 39);
     await reportDurableBatch("third", 45);
     await reportDurableBatch("first", 40);
-    for (let farDeadline = 1; farDeadline <= 7; farDeadline++)
-      await reportDurableBatch(`later ${farDeadline}`, 45 + farDeadline);
+    for (let later = 1; later <= 7; later++) await reportDurableBatch(`later ${later}`, 45 + later);
     const result = node.replica.read("k", farDeadline()).catch((error: unknown) => error);
     const sent = await node.take("read");
     const seen = [
-      ...[7, 6, 5, 4, 3, 2, 1].map((farDeadline) => ({ process: `later ${farDeadline}`, durable: 45 + farDeadline })),
+      ...[7, 6, 5, 4, 3, 2, 1].map((later) => ({ process: `later ${later}`, durable: 45 + later })),
       { process: "third", durable: 45 },
       { process: "first", durable: 41 },
     ];

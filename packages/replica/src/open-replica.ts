@@ -424,8 +424,8 @@ class OpenReplica implements Replica {
    * Resolves with a change's result once this node has adopted the resulting members. A coordinator that removes itself
    * adopts them last, and must not report itself as a member after the change has returned.
    */
-  async #awaitAdoption(runReconfigure: Promise<ChangeResult>): Promise<ChangeResult> {
-    const result = await runReconfigure;
+  async #awaitAdoption(change: Promise<ChangeResult>): Promise<ChangeResult> {
+    const result = await change;
     if (result.kind === "done" || result.kind === "aborted") {
       const { epoch } = result.link.configuration;
       await this.#waitAtMost(this.#core.currentConfiguration.waitForEpoch(epoch), this.#options.limits.change.graceMs);

@@ -156,10 +156,10 @@ class Run {
     const node = this.#pick(cluster.nodes);
     if (this.#down.delete(node)) return node.restart();
     const others = cluster.nodes.filter((each) => each !== node && !this.#down.has(each));
-    const membersSeenBy = this.#membersSeenBy(others[0]);
-    const living = membersSeenBy.filter((each) => !this.#down.has(each) && each !== node);
+    const members = this.#membersSeenBy(others[0]);
+    const living = members.filter((each) => !this.#down.has(each) && each !== node);
     // A membership change may be in progress, and its other member set also needs a majority.
-    if (membersSeenBy.length === 0 || living.length * 2 <= membersSeenBy.length || this.#down.size > 0) return;
+    if (members.length === 0 || living.length * 2 <= members.length || this.#down.size > 0) return;
     this.#down.add(node);
     node.crash();
   }
@@ -169,14 +169,12 @@ class Run {
     while (this.#running) {
       await this.#sleep(500 + this.#randomBelow(1500));
       const by = this.#pick(cluster.nodes.filter((each) => !this.#down.has(each)));
-      const membersSeenBy = this.#membersSeenBy(by);
-      if (membersSeenBy.length === 0) continue;
+      const members = this.#membersSeenBy(by);
+      if (members.length === 0) continue;
       const staying =
-        membersSeenBy.length > 2 && this.#randomBelow(2) === 0
-          ? membersSeenBy.filter((_, index) => index > 0)
-          : membersSeenBy;
+        members.length > 2 && this.#randomBelow(2) === 0 ? members.filter((_, index) => index > 0) : members;
       const joining =
-        staying.length < 5 && (staying === membersSeenBy || this.#randomBelow(2) === 0)
+        staying.length < 5 && (staying === members || this.#randomBelow(2) === 0)
           ? [await cluster.add(`n${++this.#names}`)]
           : [];
       const isDone = await reconfigure(by, [...staying, ...joining]).then(
@@ -197,11 +195,11 @@ class Run {
 
   /** Checks that all members agree with each other, and with the responses that the clients received. */
   async #checkFinalState(cluster: TestCluster): Promise<void> {
-    const membersSeenBy = await this.#waitForStableMembers(cluster);
+    const members = await this.#waitForStableMembers(cluster);
     let present = 0;
     for (const key of keys) {
       const contents = [];
-      for (const node of membersSeenBy) contents.push(await node.replica.read(key, this.#deadline(10_000)));
+      for (const node of members) contents.push(await node.replica.read(key, this.#deadline(10_000)));
       if (new Set(contents.map((content) => content?.revision)).size > 1) {
         this.ledger.problems.push(`${key}: the members disagree at the end`);
       }
@@ -210,28 +208,28 @@ class Run {
       if (contents[0] !== undefined) present++;
     }
     this.ledger.checkOutcomes();
-    await this.#checkCollected(membersSeenBy, present);
+    await this.#checkCollected(members, present);
   }
 
   /** Checks that deleted keys and unused promises are garbage-collected (R14). */
-  async #checkCollected(membersSeenBy: readonly TestNode[], present: number): Promise<void> {
+  async #checkCollected(members: readonly TestNode[], present: number): Promise<void> {
     const endMs = this.clock.now() + 30_000;
-    const registerCounts = () => membersSeenBy.map(({ replica }) => replica.status().registers);
+    const registerCounts = () => members.map(({ replica }) => replica.status().registers);
     // The configuration has a register too.
     while (registerCounts().some((count) => count !== present + 1)) {
       const problem = `the stores hold ${registerCounts().join(", ")} registers; ${present} keys are there`;
       if (this.clock.now() > endMs) return void this.ledger.problems.push(problem);
       await this.#sleep(50);
     }
-    this.#collected += membersSeenBy.reduce((sum, { replica }) => sum + replica.status().collection.collected, 0);
+    this.#collected += members.reduce((sum, { replica }) => sum + replica.status().collection.collected, 0);
   }
 
   /** Waits until all members have adopted a stable configuration, and returns them. */
   async #waitForStableMembers(cluster: TestCluster): Promise<readonly TestNode[]> {
     const endMs = this.clock.now() + 60_000;
     while (this.clock.now() < endMs) {
-      const membersSeenBy = agreedMembers(cluster.nodes);
-      if (membersSeenBy.length > 0) return membersSeenBy;
+      const members = agreedMembers(cluster.nodes);
+      if (members.length > 0) return members;
       await this.#sleep(50);
     }
     const seen = cluster.nodes.map(({ node, replica }) => {

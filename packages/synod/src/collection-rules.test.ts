@@ -62,8 +62,8 @@ describe("R14: garbage collection of a tombstone (step b)", () => {
   });
 
   it("replies `collected` to a duplicate request, and changes nothing", () => {
-    const applyStep = collect(slotOf(5, 5), ballot(5));
-    expect(collect(applyStep, ballot(5))).toEqual({ ...applyStep, removed: false });
+    const after = collect(slotOf(5, 5), ballot(5));
+    expect(collect(after, ballot(5))).toEqual({ ...after, removed: false });
   });
 
   it("replies `kept` for an absent register if the promise floor is below the requested ballot", () => {
@@ -77,10 +77,10 @@ describe("R14: garbage collection of a tombstone (step b)", () => {
   });
 
   it("rejects delayed prepares and accepts up to the collected ballot", () => {
-    const applyStep = collect(slotOf(5, 5), ballot(5));
-    expect(accept(applyStep, { ballot: ballot(5), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
-    expect(accept(applyStep, { ballot: ballot(4), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
-    expect(prepare(applyStep, ballot(5)).reply).toEqual({ kind: "conflict", highest: ballot(5) });
+    const after = collect(slotOf(5, 5), ballot(5));
+    expect(accept(after, { ballot: ballot(5), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
+    expect(accept(after, { ballot: ballot(4), value: tombstone, next: undefined }).reply.kind).toBe("conflict");
+    expect(prepare(after, ballot(5)).reply).toEqual({ kind: "conflict", highest: ballot(5) });
   });
 });
 

@@ -21,7 +21,7 @@ export interface GrpcPeer {
   readonly transport: GrpcTransport;
   readonly events: TransportEvent[];
   /** Resolves with the first past or future event that matches the predicate. Rejects after a timeout. */
-  waitForEvent(test: (waitForEvent: TransportEvent) => boolean): Promise<TransportEvent>;
+  waitForEvent(test: (event: TransportEvent) => boolean): Promise<TransportEvent>;
   stop(): Promise<void>;
 }
 
@@ -89,12 +89,12 @@ export function listen(server: Server, host: string): Promise<number> {
 
 function createEventRecorder() {
   const events: TransportEvent[] = [];
-  const waiting = new Set<(waitForEvent: TransportEvent) => void>();
-  const onEvent = (waitForEvent: TransportEvent): void => {
-    events.push(waitForEvent);
-    for (const onNextEvent of waiting) onNextEvent(waitForEvent);
+  const waiting = new Set<(event: TransportEvent) => void>();
+  const onEvent = (event: TransportEvent): void => {
+    events.push(event);
+    for (const onNextEvent of waiting) onNextEvent(event);
   };
-  const waitForEvent = (test: (waitForEvent: TransportEvent) => boolean): Promise<TransportEvent> => {
+  const waitForEvent = (test: (event: TransportEvent) => boolean): Promise<TransportEvent> => {
     const known = events.find(test);
     if (known !== undefined) return Promise.resolve(known);
     return new Promise((resolve, reject) => {

@@ -90,9 +90,8 @@ export class Chart {
   /** This chart and those of all machines that it can start. */
   reachableCharts(found: Set<Chart> = new Set()): ReadonlySet<Chart> {
     found.add(this);
-    for (const findActorLogic of this.sources)
-      if (findActorLogic.kind === "machine" && !found.has(findActorLogic.chart))
-        findActorLogic.chart.reachableCharts(found);
+    for (const source of this.sources)
+      if (source.kind === "machine" && !found.has(source.chart)) source.chart.reachableCharts(found);
     return found;
   }
 
@@ -123,9 +122,8 @@ export class Chart {
       const spawned = listed.map((action) => this.resolveAction(action)).filter(isSpawnChild);
       for (const { src } of [...node.invoke, ...spawned]) {
         try {
-          const findActorLogic = this.findActorLogic(src, node.id);
-          if (findActorLogic.kind === "machine" && !checked.has(findActorLogic.chart))
-            findActorLogic.chart.checkSupported(undefined, checked);
+          const source = this.findActorLogic(src, node.id);
+          if (source.kind === "machine" && !checked.has(source.chart)) source.chart.checkSupported(undefined, checked);
         } catch (error) {
           if (problems === undefined) throw error;
           problems.push((error as Error).message);
@@ -137,9 +135,9 @@ export class Chart {
 
   /** Finds logic by XState's name for it or by identity. Throws a TypeError, naming `where`, unless it is durable. */
   findActorLogic(src: unknown, where: string = this.machine.id): Source {
-    const findActorLogic = this.sources.find(({ reference, logic }) => src === reference || src === logic);
-    if (findActorLogic?.kind === "unsupported") throw unsupportedError(`${where} starts ${findActorLogic.problem}`);
-    if (findActorLogic !== undefined) return findActorLogic;
+    const source = this.sources.find(({ reference, logic }) => src === reference || src === logic);
+    if (source?.kind === "unsupported") throw unsupportedError(`${where} starts ${source.problem}`);
+    if (source !== undefined) return source;
     if (typeof src === "string") {
       throw unsupportedError(`${where} starts the actor ${JSON.stringify(src)}, which has no implementation`);
     }
@@ -170,22 +168,20 @@ export class Chart {
       this.#addSource(`${node.id}:invoke:${id}`, node.invoke[index]?.src as string, src as AnyActorLogic);
     }
     const sources = node.invoke.map(({ src }) => this.sources.find(({ reference }) => reference === src));
-    const siblings = sources.flatMap((findActorLogic) => findActorLogic?.name ?? []);
+    const siblings = sources.flatMap((source) => source?.name ?? []);
     for (const [index, { id, systemId, input, onSnapshot }] of node.invoke.entries()) {
-      const findActorLogic = sources[index];
-      if (findActorLogic === undefined) continue;
+      const source = sources[index];
+      if (source === undefined) continue;
       const events = ["done.actor", "error.actor", "snapshot"].map((kind) => `xstate.${kind}.${id}`);
       const transitions = events.flatMap((type) => node.transitions.get(type) ?? []);
-      const machine = findActorLogic.kind === "machine" ? findActorLogic.chart.machine : undefined;
+      const machine = source.kind === "machine" ? source.chart.machine : undefined;
       const reaction = fingerprintTransitions(transitions, [input, Object.keys(machine?.states ?? {})]);
       const code =
-        findActorLogic.name === findActorLogic.reference
-          ? undefined
-          : hash(machine?.id ?? normalizeSource(findActorLogic.logic.config));
+        source.name === source.reference ? undefined : hash(machine?.id ?? normalizeSource(source.logic.config));
       this.#invoked.push({
         node,
         id,
-        source: findActorLogic,
+        source,
         siblings,
         code,
         systemId,

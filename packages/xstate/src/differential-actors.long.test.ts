@@ -66,11 +66,11 @@ class Builder {
   }
 
   #generateState(id: string, depth: number): object {
-    const generateInvoke = this.#generateList([0, 1, 1, 2], (index) => this.#generateInvoke(`${id}-${index}`, depth));
-    const children = generateInvoke.map((invoked) => invoked.id);
+    const invoke = this.#generateList([0, 1, 1, 2], (index) => this.#generateInvoke(`${id}-${index}`, depth));
+    const children = invoke.map((invoked) => invoked.id);
     const generateTransition = () => this.#generateTransition(depth, children);
     return {
-      invoke: generateInvoke,
+      invoke,
       entry: this.#generateActions(depth, children),
       exit: this.#generateActions(depth, []),
       on: Object.fromEntries(this.#generateList([1, 2, 3], () => [this.#pick(events), generateTransition()])),

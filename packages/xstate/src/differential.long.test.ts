@@ -45,15 +45,15 @@ class Builder {
   }
 
   #generateState(id: string, depth: number, type: string): Record<string, unknown> {
-    const generateState: Record<string, unknown> = {
+    const state: Record<string, unknown> = {
       id,
       type,
       entry: this.#generateActions(),
       exit: this.#generateActions(),
     };
     if (depth > 0) this.#ids.push(id);
-    if (type !== "final") this.#sources.push(generateState);
-    if (type === "atomic" || type === "final") return generateState;
+    if (type !== "final") this.#sources.push(state);
+    if (type === "atomic" || type === "final") return state;
     const states: Record<string, unknown> = {};
     for (const key of ["a", "b", "c"].slice(0, this.#pick([2, 3]))) {
       const nested = depth < 2 ? ["compound", "parallel"] : [];
@@ -65,27 +65,25 @@ class Builder {
       states["h"] = { id: `${id}h`, type: "history", history };
       this.#ids.push(`${id}h`);
     }
-    return Object.assign(generateState, { states }, type === "compound" ? { initial: "a" } : {});
+    return Object.assign(state, { states }, type === "compound" ? { initial: "a" } : {});
   }
 
-  #addTransitions(generateState: Record<string, unknown>, isRoot: boolean): void {
+  #addTransitions(state: Record<string, unknown>, isRoot: boolean): void {
     const fuelLimitedTransition = () => ({
       target: this.#pickTarget(),
       guard: hasFuel,
       actions: [spend, ...this.#generateActions()],
     });
-    generateState["on"] = Object.fromEntries(
+    state["on"] = Object.fromEntries(
       this.#generateList([1, 2, 3], () => [this.#pick(events), this.#generateTransition()]),
     );
     // A wildcard also matches the done events that its own transition may cause.
-    if (this.#pick([false, false, false, true]))
-      Object.assign(generateState["on"] as object, { "*": fuelLimitedTransition() });
-    generateState["after"] = Object.fromEntries(
+    if (this.#pick([false, false, false, true])) Object.assign(state["on"] as object, { "*": fuelLimitedTransition() });
+    state["after"] = Object.fromEntries(
       this.#generateList([0, 0, 1], () => [this.#pick(delays), this.#generateTransition()]),
     );
-    if (generateState["type"] === "atomic")
-      generateState["always"] = this.#generateList([0, 0, 0, 0, 0, 1], fuelLimitedTransition);
-    else if (!isRoot) generateState["onDone"] = this.#generateList([0, 1], fuelLimitedTransition);
+    if (state["type"] === "atomic") state["always"] = this.#generateList([0, 0, 0, 0, 0, 1], fuelLimitedTransition);
+    else if (!isRoot) state["onDone"] = this.#generateList([0, 1], fuelLimitedTransition);
   }
 
   #pickTarget(): string {

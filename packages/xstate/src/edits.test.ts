@@ -126,9 +126,9 @@ describe.each(["this release", "an earlier release"])(
     });
 
     it("routes results to their own transitions after the invokes were reordered or given ids", async () => {
-      const invokingState = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
-      for (const edited of [invokingState.toReversed(), invokingState.map((each) => ({ ...each, id: each.src }))]) {
-        const hosted = await startInstance({ busy: { invoke: invokingState } })
+      const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
+      for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
+        const hosted = await startInstance({ busy: { invoke } })
           .deploy(orderMachine({ busy: { invoke: edited } }))
           .runEffects();
         expect(hosted.state.context).toEqual({ charge: "charged", quote: "quoted" });
@@ -194,15 +194,13 @@ it("an alarm set by an earlier release fails if it could match either of two del
 });
 
 it("reordered invokes are matched by their inline source, or by their transitions if they use the same actor", async () => {
-  const invokingState = [
+  const invoke = [
     { src: fromPromise(async () => "a"), onDone: save("a") },
     { src: fromPromise(async () => "b"), onDone: save("b") },
     ...["c", "d"].map((input) => ({ src: "charge", input, onDone: save(input) })),
   ];
-  const hosted = new HostedInstance(orderMachine({ busy: { invoke: invokingState } })).run("start");
-  hosted
-    .deploy(orderMachine({ busy: { invoke: invokingState.toReversed() } }))
-    .run("resolved", "c", { name: "x:3", id: "e" });
+  const hosted = new HostedInstance(orderMachine({ busy: { invoke } })).run("start");
+  hosted.deploy(orderMachine({ busy: { invoke: invoke.toReversed() } })).run("resolved", "c", { name: "x:3", id: "e" });
   hosted.effects.delete("x:3");
   expect((await hosted.runEffects()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
 });

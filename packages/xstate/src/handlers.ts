@@ -63,14 +63,14 @@ export function buildHandlers(root: Chart, policy: Policy, onEmit: EmitHandler<n
   }
   if (policy.runsActions) {
     addHandler("xstate.log", "ACTION_FAILED", (input) => {
-      const { label, value } = revive(input, (createActorRef) => createActorRef) as { label?: string; value: unknown };
+      const { label, value } = revive(input, (reference) => reference) as { label?: string; value: unknown };
       // oxlint-disable-next-line no-console -- the machine asked for it, and XState logs to the console too
       console.log(...(label ? [label, value] : [value]));
     });
   }
   if (onEmit !== undefined) {
     addHandler("xstate.emit", "ACTION_FAILED", async ({ event }, effect) => {
-      await onEmit(revive(event, (createActorRef) => createActorRef) as never, effect);
+      await onEmit(revive(event, (reference) => reference) as never, effect);
     });
   }
   if (handlers.size > 0) handlers.set(inlineType, inlineHandler(policy, handlers));
@@ -130,7 +130,7 @@ function promiseHandler(create: (args: object) => unknown): EffectHandler {
       getSnapshot: unsupportedStub("self.getSnapshot"),
     };
     return await create({
-      input: revive(input, (createActorRef) => createActorRef),
+      input: revive(input, (reference) => reference),
       signal: effect.signal,
       self,
       system: { get: unsupportedStub("system.get") },

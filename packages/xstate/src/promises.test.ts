@@ -119,10 +119,10 @@ const machineInvoking = (load: AnyActorLogic) =>
       onError: { actions: assign({ error: ({ event }) => event.error }) },
     },
   });
-const machineFailingWith = (handlerError: unknown) =>
+const machineFailingWith = (thrown: unknown) =>
   machineInvoking(
     fromPromise(async () => {
-      throw handlerError;
+      throw thrown;
     }),
   );
 const effect = { effectId: "e", signal: new AbortController().signal, attempt: 1, id: "1" };

@@ -234,7 +234,7 @@ export class System {
         this.#runGuarded(parent, () => chart.findActorLogic(internals.src));
     }
     const { systemId, syncSnapshot } = internals.options;
-    const createTimers = this.#createTimers({}, actor, source, []);
+    const timers = this.#createTimers({}, actor, source, []);
     const record: ActorRecord = {
       actor,
       source,
@@ -242,7 +242,7 @@ export class System {
       children: [],
       systemId,
       syncSnapshot,
-      timers: createTimers,
+      timers,
       detached: {},
       phase: "created",
       wasRunning: false,
@@ -334,7 +334,7 @@ export class System {
     };
   }
 
-  #restore(record: ActorRecord, stored: StoredChild, wrapActorScope: AnyActorScope): unknown {
+  #restore(record: ActorRecord, stored: StoredChild, scope: AnyActorScope): unknown {
     const { actor, source } = record;
     const { sessionId = `x:${++this.#sequence}`, id = actor.id, snapshot } = stored;
     Object.assign(actor, { sessionId, id });
@@ -351,7 +351,7 @@ export class System {
       record.detached = detached;
       restored = toRestorableSnapshot(source.chart, { ...snapshot, children });
     }
-    return source.logic.restoreSnapshot?.(restored as never, wrapActorScope) ?? restored;
+    return source.logic.restoreSnapshot?.(restored as never, scope) ?? restored;
   }
 
   #wrapActorScope(record: ActorRecord, given: AnyActorScope): AnyActorScope {

@@ -67,9 +67,9 @@ describe("fromXState", () => {
   });
 
   it("returns the output in a final state and ignores later events", () => {
-    const [, ended, afterEvent] = run({ type: "STOP" }, { type: "END" }, { type: "GO" });
+    const [, ended, after] = run({ type: "STOP" }, { type: "END" }, { type: "GO" });
     expect(ended?.output).toMatchObject({ status: "done", value: "off", output: 1 });
-    expect(afterEvent?.state).toEqual(ended?.state);
+    expect(after?.state).toEqual(ended?.state);
   });
 
   it("rejects an input that is not an event", () => {

@@ -36,10 +36,10 @@ export class Bank {
 
   constructor(options: BankOptions) {
     this.#options = options;
-    const openAccounts = this.#openAccounts();
+    const open = this.#openAccounts();
     for (let worker = 0; worker < options.workers; worker++) {
       const random = options.random.fork();
-      this.#working.push(openAccounts.then(() => this.#runClient(random)));
+      this.#working.push(open.then(() => this.#runClient(random)));
     }
   }
 

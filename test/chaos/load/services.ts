@@ -75,13 +75,13 @@ export class ServiceLoad {
 
   async #checkLockTokens(client: Client): Promise<void> {
     const highestBefore = this.#highestToken;
-    const checkLockTokens = await client.lock("chaos", { ttlMs: 2 * ttlMs, timeoutMs });
-    if (checkLockTokens.fence <= highestBefore || this.#tokens.has(checkLockTokens.fence)) {
-      this.problems.push(`fencing token ${checkLockTokens.fence} was reused, or granted after token ${highestBefore}`);
+    const lock = await client.lock("chaos", { ttlMs: 2 * ttlMs, timeoutMs });
+    if (lock.fence <= highestBefore || this.#tokens.has(lock.fence)) {
+      this.problems.push(`fencing token ${lock.fence} was reused, or granted after token ${highestBefore}`);
     }
-    this.#tokens.add(checkLockTokens.fence);
-    this.#highestToken = Math.max(this.#highestToken, checkLockTokens.fence);
-    await checkLockTokens.release();
+    this.#tokens.add(lock.fence);
+    this.#highestToken = Math.max(this.#highestToken, lock.fence);
+    await lock.release();
   }
 
   async #putWithTtl(client: Client): Promise<void> {

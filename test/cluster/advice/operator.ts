@@ -36,7 +36,7 @@ export class Operator {
   async repair(): Promise<void> {
     for (let steps = 0; steps < 10; steps++) {
       let previous: string | undefined;
-      const findAdvisedStep = await eventually("advice or recovery", withinMs, async () => {
+      const step = await eventually("advice or recovery", withinMs, async () => {
         const findings = await this.#runDoctor();
         const next = this.#stepFromExitMessage() ?? this.#findAdvisedStep(findings);
         if (next === undefined && findings.length === 0 && this.#areAllNodesUp()) return "healthy";
@@ -46,9 +46,9 @@ export class Operator {
         if (next !== undefined && isSettled) return next;
         throw new Error(`doctor found ${JSON.stringify(findings, undefined, 2)}`);
       });
-      if (findAdvisedStep === "healthy") return;
-      this.followed.push(findAdvisedStep.advice);
-      await findAdvisedStep.follow();
+      if (step === "healthy") return;
+      this.followed.push(step.advice);
+      await step.follow();
     }
     throw new Error("the advice goes in circles");
   }

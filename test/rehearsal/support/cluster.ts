@@ -110,10 +110,7 @@ export class Kubernetes {
       rmSync(join(this.#folder, "volumes"), { recursive: true });
     }
     const volumes = Array.from({ length: 5 }, (_, ordinal) => this.#createVolume(ordinal));
-    writeFileSync(
-      join(this.#folder, "volumes.yaml"),
-      volumes.map((createVolume) => stringify(createVolume)).join("---\n"),
-    );
+    writeFileSync(join(this.#folder, "volumes.yaml"), volumes.map((volume) => stringify(volume)).join("---\n"));
     mkdirSync(own, { recursive: true });
     await run("cp", ["-r", join(root, "deploy/kubernetes"), this.#folder], { deadlineMs: 10_000 });
     const shown = parse(findReadmeBlock("yaml", "newName")) as { readonly images: readonly object[] };

@@ -94,9 +94,9 @@ function replaceType(name: string, old: string, current: string): void {
     `^export (?:(?:type|declare const|declare function) ${name}\\b[^]*?;\\n(?![ }])|(?:declare class|interface) ${name}\\b[^]*?\\n\\}\\n)`,
     "m",
   );
+  const filesOf = (folder: string) => globSync("dist/**/*.d.ts", { cwd: folder }).map((file) => join(folder, file));
   const find = (folder: string): string => {
-    const files = globSync("dist/**/*.d.ts", { cwd: folder }).map((file) => join(folder, file));
-    const declaring = files.filter((file) => declaration.test(readFileSync(file, "utf8")));
+    const declaring = filesOf(folder).filter((file) => declaration.test(readFileSync(file, "utf8")));
     // An internal type may have the name of an exported class.
     const found = declaring.find((file) => readFileSync(file, "utf8").includes(`class ${name} `)) ?? declaring[0];
     if (found === undefined) throw new Error(`${folder} declares no ${name}`);
@@ -105,10 +105,10 @@ function replaceType(name: string, old: string, current: string): void {
   const file = find(old);
   // The generated codecs have types with the names of the messages, so prefer the file at the same path.
   const same = join(current, file.slice(old.length));
-  const source = (existsSync(same) && declaration.test(readFileSync(same, "utf8")) ? same : find(current)).replace(
-    /\.d\.ts$/,
-    ".js",
-  );
+  const isAtSamePath = existsSync(same) && declaration.test(readFileSync(same, "utf8"));
+  // A renamed type is exported under its old name as an alias.
+  const aliasing = filesOf(current).find((each) => new RegExp(`\\w as ${name}\\b`).test(readFileSync(each, "utf8")));
+  const source = (isAtSamePath ? same : (aliasing ?? find(current))).replace(/\.d\.ts$/, ".js");
   const reExport = `import { ${name} } from "${source}";\nexport { ${name} };\n`;
   writeFileSync(file, readFileSync(file, "utf8").replace(declaration, reExport));
 }

@@ -96,13 +96,13 @@ export class FollowedBankWorkload {
   }
 
   async #transfer(tx: Transaction, { from, to, kind }: { from: string; to: string; kind: string }): Promise<void> {
-    const [auditSnapshots, source, target] = await Promise.all([
+    const [audit, source, target] = await Promise.all([
       kind === "audited" ? tx.get(auditKey) : undefined,
       tx.get(from),
       tx.get(to),
     ]);
     // The first audited transaction opens the bank.
-    const balance = kind === "audited" && auditSnapshots === undefined ? total : amountOf(source);
+    const balance = kind === "audited" && audit === undefined ? total : amountOf(source);
     if (balance === 0) return;
     const amount = kind === "all" ? balance : Math.ceil(balance / 2);
     if (kind === "audited") await tx.put(auditKey, `${from} ${to}`);

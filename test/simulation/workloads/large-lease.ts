@@ -92,12 +92,12 @@ export class LargeLeaseWorkload implements Workload {
     const { report, count } = this.#context;
     for (this.#isWaiting = true; this.#isWaiting; await sleep(50)) {
       try {
-        const acquireLock = await process.client.lock(lockName, { ttlMs: this.#ttlMs });
+        const lock = await process.client.lock(lockName, { ttlMs: this.#ttlMs });
         try {
           const leftover = await this.#findLeftoverKey(process);
           if (leftover !== undefined) report("a lock outlasts the keys of its lease", "R24", leftover);
         } finally {
-          await acquireLock.release();
+          await lock.release();
         }
         count("large lease succeeded");
         this.#isWaiting = false;

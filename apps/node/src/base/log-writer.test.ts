@@ -8,7 +8,7 @@ import { LogWriter } from "./log-writer.ts";
 const disk = vi.hoisted(() => ({ isFull: false }));
 vi.mock("node:fs", async (original) => {
   const real = await original<typeof fs>();
-  const write = (descriptor: number, bytes: Buffer, done: (error: Error | null, readLog: number) => void): void => {
+  const write = (descriptor: number, bytes: Buffer, done: (error: Error | null, written: number) => void): void => {
     const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
     if (disk.isFull) setImmediate(done, full, 0);
     // Simulate a partial write.

@@ -21,15 +21,15 @@ describe("the CLI's common options", () => {
   });
 
   it("pass --timeout to the client", async () => {
-    const { connected: getConnectOptions } = await runCli(["get", "k", "--timeout", "30s"], {
+    const { connected } = await runCli(["get", "k", "--timeout", "30s"], {
       answers: { get: FOUND },
     });
-    expect(getConnectOptions[0]?.timeoutMs).toBe(30_000);
+    expect(connected[0]?.timeoutMs).toBe(30_000);
   });
 
   it("default to the local node and five seconds", async () => {
-    const { connected: getConnectOptions } = await runCli(["get", "k"], { answers: { get: FOUND } });
-    expect(getConnectOptions).toEqual([{ endpoints: ["http://127.0.0.1:4270"], timeoutMs: 5_000 }]);
+    const { connected } = await runCli(["get", "k"], { answers: { get: FOUND } });
+    expect(connected).toEqual([{ endpoints: ["http://127.0.0.1:4270"], timeoutMs: 5_000 }]);
   });
 });
 
@@ -61,8 +61,8 @@ describe("usage errors", () => {
     [[], {}, "Usage: quorate"],
     [["start", "--endpoints", "http://a:1"], {}, "unknown option '--endpoints'"],
   ])("%j with environment %j exits with 64, explains the problem and does not connect", async (argv, env, message) => {
-    const { code, stdout, stderr, connected: getConnectOptions } = await runCli(argv, { env });
-    expect([code, stdout, getConnectOptions]).toEqual([64, "", []]);
+    const { code, stdout, stderr, connected } = await runCli(argv, { env });
+    expect([code, stdout, connected]).toEqual([64, "", []]);
     expect(stderr).toContain(message);
   });
 
@@ -100,8 +100,8 @@ describe("the CLI help", () => {
 
 describe("the CLI version", () => {
   it.each(["version", "--version"])("is printed by `%s` without contacting a node", async (word) => {
-    const { code, stdout, connected: getConnectOptions } = await runCli([word]);
-    expect([code, getConnectOptions]).toEqual([0, []]);
+    const { code, stdout, connected } = await runCli([word]);
+    expect([code, connected]).toEqual([0, []]);
     expect(stdout).toMatch(/^quorate \d+\.\d+\.\d+(-dev)?\n$/);
   });
 

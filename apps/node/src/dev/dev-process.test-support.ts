@@ -30,9 +30,9 @@ export class Project {
 
   /** Starts `quorate dev` on free ports, and waits until it is ready. */
   async startDev(...args: readonly string[]): Promise<DevProcess> {
-    const startDev = new DevProcess(this.directory, ["dev", ...args, ...freePorts]);
-    await startDev.waitForOutput("Press Ctrl-C");
-    return startDev;
+    const dev = new DevProcess(this.directory, ["dev", ...args, ...freePorts]);
+    await dev.waitForOutput("Press Ctrl-C");
+    return dev;
   }
 }
 

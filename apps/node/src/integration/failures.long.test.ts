@@ -60,8 +60,8 @@ async function setUp(via: "voter" | "standby" = "voter") {
   const client = connect({ endpoints: [node.url], token, discovery: false, timeoutMs: 20_000 });
   onTestFinished(() => client.close());
   const headers = { authorization: `Bearer ${token}` };
-  const callRest = async (method: string, failurePath: string) => {
-    const response = await fetch(`${node.httpUrl}${failurePath}`, { method, headers });
+  const callRest = async (method: string, path: string) => {
+    const response = await fetch(`${node.httpUrl}${path}`, { method, headers });
     const text = await response.text();
     return { status: response.status, text, body: text.startsWith("{") ? (JSON.parse(text) as unknown) : undefined };
   };

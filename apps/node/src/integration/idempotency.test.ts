@@ -117,10 +117,10 @@ describe("Idempotency-Key over HTTP", () => {
     const { request } = createRestFixture();
     const txn = async (key: string, payload: string) =>
       (await request("POST", "/v1/txn", { headers: { "idempotency-key": key }, payload })).text;
-    const executeSign = '{"execute":{"machine":"icbm","id":"1","transition":"sign"}}';
-    const first = await txn("a", `{"then":[${executeSign}]}`);
-    expect(await txn("a", `{"then":[${executeSign}]}`)).toBe(first);
-    const guarded = `{"compare":[{"key":"k","value":"go"}],"then":[${executeSign}]}`;
+    const sign = '{"execute":{"machine":"icbm","id":"1","transition":"sign"}}';
+    const first = await txn("a", `{"then":[${sign}]}`);
+    expect(await txn("a", `{"then":[${sign}]}`)).toBe(first);
+    const guarded = `{"compare":[{"key":"k","value":"go"}],"then":[${sign}]}`;
     expect(JSON.parse(await txn("b", guarded))).toEqual({ succeeded: false, results: [] });
     await request("PUT", "/v1/kv/k", { payload: "go" });
     expect(JSON.parse(await txn("b", guarded))).toEqual({ succeeded: false, results: [] });

@@ -34,9 +34,9 @@ export class ReplayCache {
     const missing: Moment[] = [];
     let world = this.#start;
     for (let moment = momentOf(run, id); moment.parent !== undefined; moment = momentOf(run, moment.parent)) {
-      const lookUp = this.#lookUp(moment);
-      if (lookUp !== undefined) {
-        world = lookUp;
+      const cached = this.#lookUp(moment);
+      if (cached !== undefined) {
+        world = cached;
         break;
       }
       missing.push(moment);
@@ -52,8 +52,8 @@ export class ReplayCache {
   eventsAt(run: Pick<Run, "moments">, id: number): readonly WorldEvent[] {
     const moment = momentOf(run, id);
     if (moment.parent === undefined) return [];
-    const lookUp = this.#events.get(moment);
-    if (lookUp !== undefined) return lookUp;
+    const cached = this.#events.get(moment);
+    if (cached !== undefined) return cached;
     this.worldAt(run, id);
     return this.#events.get(moment) ?? [];
   }

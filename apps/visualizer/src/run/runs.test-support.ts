@@ -81,7 +81,7 @@ export class RunBuilder {
   }
 
   findMessage(from: string, to: string): number {
-    const found = this.world.network.find((findMessage) => findMessage.from === from && findMessage.to === to);
+    const found = this.world.network.find((message) => message.from === from && message.to === to);
     if (found === undefined) throw new Error(`nothing is in flight from ${from} to ${to}`);
     return found.id;
   }

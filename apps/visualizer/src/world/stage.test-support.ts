@@ -68,7 +68,7 @@ export class TestRun {
 
   /** The id of the first in-flight message with this title. */
   findMessageId(title: string): number {
-    const found = this.world.network.find((findMessageId) => messageTitle(findMessageId) === title);
+    const found = this.world.network.find((message) => messageTitle(message) === title);
     if (found === undefined) throw new Error(`${title} is not in flight; there are ${this.titles.join("; ")}`);
     return found.id;
   }

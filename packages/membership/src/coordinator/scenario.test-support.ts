@@ -44,7 +44,7 @@ export class Scenario {
   }
 
   begin(
-    joinStoreIds: string,
+    names: string,
     {
       replace = [],
       dryRun = false,
@@ -54,13 +54,11 @@ export class Scenario {
   ): this {
     const more = `${dryRun ? ", dry run" : ""}${allowDegraded ? ", degraded if need be" : ""}`;
     const what = upgrade ? "upgrade of" : "change to";
-    this.addTranscriptNote(
-      `${what} ${joinStoreIds}${more}${replace.length > 0 ? `, replacing ${replace.join(" ")}` : ""}`,
-    );
+    this.addTranscriptNote(`${what} ${names}${more}${replace.length > 0 ? `, replacing ${replace.join(" ")}` : ""}`);
     return this.#recordStep(
       beginChange({
         current: this.#world.register,
-        request: createChangeRequest(joinStoreIds, {
+        request: createChangeRequest(names, {
           replace: replace as readonly NodeId[],
           dryRun,
           allowDegraded,

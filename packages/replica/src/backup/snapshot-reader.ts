@@ -84,10 +84,8 @@ export class SnapshotReader implements BackupSnapshot {
   }
 
   /** Starts prefetching pages, so that they are read while the caller processes the current one. */
-  #startPrefetch(startPageAfter: string | undefined): Promise<StartedPage | undefined>[] {
-    const prefetched: Promise<StartedPage | undefined>[] = [
-      suppressUnhandledRejection(this.#startPage(startPageAfter)),
-    ];
+  #startPrefetch(after: string | undefined): Promise<StartedPage | undefined>[] {
+    const prefetched: Promise<StartedPage | undefined>[] = [suppressUnhandledRejection(this.#startPage(after))];
     while (prefetched.length < aheadMax)
       prefetched.push(this.#startPageAfter(prefetched.at(-1) as Promise<StartedPage | undefined>));
     return prefetched;
@@ -104,27 +102,27 @@ export class SnapshotReader implements BackupSnapshot {
   /**
    * Reads a page of the local store's snapshot, and requests the same range from the other members if theirs differs.
    */
-  async #startPage(startPageAfter: string | undefined): Promise<StartedPage> {
+  async #startPage(after: string | undefined): Promise<StartedPage> {
     const { snapshotMembers, self, clock } = this.#options;
     const paused = sleep(clock, pageMs);
-    const request = { after: startPageAfter, end: undefined, entriesMax: this.#pageEntries, sum: undefined };
+    const request = { after, end: undefined, entriesMax: this.#pageEntries, sum: undefined };
     const begunMs = clock.now();
     const page = await this.#page(snapshotMembers.find(({ store }) => store === self) as Member, request);
     this.#pageEntries = clock.now() - begunMs > longMs ? largePageEntries : pageEntries;
     const others = snapshotMembers.filter(({ store }) => store !== self);
-    const parts = Promise.all(others.map((member) => this.#fetchIfDifferent(member, startPageAfter, page)));
+    const parts = Promise.all(others.map((member) => this.#fetchIfDifferent(member, after, page)));
     return { page, parts: suppressUnhandledRejection(parts), paused };
   }
 
   /** Returns another member's snapshot of the page's range, or an empty page if it is identical. */
   async #fetchIfDifferent(
     member: Member,
-    startPageAfter: string | undefined,
+    after: string | undefined,
     { keys, end, sum }: ScanPage,
   ): Promise<SnapshotPage> {
     const exclusiveEnd = end === undefined ? undefined : keyAfter(end);
     const entriesMax = Math.max(1, keys.length);
-    const theirs = await this.#page(member, { after: startPageAfter, end: exclusiveEnd, entriesMax, sum });
+    const theirs = await this.#page(member, { after, end: exclusiveEnd, entriesMax, sum });
     const isSame = theirs.sum === sum && theirs.end === undefined;
     // Keys beyond the end of the page were not compared.
     return isSame ? { keys: [], ballots: [], values: [], end } : { ...toSnapshotPage(theirs), end: theirs.end ?? end };

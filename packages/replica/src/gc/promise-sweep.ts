@@ -69,26 +69,26 @@ export class PromiseSweep {
 
   async #dropExpiredPromises(): Promise<void> {
     for (
-      let findExpiredPromises = this.#findExpiredPromises();
-      findExpiredPromises.size > 0 && !this.#stopped;
-      findExpiredPromises = this.#findExpiredPromises()
+      let findDue = this.#findExpiredPromises();
+      findDue.size > 0 && !this.#stopped;
+      findDue = this.#findExpiredPromises()
     ) {
       // A failure means that the acceptor has stopped. It reports the reason itself, so the sweep just stops too.
-      await this.#options.drop(findExpiredPromises).catch(() => this.stop());
+      await this.#options.drop(findDue).catch(() => this.stop());
       // Promises that changed meanwhile were tracked again with a later time, so they stay.
-      for (const [key, promised] of findExpiredPromises)
+      for (const [key, promised] of findDue)
         if (this.#tracked.get(key)?.promised === promised) this.#tracked.delete(key);
     }
   }
 
   #findExpiredPromises(): ReadonlyMap<string, Ballot> {
     const { clock, settleMs, mayDrop } = this.#options;
-    const findExpiredPromises = new Map<string, Ballot>();
-    if (!mayDrop()) return findExpiredPromises;
+    const findDue = new Map<string, Ballot>();
+    if (!mayDrop()) return findDue;
     for (const [key, { promised, sinceMs }] of this.#tracked) {
-      if (sinceMs + settleMs > clock.now() || findExpiredPromises.size >= batchMax) break;
-      findExpiredPromises.set(key, promised);
+      if (sinceMs + settleMs > clock.now() || findDue.size >= batchMax) break;
+      findDue.set(key, promised);
     }
-    return findExpiredPromises;
+    return findDue;
   }
 }

@@ -87,11 +87,11 @@ export class Tombstones {
     const known = this.#known.get(key);
     if (known === undefined) return false;
     this.#known.delete(key);
-    const queueOf = this.#queueOf(key);
-    queueOf.delete(key);
-    const { oldest } = queueOf;
+    const queue = this.#queueOf(key);
+    queue.delete(key);
+    const { oldest } = queue;
     // Only removing the oldest counts as progress: other members may keep collecting newer keys and not know this one.
-    if (oldest === undefined || known.sinceMs <= oldest.sinceMs) queueOf.progressAtMs = nowMs;
+    if (oldest === undefined || known.sinceMs <= oldest.sinceMs) queue.progressAtMs = nowMs;
     return true;
   }
 
@@ -100,12 +100,12 @@ export class Tombstones {
    * it.
    */
   takeDue(nowMs: number): Tombstone | undefined {
-    for (const [rank, queueOf] of this.#queues.entries()) {
-      const { oldest } = queueOf;
+    for (const [rank, queue] of this.#queues.entries()) {
+      const { oldest } = queue;
       if (oldest === undefined) continue;
-      const dueMs = Math.max(oldest.sinceMs + this.#settleMs, queueOf.progressAtMs) + rank * this.#turnMs;
+      const dueMs = Math.max(oldest.sinceMs + this.#settleMs, queue.progressAtMs) + rank * this.#turnMs;
       if (dueMs > nowMs) continue;
-      queueOf.delete(oldest.key);
+      queue.delete(oldest.key);
       this.#taken.add(oldest.key);
       return oldest;
     }
@@ -131,7 +131,7 @@ export class Tombstones {
    * Restarts all waits after collection was blocked, so that members that rank before this one get their full turns.
    */
   restartWaits(nowMs: number): void {
-    for (const queueOf of this.#queues) queueOf.progressAtMs = nowMs;
+    for (const queue of this.#queues) queue.progressAtMs = nowMs;
   }
 
   /** Recomputes the ranks of all keys after a membership change. */

@@ -17,7 +17,7 @@ export interface SnapshotReadsOptions {
   readonly deletions: Pick<Deletions, "count" | "mayHaveDeletedIn">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext" | "role">;
   /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
-  readonly readLocked: (readKeys: readonly string[], deadline: number) => Promise<Contents | undefined>;
+  readonly readLocked: (keys: readonly string[], deadline: number) => Promise<Contents | undefined>;
   readonly process: string;
   readonly clock: Clock;
 }
@@ -103,8 +103,8 @@ export class SnapshotReads {
   }
 
   /** Reads several keys atomically, and omits absent ones. */
-  async readKeys(readKeys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
-    const ranges = readKeys.map((key) => ({ from: key, end: keyAfter(key) }));
+  async readKeys(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
+    const ranges = keys.map((key) => ({ from: key, end: keyAfter(key) }));
     const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
     for (let attempt = 1; ; attempt++) {
       const token = this.#createToken();
@@ -113,8 +113,8 @@ export class SnapshotReads {
       if (first.sum === second.sum && this.#hasNoHiddenChanges(token, ranges)) return first.entries;
       const isLate = this.#options.clock.now() > partialResultAtMs;
       const isLocking = attempt >= unlockedAttempts || isLate;
-      const contents = isLocking ? await this.#options.readLocked(readKeys.toSorted(compareKeys), deadline) : undefined;
-      if (contents !== undefined) return checkSizeLimit(entriesOf(readKeys, contents), bytesMax);
+      const contents = isLocking ? await this.#options.readLocked(keys.toSorted(compareKeys), deadline) : undefined;
+      if (contents !== undefined) return checkSizeLimit(entriesOf(keys, contents), bytesMax);
       if (attempt === attemptsMax || isLate) throw rangeChangedError();
     }
   }
@@ -234,17 +234,17 @@ export class SnapshotReads {
 }
 
 function changedKeys(before: Scan, after: Scan): readonly string[] {
-  const readKeys = [...before.hashes.keys(), ...after.hashes.keys()];
-  return readKeys.filter((key) => before.hashes.get(key) !== after.hashes.get(key));
+  const keys = [...before.hashes.keys(), ...after.hashes.keys()];
+  return keys.filter((key) => before.hashes.get(key) !== after.hashes.get(key));
 }
 
 /** Returns the parts of a range between some of its keys, which must be sorted. */
-function rangesExcluding({ from, end }: KeyRange, readKeys: readonly string[]): readonly KeyRange[] {
-  return [from, ...readKeys.map(keyAfter)].map((start, index) => ({ from: start, end: readKeys[index] ?? end }));
+function rangesExcluding({ from, end }: KeyRange, keys: readonly string[]): readonly KeyRange[] {
+  return [from, ...keys.map(keyAfter)].map((start, index) => ({ from: start, end: keys[index] ?? end }));
 }
 
-function entriesOf(readKeys: readonly string[], contents: Contents): readonly ListedEntry[] {
-  return readKeys.flatMap((key) => {
+function entriesOf(keys: readonly string[], contents: Contents): readonly ListedEntry[] {
+  return keys.flatMap((key) => {
     const current = contents.get(key);
     return current === undefined ? [] : [{ key, current }];
   });

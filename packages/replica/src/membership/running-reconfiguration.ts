@@ -81,9 +81,9 @@ export class RunningReconfiguration {
   }
 
   /** Queues an event for the coordinator. */
-  enqueueEvent(toFilledEvent: ChangeEvent): void {
+  enqueueEvent(event: ChangeEvent): void {
     if (this.#finished) return;
-    this.#events.push(toFilledEvent);
+    this.#events.push(event);
     if (!this.#stepping) this.start(undefined);
   }
 
@@ -113,9 +113,9 @@ export class RunningReconfiguration {
       await this.#applyStep(first);
       this.#scheduleTick();
     }
-    for (let toFilledEvent = this.#events.shift(); toFilledEvent !== undefined; toFilledEvent = this.#events.shift()) {
+    for (let event = this.#events.shift(); event !== undefined; event = this.#events.shift()) {
       if (this.#finished) return;
-      await this.#applyStep(stepChange(this.#state, toFilledEvent, this.#options.clock.now()));
+      await this.#applyStep(stepChange(this.#state, event, this.#options.clock.now()));
     }
   }
 
@@ -132,7 +132,7 @@ export class RunningReconfiguration {
   }
 
   #performEffect(effect: Effect): void {
-    const { currentConfiguration, register: runRegisterRound } = this.#options;
+    const { currentConfiguration, register } = this.#options;
     // The effects of a catch-up are performed only while its epoch is the current one (R2).
     if ("epoch" in effect && effect.kind !== "consult" && currentConfiguration.context().epoch !== effect.epoch) return;
     switch (effect.kind) {
@@ -145,9 +145,9 @@ export class RunningReconfiguration {
             : undefined,
         );
       case "consult":
-        return this.#runRegisterRound(`consult ${effect.epoch}`, () => runRegisterRound.consult(effect.epoch));
+        return this.#runRegisterRound(`consult ${effect.epoch}`, () => register.consult(effect.epoch));
       case "decide":
-        return this.#runRegisterRound(`decide ${effect.to.id}`, () => runRegisterRound.decide(effect.from, effect.to));
+        return this.#runRegisterRound(`decide ${effect.to.id}`, () => register.decide(effect.from, effect.to));
       case "install":
         return this.#sendRequest(effect.member, { kind: "install", link: effect.link }, (body) =>
           body.kind === "installed" ? { kind: "installed", store: effect.member.store } : undefined,

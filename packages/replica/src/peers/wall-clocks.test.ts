@@ -9,8 +9,8 @@ const members = (...names: readonly string[]): Configuration => ({
   members: names.map(member),
 });
 
-function createClocks(receiveFromProcess: number) {
-  const state = { steady: 0, wall: receiveFromProcess, members: members("a") };
+function createClocks(start: number) {
+  const state = { steady: 0, wall: start, members: members("a") };
   const clock = { now: () => state.steady, wall: () => state.wall, after: () => () => {}, defer: () => {} };
   const clocks = new WallClocks("a" as StoreId, clock, () => state.members);
   const receiveTime = (store: string, wallMs: number, agreedMs?: number) =>

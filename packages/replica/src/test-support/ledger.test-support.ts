@@ -152,8 +152,7 @@ export class Ledger {
     if (order < 0 || (isNew && order === 0)) {
       this.problems.push(`${key}: ${what} has revision ${revision}, after ${since} was known`);
     }
-    const newestRevision = this.#newestRevision.get(key);
-    if (newestRevision === undefined || compareRevisions(revision, newestRevision) > 0)
-      this.#newestRevision.set(key, revision);
+    const newest = this.#newestRevision.get(key);
+    if (newest === undefined || compareRevisions(revision, newest) > 0) this.#newestRevision.set(key, revision);
   }
 }

@@ -181,14 +181,14 @@ describe("a group commit of conflicting transactions", () => {
   it("gives a slow transform enough time on its second run, although its keys stay busy", async () => {
     const { cluster, append, transact, texts: readTexts } = await start();
     let [runs, isOver] = [0, false];
-    const slowAppend = transact(["a", "b"], async (contents) => {
+    const slow = transact(["a", "b"], async (contents) => {
       runs++;
       await cluster.pause(300);
       return appendToAll("s")(contents);
     }).finally(() => (isOver = true));
     let expected = 1;
     for (; !isOver; expected++) await append("ab", ".").then(() => cluster.pause(20));
-    await slowAppend;
+    await slow;
     expect(runs).toBe(2);
     expect((await readTexts("a"))[0]).toMatch(/^\.{5,}s\.?$/);
     expect((await readTexts("b"))[0]).toHaveLength(expected);

@@ -77,13 +77,13 @@ describe("an atomic read of several keys without locks", () => {
 
   it("sees a write that overtook a group whose commit was already sent", async () => {
     const { cluster, n1, write, contentsOf, runAtFailpoint } = await start();
-    let runReadOnly: ReturnType<typeof contentsOf> | undefined;
+    let reading: ReturnType<typeof contentsOf> | undefined;
     const paused = runAtFailpoint("txn-decided", async () => {
       await cluster.put(n1, "b", "2");
-      runReadOnly = contentsOf("ab");
+      reading = contentsOf("ab");
     });
     await Promise.all([write("ab", "1"), paused]);
-    expect(joinTexts((await runReadOnly)!)).toBe("12");
+    expect(joinTexts((await reading)!)).toBe("12");
   });
 
   it("reads the old values of keys that a slow transaction has locked, without aborting it", async () => {

@@ -80,9 +80,7 @@ export class LockFreeReader {
     if (mayJoin && !isWanted(await this.#estimateContents(keys))) return undefined;
     // The groups are about to overwrite the keys, so earlier values would be of little use.
     if (groups.size > 0) await this.#waitForDecisions([...groups], deadline);
-    const draft = provers.find(({ committed: onCommitted }) =>
-      keys.every((key) => onCommitted?.has(key) === true),
-    )?.committed;
+    const draft = provers.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
     if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimateContents(keys)))
       return undefined;
     const contents = draft === undefined ? await this.#readUntilStable(keys, deadline) : copyContents(draft, keys);

@@ -32,7 +32,7 @@ async function readTotal(cluster: VirtualCluster, node: TestNode, keys: readonly
     keys,
     (contents) => {
       const amounts = [...contents.values()].map((current) => Number(current && decodeText(current.payload)));
-      return { writes: new Map(), output: amounts.reduce((sum, balanceOf) => sum + balanceOf, 0) };
+      return { writes: new Map(), output: amounts.reduce((sum, amount) => sum + amount, 0) };
     },
     cluster.now() + 10_000,
   );

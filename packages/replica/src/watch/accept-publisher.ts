@@ -52,11 +52,7 @@ export class AcceptPublisher {
   subscribe({ from, end, number }: FollowBody, node: string, respond: (body: ResponseBody) => void): void {
     const known = this.#subscribers.get(node);
     if (known === undefined && this.#subscribers.size >= subscribersMax) return;
-    const {
-      written: onWritten,
-      after,
-      hasOverflowed,
-    } = known ?? {
+    const { written, after, hasOverflowed } = known ?? {
       written: new Map(),
       after: this.#durable(),
       hasOverflowed: false,
@@ -65,7 +61,7 @@ export class AcceptPublisher {
     // A reordered, older request may have a narrower range than the subscriber now relies on.
     const range =
       known !== undefined && number < known.number ? coveringRangeOf(known.range, { from, end }) : { from, end };
-    const subscriber = { respond, range, number, renewedAtMs, written: onWritten, after, hasOverflowed };
+    const subscriber = { respond, range, number, renewedAtMs, written, after, hasOverflowed };
     this.#subscribers.set(node, subscriber);
     this.#notify(subscriber);
   }
@@ -107,13 +103,13 @@ export class AcceptPublisher {
   }
 
   #notify(subscriber: Subscriber): void {
-    const { respond, number, written: onWritten, hasOverflowed } = subscriber;
+    const { respond, number, written, hasOverflowed } = subscriber;
     const upTo = this.#durable();
     // After an overflow, leave a gap in the batch sequence, so that the subscriber knows it missed updates.
     const after = hasOverflowed ? upTo : subscriber.after;
     subscriber.after = upTo;
     subscriber.written = new Map();
     subscriber.hasOverflowed = false;
-    respond({ kind: "told", number, after, upTo, keys: [...onWritten.keys()], ballots: [...onWritten.values()] });
+    respond({ kind: "told", number, after, upTo, keys: [...written.keys()], ballots: [...written.values()] });
   }
 }

@@ -74,12 +74,7 @@ export class GapDetector {
 
   /** Applies the buffered notifications that are now contiguous. */
   #applyContiguous(): void {
-    for (
-      let takeContiguous = this.#takeContiguous();
-      takeContiguous !== undefined;
-      takeContiguous = this.#takeContiguous()
-    )
-      this.#extend(takeContiguous);
+    for (let next = this.#takeContiguous(); next !== undefined; next = this.#takeContiguous()) this.#extend(next);
   }
 
   #takeContiguous(): Batches | undefined {

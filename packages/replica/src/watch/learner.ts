@@ -92,11 +92,11 @@ export class Learner {
   }
 
   /** Starts a watch on a key range. See `Replica.watch`. */
-  watch({ from, end: failAllWatches, keysOnly = false, after, filter }: WatchQuery): Watch {
-    if (!from.isWellFormed() || failAllWatches?.isWellFormed() === false) {
+  watch({ from, end, keysOnly = false, after, filter }: WatchQuery): Watch {
+    if (!from.isWellFormed() || end?.isWellFormed() === false) {
       throw notAppliedError("INVALID_ARGUMENT", "the bounds of a key range must be well-formed Unicode");
     }
-    const watched = this.#getOrStartRange({ from, end: failAllWatches }, filter);
+    const watched = this.#getOrStartRange({ from, end }, filter);
     watched.cancelEnd?.();
     watched.cancelEnd = undefined;
     const { process } = this.#options;

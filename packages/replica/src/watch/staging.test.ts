@@ -66,11 +66,11 @@ describe("holding back watch events until their transaction is complete (R32)", 
     const { learn, barrier: runBarrier } = createStagedRange();
     learn("a", contentAt(2, "t2", 1));
     for (let counter = 2; counter < 9; counter++) {
-      const publishedRevisions = runBarrier(() => {
+      const shown = runBarrier(() => {
         learn("b", contentAt(counter, `t${counter}`, counter - 1));
         learn("a", contentAt(counter + 1, `t${counter + 1}`, counter));
       });
-      expect(publishedRevisions).toBe(`a${counter} b${counter} c1`);
+      expect(shown).toBe(`a${counter} b${counter} c1`);
     }
   });
 
@@ -106,16 +106,13 @@ describe("holding back watch events until their transaction is complete (R32)", 
   it.each([
     { after: "absent", content: undefined, shown: "b2 c1" },
     { after: "created again", content: contentAt(5), shown: "a5 b2 c1" },
-  ])(
-    "holds back a deletion whose stamp was garbage-collected: the key is $after",
-    ({ content, shown: publishedRevisions }) => {
-      const { staging, learn, barrier: runBarrier } = createStagedRange();
-      staging.onProposed("a", ballotAt(3), { ...contentAt(2, "t", 1), payload: undefined });
-      expect(runBarrier(() => learn("a", content))).toBe("a1 b1 c1");
-      runBarrier(() => learn("b", contentAt(2, "t", 1)));
-      expect(runBarrier()).toBe(publishedRevisions);
-    },
-  );
+  ])("holds back a deletion whose stamp was garbage-collected: the key is $after", ({ content, shown }) => {
+    const { staging, learn, barrier: runBarrier } = createStagedRange();
+    staging.onProposed("a", ballotAt(3), { ...contentAt(2, "t", 1), payload: undefined });
+    expect(runBarrier(() => learn("a", content))).toBe("a1 b1 c1");
+    runBarrier(() => learn("b", contentAt(2, "t", 1)));
+    expect(runBarrier()).toBe(shown);
+  });
 
   it("merges states and evicts payloads while no catch-up pass completes", () => {
     const { view, learn, barrier: runBarrier } = createStagedRange(1_000);

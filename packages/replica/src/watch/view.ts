@@ -189,12 +189,12 @@ export class View {
 
   #recordChange(known: KeyState, content: Content, isPresent: boolean): void {
     const wasPresent = known.isPresent;
-    const isSameValue = wasPresent && this.#isSameValue(known.content, content);
+    const isRepeat = wasPresent && this.#isSameValue(known.content, content);
     known.content = content;
     known.put = undefined;
     known.isPresent = isPresent;
     if (!isPresent && !wasPresent) return;
-    if (isSameValue) {
+    if (isRepeat) {
       known.repeatedAt = this.#nextPosition();
       return;
     }
@@ -212,11 +212,11 @@ export class View {
     if (this.#log.length > staleMin + 2 * this.#known.size) this.#log = this.#log.filter(isLatestChange);
   }
 
-  #isSameValue(before: Content, changesAfter: Content): boolean {
-    if (this.#filter === undefined || before.payload === undefined || changesAfter.payload === undefined) return false;
+  #isSameValue(before: Content, after: Content): boolean {
+    if (this.#filter === undefined || before.payload === undefined || after.payload === undefined) return false;
     return this.#filter.isRepeat(
       { payload: before.payload, tag: before.tag },
-      { payload: changesAfter.payload, tag: changesAfter.tag },
+      { payload: after.payload, tag: after.tag },
     );
   }
 

@@ -57,13 +57,13 @@ describe("R24: locks under node crashes, pauses and partitions", () => {
       const { sleep, stream, isCalm, requestAnyNode } = environment;
       const acquireRepeatedly = async (name: string, issued: number[]): Promise<void> => {
         for (let turn = 0; !isCalm() || issued.length < 3; turn++) {
-          const waiterAt = { name, lease: `${name}-${turn}`, by: "", value: "" };
+          const party = { name, lease: `${name}-${turn}`, by: "", value: "" };
           await retryUntilResponse(environment, (node, until) =>
-            grantLease(node, { id: waiterAt.lease, ttlMs: 2_000 }, until),
+            grantLease(node, { id: party.lease, ttlMs: 2_000 }, until),
           );
-          const position = await requestAnyNode((node) => acquireLock(node, waiterAt, 0)).catch(() => undefined);
+          const position = await requestAnyNode((node) => acquireLock(node, party, 0)).catch(() => undefined);
           if (position?.ahead === 0) issued.push(position.fence);
-          if (stream.chance(0.7)) await requestAnyNode((node) => releaseLock(node, waiterAt));
+          if (stream.chance(0.7)) await requestAnyNode((node) => releaseLock(node, party));
           // The next request arrives around the time of the deletion, or after the garbage collection.
           await sleep(stream.chance(0.7) ? stream.between(4_900, 5_600) : 12_000);
         }

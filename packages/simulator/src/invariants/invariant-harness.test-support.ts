@@ -108,10 +108,10 @@ export class InvariantHarness {
   diskOf(node: string): Disk {
     const known = this.#disks.get(node);
     if (known !== undefined) return known;
-    const diskOf = new Disk(node, (written, batch) => this.#onDurable(written, batch));
-    this.#disks.set(node, diskOf);
+    const disk = new Disk(node, (written, batch) => this.#onDurable(written, batch));
+    this.#disks.set(node, disk);
     this.writeMetadata(node, "identity", { store: `store-${node}` });
-    return diskOf;
+    return disk;
   }
 
   writeMetadata(node: string, name: string, value: unknown): void {
@@ -173,13 +173,13 @@ export class InvariantHarness {
   #write(
     node: string,
     registers: readonly (readonly [string, Register | undefined])[],
-    writeMetadata: readonly (readonly [string, Uint8Array])[],
+    meta: readonly (readonly [string, Uint8Array])[],
   ): void {
-    this.diskOf(node).apply({ registers, meta: writeMetadata, counter: 0, registersTotal: 0 });
+    this.diskOf(node).apply({ registers, meta, counter: 0, registersTotal: 0 });
   }
 
-  #onDurable(diskOf: Disk, batch: DurableBatch): void {
-    const step: DurableStep | undefined = this.observer.durable(diskOf, batch);
+  #onDurable(disk: Disk, batch: DurableBatch): void {
+    const step: DurableStep | undefined = this.observer.durable(disk, batch);
     if (step !== undefined) this.#recordProblem(this.#invariant.onDurable?.(step, this.observer));
   }
 

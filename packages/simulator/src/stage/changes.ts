@@ -61,13 +61,13 @@ export class MembershipChanges {
     // A node that is still opening its store would miss the first request.
     const isOpening = ({ owner, replica }: SimNode) => owner.alive && !owner.paused && replica === undefined;
     while (nodes.some(isOpening)) await time.sleep(1);
-    const requestChange = { target: nodes.map((node) => node.target), replace: replace as readonly NodeId[] };
-    watch.reconfigured((await reconfigure(cluster, by, requestChange)).configuration);
+    const change = { target: nodes.map((node) => node.target), replace: replace as readonly NodeId[] };
+    watch.reconfigured((await reconfigure(cluster, by, change)).configuration);
   }
 
   #recordOutcome(id: number, state: "done" | "failed", detail: string): void {
-    const requestChange = this.#changes[id - 1] as ChangeView;
-    this.#changes[id - 1] = { ...requestChange, state, detail };
-    this.#options.trace.note("change-ended", requestChange.node, id, () => (state === "done" ? state : detail));
+    const change = this.#changes[id - 1] as ChangeView;
+    this.#changes[id - 1] = { ...change, state, detail };
+    this.#options.trace.note("change-ended", change.node, id, () => (state === "done" ? state : detail));
   }
 }

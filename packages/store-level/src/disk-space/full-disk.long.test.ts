@@ -53,7 +53,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const reported: string[] = [];
     const store = openLevelStore({
       directory: join(directory, "store"),
-      onRoom: (freeSpace) => reported.push(freeSpace),
+      onRoom: (room) => reported.push(room),
     });
     onTestFinished(() => store.close());
     await store.open();

@@ -11,10 +11,10 @@ export class ByteReader {
   readonly #assertEnd: number;
   #at: number;
 
-  constructor(bytes: Buffer, start = 0, assertEnd: number = bytes.length) {
+  constructor(bytes: Buffer, start = 0, end: number = bytes.length) {
     this.#bytes = bytes;
     this.#at = start;
-    this.#assertEnd = assertEnd;
+    this.#assertEnd = end;
   }
 
   get remaining(): number {

@@ -90,20 +90,19 @@ class FrameDecoder {
 
   /** Returns the next body, which must be of this kind; undefined at the end of a complete backup. */
   async next(kind: number): Promise<Buffer | undefined> {
-    let readFrame = await this.#readFrame();
-    if (readFrame.kind === frameKinds.cipher && this.#count === 0) {
-      const [parameters, first] = [readFrame.body.toString(), await this.#readFrame()];
+    let frame = await this.#readFrame();
+    if (frame.kind === frameKinds.cipher && this.#count === 0) {
+      const [parameters, first] = [frame.body.toString(), await this.#readFrame()];
       const canDecrypt = (cipher: BackupCipher): boolean => cipher.decrypt(0, first.kind, first.body) !== undefined;
       this.#cipher = await BackupCipher.fromParameters(this.#passphrase, parameters, canDecrypt);
-      readFrame = first;
+      frame = first;
     }
-    const body =
-      this.#cipher === undefined ? readFrame.body : this.#cipher.decrypt(this.#count, readFrame.kind, readFrame.body);
+    const body = this.#cipher === undefined ? frame.body : this.#cipher.decrypt(this.#count, frame.kind, frame.body);
     if (body === undefined) throw corruptBackupError("an encrypted frame was modified");
     this.#count++;
-    if (readFrame.kind === kind) return body;
-    if (readFrame.kind !== frameKinds.end || kind !== frameKinds.contents)
-      throw corruptBackupError(`a frame has the unexpected kind ${readFrame.kind}`);
+    if (frame.kind === kind) return body;
+    if (frame.kind !== frameKinds.end || kind !== frameKinds.contents)
+      throw corruptBackupError(`a frame has the unexpected kind ${frame.kind}`);
     await this.#verifyTrailer(body);
     return undefined;
   }

@@ -143,9 +143,9 @@ describe("verifying a TLS caller", () => {
   });
 
   it("reports the verification error of a failed handshake even if the certificate is unavailable", () => {
-    const handshakeFailure = { code: "ECONNRESET", problem: "CERT_HAS_EXPIRED", certificate: undefined };
+    const failed = { code: "ECONNRESET", problem: "CERT_HAS_EXPIRED", certificate: undefined };
     const identity = { authorities: undefined } as unknown as Parameters<typeof explainHandshakeFailure>[1];
-    expect(explainHandshakeFailure(handshakeFailure, identity)).toBe("its certificate is not valid (CERT_HAS_EXPIRED)");
+    expect(explainHandshakeFailure(failed, identity)).toBe("its certificate is not valid (CERT_HAS_EXPIRED)");
   });
 
   it("does not report a plain connection reset, but reports a TLS alert from the caller", () => {

@@ -49,9 +49,9 @@ export class Histories {
     const { operations } = this.#histories.at(history);
     const verdict = checkLinearizability(this.#compiled, { generals: this.#start.generals, operations });
     if (verdict.kind === "undecided") this.undecided ??= verdict.words;
-    const findViolation = verdict.kind === "violation" ? verdict.words : undefined;
-    this.#violations.set(history, findViolation);
-    return findViolation;
+    const violation = verdict.kind === "violation" ? verdict.words : undefined;
+    this.#violations.set(history, violation);
+    return violation;
   }
 
   #intern(history: History): number {

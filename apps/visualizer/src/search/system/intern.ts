@@ -4,18 +4,18 @@ export class InternTable<Item> {
   readonly #items: Item[] = [];
 
   /** Returns the number of a key. For a new key, calls `make` with the assigned number to create its item. */
-  intern(key: string, make: (intern: number) => Item): number {
+  intern(key: string, make: (number: number) => Item): number {
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
-    const intern = this.#items.length;
-    this.#numbers.set(key, intern);
-    this.#items.push(make(intern));
-    return intern;
+    const number = this.#items.length;
+    this.#numbers.set(key, number);
+    this.#items.push(make(number));
+    return number;
   }
 
   /** The item of an assigned number. */
-  at(intern: number): Item {
-    return this.#items[intern] as Item;
+  at(number: number): Item {
+    return this.#items[number] as Item;
   }
 
   get size(): number {

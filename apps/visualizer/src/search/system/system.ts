@@ -81,8 +81,8 @@ export class SearchSystem implements System<SearchState> {
   }
 
   /** Decodes a transition label into its choice. */
-  choiceOf(createLabel: string): Choice {
-    return this.#choices[Number(createLabel)] as Choice;
+  choiceOf(label: string): Choice {
+    return this.#choices[Number(label)] as Choice;
   }
 
   /** Whether the last choice before this state was a silent step, which delivers no response. */

@@ -66,10 +66,10 @@ export class AlarmScheduler {
     this.#tasks.begin({
       rankOf: (register) => {
         const isOwn = this.#own.has(register);
-        const isOverdue = this.#isOverdue(register);
+        const isLate = this.#isOverdue(register);
         // One member fires all overdue alarms, which preserves their order.
-        const rank = isOwn ? 0 : rankOf(isOverdue ? "" : register);
-        if (rank === 0 && isOverdue && this.#clock.now() <= this.#discoveryDeadline) {
+        const rank = isOwn ? 0 : rankOf(isLate ? "" : register);
+        if (rank === 0 && isLate && this.#clock.now() <= this.#discoveryDeadline) {
           this.#tasks.pause(quietMs);
           return 0;
         }

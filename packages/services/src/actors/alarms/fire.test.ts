@@ -77,8 +77,8 @@ it("one call fires all due alarms of an instance in order, but not the alarms th
     initial: [] as string[],
     transitions: {
       set: {
-        apply: (readState) => ({
-          state: readState,
+        apply: (state) => ({
+          state,
           alarms: {
             second: { at: 2, transition: "second" },
             first: { at: 1, transition: "first" },
@@ -86,9 +86,9 @@ it("one call fires all due alarms of an instance in order, but not the alarms th
           },
         }),
       },
-      first: { apply: (readState) => ({ state: [...readState, "first"] }) },
+      first: { apply: (state) => ({ state: [...state, "first"] }) },
       second: {
-        apply: (readState) => ({ state: [...readState, "second"], alarms: { again: { at: 0, transition: "second" } } }),
+        apply: (state) => ({ state: [...state, "second"], alarms: { again: { at: 0, transition: "second" } } }),
       },
     },
   });

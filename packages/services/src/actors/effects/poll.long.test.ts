@@ -201,10 +201,10 @@ describe("the lease of a worker", () => {
     expect(running.map(({ name }) => name)).toEqual(["fresh", "x"]);
     expect((await jobs.poll("b", { worker: "w", running })).effects).toEqual([]);
     expect((await jobs.poll("c", { worker: "other" })).effects).toMatchObject([{ name: "y" }]);
-    const pollNext = jobs.poll("a", { worker: "w", running });
+    const next = jobs.poll("a", { worker: "w", running });
     await jobs.sleep(100);
     for (const suspect of running.slice(1)) await jobs.complete("a", suspect);
-    expect((await pollNext).effects).toMatchObject([{ name: "z" }]);
+    expect((await next).effects).toMatchObject([{ name: "z" }]);
   });
 
   it("releases a claim whose response was lost without counting an attempt, and keeps other workers' claims", async () => {

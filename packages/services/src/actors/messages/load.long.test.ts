@@ -161,9 +161,9 @@ describe("R33: message delivery in a cluster", () => {
     await Promise.all(range(15).map(runCaller));
     await actors.waitUntilDelivered(...names);
     expect(new Set(await actors.readNotes("hot")).size).toBe(600);
-    const countDelivered = names.map((name) => actors.cluster.node(name).workCounters.messagesDelivered);
-    expect(countDelivered.reduce((sum, each) => sum + each)).toBe(1_200);
-    expect(Math.max(...countDelivered)).toBeGreaterThan(900);
+    const delivered = names.map((name) => actors.cluster.node(name).workCounters.messagesDelivered);
+    expect(delivered.reduce((sum, each) => sum + each)).toBe(1_200);
+    expect(Math.max(...delivered)).toBeGreaterThan(900);
   });
 
   it("does not take messages over from a member that is only slow", async () => {

@@ -71,9 +71,9 @@ export class WatchStream {
     if (this.#isEnded) return;
     try {
       if (isMalformed(request)) throw malformedError(request.malformed);
-      const { create: createWatch, cancel: cancelWatch, progress } = request;
-      if (createWatch) this.#createWatch(createWatch);
-      else if (cancelWatch !== undefined) this.#cancelWatch(cancelWatch);
+      const { create, cancel, progress } = request;
+      if (create) this.#createWatch(create);
+      else if (cancel !== undefined) this.#cancelWatch(cancel);
       else if (progress !== undefined) this.#requestProgress(progress);
       else throw new ServiceError("INVALID_ARGUMENT", "a watch request must set `create`, `cancel` or `progress`");
     } catch (error) {

@@ -123,8 +123,8 @@ export class Autopilot {
   }
 
   /** Changes the settings, and resolves with the resulting status. */
-  async configure(runChange: SettingsChange, deadline: number): Promise<AutopilotStatus> {
-    return await this.#computeStatus(await changeSettings(this.#node, runChange, deadline));
+  async configure(change: SettingsChange, deadline: number): Promise<AutopilotStatus> {
+    return await this.#computeStatus(await changeSettings(this.#node, change, deadline));
   }
 
   /**

@@ -155,20 +155,16 @@ export class Directory {
     const { configuration: known } = this.#node.replica().status();
     await this.#rejectCopy(node, deadline);
     const responded = await this.#probe(known ? conflictingClaims(this.#entries, node, known) : [], deadline);
-    const retentionPolicy = this.#retentionPolicy();
-    const add: Update = (entries, current) =>
-      withRegistration(entries, node, current, isAlive, responded, retentionPolicy);
+    const retention = this.#retentionPolicy();
+    const add: Update = (entries, current) => withRegistration(entries, node, current, isAlive, responded, retention);
     await this.#update(add, deadline);
     this.heard(node.store);
   }
 
   /** Takes a standby that is stopping off the list. It can register again with its own token. */
   async deregister(store: string, deadline: number): Promise<void> {
-    const retentionPolicy = this.#retentionPolicy();
-    await this.#update(
-      (entries) => withoutStandbys(entries, (entry) => entry.store === store, retentionPolicy),
-      deadline,
-    );
+    const retention = this.#retentionPolicy();
+    await this.#update((entries) => withoutStandbys(entries, (entry) => entry.store === store, retention), deadline);
   }
 
   /**
@@ -298,12 +294,12 @@ export class Directory {
       entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax;
     const conflicting = await this.#conflictingStandbys();
     const isGone = (entry: DirectoryEntry): boolean => isExpired(entry) || conflicting.has(entry.store);
-    const retentionPolicy = this.#retentionPolicy();
+    const retention = this.#retentionPolicy();
     const nowMs = replica().time?.();
     const change: Update = (entries, configuration) => {
       // A standby that is being promoted must keep its entry.
       if (configuration.kind === "joint") return entries;
-      const current = withoutStandbys(reconcileEntries(entries, configuration, nowMs), isGone, retentionPolicy);
+      const current = withoutStandbys(reconcileEntries(entries, configuration, nowMs), isGone, retention);
       return withSuspects(current, (entry) => missed(entry) > missedSweepsMax);
     };
     const { configuration } = replica().status();

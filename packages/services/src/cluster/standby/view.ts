@@ -11,12 +11,12 @@ export function viewOf(cluster: string, configuration: Configuration): ClusterVi
 }
 
 /** Converts a member to the form that the API reports, without its zone. */
-export function toWireMember(fromWireMember: Member): Record<"name" | "storeId" | "peerUrl", string> & { role: Role } {
+export function toWireMember(member: Member): Record<"name" | "storeId" | "peerUrl", string> & { role: Role } {
   return {
-    name: fromWireMember.node,
-    storeId: fromWireMember.store,
-    peerUrl: fromWireMember.address,
-    role: roleOf(fromWireMember),
+    name: member.node,
+    storeId: member.store,
+    peerUrl: member.address,
+    role: roleOf(member),
   };
 }
 

@@ -44,23 +44,23 @@ export class AgentMoves {
     this.#agents = Array.from({ length: count }, () => new Interner<Agent>(keyOfAgent));
   }
 
-  internAgent(index: number, lookupAgent: Agent): number {
-    return this.#internerAt(index).intern(lookupAgent);
+  internAgent(index: number, agent: Agent): number {
+    return this.#internerAt(index).intern(agent);
   }
 
-  lookupAgent(index: number, internAgent: number): Agent {
-    return this.#internerAt(index).lookup(internAgent);
+  lookupAgent(index: number, number: number): Agent {
+    return this.#internerAt(index).lookup(number);
   }
 
-  lookupRequest(internAgent: number): ModelRequest {
-    return this.#requests.lookup(internAgent);
+  lookupRequest(number: number): ModelRequest {
+    return this.#requests.lookup(number);
   }
 
   /** Interns a request. `owner` is the index of the agent that sent it, or -1 for none. */
-  internRequest(senderOf: number, lookupRequest: ModelRequest): number {
-    const internAgent = this.#requests.intern(lookupRequest);
-    this.#owners[internAgent] ??= senderOf;
-    return internAgent;
+  internRequest(owner: number, request: ModelRequest): number {
+    const number = this.#requests.intern(request);
+    this.#owners[number] ??= owner;
+    return number;
   }
 
   senderOf(requestId: number): number {
@@ -68,32 +68,25 @@ export class AgentMoves {
   }
 
   /** Returns every request that the agent has sent. */
-  sentRequests(index: number, internAgent: number): readonly SentRequest[] {
-    return ((this.#sentRequests[index] ??= [])[internAgent] ??= this.#listSentRequests(
-      this.lookupAgent(index, internAgent),
-    ));
+  sentRequests(index: number, number: number): readonly SentRequest[] {
+    return ((this.#sentRequests[index] ??= [])[number] ??= this.#listSentRequests(this.lookupAgent(index, number)));
   }
 
   /** Returns the accept requests for the data register that the agent has sent. */
-  sentProposals(index: number, internAgent: number): readonly Proposal[] {
-    return ((this.#sentProposals[index] ??= [])[internAgent] ??= this.lookupAgent(index, internAgent).sent.flatMap(
+  sentProposals(index: number, number: number): readonly Proposal[] {
+    return ((this.#sentProposals[index] ??= [])[number] ??= this.lookupAgent(index, number).sent.flatMap(
       (requestId) => proposalOf(requestId, this.lookupRequest(requestId)) ?? [],
     ));
   }
 
   /** Returns an agent's steps. `viewKey` is the cache key for the view that `buildView` returns. */
-  possibleSteps(
-    index: number,
-    internAgent: number,
-    viewKey: string,
-    buildView: () => Observable,
-  ): readonly AgentMove[] {
-    return getOrInsert(this.#possibleSteps, `${index}/${internAgent}/${viewKey}`, () =>
-      this.#computeSteps(index, internAgent, buildView()),
+  possibleSteps(index: number, number: number, viewKey: string, buildView: () => Observable): readonly AgentMove[] {
+    return getOrInsert(this.#possibleSteps, `${index}/${number}/${viewKey}`, () =>
+      this.#computeSteps(index, number, buildView()),
     );
   }
 
-  #computeSteps(index: number, internAgent: number, { storeStates, highest }: Observable): readonly AgentMove[] {
+  #computeSteps(index: number, number: number, { storeStates, highest }: Observable): readonly AgentMove[] {
     const histories = new Map(storeStates.map(({ durable }) => [durable.state.history.length, durable.state.history]));
     const view: View = {
       core: this.#core,
@@ -115,31 +108,31 @@ export class AgentMoves {
       },
       request: (id) => this.lookupRequest(id),
     };
-    const before = this.lookupAgent(index, internAgent);
-    const possibleSteps = new Map<string, AgentMove>();
-    for (const { agent: lookupAgent, ...step } of stepsOfAgent(before, view)) {
+    const before = this.lookupAgent(index, number);
+    const moves = new Map<string, AgentMove>();
+    for (const { agent, ...step } of stepsOfAgent(before, view)) {
       const { label, read, broken, taken } = step;
-      const next = this.internAgent(index, lookupAgent);
+      const next = this.internAgent(index, agent);
       // Different sets of responses may lead to the same step.
       const name = `${next}/${read === undefined ? "" : label}/${broken}/${taken?.places.join()}`;
-      if (possibleSteps.has(name) || (next === internAgent && broken === undefined && taken === undefined)) continue;
-      possibleSteps.set(name, { ...step, next, broken: broken ?? this.#findBallotReuse(lookupAgent) });
+      if (moves.has(name) || (next === number && broken === undefined && taken === undefined)) continue;
+      moves.set(name, { ...step, next, broken: broken ?? this.#findBallotReuse(agent) });
     }
-    return [...possibleSteps.values()];
+    return [...moves.values()];
   }
 
-  #listSentRequests(lookupAgent: Agent): readonly SentRequest[] {
-    return lookupAgent.sent.map((requestId) => ({
+  #listSentRequests(agent: Agent): readonly SentRequest[] {
+    return agent.sent.map((requestId) => ({
       requestId,
-      isOpen: lookupAgent.open.includes(requestId),
+      isOpen: agent.open.includes(requestId),
       places: this.lookupRequest(requestId).places,
     }));
   }
 
   /** Checks that a ballot never carries two values (R15). */
-  #findBallotReuse(lookupAgent: Agent): string | undefined {
-    const accepts = lookupAgent.sent.flatMap((internAgent) => {
-      const { body } = this.lookupRequest(internAgent);
+  #findBallotReuse(agent: Agent): string | undefined {
+    const accepts = agent.sent.flatMap((number) => {
+      const { body } = this.lookupRequest(number);
       return body.kind === "accept" ? [body] : [];
     });
     const again = accepts.some((one, index) =>

@@ -47,79 +47,68 @@ export class StoreTransitions {
     this.#syncs = syncs;
   }
 
-  internState(lookupState: StoreState): number {
-    return this.#storeStates.intern(lookupState);
+  internState(state: StoreState): number {
+    return this.#storeStates.intern(state);
   }
 
-  lookupState(internState: number): StoreState {
-    return this.#storeStates.lookup(internState);
+  lookupState(number: number): StoreState {
+    return this.#storeStates.lookup(number);
   }
 
   /** Returns the transition caused by delivering a request to a store. */
-  afterDelivery(
-    internState: number,
-    requestId: number,
-    isOpen: boolean,
-    request: ModelRequest,
-  ): StoreTransition | Idle {
+  afterDelivery(number: number, requestId: number, isOpen: boolean, request: ModelRequest): StoreTransition | Idle {
     const index = requestId * 2 + (isOpen ? 1 : 0);
     const moves = (this.#afterDelivery[index] ??= new Map<number, StoreTransition | Idle>());
-    return this.#cachedTransition(moves, internState, (before) =>
+    return this.#cachedTransition(moves, number, (before) =>
       deliver(this.#core, before, { request, requestId, isOpen }, this.#syncs),
     );
   }
 
   /** Returns the transition caused by a local step: sync, crash or sweep. */
-  afterLocalStep(internState: number, kind: LocalStep): StoreTransition | Idle {
+  afterLocalStep(number: number, kind: LocalStep): StoreTransition | Idle {
     const moves = getOrInsert(this.#afterLocalStep, kind, () => new Map());
-    return this.#cachedTransition(moves, internState, localSteps[kind]);
+    return this.#cachedTransition(moves, number, localSteps[kind]);
   }
 
   /** Returns the store without its responses to closed requests. `owner` identifies the requester's state. */
-  withoutClosedResponses(internState: number, owner: string, isOpen: (requestId: number) => boolean): number {
+  withoutClosedResponses(number: number, owner: string, isOpen: (requestId: number) => boolean): number {
     const known = getOrInsert(this.#withoutClosedResponses, owner, () => new Map());
-    return getOrInsert(known, internState, () =>
-      this.#storeStates.intern(pruneResponses(this.lookupState(internState), isOpen)),
-    );
+    return getOrInsert(known, number, () => this.#storeStates.intern(pruneResponses(this.lookupState(number), isOpen)));
   }
 
   /** Returns the store without its votes for decided proposals. */
-  withoutVotes(internState: number, settled: readonly number[]): number {
-    const before = this.lookupState(internState);
-    if (before.votes.length === 0) return internState;
+  withoutVotes(number: number, settled: readonly number[]): number {
+    const before = this.lookupState(number);
+    if (before.votes.length === 0) return number;
     const after = withoutVotes(before, settled);
-    return after === before ? internState : this.#storeStates.intern(after);
+    return after === before ? number : this.#storeStates.intern(after);
   }
 
   /** Returns an ID for the part of the store's state that a requester can observe. */
-  observableStateId(internState: number, requester: number, isOwnRequest: (requestId: number) => boolean): number {
-    return getOrInsert(this.#observableStateIds, internState * 16 + requester, () => {
-      const { responses, durable } = this.lookupState(internState);
+  observableStateId(number: number, requester: number, isOwnRequest: (requestId: number) => boolean): number {
+    return getOrInsert(this.#observableStateIds, number * 16 + requester, () => {
+      const { responses, durable } = this.lookupState(number);
       const given = responses.filter(({ requestId }) => isOwnRequest(requestId)).map(keyOfSentResponse);
       return this.#observableStates.intern(`${keyOfHistory(durable.state.history)}|${given.toSorted().join(";")}`);
     });
   }
 
-  #cachedTransition(
-    cache: Map<number, StoreTransition | Idle>,
-    internState: number,
-    step: Step,
-  ): StoreTransition | Idle {
-    return getOrInsert(cache, internState, () => this.#computeTransition(internState, step));
+  #cachedTransition(cache: Map<number, StoreTransition | Idle>, number: number, step: Step): StoreTransition | Idle {
+    return getOrInsert(cache, number, () => this.#computeTransition(number, step));
   }
 
-  #computeTransition(internState: number, step: Step): StoreTransition | Idle {
-    const before = this.lookupState(internState);
+  #computeTransition(number: number, step: Step): StoreTransition | Idle {
+    const before = this.lookupState(number);
     let after: StoreState;
     try {
       after = step(before);
     } catch (error) {
       // The store stopped with an error, which is a violation.
-      return { next: internState, votes: [], broken: messageOf(error) };
+      return { next: number, votes: [], broken: messageOf(error) };
     }
     if (after === before) return undefined;
     const next = this.#storeStates.intern(after);
-    if (next === internState) return undefined;
+    if (next === number) return undefined;
     return { next, votes: after.votes.filter((vote) => !before.votes.includes(vote)), broken: undefined };
   }
 }

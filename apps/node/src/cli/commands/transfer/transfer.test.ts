@@ -35,9 +35,8 @@ async function importJson(input: string, ...flags: readonly string[]): Promise<u
 /** The values as Latin-1, each followed by its TTL in hours if it has one. */
 async function readStoredKeys(options: ListOptions = {}): Promise<Record<string, string>> {
   const entries: Record<string, string> = {};
-  for await (const { key: encodeKey, value, ttlMs } of client.list({ withTtl: true, ...options })) {
-    entries[encodeKey] =
-      Buffer.from(value).toString("latin1") + (ttlMs === undefined ? "" : ` ${Math.round(ttlMs / hour)}h`);
+  for await (const { key, value, ttlMs } of client.list({ withTtl: true, ...options })) {
+    entries[key] = Buffer.from(value).toString("latin1") + (ttlMs === undefined ? "" : ` ${Math.round(ttlMs / hour)}h`);
   }
   return entries;
 }
@@ -255,10 +254,10 @@ describe("quorate import", () => {
     const attempted = new Set<string>();
     const lossy = withClientOverrides((real) => ({
       async put(...args) {
-        const [encodeKey, , options] = args;
-        if (options?.ifAbsent !== true || attempted.has(encodeKey)) return await real.put(...args);
-        attempted.add(encodeKey);
-        if (encodeKey === "k1000") await real.put(...args);
+        const [key, , options] = args;
+        if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
+        attempted.add(key);
+        if (key === "k1000") await real.put(...args);
         throw createClientError("OUTCOME_UNKNOWN", "unknown", 14);
       },
     }));
@@ -272,10 +271,10 @@ describe("quorate import", () => {
     const attempted = new Set<string>();
     const lossy = withClientOverrides((real) => ({
       async put(...args) {
-        const [encodeKey, , options] = args;
-        if (options?.ifAbsent !== true || attempted.has(encodeKey)) return await real.put(...args);
-        attempted.add(encodeKey);
-        if (encodeKey === "k1001") await real.put(...args);
+        const [key, , options] = args;
+        if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
+        attempted.add(key);
+        if (key === "k1001") await real.put(...args);
         throw createClientError("OUTCOME_UNKNOWN", "unknown", 14);
       },
     }));
