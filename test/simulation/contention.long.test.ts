@@ -89,13 +89,13 @@ function rewriteKeys(size: number, count: number, thinkMs = 0, timeoutMs = 10_00
   };
 }
 
-it("commits a slow transaction on all keys while fast ones keep writing them", async () => {
+it("a slow transaction on all keys commits while fast transactions keep writing them", async () => {
   const [slow = []] = await measureLatencies([rewriteKeys(4, 4, 40), ...Array<Work>(6).fill(rewriteKeys(2, 4))], 2_000);
   expect(slow.length).toBeGreaterThan(1);
   expect(slow.at(-1)).toBeLessThan(1_000);
 });
 
-it("commits a slow transaction while single-key transactions keep writing its keys", async () => {
+it("a slow transaction commits while single-key transactions keep writing its keys", async () => {
   const [slow = []] = await measureLatencies([rewriteKeys(4, 4, 40), ...Array<Work>(6).fill(rewriteKeys(1, 4))], 2_000);
   // A starved transaction commits once, after the other callers have stopped.
   expect(slow.length).toBeGreaterThan(1);

@@ -49,7 +49,7 @@ describe("backup snapshot configuration (R25)", () => {
     expect(snapshotStoresOf(enterJoint(cut, [a], nextConfigurationId()))).toEqual([]);
   });
 
-  it("does not change the epoch since which the members are unchanged", () => {
+  it("does not count as a change of members when computing the first epoch of the current members", () => {
     const history = [first, joint, grown, cut, withSnapshot(cut, [], nextConfigurationId())].map(toHistoryEntry);
     expect(history.map((_, index) => membersUnchangedSince(history.slice(0, index + 1)))).toEqual([1, 2, 3, 3, 3]);
     expect(membersUnchangedSince([])).toBe(0);

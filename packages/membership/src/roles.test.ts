@@ -107,8 +107,8 @@ describe("a failover to one of two voters", () => {
   });
 });
 
-describe("the return of a suspended voter", () => {
-  it("distinguishes an aborted return from a committed one", () => {
+describe("restoring a suspended voter", () => {
+  it("distinguishes an aborted restoration from a committed one", () => {
     expect(isAbort(returning, abortJoint(returning, toConfigurationId("x")))).toBe(true);
     expect(isAbort(returning, leaveJoint(returning, toConfigurationId("x")))).toBe(false);
   });

@@ -70,7 +70,7 @@ describe("disaster recovery from surviving stores", () => {
     expect(await recoverContents(alone)).toEqual({ a: "old", b: "old" });
   });
 
-  it("ignores the store of a removed member, and detects an old copy from what the others saw", async () => {
+  it("ignores the store of a removed member, and detects an outdated disk copy from the other members' records", async () => {
     const { cluster, read } = await startCluster();
     const [n1, n2, n3] = ["n1", "n2", "n3"].map((name) => cluster.node(name));
     if (n1 === undefined || n2 === undefined || n3 === undefined) throw new Error("three nodes were started");

@@ -45,7 +45,7 @@ async function takeAccept(): Promise<Sent> {
 }
 
 describe("operations forwarded by another node", () => {
-  it("are applied in one round under their origin, which is notified of the attempt and then of the result", async () => {
+  it("are applied in one round, and their sender is notified of the attempt and then of the result", async () => {
     const next = await takeOwnership();
     await node.forward({ operations: appendOperations("x", "y") });
     const toB = await takeAccept();
@@ -119,7 +119,7 @@ describe("operations forwarded by another node", () => {
     expect(await node.take("accept")).toEqual([]);
   });
 
-  it("are only proposed at a ballot above their lower-bound ballot", async () => {
+  it("are proposed only at a ballot above the lower bound given in the request", async () => {
     const next = await takeOwnership();
     await node.forward({ birth: next });
     await node.promise();

@@ -31,7 +31,7 @@ async function adoptOwnRemoval(): Promise<void> {
 const sightingOf = (process: string, durable: number) => ({ seen: [{ process: process as ProposerId, durable }] });
 
 describe("R19: detecting a disk rollback from the write sequence numbers that peers saw", () => {
-  it("stops the node if a peer saw a batch that was missing at startup, regardless of later writes", async () => {
+  it("stops the node if a peer saw a durable write that was missing at startup, regardless of later writes", async () => {
     // The store was blank when it was opened, and has written more since.
     expect(node.replica.status().durableSequence).toBeGreaterThan(2);
     const sound = node.request(node.b, node.last, read, sightingOf("an earlier process", 0));
@@ -58,7 +58,7 @@ describe("R19: detecting a disk rollback from the write sequence numbers that pe
     expect(responses).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("sends each peer the highest batches seen from its most advanced processes", async () => {
+  it("sends each peer the highest sequence numbers that its processes have reported", async () => {
     const reportDurableBatch = async (process: string, durable: number) => {
       const from = { node: node.b.node, store: node.b.store, process: process as ProposerId };
       node.request(node.b, node.last, read, { from, durable });

@@ -76,7 +76,7 @@ async function receiveFromB() {
 }
 
 describe("R19: a store that lost durable writes which only an unreachable member knows about", () => {
-  it("stops when that member returns, even after restarts and further writes", async () => {
+  it("stops its node when that member returns, even after restarts and further writes", async () => {
     await reopenRolledBack();
     await timeOutRestartCheck();
     await writeBatches(10);

@@ -118,7 +118,7 @@ describe("openStoreCopy", () => {
 });
 
 describe("the batches of a multi-batch write", () => {
-  it("are discarded on reopen unless the final batch was written", async () => {
+  it("is discarded on reopen unless its final batch was written", async () => {
     const directory = await scratchDirectory();
     const part = { ...batchOf([["a", registerAt(1, 10)]], 1, 5), isUnfinished: true };
     const crashed = openLevelStore({ directory });

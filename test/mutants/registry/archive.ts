@@ -17,7 +17,7 @@ export const archive: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/store-level/src/copy.test.ts",
-      "are discarded on reopen unless the final batch was written",
+      "is discarded on reopen unless its final batch was written",
     ),
   },
   {
@@ -49,7 +49,7 @@ export const archive: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/disaster-recovery.test.ts",
-      "ignores the store of a removed member, and detects an old copy from what the others saw",
+      "ignores the store of a removed member, and detects an outdated disk copy from the other members' records",
     ),
   },
   {

@@ -27,7 +27,9 @@ export const atomicVisibility: readonly Mutant[] = [
     rule: "R32",
     breaks: "a transaction is published by the barrier during which its first write was learned",
     rewrites: [{ file: staging, from: "this.#staged.values(), barrier)", to: "this.#staged.values(), barrier + 1)" }],
-    killer: byStaging("only after a barrier that began after"),
+    killer: byStaging(
+      "publishes a transaction only after a catch-up pass that began after one of its writes was learned",
+    ),
   },
   {
     name: "sibling-write-published",

@@ -64,7 +64,10 @@ export const autopilot: readonly Mutant[] = [
     rule: "G6",
     breaks: "the time that a voter has been unreachable is counted across the observer's restart",
     rewrites: [{ file: observations, from: " && each.process === process", to: "" }],
-    killer: byTest(`${folder}/observations.test.ts`, "resets a store's downtime after the observer restarts"),
+    killer: byTest(
+      `${folder}/observations.test.ts`,
+      "autopilot resets a store's downtime after the probing member restarts",
+    ),
   },
   {
     name: "autopilot-moves-without-gain",

@@ -25,7 +25,7 @@ export const busyReads: readonly Mutant[] = [
     ],
     killer: byTest(
       test,
-      "a transaction retries instead of reporting a rejection by a state that is newer than its other reads",
+      "a transaction retries instead of reporting a transition's rejection if the instance's state is newer than the transaction's other reads",
     ),
   },
 ];

@@ -236,7 +236,10 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/membership/src/coordinator/leaving.test.ts", "waits for a majority"),
+    killer: byTest(
+      "packages/membership/src/coordinator/leaving.test.ts",
+      "a change to two voters and a witness retires the old members only after a majority of the new members has adopted it",
+    ),
   },
   {
     name: "current-members-reported-early",
@@ -320,6 +323,9 @@ export const configurations: readonly Mutant[] = [
         to: "configuration.epoch < 0",
       },
     ],
-    killer: byTest("packages/replica/src/membership/invalid-successor.test.ts", "is not installed, and is reported"),
+    killer: byTest(
+      "packages/replica/src/membership/invalid-successor.test.ts",
+      "is not written to the configuration register, and is reported",
+    ),
   },
 ];

@@ -41,7 +41,7 @@ export const copies: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/membership/src/coordinator/bulk-copy.test.ts",
-      "runs an identity round for a key whose copy a store rejected",
+      "rewrites a key with a Paxos round if a store rejected its copy",
     ),
   },
   {

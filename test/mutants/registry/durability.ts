@@ -81,7 +81,7 @@ export const durability: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/lifecycle.test.ts",
-      "stops the node if a peer saw a batch that was missing at startup, regardless of later writes",
+      "stops the node if a peer saw a durable write that was missing at startup, regardless of later writes",
     ),
   },
   {
@@ -113,7 +113,7 @@ export const durability: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/lifecycle.test.ts",
-      "sends each peer the highest batches seen from its most advanced processes",
+      "sends each peer the highest sequence numbers that its processes have reported",
     ),
   },
   {
@@ -146,7 +146,7 @@ export const durability: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/lost-tail.test.ts",
-      "stops when that member returns, even after restarts and further writes",
+      "stops its node when that member returns, even after restarts and further writes",
     ),
   },
   {
@@ -287,7 +287,7 @@ export const durability: readonly Mutant[] = [
     ],
     killer: byTest(
       "apps/node/src/start/recovery/recovery.test.ts",
-      "is moved aside completely when recovery resumes, and only once",
+      "is moved to a subdirectory completely, and only once, when an interrupted recovery resumes",
     ),
   },
   {

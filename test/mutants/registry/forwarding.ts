@@ -60,7 +60,7 @@ export const forwarding: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/forward-receiver.test.ts",
-      "are only proposed at a ballot above their lower-bound ballot",
+      "are proposed only at a ballot above the lower bound given in the request",
     ),
   },
   {
@@ -92,7 +92,10 @@ export const forwarding: readonly Mutant[] = [
         to: "operations: decoded.slice(0, Math.ceil(decoded.length / 2)), configuration",
       },
     ],
-    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are applied in one round under their origin"),
+    killer: byTest(
+      "packages/replica/src/forward-receiver.test.ts",
+      "are applied in one round, and their sender is notified of the attempt and then of the result",
+    ),
   },
   {
     name: "batch-partly-covered",

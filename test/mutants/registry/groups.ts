@@ -116,7 +116,10 @@ export const groups: readonly Mutant[] = [
     rule: "R15, R23",
     breaks: "the result of a slow transform is committed although its keys have changed since it read them",
     rewrites: [{ file: `${folder}pending-transaction.ts`, from: "this.keys.every(", to: "[].every(" }],
-    killer: byTest(tests, "gives a slow transform enough time on its second run, although its keys stay busy"),
+    killer: byTest(
+      tests,
+      "gives a slow transaction function enough time on its second run, although its keys stay busy",
+    ),
   },
   {
     name: "group-restored-as-one-write",

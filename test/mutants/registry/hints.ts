@@ -16,6 +16,6 @@ export const hints: readonly Mutant[] = [
         to: "    owner.isClusterVerified = true;\n",
       },
     ],
-    killer: byTest(routeTest, "sends no write to a node of another cluster"),
+    killer: byTest(routeTest, "never directs a write to a node of another cluster"),
   },
 ];

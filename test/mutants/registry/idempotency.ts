@@ -18,7 +18,10 @@ export const idempotency: readonly Mutant[] = [
     rule: "R26",
     breaks: "a record has the canonical digest while a member may be unable to match it",
     rewrites: [{ file: record, from: 'supports({ level }, "canonicalDigests")', to: "true" }],
-    killer: byTest("apps/node/src/integration/idempotent-inputs.test.ts", "matches a record of level 4"),
+    killer: byTest(
+      "apps/node/src/integration/idempotent-inputs.test.ts",
+      "matches an idempotency record written at format level 4, whose digest is the one that release 0",
+    ),
   },
   {
     name: "rejection-recorded-early",

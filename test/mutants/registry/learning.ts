@@ -63,7 +63,10 @@ export const learning: readonly Mutant[] = [
         to: "    this.#extend(last);",
       },
     ],
-    killer: byTest(`${folder}/gap-detector.test.ts`, "starts a new run if a gap is not filled in time"),
+    killer: byTest(
+      `${folder}/gap-detector.test.ts`,
+      "starts a new notification sequence if a gap is not filled in time",
+    ),
   },
   {
     name: "batch-told-in-part",
@@ -90,7 +93,7 @@ export const learning: readonly Mutant[] = [
     rewrites: [{ file: `${folder}/accept-publisher.ts`, from: "number < known.number", to: "number < 0" }],
     killer: byTest(
       `${folder}/accept-publisher.test.ts`,
-      "keeps the wider range if an older request for a narrower one arrives late",
+      "keeps the wider key range if an older subscription request for a narrower one arrives late",
     ),
   },
   {
@@ -106,7 +109,7 @@ export const learning: readonly Mutant[] = [
     ],
     killer: byTest(
       `${folder}/streams.test.ts`,
-      "end a member's run when it times out, and start a new run at its next response",
+      "end a member's notification sequence when it times out, and start a new one at its next response",
     ),
   },
   {

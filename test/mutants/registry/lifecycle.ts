@@ -48,7 +48,7 @@ export const lifecycle: readonly Mutant[] = [
     ],
     killer: byTest(
       lifecycleTest,
-      "rejects a client's call of an internal transition, and omits it from the known transitions",
+      "a client's call of an internal transition is rejected, and the error does not list it among the known transitions",
     ),
   },
   {

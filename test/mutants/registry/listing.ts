@@ -72,7 +72,7 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "a snapshot uses a single pass, which does not read its keys atomically",
     rewrites: [{ file: snapshots, from: "second.sum === sent && ", to: "" }],
-    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "retries until two consecutive passes agree"),
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "retries until two consecutive scans agree"),
   },
   {
     name: "tombstones-not-compared",
@@ -107,7 +107,7 @@ export const listing: readonly Mutant[] = [
     rewrites: [{ file: snapshots, from: "context.epoch !== epoch", to: "context.epoch < 0" }],
     killer: byTest(
       "packages/replica/src/list/snapshot-reads.test.ts",
-      "retries if the epoch changed between the passes",
+      "retries if the configuration epoch changed between two scans",
     ),
   },
 ];

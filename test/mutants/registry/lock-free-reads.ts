@@ -13,14 +13,14 @@ export const lockFreeReads: readonly Mutant[] = [
     rule: "R23",
     breaks: "a group serves a read that arrived after its commit was sent",
     rewrites: [{ file, from: ".filter((group) => !group.isCommitSent)", to: "" }],
-    killer: byTest(tests, "sees a write that overtook a group"),
+    killer: byTest(tests, "sees a write that overtook a transaction whose commit was already sent"),
   },
   {
     name: "read-behind-sent-commit",
     rule: "R23",
     breaks: "a read returns the value behind a lock although the lock's group has committed",
     rewrites: [{ file, from: "if (!group.isCommitSent) return", to: "return" }],
-    killer: byTest(tests, "does not read the old values behind the locks"),
+    killer: byTest(tests, "does not read the old values of keys that a committed transaction still has locked"),
   },
   {
     name: "keys-read-once",

@@ -31,7 +31,7 @@ export const locks: readonly Mutant[] = [
     "stale-token-floor",
     "a new lock accepts a token floor that was read before an earlier lock of its name was deleted",
     ["queue.ts", "floor?.creation !== creation", "floor === undefined"],
-    "read the token floor before the lock was deleted",
+    "does not reissue a fencing token to a request that read the lower bound for tokens before the lock was deleted",
   ),
   lockQueueMutant(
     "lock-deleted-above-floor",

@@ -95,7 +95,7 @@ export const machines: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/operations/pending-decision.test.ts",
-      "is applied after a long wait, even if its round's promise was collected meanwhile",
+      "is applied after a long wait, even if its round's promise was garbage-collected meanwhile",
     ),
   },
   {

@@ -67,7 +67,7 @@ export const outcomes: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/encoding/envelope.test.ts",
-      "evicts the origins with the lowest ballots, and records the highest evicted ballot",
+      "evicts the deduplication entries with the lowest ballots, and records the highest evicted ballot",
     ),
   },
   {

@@ -34,7 +34,7 @@ export const relay: readonly Mutant[] = [
     rule: "R17",
     breaks: "a slot that was dropped from the session counts as open",
     rewrites: [{ file: session, from: "slot.number >= session[0] && ", to: "" }],
-    killer: byTest(routerTest, "is not applied again after its slot was dropped from the session"),
+    killer: byTest(routerTest, "is not applied again after its entry was dropped from the sender's session register"),
   },
   {
     name: "expired-session-accepts",
@@ -80,7 +80,7 @@ export const relay: readonly Mutant[] = [
     rule: "R27",
     breaks: "a forwarded transition schedules its alarms without a user",
     rewrites: [{ file: `${services}/txn/txn.ts`, from: "actor: node.caller.actor, ", to: "" }],
-    killer: byTest(authTest, "records the user in an alarm"),
+    killer: byTest(authTest, "an alarm that a forwarded transition sets records the user"),
   },
   {
     name: "retry-never-reserves",
@@ -93,7 +93,10 @@ export const relay: readonly Mutant[] = [
         to: "if (runs++ === -1)",
       },
     ],
-    killer: byTest("test/simulation/contention.long.test.ts", "commits a slow transaction on all keys"),
+    killer: byTest(
+      "test/simulation/contention.long.test.ts",
+      "a slow transaction on all keys commits while fast transactions keep writing them",
+    ),
   },
   {
     name: "one-key-transaction-never-relayed",
@@ -102,7 +105,7 @@ export const relay: readonly Mutant[] = [
     rewrites: [{ file: `${services}/txn/txn.ts`, from: " && !node.router.meetsLocks(node, registers)", to: "" }],
     killer: byTest(
       "test/simulation/contention.long.test.ts",
-      "commits a slow transaction while single-key transactions keep writing its keys",
+      "a slow transaction commits while single-key transactions keep writing its keys",
     ),
   },
 ];

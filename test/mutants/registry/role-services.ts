@@ -15,7 +15,7 @@ export const roleServices: readonly Mutant[] = [
         to: 'configuration.kind === "stable" ? configuration.members : configuration.old',
       },
     ],
-    killer: byTest(roles, "ranks only voters"),
+    killer: byTest(roles, "assigns lease expiry and alarms only to voters"),
   },
   {
     name: "healthy-while-degraded",

@@ -14,7 +14,7 @@ export const roles: readonly Mutant[] = [
     rule: "R12",
     breaks: "member lists are compared without roles, so the abort of a voter's return is mistaken for its commit",
     rewrites: [{ file: configuration, from: " && other.role === role", to: "" }],
-    killer: byTest(rolesTest, "distinguishes an aborted return from a committed one"),
+    killer: byTest(rolesTest, "distinguishes an aborted restoration from a committed one"),
   },
   {
     name: "role-changes-in-place",
@@ -132,7 +132,7 @@ export const roles: readonly Mutant[] = [
     rule: "W8",
     breaks: "a voter that is shutting down makes itself the only voter",
     rewrites: [{ file: policy, from: ' || own === "leaving"', to: "" }],
-    killer: byTest(failoverTest, "does not fail over when both voters drain"),
+    killer: byTest(failoverTest, "does not happen when both voters drain"),
   },
   {
     name: "own-pause-counts-as-silence",
@@ -146,7 +146,7 @@ export const roles: readonly Mutant[] = [
     rule: "W9",
     breaks: "the delay before a return never grows, so a flapping voter stalls writes repeatedly",
     rewrites: [{ file: policy, from: "returns: returns + 1", to: "returns" }],
-    killer: byTest(failoverTest, "backs off until a flapping voter is no longer healthy for long enough to return"),
+    killer: byTest(failoverTest, "backs off until a flapping voter no longer stays healthy long enough to be restored"),
   },
   {
     name: "return-not-aborted",

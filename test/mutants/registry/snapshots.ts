@@ -148,7 +148,7 @@ export const snapshots: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/membership/src/backup-snapshot.test.ts",
-      "does not change the epoch since which the members are unchanged",
+      "does not count as a change of members when computing the first epoch of the current members",
     ),
   },
 ];

@@ -123,7 +123,7 @@ export const standbys: readonly Mutant[] = [
     rewrites: [{ file: content, from: "if (isMember) throw", to: "if (false) throw" }],
     killer: byTest(
       registrationTest,
-      "a proxying member that has not learned of its removal does not overwrite its invitation",
+      "a proxying member that has not learned of its removal does not overwrite the entry that lets it return as a standby",
     ),
   },
   {

@@ -63,7 +63,7 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/client/src/leases/lease.test.ts",
-      "only until either the wall clock or the monotonic clock shows that it has expired",
+      "is lost as soon as either the wall clock or the monotonic clock passes its expiry",
     ),
   },
   {
@@ -260,7 +260,7 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "apps/node/src/integration/lease-ages.test.ts",
-      "R24: the age of a lease accumulates across restarts, and is reset by a renewal",
+      "R24: the time since a lease's last renewal accumulates across restarts, and is reset by a renewal",
     ),
   },
   {
@@ -276,7 +276,7 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "apps/node/src/integration/lease-ages.test.ts",
-      "R24: the age of a lease accumulates across restarts, and is reset by a renewal",
+      "R24: the time since a lease's last renewal accumulates across restarts, and is reset by a renewal",
     ),
   },
   {
@@ -376,7 +376,7 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/services/src/actors/transitions/inline.test.ts",
-      "R30: migrates a state that an earlier version wrote, and does not change one that a newer version wrote",
+      "R30: an in-process machine migrates a state that an earlier version wrote, and does not change one that a newer version wrote",
     ),
   },
 ];

@@ -137,7 +137,7 @@ export const transactions: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/membership/copy-rounds.test.ts",
-      "does not complete for a deleted key whose commit record the new member lacks",
+      "does not complete for a deleted key if the new member lacks its transaction commit record",
     ),
   },
   {

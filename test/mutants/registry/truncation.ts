@@ -59,7 +59,10 @@ export const truncation: readonly Mutant[] = [
     rule: "T3",
     breaks: "a store that was removed and added again votes after skipping those epochs",
     rewrites: [{ file: adoption, from: " || rejoinedAfter(first, identity.store, adopted.epoch)", to: "" }],
-    killer: byTest(steps, "retires a store after a jump exactly if"),
+    killer: byTest(
+      steps,
+      "is retired exactly if adopting the full history would retire it, and keeps the first epoch of the current members",
+    ),
   },
   {
     name: "no-jump",
@@ -78,7 +81,10 @@ export const truncation: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/restore/survey.ts", from: " || wasRemoved(state, configuration)", to: "" },
     ],
-    killer: byTest(steps, "is simulated by disaster recovery, which excludes a store that the jump would retire"),
+    killer: byTest(
+      steps,
+      "is simulated by disaster recovery, which excludes a store that would be retired as a result",
+    ),
   },
   {
     name: "old-links-not-deleted",

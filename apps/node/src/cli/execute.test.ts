@@ -75,10 +75,10 @@ it("the command runner returns 127 and reports an error if the program does not 
 
 it("the command runner kills the child's process group when the parent process is killed", async () => {
   const { path, ready: waitUntilReady } = setUp();
-  const source = `import { runTo } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
+  const source = `import { runProcessGroup } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
     import { writeFileSync } from "node:fs";
     const { signal } = new AbortController();
-    runTo(["sh", "-c", "sleep 60 & echo $! > ready; wait"], {}, { end: signal, interrupt: signal });
+    runProcessGroup(["sh", "-c", "sleep 60 & echo $! > ready; wait"], {}, { end: signal, interrupt: signal });
     writeFileSync("started", "");`;
   writeFileSync(path("main.mjs"), source);
   const parent = spawn(process.execPath, ["main.mjs"], { cwd: path(""), stdio: "ignore" });

@@ -9,12 +9,12 @@ const waitOptions = { timeout: 30_000 };
 
 /** A process that supervises a script as `lock` or `watch` does. */
 const supervisor = `import { writeFileSync } from "node:fs";
-  import { execute, interruption, runTo } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
+  import { execute, createInterruptSignal, runProcessGroup } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
   const [mode, program] = [process.argv[2], ["sh", "job.sh"]];
   const lock = () => {
-    const [stop, end, interrupt] = [interruption(), new AbortController(), new AbortController()];
+    const [stop, end, interrupt] = [createInterruptSignal(), new AbortController(), new AbortController()];
     stop.onabort = () => (stop.reason === "SIGINT" ? interrupt : end).abort();
-    return runTo(program, {}, { end: end.signal, interrupt: interrupt.signal, isForeground: mode === "foreground" });
+    return runProcessGroup(program, {}, { end: end.signal, interrupt: interrupt.signal, isForeground: mode === "foreground" });
   };
   const ended = mode === "watch" ? execute(program, {}, new Uint8Array()) : lock();
   writeFileSync("started", "");

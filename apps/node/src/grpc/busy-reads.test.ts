@@ -65,7 +65,7 @@ describe("a transaction function whose keys change during every run", () => {
   });
 });
 
-it("a transaction retries instead of reporting a rejection by a state that is newer than its other reads", async () => {
+it("a transaction retries instead of reporting a transition's rejection if the instance's state is newer than the transaction's other reads", async () => {
   const { client, other } = setUp();
   let runs = 0;
   await client.transaction(async (tx) => {

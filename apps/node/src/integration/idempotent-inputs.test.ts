@@ -46,7 +46,7 @@ describe.each([
     }
   });
 
-  it("matches a record of level 4, which has the digest that release 0.3.0 compares", async () => {
+  it("matches an idempotency record written at format level 4, whose digest is the one that release 0.3.0 compares", async () => {
     const { send, setLevel } = setUp();
     setLevel(4);
     expect([await send(first), await send(reordered)]).toEqual(["1", "INVALID_ARGUMENT"]);

@@ -34,7 +34,7 @@ function startProcess(disk: { text: string; isFull?: boolean }) {
   };
 }
 
-it("R24: the age of a lease accumulates across restarts, and is reset by a renewal", async () => {
+it("R24: the time since a lease's last renewal accumulates across restarts, and is reset by a renewal", async () => {
   const disk = { text: "" };
   for (let run = 0; run < 5; run++) {
     const { clock, ageOf } = startProcess(disk);

@@ -20,10 +20,10 @@ export function addRoleMetrics(
   status: () => ReplicaStatus | undefined,
   sources: RoleSources | undefined,
 ): void {
-  const createCollector = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
+  const collector = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
   const createRoleCounter = (wanted: "suspended" | undefined) =>
-    createCollector(({ role: { view } }) => {
+    collector(({ role: { view } }) => {
       // A standby has no configuration of its own.
       const { configuration } = status() ?? {};
       const members = configuration === undefined ? (view?.members ?? []) : membershipOf(configuration).members;
@@ -32,13 +32,13 @@ export function addRoleMetrics(
   registry.gauge(
     "quorate_node_info",
     "Always 1; the labels give this node's zone and its role: voter, suspended, witness, standby or none",
-    createCollector(({ role }) => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]]),
+    collector(({ role }) => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]]),
     ["role", "zone"],
   );
   registry.gauge(
     "quorate_node_ready",
     "1 if this node can serve requests, itself or through a voter, otherwise 0",
-    createCollector(({ health }) => Number(health.isServing)),
+    collector(({ health }) => Number(health.isServing)),
   );
   registry.gauge(
     "quorate_cluster_voters",
@@ -53,12 +53,12 @@ export function addRoleMetrics(
   registry.gauge(
     "quorate_cluster_standbys",
     "Registered standbys, as last known to this node",
-    createCollector(({ directory }) => directory.standbys().length),
+    collector(({ directory }) => directory.standbys().length),
   );
   registry.gauge(
     "quorate_cluster_failures_tolerated",
     "How many more members can fail before the cluster stops serving, given those that this member can reach",
-    createCollector(({ unreached }) => {
+    collector(({ unreached }) => {
       const current = status();
       return (current && failuresToleratedBy(current, unreached())) ?? [];
     }),
@@ -66,17 +66,17 @@ export function addRoleMetrics(
   registry.scrapedCounter(
     "quorate_cluster_failovers_total",
     "Failovers to a single voter that this member has adopted",
-    createCollector(({ failovers }) => failovers()),
+    collector(({ failovers }) => failovers()),
   );
   registry.scrapedCounter(
     "quorate_relay_requests_total",
     "Client calls that this node relayed to a voter",
-    createCollector(({ relay }) => relay.calls),
+    collector(({ relay }) => relay.calls),
   );
   registry.gauge(
     "quorate_autopilot_state",
     "1 on each voter while autopilot is on; the labels give its state and reason",
-    createCollector(({ autopilot: { latest } }) =>
+    collector(({ autopilot: { latest } }) =>
       latest === undefined ? [] : [[{ state: latest.state, reason: latest.reason }, 1]],
     ),
     ["state", "reason"],
@@ -84,7 +84,7 @@ export function addRoleMetrics(
   registry.scrapedCounter(
     "quorate_autopilot_changes_total",
     "Membership changes that autopilot coordinated on this node; the cause of a replacement after a failure is dead",
-    createCollector(({ autopilot }) => changeSamples(autopilot)),
+    collector(({ autopilot }) => changeSamples(autopilot)),
     ["cause", "outcome"],
   );
 }

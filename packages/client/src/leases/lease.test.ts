@@ -11,7 +11,7 @@ let calls: string[] = [];
 const runner = {
   platform: nodePlatform,
   renewedLeases: new Set(),
-  untilClosed: () => () => {},
+  addCloseListener: () => () => {},
   async unary(name: string, _kind: string, _method: unknown, _request: unknown, { timeoutMs = 1e9 }) {
     calls.push(name);
     if (name !== "renewal") return { id: "a", ttlMs: "8000" };
@@ -53,7 +53,7 @@ describe("R24: a client-side lease", () => {
     expect(lease.signal.reason).toMatchObject({ reason: "LEASE_LOST" });
   });
 
-  it("only until either the wall clock or the monotonic clock shows that it has expired", async () => {
+  it("is lost as soon as either the wall clock or the monotonic clock passes its expiry", async () => {
     const lease = await grantLease();
     await vi.advanceTimersByTimeAsync(1_000);
     // Simulate system sleep, during which only the wall clock advances.

@@ -95,7 +95,7 @@ describe("a node's hint that another member owns the keys", () => {
     await putUntilRoutedTo(connectTo([preferred, owner], { discovery: false, directWrites: true }), owner);
   });
 
-  it("sends no write to a node of another cluster", async () => {
+  it("never directs a write to a node of another cluster", async () => {
     const { owner, client } = await startCluster();
     owner.clusterId = "c2";
     await putUntil(client, () => owner.callCount("Status") > 0);

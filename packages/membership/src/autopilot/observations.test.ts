@@ -34,6 +34,6 @@ it("autopilot resets a store's downtime after the probing member was paused", ()
   expect(downtimeAfter(0, 1_000, 2_000, 60_000, 61_000)).toBe(1_000);
 });
 
-it("resets a store's downtime after the observer restarts", () => {
+it("autopilot resets a store's downtime after the probing member restarts", () => {
   expect(downtimeAfter(0, 1_000, { atMs: 2_000, process: "second" })).toBe(0);
 });

@@ -136,7 +136,7 @@ describe("bulk copy catch-up", () => {
     expect(stepName(state)).toBe("reconfig-decide-stable");
   });
 
-  it("runs an identity round for a key whose copy a store rejected (R7)", () => {
+  it("rewrites a key with a Paxos round if a store rejected its copy (R7)", () => {
     beginCatchUp("1 2 3", "1 2 3 4");
     sendScanPage("1", "a b", { values: true, epoch: 8 });
     sendScanPage("2", "a b", { epoch: 8 });

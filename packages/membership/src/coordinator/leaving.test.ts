@@ -5,7 +5,7 @@ import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "..
 import type { ChangeState } from "./change-state.ts";
 import { advanceLeaving, beginLeaving } from "./leaving.ts";
 
-it("waits for a majority of two voters and a witness to adopt the commit before it retires the old members", () => {
+it("a change to two voters and a witness retires the old members only after a majority of the new members has adopted it", () => {
   const joint = enterJoint(createStableConfig("a b c"), parseMembers("a b w:witness"), toConfigurationId("c8"));
   const ballot = { epoch: 8, counter: 1, proposer: "p" as ProposerId };
   const leaving = beginLeaving(joint, { configuration: leaveJoint(joint, toConfigurationId("c9")), ballot }, "");

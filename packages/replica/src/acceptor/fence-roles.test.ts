@@ -79,7 +79,7 @@ describe("request admission by member role", () => {
     expect(admittedRequests(store, configuration)).toEqual(membership);
   });
 
-  it("on a returning voter, admits data requests", () => {
+  it("on a suspended voter that is being restored, admits data requests", () => {
     expect(admittedRequests(b.store, returning)).toEqual([...data, ...membership]);
   });
 });

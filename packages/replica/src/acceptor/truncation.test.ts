@@ -105,7 +105,7 @@ describe("T1 to T3: a store that skips epochs, in every configuration history of
     }
   }
 
-  it("retires a store after a jump exactly if the full history would, and preserves `since`", () => {
+  it("is retired exactly if adopting the full history would retire it, and keeps the first epoch of the current members", () => {
     const verdicts = new Set<string>();
     for (const history of enumerateHistories(buildHistory(4))) {
       const named = history.map(({ configuration }) => findMember(configuration, x.store) !== undefined);
@@ -160,7 +160,7 @@ describe("T3: skipping over missing configurations", () => {
     expect(stageOf(createDisk(x, addedTwice.slice(-1)).state)).toEqual({ kind: "member" });
   });
 
-  it("is simulated by disaster recovery, which excludes a store that the jump would retire", () => {
+  it("is simulated by disaster recovery, which excludes a store that would be retired as a result", () => {
     const remains = [createDisk(a, addedTwice), createDisk(x, addedTwice.slice(0, 2))].map(({ meta }) => ({
       head: { sequence: 1, registers: 1, counter: 1, meta },
       list: () => Promise.resolve({ entries: [], last: true }),

@@ -59,7 +59,7 @@ describe("R17: detecting whether an in-doubt operation was applied", () => {
     expect(checkIfApplied(suspect, absentEnvelope({ floor, epoch })).kind).toBe(expected);
   });
 
-  it("evicts the origins with the lowest ballots, and records the highest evicted ballot", () => {
+  it("evicts the deduplication entries with the lowest ballots, and records the highest evicted ballot", () => {
     let envelope = emptyEnvelope;
     for (let index = 1; index <= originsMax + 2; index++) {
       envelope = recordApplied(envelope, { origin: `o${index}` as ProposerId, number: 1, ballot: ballot(index) });

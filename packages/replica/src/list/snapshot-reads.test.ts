@@ -73,7 +73,7 @@ const ab = [
 ];
 
 describe("snapshot read of a range (R21)", () => {
-  it("retries until two consecutive passes agree", async () => {
+  it("retries until two consecutive scans agree", async () => {
     const moved = [
       { key: "a", revision: 2 },
       { key: "b", revision: 1 },
@@ -109,7 +109,7 @@ describe("snapshot read of a range (R21)", () => {
     expect(queries).toHaveLength(4);
   });
 
-  it("retries if the epoch changed between the passes", async () => {
+  it("retries if the configuration epoch changed between two scans", async () => {
     const { snapshots, queries, between, times } = createFixture([ab]);
     between.push(() => void (times.epoch = 2));
     await snapshots.list(query, 9);

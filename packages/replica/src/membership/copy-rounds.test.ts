@@ -76,7 +76,7 @@ describe("a Paxos round that rewrites a key to copy it to a new member", () => {
     expect(await copyKey()).toEqual(["k"]);
   });
 
-  it("does not complete for a deleted key whose commit record the new member lacks", async () => {
+  it("does not complete for a deleted key if the new member lacks its transaction commit record", async () => {
     const transactionState = { lock: undefined, commitRecord: { transaction: "t", secondaryUpdates: [] } };
     [found, accepted] = [{ ...emptyEnvelope, transactionState }, zeroBallot];
     expect(await copyKey()).toEqual([]);

@@ -130,7 +130,7 @@ describe("failover in a cluster of two voters and a witness", () => {
     expect(cluster.now() - startedAtMs).toBeLessThan(failoverMs / 2);
   });
 
-  it("does not fail over when both voters drain", async () => {
+  it("does not happen when both voters drain", async () => {
     const cluster = await startWitnessCluster(9);
     const { a, b } = cluster;
     await Promise.all([a, b].map(({ replica }) => replica.drain(Number.POSITIVE_INFINITY)));
@@ -139,7 +139,7 @@ describe("failover in a cluster of two voters and a witness", () => {
   });
 });
 
-describe("return of a suspended voter", () => {
+describe("restoring a suspended voter", () => {
   it("copies the writes and deletions that the voter missed, so that it can later serve alone", async () => {
     const cluster = await startWitnessCluster(10);
     const { a, b, w } = cluster;
@@ -200,7 +200,7 @@ describe("return of a suspended voter", () => {
     expect([await cluster.get(b, "deleted"), await cluster.get(b, "added")]).toEqual([undefined, "new"]);
   });
 
-  it("backs off until a flapping voter is no longer healthy for long enough to return", async () => {
+  it("backs off until a flapping voter no longer stays healthy long enough to be restored", async () => {
     const cluster = await startWitnessCluster(12);
     const { a, b } = cluster;
     const epoch = epochOf(a);

@@ -64,7 +64,7 @@ describe("a configuration that is not a valid successor of the current one (R3)"
     ]);
   });
 
-  it("is not installed, and is reported", async () => {
+  it("is not written to the configuration register, and is reported", async () => {
     const before = await readConfigurationRegister();
     const [skipping, other] = [nextChange().last, { ...node.last.configuration, id: "other" as ConfigurationId }];
     for (const link of [invalidSuccessor(), skipping, { ...node.last, configuration: other }]) {

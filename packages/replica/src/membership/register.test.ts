@@ -75,7 +75,7 @@ describe("configuration register (R9)", () => {
     expect(await register.decide(stable.id, jointConfigWith("b", "mine"))).toEqual({ kind: "chosen", link: last });
   });
 
-  it("rewrites the value that it finds, unchanged, when it is consulted", async () => {
+  it("writes back the value that it finds, unchanged, when asked for the chosen configuration", async () => {
     const theirs = jointConfigWith("c", "theirs");
     const { register, written } = createRegisterWith(theirs);
     expect(await register.consult(stable.epoch)).toMatchObject({ kind: "chosen", link: { configuration: theirs } });

@@ -109,7 +109,7 @@ describe("a change that computes its result asynchronously", () => {
     await expect(cluster.change(a, "k", append("y"), 10_000)).resolves.toMatchObject({ output: "y" });
   });
 
-  it("is applied after a long wait, even if its round's promise was collected meanwhile", async () => {
+  it("is applied after a long wait, even if its round's promise was garbage-collected meanwhile", async () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");
     await expect(cluster.change(a, "k", slowAppend("x", 60_000), 120_000)).resolves.toMatchObject({ output: "x" });

@@ -178,7 +178,7 @@ describe("a group commit of conflicting transactions", () => {
     expect(await readTexts("ab")).toEqual(["123", "123"]);
   });
 
-  it("gives a slow transform enough time on its second run, although its keys stay busy", async () => {
+  it("gives a slow transaction function enough time on its second run, although its keys stay busy", async () => {
     const { cluster, append, transact, texts: readTexts } = await start();
     let [runs, isOver] = [0, false];
     const slow = transact(["a", "b"], async (contents) => {

@@ -75,7 +75,7 @@ describe("an atomic read of several keys without locks", () => {
     for (const key of "ab") expect(found?.get(key)).toEqual(await n1.replica.read(key, deadline()));
   });
 
-  it("sees a write that overtook a group whose commit was already sent", async () => {
+  it("sees a write that overtook a transaction whose commit was already sent", async () => {
     const { cluster, n1, write, contentsOf, runAtFailpoint } = await start();
     let reading: ReturnType<typeof contentsOf> | undefined;
     const paused = runAtFailpoint("txn-decided", async () => {
@@ -97,7 +97,7 @@ describe("an atomic read of several keys without locks", () => {
     expect(runs).toBe(1);
   });
 
-  it("does not read the old values behind the locks of a group that has committed", async () => {
+  it("does not read the old values of keys that a committed transaction still has locked", async () => {
     const { write, read, runAtFailpoint } = await start();
     const [found] = await Promise.all([runAtFailpoint("txn-decided", () => read("b")), write("ab", "1")]);
     expect(found).toBe("1");

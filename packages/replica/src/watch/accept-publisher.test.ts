@@ -36,7 +36,7 @@ describe("AcceptPublisher", () => {
     expect(notifications.filter(({ keys, after, upTo }) => keys.length > 0 && after >= upTo)).toEqual([]);
   });
 
-  it("keeps the wider range if an older request for a narrower one arrives late", async () => {
+  it("keeps the wider key range if an older subscription request for a narrower one arrives late", async () => {
     const test = await startMember();
     test.request(subscribeRequest(2), test.first);
     await test.clock.settle();

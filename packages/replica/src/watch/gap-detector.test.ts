@@ -21,7 +21,7 @@ describe("GapDetector", () => {
     expect(gaps.expireGap(10_000)).toBe(false);
   });
 
-  it("starts a new run if a gap is not filled in time", () => {
+  it("starts a new notification sequence if a gap is not filled in time", () => {
     const { gaps, take: receive } = createDetector();
     receive(5, 5);
     receive(7, 9, 2);

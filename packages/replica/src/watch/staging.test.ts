@@ -56,7 +56,7 @@ describe("holding back watch events until their transaction is complete (R32)", 
     expect(publishedRevisions()).toBe("a3 b1 c2");
   });
 
-  it("publishes a transaction only after a barrier that began after one of its writes was learned", () => {
+  it("publishes a transaction only after a catch-up pass that began after one of its writes was learned", () => {
     const { learn, barrier: runBarrier } = createStagedRange();
     expect(runBarrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a1 b1 c1");
     expect(runBarrier(() => learn("b", contentAt(2, "t", 1)))).toBe("a2 b2 c1");

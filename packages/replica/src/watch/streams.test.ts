@@ -36,7 +36,7 @@ function createStreams(unresponsive: Set<StoreId>) {
 }
 
 describe("accept notification streams", () => {
-  it("end a member's run when it times out, and start a new run at its next response", async () => {
+  it("end a member's notification sequence when it times out, and start a new one at its next response", async () => {
     const unresponsive = new Set<StoreId>([c]);
     const { streams, clock } = createStreams(unresponsive);
     const number = streams.subscribe(all);

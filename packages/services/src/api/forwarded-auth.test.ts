@@ -74,7 +74,7 @@ it("the idempotency key of a forwarded write is scoped to its user", async () =>
   expect(await versionOf(other, "bob")).toMatchObject({ version: 2 });
 });
 
-it("records the user in an alarm that a forwarded transition sets", async () => {
+it("an alarm that a forwarded transition sets records the user", async () => {
   const { clock, sender, send, ranThere } = await setUp();
   await send(sender, "bob", [put, start]);
   expect(ranThere).toHaveBeenCalledOnce();

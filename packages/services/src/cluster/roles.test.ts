@@ -35,7 +35,7 @@ async function suspendB(cluster: VirtualCluster): Promise<void> {
 }
 
 describe("a cluster with a witness", () => {
-  it("ranks only voters for lease expiry and alarms", async () => {
+  it("assigns lease expiry and alarms only to voters", async () => {
     const cluster = await startClusterWithWitness();
     const registers = Array.from({ length: 32 }, (_, index) => `time/lease/${index}`);
     const ranksOf = (name: string) => new Set(registers.map((register) => rankOf(cluster.node(name), register)));

@@ -267,7 +267,7 @@ describe("R24: a free lock", () => {
     expect(await join("")).toEqual({ fence: 3, ahead: 0 });
   });
 
-  it("does not issue an old token to a request that read the token floor before the lock was deleted", async () => {
+  it("does not reissue a fencing token to a request that read the lower bound for tokens before the lock was deleted", async () => {
     const { replica, join, release, keys: keysWithPrefix, maintain, delayChange } = await setUp();
     const second = delayChange(1);
     const slow = join("slow");

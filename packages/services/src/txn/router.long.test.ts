@@ -200,7 +200,7 @@ describe("a forwarded transaction", () => {
     expect(await countWrites(cluster, sender)).toEqual([1, 1]);
   });
 
-  it("is not applied again after its slot was dropped from the session", async () => {
+  it("is not applied again after its entry was dropped from the sender's session register", async () => {
     const { cluster, clock, sender, coordinator } = await startForwardingCluster();
     vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(storeOf(coordinator));
     const deliver = withholdFrames(cluster, "relay");

@@ -8,7 +8,7 @@ export interface CertificateInFile {
   readonly origin: string;
 }
 
-export function parseCertificates(pem: string): readonly X509Certificate[] {
+function parseCertificates(pem: string): readonly X509Certificate[] {
   return certificatesIn(pem).map((text) => new X509Certificate(text));
 }
 
@@ -16,7 +16,7 @@ export function parseCertificates(pem: string): readonly X509Certificate[] {
  * Returns the issuers of the first certificate of a chain, up to the first trusted one; undefined if the chain does not
  * reach a certificate in `trusted`. If a CA was renewed with the same key, the copy that expires last is used.
  */
-export function issuersOf(
+function issuersOf(
   [leaf, ...intermediates]: readonly X509Certificate[],
   trusted: readonly X509Certificate[],
 ): readonly X509Certificate[] | undefined {

@@ -7,8 +7,8 @@ const mebibyte = 1024 ** 2;
 /** A script that allocates 60 large values, each of which lives long enough to leave the young generation. */
 const busy = `
   import { setTimeout as sleep } from "node:timers/promises";
-  import { freeUnused } from ${JSON.stringify(new URL("unused.ts", import.meta.url).href)};
-  freeUnused(${8 * mebibyte});
+  import { collectUnusedBuffers } from ${JSON.stringify(new URL("unused.ts", import.meta.url).href)};
+  collectUnusedBuffers(${8 * mebibyte});
   const before = process.memoryUsage().arrayBuffers;
   const used = [];
   let most = 0;

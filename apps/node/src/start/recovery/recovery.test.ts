@@ -51,7 +51,7 @@ describe("a damaged store", () => {
     expect(isCorruptionError(new Error("CORRUPT"))).toBe(false);
   });
 
-  it("is moved aside completely when recovery resumes, and only once", async () => {
+  it("is moved to a subdirectory completely, and only once, when an interrupted recovery resumes", async () => {
     const directory = await createMemberDirectory();
     const before = (await readdir(directory)).filter((name) => !name.endsWith(".json") && !name.startsWith("LOG"));
     const { folder } = await recordDamage(directory, "bits flipped");

@@ -18,7 +18,7 @@ const busy = {
 };
 const deletion: TxnStep = { kind: "deleteState", ...instance, ifRevision: undefined };
 
-it("rejects a client's call of an internal transition, and omits it from the known transitions", async () => {
+it("a client's call of an internal transition is rejected, and the error does not list it among the known transitions", async () => {
   const { node, txn, replica } = createActorNode();
   const call = { ...instance, transition: "secret", input: undefined };
   const step = { kind: "execute", ...instance, transition: "secret", inputJson: "" } as const;

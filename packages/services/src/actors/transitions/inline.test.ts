@@ -13,7 +13,7 @@ const machine = defineMachine({
 const registerWith = (state: string, tag?: string) => ({ payload: Buffer.from(state), revision: "r", version: 1, tag });
 const add = inlineChange(machine, stepOf("add", undefined, { now: 1, seed: 1 }));
 
-it("R30: migrates a state that an earlier version wrote, and does not change one that a newer version wrote", () => {
+it("R30: an in-process machine migrates a state that an earlier version wrote, and does not change one that a newer version wrote", () => {
   const second = { kind: "write", payload: Buffer.from('{"total":6}'), tag: '{"version":2}' };
   expect(add(registerWith("5"))).toMatchObject(second);
   expect(add(registerWith('{"total":5}', '{"version":2}'))).toMatchObject(second);
@@ -23,7 +23,7 @@ it("R30: migrates a state that an earlier version wrote, and does not change one
   });
 });
 
-it("returns a rejection instead of throwing if the migrate function throws", async () => {
+it("an in-process transition is rejected instead of throwing if the migrate function throws", async () => {
   const migrate = (): never => {
     throw new Error("no such field");
   };

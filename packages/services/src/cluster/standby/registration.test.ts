@@ -30,7 +30,7 @@ describe("a token that a client registers for the store of a voter", () => {
   });
 });
 
-it("a proxying member that has not learned of its removal does not overwrite its invitation", async () => {
+it("a proxying member that has not learned of its removal does not overwrite the entry that lets it return as a standby", async () => {
   const testbed = await StandbyCluster.of(["a", "b"]);
   await testbed.cluster.start("w");
   testbed.node("w").access.pass = "the-own-token-of-w";
