@@ -22,7 +22,7 @@ export function addRoleMetrics(
 ): void {
   const collector = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
-  const createRoleCounter = (wanted: "suspended" | undefined) =>
+  const memberCountOf = (wanted: "suspended" | undefined) =>
     collector(({ role: { view } }) => {
       // A standby has no configuration of its own.
       const { configuration } = status() ?? {};
@@ -40,15 +40,11 @@ export function addRoleMetrics(
     "1 if this node can serve requests, itself or through a voter, otherwise 0",
     collector(({ health }) => Number(health.isServing)),
   );
-  registry.gauge(
-    "quorate_cluster_voters",
-    "Members that store current data and vote on it",
-    createRoleCounter(undefined),
-  );
+  registry.gauge("quorate_cluster_voters", "Members that store current data and vote on it", memberCountOf(undefined));
   registry.gauge(
     "quorate_cluster_suspended_voters",
     "1 from a failover until the suspended voter has returned or is removed, otherwise 0",
-    createRoleCounter("suspended"),
+    memberCountOf("suspended"),
   );
   registry.gauge(
     "quorate_cluster_standbys",
