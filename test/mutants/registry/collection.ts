@@ -184,7 +184,7 @@ export const collection: readonly Mutant[] = [
         to: "  return { ...emptyEnvelope, forgotten: epochBefore.epoch < 0 ? epochBefore : floor };",
       },
     ],
-    killer: byTest("packages/replica/src/encoding/envelope.test.ts", "absent register: a later epoch"),
+    killer: byTest("packages/replica/src/encoding/envelope.test.ts", "is absent: a later epoch"),
   },
   {
     name: "tombstone-not-copied",

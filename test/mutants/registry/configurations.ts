@@ -72,7 +72,7 @@ export const configurations: readonly Mutant[] = [
         to: "const listed = task.pages.size > 0;",
       },
     ],
-    killer: bySimulator(1000),
+    killer: byTest("packages/membership/src/coordinator/steps.test.ts", "copies keys only up to the lowest end"),
   },
   {
     name: "page-bound-ignored",
