@@ -41,7 +41,8 @@ beforeAll(async () => {
   await runOrThrow("npm", ["install", ...tarballs, ...others], shared);
 }, 3 * deadlineMs);
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+// Deleting all the installed packages can take minutes on a slow disk.
+afterAll(() => rmSync(folder, { recursive: true, force: true }), 3 * deadlineMs);
 
 const pages = [...readPages()]
   .map(([page, blocks]) => ({ page, steps: buildSteps(page, blocks).filter(isExecuted) }))
