@@ -45,8 +45,8 @@ const go = { type: "GO" };
 describe("XState actions run by a worker", () => {
   it("run in order, named, inline or delayed, with the same context and event as in XState", async () => {
     const steps = [{ type: "OPEN", by: "key" }, 100];
-    const { hosted, world } = await expectSameWithWorker(doorMachine, steps, { actions: "worker" });
-    expect([world.notes.length, hosted.actions, hosted.effects.size]).toEqual([7, [], 0]);
+    const { instance, world } = await expectSameWithWorker(doorMachine, steps, { actions: "worker" });
+    expect([world.notes.length, instance.actions, instance.effects.size]).toEqual([7, [], 0]);
   });
 
   it("are awaited if asynchronous, and continue after one throws", async () => {
@@ -54,8 +54,8 @@ describe("XState actions run by a worker", () => {
     const slowAction = async () => void done.push(await Promise.resolve("slow"));
     const failingAction = () => Promise.reject(new Error("broken"));
     const machine = createMachine({ entry: [slowAction, failingAction, () => done.push("last")] });
-    const hosted = await new HostedInstance(fromXState(machine, { actions: "worker" })).run("start").runEffects();
-    expect([done, hosted.failures]).toMatchObject([["slow", "last"], [{ message: "broken", code: "ACTION_FAILED" }]]);
+    const instance = await new HostedInstance(fromXState(machine, { actions: "worker" })).run("start").runEffects();
+    expect([done, instance.failures]).toMatchObject([["slow", "last"], [{ message: "broken", code: "ACTION_FAILED" }]]);
   });
 
   it("can send events to their own actor and to other actors", async () => {
@@ -79,9 +79,9 @@ describe("XState actions run by a worker", () => {
     onTestFinished(() => logged.mockRestore());
     const machine = createMachine({ on: { GO: { actions: [emit({ type: "went" }), log("a"), log("b", "label")] } } });
     const definition = fromXState(machine, { actions: "worker", onEmit: (event, { id }) => seen.push({ id, event }) });
-    const hosted = await new HostedInstance(definition).run("send", go).runEffects();
+    const instance = await new HostedInstance(definition).run("send", go).runEffects();
     expect(seen).toEqual([["a"], ["label", "b"], { id: "instance", event: { type: "went" } }]);
-    expect(hosted.actions).toEqual([]);
+    expect(instance.actions).toEqual([]);
   });
 
   it("resolve an inline action after states and other actions were added to the machine", async () => {
@@ -109,17 +109,20 @@ describe("default handling of XState actions", () => {
   const shipping = setup({ actions: { ship: () => undefined }, actors: { load: fromPromise(async () => 1) } });
 
   it("returns the actions of a machine without invoke and starts no effect, as in release 0.2.0", () => {
-    const hosted = new HostedInstance(fromXState(shipping.createMachine({ on: { GO: { actions } } }))).run("send", go);
-    const types = hosted.actions.map(({ type }) => type);
+    const instance = new HostedInstance(fromXState(shipping.createMachine({ on: { GO: { actions } } }))).run(
+      "send",
+      go,
+    );
+    const types = instance.actions.map(({ type }) => type);
     expect(types).toEqual(["ship", "unimplemented", "notify", "xstate.log", "xstate.emit"]);
-    expect(hosted.effects.size).toBe(0);
+    expect(instance.effects.size).toBe(0);
   });
 
   it("returns only the actions that no worker runs for a machine with invoke", () => {
     const machine = shipping.createMachine({ id: "m", invoke: { src: "load" }, on: { GO: { actions } } });
-    const hosted = new HostedInstance(fromXState(machine)).run("send", go);
-    expect(hosted.actions.map(({ type }) => type)).toEqual(["unimplemented", "xstate.emit"]);
-    const types = [...hosted.effects.values()].map(({ type }) => type);
+    const instance = new HostedInstance(fromXState(machine)).run("send", go);
+    expect(instance.actions.map(({ type }) => type)).toEqual(["unimplemented", "xstate.emit"]);
+    const types = [...instance.effects.values()].map(({ type }) => type);
     expect(types).toEqual(["action:ship", "xstate.inline", "xstate.log", "load"]);
     const returning = new HostedInstance(fromXState(machine, { actions: "return" })).run("send", go);
     expect([returning.actions.length, returning.effects.size]).toEqual([5, 1]);

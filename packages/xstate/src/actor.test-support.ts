@@ -31,13 +31,13 @@ export function expectSameAsActor(
   });
   prepare?.(actor);
   actor.start();
-  const hosted = new HostedInstance(fromXState(machine)).run("start");
+  const instance = new HostedInstance(fromXState(machine)).run("start");
   for (const step of [0, ...steps]) {
-    applyStep(step, hosted, actor, schedule);
-    expect([step, observableState(hosted.state, hosted.actions)]).toEqual([
+    applyStep(step, instance, actor, schedule);
+    expect([step, observableState(instance.state, instance.actions)]).toEqual([
       step,
       observableState(actor.getSnapshot(), executed),
     ]);
   }
-  return hosted;
+  return instance;
 }

@@ -112,8 +112,8 @@ describe("fromXState compared with an XState actor", () => {
         off: {},
       },
     });
-    const hosted = expectSameAsActor(connection, [900, 200, 300, 300, 700, { type: "RETRY" }, 1_100, 5_000]);
-    expect(hosted.alarms.size).toBe(0);
+    const instance = expectSameAsActor(connection, [900, 200, 300, 300, 700, { type: "RETRY" }, 1_100, 5_000]);
+    expect(instance.alarms.size).toBe(0);
   });
 
   it("matches for final states with output", () => {
@@ -164,9 +164,9 @@ describe("fromXState compared with an XState actor", () => {
         ADD: { actions: assign({ count: ({ context }) => context.count + 1 }) },
       },
     });
-    const hosted = expectSameAsActor(counter, [{ type: "LATER" }, 10, { type: "LATER" }, 200]);
-    expect(hosted.state.context).toEqual({ count: 2 });
-    expect(hosted.state).not.toHaveProperty("timers");
+    const instance = expectSameAsActor(counter, [{ type: "LATER" }, 10, { type: "LATER" }, 200]);
+    expect(instance.state.context).toEqual({ count: 2 });
+    expect(instance.state).not.toHaveProperty("timers");
   });
 
   it("matches for delayed raises with and without an id, and for cancel", () => {

@@ -67,34 +67,34 @@ const kitchenMachine = (world: TestEnvironment) =>
 
 describe("a durable child machine behaves as under XState's createActor", () => {
   it("runs its own promises and delays, exchanges events with its parent and returns its output", async () => {
-    const { hosted } = await expectSameWithWorker(kitchenMachine, [
+    const { instance } = await expectSameWithWorker(kitchenMachine, [
       { settle: "heat bread" },
       500,
       { type: "OPEN" },
       500,
       100,
     ]);
-    expect(hosted.state).toMatchObject({ value: "serving", children: {} });
-    expect(hosted.alarms.size).toBe(0);
+    expect(instance.state).toMatchObject({ value: "serving", children: {} });
+    expect(instance.alarms.size).toBe(0);
   });
 
   it("cancels its alarms and effects when it is stopped", async () => {
     const [close, reopen] = [{ type: "CLOSE" }, { type: "REOPEN" }];
-    const { hosted } = await expectSameWithWorker(kitchenMachine, [
+    const { instance } = await expectSameWithWorker(kitchenMachine, [
       { settle: "heat bread" },
       100,
       close,
       reopen,
       close,
     ]);
-    expect(hosted.alarms.size + hosted.effects.size).toBe(0);
+    expect(instance.alarms.size + instance.effects.size).toBe(0);
   });
 
   it("passes an unhandled promise error to its parent", async () => {
-    const { hosted } = await expectSameWithWorker(kitchenMachine, [
+    const { instance } = await expectSameWithWorker(kitchenMachine, [
       { settle: "heat bread", error: new Error("no power") },
     ]);
-    expect(hosted.state.value).toBe("closed");
+    expect(instance.state.value).toBe("closed");
   });
 
   it("passes an exception in its own code to its parent's onError", async () => {
@@ -202,11 +202,11 @@ describe("a durable child machine behaves as under XState's createActor", () => 
         },
         on: { ADD: { actions: forwardTo("tally") } },
       });
-    const { hosted } = await expectSameWithWorker(
+    const { instance } = await expectSameWithWorker(
       tillMachine,
       [2, 3].map((by) => ({ type: "ADD", by })),
     );
-    expect(hosted.state.context).toEqual({ sum: 5 });
+    expect(instance.state.context).toEqual({ sum: 5 });
   });
 
   it("can invoke itself recursively", async () => {
@@ -235,8 +235,8 @@ describe("a durable child machine behaves as under XState's createActor", () => 
       );
       return (actors["next"] = machine);
     };
-    const { hosted, world } = await expectSameWithWorker(countdownMachine, [10, 10, 10], { input: 3 });
-    expect([hosted.state.status, world.notes.length]).toEqual(["done", 4]);
+    const { instance, world } = await expectSameWithWorker(countdownMachine, [10, 10, 10], { input: 3 });
+    expect([instance.state.status, world.notes.length]).toEqual(["done", 4]);
   });
 });
 
@@ -251,10 +251,10 @@ it("keeps every child that spawnChild starts without an id, with ids that are th
       DUE: { actions: assign({ due: ({ context, event }) => [...context["due"], event["id"]] }) },
     },
   });
-  const hosted = new HostedInstance(fromXState(machine));
-  for (let count = 0; count < 3; count++) hosted.run("send", { type: "ADD" });
-  hosted.advanceTime(10);
-  expect(hosted.state.context).toEqual({ due: ["x:1", "x:2", "x:3"] });
+  const instance = new HostedInstance(fromXState(machine));
+  for (let count = 0; count < 3; count++) instance.run("send", { type: "ADD" });
+  instance.advanceTime(10);
+  expect(instance.state.context).toEqual({ due: ["x:1", "x:2", "x:3"] });
 });
 
 it("rejects the event if a child calls reject", () => {
@@ -298,15 +298,15 @@ describe("cleanup of child actors", () => {
       invoke: { id: "c", src: child, onError: {} },
       on: { GO: { actions: forwardTo("c") } },
     });
-    const hosted = new HostedInstance(fromXState(machine)).run("start");
-    expect([hosted.effects.size, hosted.run("send", { type: "GO" }).effects.size]).toEqual([1, 0]);
+    const instance = new HostedInstance(fromXState(machine)).run("start");
+    expect([instance.effects.size, instance.run("send", { type: "GO" }).effects.size]).toEqual([1, 0]);
   });
 
   it("removes a child's alarm from the stored state once it has fired", () => {
     const child = createMachine({ entry: raise({ type: "LATER" }, { delay: 10 }) });
-    const hosted = new HostedInstance(fromXState(createMachine({ invoke: { id: "c", src: child } }))).run("start");
-    expect(hosted.state.children["c"]).toHaveProperty("alarms");
-    hosted.advanceTime(10);
-    expect(hosted.state.children["c"]).not.toHaveProperty("alarms");
+    const instance = new HostedInstance(fromXState(createMachine({ invoke: { id: "c", src: child } }))).run("start");
+    expect(instance.state.children["c"]).toHaveProperty("alarms");
+    instance.advanceTime(10);
+    expect(instance.state.children["c"]).not.toHaveProperty("alarms");
   });
 });

@@ -169,11 +169,11 @@ it("randomly generated actor systems behave the same through the adapter as unde
   await fc.assert(
     fc.asyncProperty(choices, fc.array(step, { minLength: 20, maxLength: 20 }), async (chosen, steps) => {
       const build = (world: TestEnvironment) => new Builder(chosen, world).generateMachine(0);
-      const { hosted, world } = await expectSameWithWorker(build, steps, {
+      const { instance, world } = await expectSameWithWorker(build, steps, {
         input: { name: "root" },
         actions: "worker",
       });
-      const text = JSON.stringify([hosted.state, world.notes]);
+      const text = JSON.stringify([instance.state, world.notes]);
       for (const mark of marks) if (text.includes(mark)) reached.add(mark);
     }),
     { numRuns: 100, endOnFailure: true },

@@ -25,8 +25,8 @@ describe.each(["this release", "an earlier release"])(
   (release) => {
     const isOld = release !== "this release";
     const startInstance = (states: object): HostedInstance => {
-      const hosted = new HostedInstance(orderMachine(states)).run("start");
-      return isOld ? hosted.stripNewerFields() : hosted;
+      const instance = new HostedInstance(orderMachine(states)).run("start");
+      return isOld ? instance.stripNewerFields() : instance;
     };
 
     it.each([
@@ -45,24 +45,24 @@ describe.each(["this release", "an earlier release"])(
       ],
       ["another machine id and delay", orderMachine(waitingState({ 5000: "expired" }), { id: "purchase" })],
     ])("a timer survives an edit that introduces %s", (_, edited) => {
-      const hosted = startInstance(waitingState({ 4000: "expired" })).deploy(edited);
-      hosted.advanceTime(3_999);
-      expect(hosted.run("send", { type: "OTHER" }).state.value).not.toBe("expired");
-      hosted.advanceTime(1_001);
-      expect([hosted.state.value, hosted.alarms.size]).toEqual(["expired", 0]);
+      const instance = startInstance(waitingState({ 4000: "expired" })).deploy(edited);
+      instance.advanceTime(3_999);
+      expect(instance.run("send", { type: "OTHER" }).state.value).not.toBe("expired");
+      instance.advanceTime(1_001);
+      expect([instance.state.value, instance.alarms.size]).toEqual(["expired", 0]);
     });
 
     it("a timer survives two consecutive edits", () => {
-      const hosted = startInstance(waitingState({ 4000: "expired" })).deploy(
+      const instance = startInstance(waitingState({ 4000: "expired" })).deploy(
         orderMachine(waitingState({ 3000: "expired" })),
       );
-      hosted
+      instance
         .run("send", { type: "OTHER" })
         .deploy(orderMachine({ open: { after: { 3000: "expired" } }, waiting: {} }, { value: "waiting" }));
-      hosted
+      instance
         .deploy(orderMachine(waitingState({ 2000: "expired" }), { id: "purchase", value: "waiting" }))
         .advanceTime(4_000);
-      expect(hosted.state.value).toBe("expired");
+      expect(instance.state.value).toBe("expired");
     });
 
     it("cancels an edited timer when its state is exited, and uses the full new delay on re-entry", () => {
@@ -80,14 +80,14 @@ describe.each(["this release", "an earlier release"])(
     });
 
     it("does not fire another timer early when a timer was removed", () => {
-      const hosted = startInstance(waitingState({ 1000: "reminded", 4000: "expired" })).deploy(
+      const instance = startInstance(waitingState({ 1000: "reminded", 4000: "expired" })).deploy(
         orderMachine(waitingState({ 4000: "expired" })),
       );
-      if (isOld) hosted.advanceTime(3_999);
-      else expect(() => hosted.advanceTime(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
-      expect(hosted.state.value).toBe("waiting");
-      hosted.advanceTime(4_000);
-      expect(hosted.state.value).toBe("expired");
+      if (isOld) instance.advanceTime(3_999);
+      else expect(() => instance.advanceTime(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
+      expect(instance.state.value).toBe("waiting");
+      instance.advanceTime(4_000);
+      expect(instance.state.value).toBe("expired");
     });
 
     it.each([
@@ -97,15 +97,15 @@ describe.each(["this release", "an earlier release"])(
         orderMachine({ ...waitingState({ 4000: "expired" }), kept: { after: { 9000: "paid" } } }, { value: "kept" }),
       ],
     ])("reports a failure for a timer that %s, and accepts its retry after the statechart is restored", (_, edited) => {
-      const hosted = startInstance(waitingState({ 4000: "expired" }))
+      const instance = startInstance(waitingState({ 4000: "expired" }))
         .deploy(edited)
         .run("send", { type: "OTHER" });
       const alarm = { type: "xstate.after.4000.order.waiting" };
-      expect(hosted.try("delayed", alarm)).toMatchObject({
+      expect(instance.try("delayed", alarm)).toMatchObject({
         isMistake: true,
         message: expect.stringContaining("restore the delay"),
       });
-      const state = JSON.stringify({ ...hosted.state, value: "waiting" });
+      const state = JSON.stringify({ ...instance.state, value: "waiting" });
       expect(
         new HostedInstance(orderMachine(waitingState({ 4000: "expired" })), state).run("delayed", alarm).state.value,
       ).toBe("expired");
@@ -120,38 +120,38 @@ describe.each(["this release", "an earlier release"])(
         orderMachine({ paying: invokingState() }, { value: "paying" }),
         orderMachine({ charging: invokingState() }, { id: "b" }),
       ]) {
-        const hosted = await startInstance({ charging: invokingState() }).deploy(edited).runEffects();
-        expect([hosted.state.value, hosted.failures]).toEqual(["paid", []]);
+        const instance = await startInstance({ charging: invokingState() }).deploy(edited).runEffects();
+        expect([instance.state.value, instance.failures]).toEqual(["paid", []]);
       }
     });
 
     it("routes results to their own transitions after the invokes were reordered or given ids", async () => {
       const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
       for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
-        const hosted = await startInstance({ busy: { invoke } })
+        const instance = await startInstance({ busy: { invoke } })
           .deploy(orderMachine({ busy: { invoke: edited } }))
           .runEffects();
-        expect(hosted.state.context).toEqual({ charge: "charged", quote: "quoted" });
+        expect(instance.state.context).toEqual({ charge: "charged", quote: "quoted" });
       }
     });
 
     it("cancels a promise when its renamed state is exited", () => {
       const state = { invoke: { src: "charge" }, on: { PAY: "paid" } };
-      const hosted = startInstance({ charging: state }).deploy(orderMachine({ paying: state }, { value: "paying" }));
-      expect(hosted.run("send", { type: "PAY" }).effects.size).toBe(0);
+      const instance = startInstance({ charging: state }).deploy(orderMachine({ paying: state }, { value: "paying" }));
+      expect(instance.run("send", { type: "PAY" }).effects.size).toBe(0);
     });
 
     it("fails the result of a removed invoke, instead of routing it to another, until the invoke is restored", () => {
       const states = { busy: { invoke: { src: "charge", onDone: "paid" } } };
-      const hosted = startInstance(states).deploy(
+      const instance = startInstance(states).deploy(
         orderMachine({ busy: { invoke: { src: "quote", onDone: "expired" } } }),
       );
       const effect = { name: "x:1", id: "e" };
-      expect(hosted.run("send", { type: "OTHER" }).try("resolved", 1, effect)).toMatchObject({
+      expect(instance.run("send", { type: "OTHER" }).try("resolved", 1, effect)).toMatchObject({
         isMistake: true,
         message: expect.stringContaining("restore its invoke"),
       });
-      expect(hosted.deploy(orderMachine(states)).run("resolved", 1, effect).state.value).toBe("paid");
+      expect(instance.deploy(orderMachine(states)).run("resolved", 1, effect).state.value).toBe("paid");
     });
 
     it("keeps the timer and promise of an inline child machine when it and its parent are edited", async () => {
@@ -163,34 +163,34 @@ describe.each(["this release", "an earlier release"])(
         };
         return { invoke: { src: createMachine({ id, initial: "a", states }), onDone: "paid" } };
       };
-      const hosted = startInstance({ shipping: childMachine("parcel", 4000) });
-      hosted.deploy(orderMachine({ sending: childMachine("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
-      await hosted
+      const instance = startInstance({ shipping: childMachine("parcel", 4000) });
+      instance.deploy(orderMachine({ sending: childMachine("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
+      await instance
         .deploy(orderMachine({ sending: childMachine("packet", 5000) }, { id: "b", value: "sending" }))
         .runEffects();
-      expect(hosted.state.value).toBe("paid");
+      expect(instance.state.value).toBe("paid");
     });
   },
 );
 
 it("timers are matched by their transitions when an edit gives one timer the delay of another", () => {
   const remind = { actions: assign({ isReminded: true }) };
-  const hosted = new HostedInstance(orderMachine(waitingState({ 1000: remind, 4000: "expired" }))).run("start");
-  hosted.deploy(orderMachine(waitingState({ 4000: remind, 8000: "expired" }))).advanceTime(1_000);
-  expect(hosted.state).toMatchObject({ value: "waiting", context: { isReminded: true } });
-  hosted.advanceTime(3_000);
-  expect(hosted.state.value).toBe("expired");
+  const instance = new HostedInstance(orderMachine(waitingState({ 1000: remind, 4000: "expired" }))).run("start");
+  instance.deploy(orderMachine(waitingState({ 4000: remind, 8000: "expired" }))).advanceTime(1_000);
+  expect(instance.state).toMatchObject({ value: "waiting", context: { isReminded: true } });
+  instance.advanceTime(3_000);
+  expect(instance.state.value).toBe("expired");
 });
 
 it("an alarm set by an earlier release fails if it could match either of two delays", () => {
-  const hosted = new HostedInstance(orderMachine(waitingState({ 4000: "reminded", 9000: "expired" })))
+  const instance = new HostedInstance(orderMachine(waitingState({ 4000: "reminded", 9000: "expired" })))
     .run("start")
     .stripNewerFields();
-  hosted.deploy(orderMachine(waitingState({ 3000: "reminded", 9000: "expired" })));
-  expect(() => hosted.advanceTime(4_000)).toThrow(
+  instance.deploy(orderMachine(waitingState({ 3000: "reminded", 9000: "expired" })));
+  expect(() => instance.advanceTime(4_000)).toThrow(
     "send the event that replaces it (xstate.after.3000.order.waiting or",
   );
-  expect(hosted.run("send", { type: "xstate.after.3000.order.waiting" }).state.value).toBe("reminded");
+  expect(instance.run("send", { type: "xstate.after.3000.order.waiting" }).state.value).toBe("reminded");
 });
 
 it("reordered invokes are matched by their inline source, or by their transitions if they use the same actor", async () => {
@@ -199,17 +199,19 @@ it("reordered invokes are matched by their inline source, or by their transition
     { src: fromPromise(async () => "b"), onDone: save("b") },
     ...["c", "d"].map((input) => ({ src: "charge", input, onDone: save(input) })),
   ];
-  const hosted = new HostedInstance(orderMachine({ busy: { invoke } })).run("start");
-  hosted.deploy(orderMachine({ busy: { invoke: invoke.toReversed() } })).run("resolved", "c", { name: "x:3", id: "e" });
-  hosted.effects.delete("x:3");
-  expect((await hosted.runEffects()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
+  const instance = new HostedInstance(orderMachine({ busy: { invoke } })).run("start");
+  instance
+    .deploy(orderMachine({ busy: { invoke: invoke.toReversed() } }))
+    .run("resolved", "c", { name: "x:3", id: "e" });
+  instance.effects.delete("x:3");
+  expect((await instance.runEffects()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
 });
 
 it("a delayed event fails if an edit removed all its transitions", () => {
   const entry = raise({ type: "LATE" }, { delay: 10 });
-  const hosted = new HostedInstance(orderMachine({ a: { entry, on: { LATE: "expired" } } })).run("start");
-  hosted.deploy(orderMachine({ a: { on: { OVERDUE: "expired" } } }));
-  expect(() => hosted.advanceTime(10)).toThrow('no state handles the delayed event "LATE"');
+  const instance = new HostedInstance(orderMachine({ a: { entry, on: { LATE: "expired" } } })).run("start");
+  instance.deploy(orderMachine({ a: { on: { OVERDUE: "expired" } } }));
+  expect(() => instance.advanceTime(10)).toThrow('no state handles the delayed event "LATE"');
 });
 
 it("history states are preserved when the machine's id changes", () => {
@@ -221,17 +223,17 @@ it("history states are preserved when the machine's id changes", () => {
     },
     help: { on: { BACK: "form.last" } },
   };
-  const hosted = new HostedInstance(orderMachine(states)).run("send", { type: "NEXT" }).run("send", { type: "HELP" });
-  expect(hosted.deploy(orderMachine(states, { id: "b" })).run("send", { type: "BACK" }).state.value).toEqual({
+  const instance = new HostedInstance(orderMachine(states)).run("send", { type: "NEXT" }).run("send", { type: "HELP" });
+  expect(instance.deploy(orderMachine(states, { id: "b" })).run("send", { type: "BACK" }).state.value).toEqual({
     form: "b",
   });
 });
 
 it("a spawned actor is not matched to an invoke that a later edit added", async () => {
   const entry = spawnChild("charge", { id: "10.0.0.1" });
-  const hosted = new HostedInstance(orderMachine({ busy: { entry } })).run("start");
-  await hosted.deploy(orderMachine({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).runEffects();
-  expect(hosted.state).toMatchObject({ value: "busy", children: { "10.0.0.1": { snapshot: { status: "done" } } } });
+  const instance = new HostedInstance(orderMachine({ busy: { entry } })).run("start");
+  await instance.deploy(orderMachine({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).runEffects();
+  expect(instance.state).toMatchObject({ value: "busy", children: { "10.0.0.1": { snapshot: { status: "done" } } } });
 });
 
 it("pending work is preserved if migrate builds a new state", async () => {
@@ -241,8 +243,8 @@ it("pending work is preserved if migrate builds a new state", async () => {
       { actors },
     );
   const migrate = () => ({ value: "b", context: {}, status: "active", isStarted: true }) as const;
-  const hosted = new HostedInstance(fromXState(chart("a")))
+  const instance = new HostedInstance(fromXState(chart("a")))
     .run("start")
     .deploy(fromXState(chart("b"), { version: 2, migrate }));
-  expect((await hosted.runEffects()).state.value).toBe("paid");
+  expect((await instance.runEffects()).state.value).toBe("paid");
 });

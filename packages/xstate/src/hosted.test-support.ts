@@ -152,12 +152,12 @@ export class HostedInstance {
 }
 
 /** Sends an event to an instance and to its reference actor, or advances both clocks by a number of milliseconds. */
-export function applyStep(step: AnyEventObject | number, hosted: HostedInstance, actor: AnyActorRef, timers: Timers) {
+export function applyStep(step: AnyEventObject | number, instance: HostedInstance, actor: AnyActorRef, timers: Timers) {
   if (typeof step === "number") {
-    hosted.advanceTime(step);
+    instance.advanceTime(step);
     timers.advanceTime(step, ({ run }) => run());
   } else {
-    hosted.run("send", step);
+    instance.run("send", step);
     // A stopped actor ignores the event, and logs a warning.
     if (actor.getSnapshot().status === "active") actor.send(step);
   }

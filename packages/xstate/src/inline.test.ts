@@ -60,11 +60,11 @@ describe.each([
   });
 
   it("runs the function at its original position if the matchInline option selects matching by position", async () => {
-    const hosted = new HostedInstance(orderMachine({ paid: stateOf([ship]) }, { matchInline: "position" })).run(
+    const instance = new HostedInstance(orderMachine({ paid: stateOf([ship]) }, { matchInline: "position" })).run(
       "start",
     );
-    expect([...hosted.effects.values()][0]?.type).toMatch(/order\.paid:\w+:0$/);
-    await hosted.runEffects(orderMachine({ paid: stateOf([refund]) }));
+    expect([...instance.effects.values()][0]?.type).toMatch(/order\.paid:\w+:0$/);
+    await instance.runEffects(orderMachine({ paid: stateOf([refund]) }));
     expect(ran).toEqual(["refund"]);
   });
 });

@@ -41,9 +41,9 @@ const input = { parcel: "box" };
 
 describe("a durable promise actor behaves as under XState's createActor", () => {
   it.each([12, null, undefined])("takes onDone when it resolves with %s", async (output) => {
-    const { hosted } = await expectSameWithWorker(quoteMachine, [{ settle: "box#1", output }], { input });
-    expect(hosted.state).toMatchObject({ status: "done", value: "quoted" });
-    expect(hosted.alarms.size + hosted.effects.size).toBe(0);
+    const { instance } = await expectSameWithWorker(quoteMachine, [{ settle: "box#1", output }], { input });
+    expect(instance.state).toMatchObject({ status: "done", value: "quoted" });
+    expect(instance.alarms.size + instance.effects.size).toBe(0);
   });
 
   it.each([
@@ -57,14 +57,14 @@ describe("a durable promise actor behaves as under XState's createActor", () => 
     undefined,
   ])("takes onError and stores the error in the context when it rejects with %s", async (error) => {
     const steps = [{ settle: "box#1", error }, { type: "EXPLAIN" }, { type: "AGAIN" }, { settle: "box#2", output: 3 }];
-    const { hosted } = await expectSameWithWorker(quoteMachine, steps, { input });
-    expect(hosted.state.context).toMatchObject({ reason: expect.any(String), price: 3 });
+    const { instance } = await expectSameWithWorker(quoteMachine, steps, { input });
+    expect(instance.state.context).toMatchObject({ reason: expect.any(String), price: 3 });
   });
 
   it("ignores a late result after its state was exited or re-entered", async () => {
     const steps = [{ type: "STAY" }, { type: "AGAIN" }, { settle: "box#1", output: 1 }, 5_000, { settle: "box#2" }];
-    const { hosted } = await expectSameWithWorker(quoteMachine, steps, { input });
-    expect([hosted.state.value, hosted.effects.size]).toEqual(["failed", 0]);
+    const { instance } = await expectSameWithWorker(quoteMachine, steps, { input });
+    expect([instance.state.value, instance.effects.size]).toEqual(["failed", 0]);
   });
 
   it("runs alongside other inline promises in the same state and in parallel states", async () => {
@@ -95,16 +95,16 @@ describe("a durable promise actor behaves as under XState's createActor", () => 
       });
     };
     const steps = ["room", "train", "wallet"].map((settle) => ({ settle }));
-    const { hosted, world } = await expectSameWithWorker(tripMachine, steps);
-    expect([hosted.state.value, world.pending]).toEqual(["paid", []]);
+    const { instance, world } = await expectSameWithWorker(tripMachine, steps);
+    expect([instance.state.value, world.pending]).toEqual(["paid", []]);
   });
 
   it("ends the machine and cancels the other promises if its error is not handled", async () => {
     const machineWithoutOnError = (world: TestEnvironment) =>
       createMachine({ invoke: ["a", "b"].map((name) => ({ src: world.promise(), input: name })) });
-    const { hosted } = await expectSameWithWorker(machineWithoutOnError, [{ settle: "a", error: new Error("no") }]);
-    expect(hosted.state).toMatchObject({ status: "error", error: { name: "Error", message: "no" } });
-    expect(hosted.effects.size).toBe(0);
+    const { instance } = await expectSameWithWorker(machineWithoutOnError, [{ settle: "a", error: new Error("no") }]);
+    expect(instance.state).toMatchObject({ status: "error", error: { name: "Error", message: "no" } });
+    expect(instance.effects.size).toBe(0);
   });
 });
 
@@ -137,8 +137,8 @@ describe("the effect of a promise actor", () => {
 
   it("takes its timeout and retries from the options", () => {
     const effects = (type: string) => (type === "load" ? { timeoutMs: 90_000, retry: { attempts: 2 } } : undefined);
-    const hosted = new HostedInstance(fromXState(machineFailingWith(1), { effects })).run("start");
-    expect([...hosted.effects.values()]).toMatchObject([{ timeoutMs: 90_000, attempts: 2 }]);
+    const instance = new HostedInstance(fromXState(machineFailingWith(1), { effects })).run("start");
+    expect([...instance.effects.values()]).toMatchObject([{ timeoutMs: 90_000, attempts: 2 }]);
   });
 
   it("fails without retries, unless retryErrors is set and the promise did not call reject", async () => {
@@ -157,17 +157,22 @@ describe("the effect of a promise actor", () => {
   });
 
   it("gives onError an Error if no attempt finished", () => {
-    const hosted = new HostedInstance(fromXState(machineFailingWith(1))).run("start");
-    hosted.run("rejected", { message: "timed out", code: "TIMEOUT", attempts: 5 }, { name: "x:1", id: "e" });
-    expect(hosted.state.context).toMatchObject({ error: { name: "Error", message: "timed out", code: "TIMEOUT" } });
+    const instance = new HostedInstance(fromXState(machineFailingWith(1))).run("start");
+    instance.run("rejected", { message: "timed out", code: "TIMEOUT", attempts: 5 }, { name: "x:1", id: "e" });
+    expect(instance.state.context).toMatchObject({ error: { name: "Error", message: "timed out", code: "TIMEOUT" } });
   });
 
   it("drops the fields of an error that are too large or not JSON", async () => {
     const error = Object.assign(new Error("down"), { body: "x".repeat(1e6), status: 502, socket: new Map() });
-    const hosted = await new HostedInstance(fromXState(machineFailingWith(Object.assign(error, { error }))))
+    const instance = await new HostedInstance(fromXState(machineFailingWith(Object.assign(error, { error }))))
       .run("start")
       .runEffects();
-    expect(hosted.state.context.error).toEqual({ name: "Error", message: "down", status: 502, "quorate.error": true });
+    expect(instance.state.context.error).toEqual({
+      name: "Error",
+      message: "down",
+      status: 502,
+      "quorate.error": true,
+    });
   });
 
   it("is available to the promise through effectOf", async () => {
@@ -178,8 +183,8 @@ describe("the effect of a promise actor", () => {
   });
 
   it("cannot be completed by a client's event", () => {
-    const hosted = new HostedInstance(fromXState(machineFailingWith(1))).run("start");
-    const result = hosted.try("send", { type: "xstate.done.actor.loading", output: "forged" });
+    const instance = new HostedInstance(fromXState(machineFailingWith(1))).run("start");
+    const result = instance.try("send", { type: "xstate.done.actor.loading", output: "forged" });
     expect(result).toMatchObject({ kind: "rejected", message: expect.stringContaining('only the actor "loading"') });
   });
 

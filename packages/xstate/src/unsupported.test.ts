@@ -73,10 +73,10 @@ describe.each(["the root", "a child with onError"])("an unsupported operation in
       invoke: { id: "c", src: inner, onError: {} },
       on: { GO: { actions: forwardTo("c") } },
     });
-    const hosted = new HostedInstance(
+    const instance = new HostedInstance(
       fromXState(where === "the root" ? inner : (outer as never), { actions: "worker" }),
     );
-    expect(hosted.try("send", { type: "GO" })).toMatchObject({
+    expect(instance.try("send", { type: "GO" })).toMatchObject({
       isMistake: true,
       message: expect.stringContaining(message),
     });

@@ -17,38 +17,38 @@ function loadMachine(a: object, b: object = {}, options: object = {}) {
     actions: { mail: failIfCalled },
     actors: { ticker: fromCallback(failIfCalled) },
   });
-  return { hosted: new HostedInstance(fromXState(chart, { name: `warned ${count++}`, ...options })), warnings };
+  return { instance: new HostedInstance(fromXState(chart, { name: `warned ${count++}`, ...options })), warnings };
 }
 const go = { type: "GO" };
 
 describe("a machine written for release 0.2.0", () => {
   it("returns its inline actions to the caller under their JavaScript function names, and logs one warning", () => {
     const enqueued = enqueueActions(({ enqueue }) => enqueue(() => failIfCalled()));
-    const { hosted, warnings } = loadMachine(
+    const { instance, warnings } = loadMachine(
       { exit: [() => failIfCalled()], on: { GO: { target: "b", actions: () => failIfCalled() } } },
       { entry: () => failIfCalled(), on: { GO: { actions: enqueued } } },
     );
-    const types = hosted
+    const types = instance
       .run("send", go)
       .run("send", go)
       .actions.map(({ type }) => type);
-    expect([types, hosted.effects.size]).toEqual([["(anonymous)", "actions", "entry", "(anonymous)"], 0]);
+    expect([types, instance.effects.size]).toEqual([["(anonymous)", "actions", "entry", "(anonymous)"], 0]);
     expect(warnings).toEqual([expect.stringMatching(/m\.a \(exit\).*m\.b \(entry\) are not run.*actions: "worker"/)]);
   });
 
   it("loads despite an unsupported spawnChild, and fails only the event that triggers it", () => {
-    const { hosted, warnings } = loadMachine({ on: { GO: { actions: spawnChild("ticker") } } });
-    expect(hosted.run("start").try("send", go)).toMatchObject({ isMistake: true });
+    const { instance, warnings } = loadMachine({ on: { GO: { actions: spawnChild("ticker") } } });
+    expect(instance.run("start").try("send", go)).toMatchObject({ isMistake: true });
     expect(warnings).toEqual([expect.stringContaining("m.a starts a fromCallback actor")]);
   });
 
   it("may spawn a callback actor, which never starts", () => {
     const spawning = assign(({ spawn }) => ({ ref: spawn("ticker" as never, { id: "t" } as never) }));
-    const { hosted, warnings } = loadMachine(
+    const { instance, warnings } = loadMachine(
       { on: { GO: { target: "b", actions: spawning } } },
       { on: { GO: { target: "c", actions: sendTo("t", go) } } },
     );
-    expect(hosted.run("send", go).run("send", go).state.value).toBe("c");
+    expect(instance.run("send", go).run("send", go).state.value).toBe("c");
     expect(warnings).toEqual([expect.stringContaining('"ticker" never starts')]);
   });
 });
@@ -67,11 +67,11 @@ describe("warning about an action that is neither run nor returned", () => {
   });
 
   it("is logged at run time if the action is enqueued dynamically", () => {
-    const { hosted, warnings } = loadMachine({
+    const { instance, warnings } = loadMachine({
       after: { 10: { actions: enqueueActions(({ enqueue }) => enqueue("mail")) } },
     });
     expect(warnings).toEqual([]);
-    hosted.run("start").advanceTime(10);
+    instance.run("start").advanceTime(10);
     expect(warnings).toEqual([expect.stringContaining('"mail" follow a delay')]);
   });
 

@@ -90,20 +90,20 @@ export async function expectSameWithWorker(
   build: (world: TestEnvironment) => AnyStateMachine,
   steps: readonly Step[],
   { input, ...options }: FromXStateOptions<AnyStateMachine> = {},
-): Promise<{ hosted: HostedInstance; world: TestEnvironment }> {
+): Promise<{ instance: HostedInstance; world: TestEnvironment }> {
   const [reference, onNode, world] = [new TestEnvironment(), new TestEnvironment(), new TestEnvironment()];
   const { clock, schedule } = virtualClock();
   const actor = createActor(build(reference), { id: "instance", clock, input });
   actor.subscribe({ error: () => undefined });
   actor.start();
-  const hosted = new HostedInstance(fromXState(build(onNode), options)).run("start", input);
+  const instance = new HostedInstance(fromXState(build(onNode), options)).run("start", input);
   const worker = fromXState(build(world), options);
   for (const step of [0, ...steps]) {
-    if (typeof step === "number" || "type" in step) applyStep(step, hosted, actor, schedule);
+    if (typeof step === "number" || "type" in step) applyStep(step, instance, actor, schedule);
     else for (const side of [reference, world]) side.settle(step);
-    await Promise.all([hosted.runEffects(worker), nextTurn()]);
+    await Promise.all([instance.runEffects(worker), nextTurn()]);
     const { status } = actor.getSnapshot();
-    expect({ step, tree: snapshotTree(hosted.state), notes: world.notes, pending: world.pending }).toEqual({
+    expect({ step, tree: snapshotTree(instance.state), notes: world.notes, pending: world.pending }).toEqual({
       step,
       tree: snapshotTree(actor.getSnapshot()),
       notes: reference.notes,
@@ -112,6 +112,6 @@ export async function expectSameWithWorker(
     });
     if (status === "error") break;
   }
-  expect([onNode.notes, onNode.pending, hosted.failures]).toEqual([[], [], []]);
-  return { hosted, world };
+  expect([onNode.notes, onNode.pending, instance.failures]).toEqual([[], [], []]);
+  return { instance, world };
 }

@@ -121,11 +121,11 @@ describe("XState machine input", () => {
   });
 
   it("is required before the first event, and rejected after the start", () => {
-    const hosted = new HostedInstance(fromXState(greeter));
-    expect(hosted.try("send", { type: "GO" })).toMatchObject({ code: "INPUT_REQUIRED" });
-    expect(hosted.try("start")).toMatchObject({ code: "INPUT_REQUIRED", message: expect.stringContaining("'name'") });
-    hosted.run("start", { name: "Ada" }).run("start");
-    expect(hosted.try("start", { name: "Bo" })).toMatchObject({ code: "ALREADY_STARTED" });
+    const instance = new HostedInstance(fromXState(greeter));
+    expect(instance.try("send", { type: "GO" })).toMatchObject({ code: "INPUT_REQUIRED" });
+    expect(instance.try("start")).toMatchObject({ code: "INPUT_REQUIRED", message: expect.stringContaining("'name'") });
+    instance.run("start", { name: "Ada" }).run("start");
+    expect(instance.try("start", { name: "Bo" })).toMatchObject({ code: "ALREADY_STARTED" });
   });
 
   it("is not needed at load even if the initial context would be NaN without it", () => {
@@ -139,8 +139,8 @@ describe("an XState instance stored by release 0.2.0", () => {
 
   it("still processes its pending alarms", () => {
     const state = JSON.stringify({ ...stored, value: "green", context: { cycles: 3 } });
-    const hosted = new HostedInstance(machine, state).run("delayed", { type: "xstate.after.1000.light.green" });
-    expect(hosted.state).toMatchObject({ ...stored, value: "yellow", context: { cycles: 3 } });
+    const instance = new HostedInstance(machine, state).run("delayed", { type: "xstate.after.1000.light.green" });
+    expect(instance.state).toMatchObject({ ...stored, value: "yellow", context: { cycles: 3 } });
   });
 
   it("is restored even if it contains spawned actors that never ran", () => {
