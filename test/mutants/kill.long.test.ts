@@ -9,7 +9,7 @@ const quick = [
   "retry-without-test",
   "no-fence",
   "floor-not-raised",
-  "answer-before-sync",
+  "response-before-sync",
   "created-without-floor",
   "configuration-compared-by-epoch",
 ].map(mutantNamed);

@@ -21,7 +21,7 @@ export const access: readonly Mutant[] = [
     ),
   },
   {
-    name: "users-never-asked-for-again",
+    name: "user-cache-never-refreshed",
     rule: "R27",
     breaks: "a partitioned node keeps using its cached users, however stale they are",
     rewrites: [

@@ -225,7 +225,7 @@ export const configurations: readonly Mutant[] = [
     killer: bySimulator(100),
   },
   {
-    name: "leavers-told-first",
+    name: "leaving-members-notified-early",
     rule: "R11",
     breaks:
       "success is reported and leaving members are notified before a majority of the new set has adopted the configuration",
@@ -258,7 +258,7 @@ export const configurations: readonly Mutant[] = [
     ),
   },
   {
-    name: "other-stores-answers",
+    name: "misaddressed-request-served",
     rule: "R12",
     breaks: "a store serves requests addressed to another store",
     rewrites: [

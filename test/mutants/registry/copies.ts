@@ -191,7 +191,7 @@ export const copies: readonly Mutant[] = [
     ),
   },
   {
-    name: "copy-answered-before-sync",
+    name: "copy-acknowledged-before-sync",
     rule: "R18",
     breaks: "copies are acknowledged before the batch that holds them is durable",
     rewrites: [

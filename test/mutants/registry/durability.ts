@@ -3,7 +3,7 @@ import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 /** Mutants of durability and identity. */
 export const durability: readonly Mutant[] = [
   {
-    name: "answer-before-sync",
+    name: "response-before-sync",
     rule: "R18",
     breaks: "responses are sent before the batch they depend on is durable",
     rewrites: [

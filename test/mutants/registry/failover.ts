@@ -210,7 +210,7 @@ export const failover: readonly Mutant[] = [
     killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "fails on a node that was removed"),
   },
   {
-    name: "cut-names-witness",
+    name: "snapshot-includes-witness",
     rule: "R25",
     breaks: "a backup asks the witness to take a snapshot",
     rewrites: [

@@ -169,7 +169,7 @@ export const forwarding: readonly Mutant[] = [
     killer: bySimulator(200),
   },
   {
-    name: "answer-of-another-attempt-told",
+    name: "wrong-attempt-result-returned",
     rule: "R17, Forwarding",
     breaks: "the origin returns the results of the last reported attempt instead of those of the chosen ballot",
     rewrites: [

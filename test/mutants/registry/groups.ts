@@ -48,7 +48,7 @@ export const groups: readonly Mutant[] = [
     killer: bySimulator(400),
   },
   {
-    name: "group-answers-reader-early",
+    name: "group-read-before-commit",
     rule: "R16, R23",
     breaks: "a read-only transaction gets its result before its group commits",
     rewrites: [

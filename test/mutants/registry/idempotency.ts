@@ -38,7 +38,7 @@ export const idempotency: readonly Mutant[] = [
     killer: byTest("apps/node/src/grpc/idempotency-client.test.ts", "are scoped to the user at format level 4"),
   },
   {
-    name: "collision-not-noted",
+    name: "idempotency-collision-unrecorded",
     rule: "R16",
     breaks: "a user's own record is missed once the first user's record has expired",
     rewrites: [{ file: record, from: "{ ...first, successor: marker }", to: "first" }],

@@ -9,14 +9,14 @@ const host = "packages/replica/src/acceptor/acceptor-host.ts";
 /** Mutants of watches and of the learner that serves them. */
 export const learning: readonly Mutant[] = [
   {
-    name: "told-by-one-store",
+    name: "watch-trusts-one-acceptance",
     rule: "R22",
     breaks: "watchers receive a value that one member accepted, even if it is not chosen",
     rewrites: [{ file: finder, from: " || !isQuorum(quorum, unresolved.stores)", to: "" }],
     killer: bySimulator(400),
   },
   {
-    name: "told-by-earlier-members",
+    name: "watch-counts-old-minority",
     rule: "R22",
     breaks: "acceptances reported by a minority before the cluster shrank count as chosen",
     rewrites: [{ file: finder, from: "unresolved.ballot.epoch < since || ", to: "" }],
@@ -26,14 +26,14 @@ export const learning: readonly Mutant[] = [
     ),
   },
   {
-    name: "looked-before-it-is-told",
+    name: "scan-before-subscription",
     rule: "R22",
     breaks: "a pass scans members that are not yet reporting their acceptances",
     rewrites: [{ file, from: "runs && ((store: StoreId) => runs.has(store))", to: "undefined" }],
     killer: byTest(`${folder}/range-learner.test.ts`, "scans only the members that have acknowledged the subscription"),
   },
   {
-    name: "untold-ballot-forgotten",
+    name: "unconfirmed-ballot-never-read",
     rule: "R22",
     breaks: "a ballot that no quorum has reported is never read",
     rewrites: [{ file: finder, from: "if (dueMs <= now && !isReading)", to: "if (dueMs < 0 && !isReading)" }],
@@ -69,7 +69,7 @@ export const learning: readonly Mutant[] = [
     ),
   },
   {
-    name: "batch-told-in-part",
+    name: "partial-batch-reported-complete",
     rule: "R22",
     breaks:
       "a member reports a batch as complete before sending all its notifications, so losing the rest leaves no gap",
@@ -158,7 +158,7 @@ export const learning: readonly Mutant[] = [
     ),
   },
   {
-    name: "told-in-a-later-epoch",
+    name: "notification-after-epoch-change",
     rule: "R22, R2",
     breaks: "a member keeps sending notifications for a configuration that it has left",
     rewrites: [{ file: "packages/replica/src/core.ts", from: "      publisher.dropSubscriptions();\n", to: "" }],

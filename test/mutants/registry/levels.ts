@@ -3,7 +3,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 /** Mutants of format level upgrades. */
 export const levels: readonly Mutant[] = [
   {
-    name: "level-before-all-noted",
+    name: "level-raised-before-all-record-it",
     rule: "R26",
     breaks: "a format level upgrade is chosen after only one member has recorded the level",
     rewrites: [

@@ -9,7 +9,7 @@ const comparisons = "packages/services/src/txn/failed-comparison.test.ts";
 /** Mutants of reads and failed comparisons that take no locks. */
 export const lockFreeReads: readonly Mutant[] = [
   {
-    name: "group-answers-late-reader",
+    name: "group-serves-late-read",
     rule: "R23",
     breaks: "a group serves a read that arrived after its commit was sent",
     rewrites: [{ file, from: ".filter((group) => !group.isCommitSent)", to: "" }],

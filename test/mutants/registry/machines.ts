@@ -22,7 +22,7 @@ export const machines: readonly Mutant[] = [
     ),
   },
   {
-    name: "first-one-is-guilty",
+    name: "first-job-blamed",
     rule: "R30",
     breaks: "when a machine process is killed, the first job sent to it is blamed",
     rewrites: [{ file: "apps/node/src/sandbox/job-queue.ts", from: ": all[index];", to: ": all[0];" }],
@@ -83,7 +83,7 @@ export const machines: readonly Mutant[] = [
     ),
   },
   {
-    name: "held-up-round-goes-on",
+    name: "delayed-round-reuses-promises",
     rule: "R30",
     breaks: "a round that waited long for a transition reuses its old promises",
     rewrites: [
@@ -99,7 +99,7 @@ export const machines: readonly Mutant[] = [
     ),
   },
   {
-    name: "any-length-is-told",
+    name: "string-length-unchecked",
     rule: "R30",
     breaks: "the voting thread accepts strings of any length from the machine process",
     rewrites: [

@@ -128,7 +128,7 @@ export const rounds: readonly Mutant[] = [
     killer: bySimulator(100),
   },
   {
-    name: "answers-of-earlier-attempts",
+    name: "stale-response-counted",
     rule: "attempts",
     breaks: "a response is counted for any attempt that is waiting for that store",
     rewrites: [
@@ -141,7 +141,7 @@ export const rounds: readonly Mutant[] = [
     killer: bySimulator(100),
   },
   {
-    name: "unconfirmed-answers",
+    name: "no-op-acknowledged-without-quorum",
     rule: "R16",
     breaks: "operations that change nothing are acknowledged before their round has a quorum",
     rewrites: [
@@ -154,7 +154,7 @@ export const rounds: readonly Mutant[] = [
     killer: bySimulator(100),
   },
   {
-    name: "late-arrivals-answered",
+    name: "promise-completes-later-operation",
     rule: "R16",
     breaks: "promises are used to complete operations that arrived after the prepare was sent",
     rewrites: [

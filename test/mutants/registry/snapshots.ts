@@ -36,7 +36,7 @@ export const snapshots: readonly Mutant[] = [
     ),
   },
   {
-    name: "cut-not-confirmed",
+    name: "snapshot-not-confirmed",
     rule: "R25",
     breaks:
       "a snapshot counts as valid although members may have left its epoch before all stores had saved their data",
@@ -62,7 +62,7 @@ export const snapshots: readonly Mutant[] = [
     killer: byTest(replicaTest, "contains all earlier writes and no later ones, while clients keep writing"),
   },
   {
-    name: "cut-of-one-store",
+    name: "snapshot-of-one-store",
     rule: "R25",
     breaks: "a backup reads the snapshot of only one member",
     rewrites: [
@@ -91,7 +91,7 @@ export const snapshots: readonly Mutant[] = [
     ),
   },
   {
-    name: "change-lost-to-a-cut",
+    name: "change-rejected-by-snapshot",
     rule: "R25",
     breaks: "a membership change is rejected because a backup snapshot was chosen first",
     rewrites: [
@@ -104,7 +104,7 @@ export const snapshots: readonly Mutant[] = [
     killer: byTest(replicaTest, "does not prevent a concurrent membership change from completing"),
   },
   {
-    name: "cut-shared-with-later-request",
+    name: "snapshot-shared-with-later-request",
     rule: "R25",
     breaks: "a backup shares a snapshot that was proposed before the backup was requested",
     rewrites: [
@@ -120,7 +120,7 @@ export const snapshots: readonly Mutant[] = [
     ),
   },
   {
-    name: "cut-confirmed-by-later-cut",
+    name: "snapshot-confirmed-by-later-snapshot",
     rule: "R25",
     breaks: "a snapshot counts as valid because its members have saved their data for a later snapshot",
     rewrites: [

@@ -35,7 +35,7 @@ export const time: readonly Mutant[] = [
     killer: byTest(handlersTest, "is not expired by a node that read it before a renewal"),
   },
   {
-    name: "counted-from-the-answer",
+    name: "lease-timed-from-response",
     rule: "R24",
     breaks: "a holder measures its lease from the response to a renewal instead of from the request",
     rewrites: [

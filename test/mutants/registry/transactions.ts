@@ -6,7 +6,7 @@ const folder = "packages/replica/src/transactions/";
 /** Mutants of multi-key transactions. */
 export const transactions: readonly Mutant[] = [
   {
-    name: "held-register-shown",
+    name: "transaction-lock-ignored",
     rule: "R23",
     breaks: "other operations read and modify keys locked by a transaction",
     rewrites: [
@@ -24,7 +24,7 @@ export const transactions: readonly Mutant[] = [
     killer: bySimulator(400),
   },
   {
-    name: "held-key-taken",
+    name: "locked-key-locked-again",
     rule: "R23",
     breaks: "a transaction locks a key that another transaction has locked",
     rewrites: [
@@ -42,7 +42,7 @@ export const transactions: readonly Mutant[] = [
     killer: bySimulator(400),
   },
   {
-    name: "noted-home-taken",
+    name: "commit-record-overwritten",
     rule: "R23",
     breaks: "a transaction uses a primary key that still has another transaction's commit record",
     rewrites: [
@@ -55,7 +55,7 @@ export const transactions: readonly Mutant[] = [
     killer: bySimulator(400),
   },
   {
-    name: "decided-unheld",
+    name: "commit-without-primary-lock",
     rule: "R23",
     breaks: "a transaction commits although the lock on its primary key was released",
     rewrites: [
@@ -68,7 +68,7 @@ export const transactions: readonly Mutant[] = [
     killer: bySimulator(400),
   },
   {
-    name: "note-dropped-early",
+    name: "commit-record-removed-early",
     rule: "R23",
     breaks: "a commit record is removed before the transaction's other keys are updated",
     rewrites: [
@@ -86,7 +86,7 @@ export const transactions: readonly Mutant[] = [
     killer: bySimulator(400),
   },
   {
-    name: "released-without-asking",
+    name: "lock-released-without-update",
     rule: "R23",
     breaks: "an operation that finds a lock releases it without applying the committed write",
     rewrites: [
@@ -112,7 +112,7 @@ export const transactions: readonly Mutant[] = [
     killer: bySimulator(2_000),
   },
   {
-    name: "marked-register-collected",
+    name: "locked-tombstone-collected",
     rule: "R23",
     breaks: "a deleted key is garbage collected although it has a lock or commit record",
     rewrites: [
@@ -125,7 +125,7 @@ export const transactions: readonly Mutant[] = [
     killer: bySimulator(2_000),
   },
   {
-    name: "marked-deletion-left-out",
+    name: "commit-record-not-copied",
     rule: "R23, R31",
     breaks: "a new member counts as caught up without the commit record of a deleted key",
     rewrites: [
@@ -157,7 +157,7 @@ export const transactions: readonly Mutant[] = [
     ),
   },
   {
-    name: "list-shows-held",
+    name: "list-misses-committed-write",
     rule: "R23",
     breaks: "a listing returns a key's value from before a committed transaction",
     rewrites: [
