@@ -37,6 +37,22 @@ export const access: readonly Mutant[] = [
     ),
   },
   {
+    name: "users-change-not-awaited",
+    rule: "R27",
+    breaks: "a change to the users is acknowledged before the other voters enforce it",
+    rewrites: [
+      {
+        file: "packages/services/src/auth/announce-users.ts",
+        from: "await askOtherVoters(",
+        to: "void askOtherVoters(",
+      },
+    ],
+    killer: byTest(
+      "packages/services/src/api/users-change.test.ts",
+      "is acknowledged only after a slow voter enforces it",
+    ),
+  },
+  {
     name: "comparisons-need-no-right",
     rule: "R27",
     breaks: "a transaction may compare keys that its caller cannot read, which leaks their values",

@@ -3,6 +3,7 @@ import type { WriteSubscription, Clock, Commands, Random, PeerChannelHandler, Re
 import type { StoreId } from "@quorate/synod";
 import { AlarmScheduler } from "../actors/alarms/alarm-scheduler.ts";
 import { fireAlarm } from "../actors/alarms/fire.ts";
+import { serveUsersChange } from "../auth/announce-users.ts";
 import { Access } from "../auth/access.ts";
 import { system } from "../auth/caller.ts";
 import { accessRegister } from "../auth/content.ts";
@@ -302,6 +303,7 @@ const peerHandlers: Readonly<Record<number, PeerHandler>> = {
   [peerProtocol.announcement]: (services, request) => serveAnnouncement(withCaller(services, system), request),
   [peerProtocol.handover]: ({ messages }, request) => messages.serve(request),
   [peerProtocol.inquiry]: ({ messages }, request) => messages.serve(request),
+  [peerProtocol.usersChanged]: (services, _request, _origin, deadline) => serveUsersChange(services, deadline),
 } satisfies Record<PeerProtocol, PeerHandler>;
 
 type Followers = Pick<

@@ -8,6 +8,7 @@ export const peerProtocol = {
   announcement: 0x88,
   handover: 0x90,
   inquiry: 0x91,
+  usersChanged: 0x98,
 } as const;
 
 export type PeerProtocol = (typeof peerProtocol)[keyof typeof peerProtocol];

@@ -1,5 +1,6 @@
 import type { AuthChangeRequestReceived, Permission, PermissionReceived } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
+import { announceUsersChange } from "../../auth/announce-users.ts";
 import { newToken, toStoredToken, system } from "../../auth/caller.ts";
 import { type UsersChange, operator } from "../../auth/change.ts";
 import { accessRegister, adminRole, decodeUsers } from "../../auth/content.ts";
@@ -58,6 +59,7 @@ export const Auth: Service<"Auth"> = {
         throw error;
       }
       access.audit.allowed({ ...auditEntry(), on: auditSubjectOf(change) });
+      await announceUsersChange(context, deadline);
       const warning = change.kind === "enable" ? access.peerWarning() : undefined;
       return {
         ...(change.kind === "addToken" && { token, tokenId: change.token.id }),
