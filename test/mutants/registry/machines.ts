@@ -27,8 +27,8 @@ export const machines: readonly Mutant[] = [
     breaks: "when a machine process is killed, the first job sent to it is blamed",
     rewrites: [{ file: "apps/node/src/sandbox/job-queue.ts", from: ": all[index];", to: ": all[0];" }],
     killer: byTest(
-      runnerTest,
-      "kills an endless transition without failing the others in its batch, and blocks it for a while",
+      "apps/node/src/sandbox/job-queue.test.ts",
+      "fails only the job that was running when a limit was exceeded",
     ),
   },
   {
