@@ -205,4 +205,33 @@ export const forwarding: readonly Mutant[] = [
       "are declined if the frame is for another cluster, configuration or store",
     ),
   },
+  {
+    name: "forwarding-timeout-uncapped",
+    rule: "Forwarding",
+    breaks: "a latency sample that spans a process pause delays the takeover from a crashed node",
+    rewrites: [
+      {
+        file: "packages/replica/src/forwarding/preference.ts",
+        from: "Math.min(typicalMs, roundMs), Math.min(leastMs, roundMs),",
+        to: "typicalMs, leastMs,",
+      },
+    ],
+    killer: byTest("packages/replica/src/forwarding/forwarding-takeover.test.ts", "starts within two round timeouts"),
+  },
+  {
+    name: "coordinator-timeout-uncapped",
+    rule: "Forwarding",
+    breaks: "a round-trip sample that spans a process pause hides the failure of the transaction coordinator",
+    rewrites: [
+      {
+        file: "packages/replica/src/forwarding/peer-channel-sender.ts",
+        from: "Math.min(peers.distanceOf(store) ?? 0, roundMs);",
+        to: "peers.distanceOf(store) ?? 0;",
+      },
+    ],
+    killer: byTest(
+      "packages/replica/src/forwarding/peer-channel-sender.test.ts",
+      "is considered failed within a few rounds",
+    ),
+  },
 ];

@@ -1,5 +1,5 @@
 import type { ProposerId } from "@quorate/synod";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { PeerChannelSender, type PeerChannelSenderOptions } from "./peer-channel-sender.ts";
 import { Peers } from "../peers/peers.ts";
@@ -8,12 +8,13 @@ import { peerProtocol } from "../api/protocol.ts";
 type StoreId = PeerChannelSenderOptions["self"];
 
 /** Sends one request with a 100 ms timeout to a coordinator that never responds, and waits for the request to end. */
-async function sendUntilTimeout() {
+async function sendUntilTimeout(roundTripMs?: number) {
   const clock = createManualClock();
   const store = "coordinator" as StoreId;
   const peers = new Peers();
   const receiveFrame = () => peers.recordFrame(store, "process" as ProposerId, clock.now(), peerProtocol);
   receiveFrame();
+  vi.spyOn(peers, "distanceOf").mockReturnValue(roundTripMs);
   const sender = new PeerChannelSender({
     clock,
     peers,
@@ -33,6 +34,12 @@ describe("a transaction coordinator that missed a request's short deadline", () 
   it("is considered failed if it remains unresponsive", async () => {
     const { clock, isUnresponsive } = await sendUntilTimeout();
     await clock.advance(1_000);
+    expect(isUnresponsive()).toBe(true);
+  });
+
+  it("is considered failed within a few rounds, even if a process pause inflated its round-trip time", async () => {
+    const { clock, isUnresponsive } = await sendUntilTimeout(60_000);
+    await clock.advance(5_000);
     expect(isUnresponsive()).toBe(true);
   });
 
