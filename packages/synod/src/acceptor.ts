@@ -136,7 +136,7 @@ export interface FillStep {
  * Copies a value that another store accepted at `ballot` into a store whose current epoch is `epoch` (R7). A value from
  * an older epoch bypasses the register's promise and the store's promise floor, because nothing can be chosen in that
  * epoch any more. A value from the current epoch is handled as a normal accept, because a promise may belong to a round
- * that never saw it (C6). No promise is lowered.
+ * that never saw it. No promise is lowered.
  */
 export function fill(
   slot: Slot,
@@ -174,7 +174,7 @@ export function collect(slot: Slot, ballot: Ballot): RemovalStep & { readonly re
     return { register, floor, removed: false, reply: { kind: done ? "collected" : "kept" } };
   }
   // Compare ballots, never values: a newer tombstone may look identical but not be on every store yet. Removing the
-  // register would also lose a later promise (C4).
+  // register would also lose a later promise.
   const settled = sameBallot(register.accepted, ballot) && compareBallots(register.promised, ballot) <= 0;
   if (!settled) return { register, floor, removed: false, reply: { kind: "kept" } };
   return { register: undefined, floor: maxBallot(floor, ballot), removed: true, reply: { kind: "collected" } };
