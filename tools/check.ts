@@ -11,16 +11,16 @@ import { root } from "./workspace.ts";
 // them. The last line of stdout is "N passed, N failed", where each test and each check counts once.
 
 process.chdir(root);
-const minutes = (count: number): { readonly deadlineMs: number } => ({ deadlineMs: count * 60_000 });
+const deadlineInMinutes = (count: number): { readonly deadlineMs: number } => ({ deadlineMs: count * 60_000 });
 const binPath = (name: string): string => join(root, "node_modules/.bin", name);
 const createScriptCheck = (name: string) => (): Promise<RunResult> =>
-  run(process.execPath, [join(root, "tools", name)], minutes(8));
+  run(process.execPath, [join(root, "tools", name)], deadlineInMinutes(8));
 
 const checks: Readonly<Record<string, () => Promise<RunResult>>> = {
-  types: () => run(binPath("tsc"), ["-p", "tsconfig.test.json"], minutes(3)),
-  lint: () => run(binPath("oxlint"), [], minutes(3)),
-  format: () => run(binPath("biome"), ["format", "--max-diagnostics=200", "."], minutes(3)),
-  unused: () => run(binPath("knip"), ["--no-config-hints"], minutes(3)),
+  types: () => run(binPath("tsc"), ["-p", "tsconfig.test.json"], deadlineInMinutes(3)),
+  lint: () => run(binPath("oxlint"), [], deadlineInMinutes(3)),
+  format: () => run(binPath("biome"), ["format", "--max-diagnostics=200", "."], deadlineInMinutes(3)),
+  unused: () => run(binPath("knip"), ["--no-config-hints"], deadlineInMinutes(3)),
   tidy: createScriptCheck("checks/tidy.ts"),
   generated: createScriptCheck("checks/generated.ts"),
   packages: createScriptCheck("checks/packages.ts"),
@@ -79,7 +79,7 @@ const isSelected = (name: string): boolean => (selected.length === 0 ? isInSuite
 const selectedChecks = Object.entries(checks).filter(([name]) => isSelected(name));
 const counts = [
   // Build first, because the tests and half of the checks need its output.
-  ...(isSelected("build") ? [await runCheck("build", () => runPnpm(["run", "build"], minutes(5)))] : []),
+  ...(isSelected("build") ? [await runCheck("build", () => runPnpm(["run", "build"], deadlineInMinutes(5)))] : []),
   ...(await mapConcurrently(selectedChecks, 2, ([name, body]) => runCheck(name, body))),
   // The tests do not run in parallel with the checks, because many of them wait for real processes.
   ...(isSelected("tests") ? [await runTestSuite()] : []),

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { UsageError } from "./arguments.ts";
 import { readArguments } from "./explore/arguments.ts";
-import { isCutShort, describeFailure, runs, formatVerdict } from "./explore/runs.ts";
+import { hitStatesFlagLimit, describeFailure, runs, formatVerdict } from "./explore/runs.ts";
 import { run } from "./run.ts";
 import { root } from "./workspace.ts";
 
@@ -84,11 +84,11 @@ describe("the summary of model-checking runs", () => {
 
   it("counts a run as cut short only if --states is below the scope's own limit", () => {
     const exploration = { states: 9, transitions: 9, depth: 9, ended: "states", violation: undefined } as const;
-    expect(isCutShort(wrong, exploration, wrong.statesMax - 1)).toBe(true);
+    expect(hitStatesFlagLimit(wrong, exploration, wrong.statesMax - 1)).toBe(true);
     expect(describeFailure(wrong, exploration, wrong.statesMax - 1)).toBeUndefined();
     expect(describeFailure(wrong, exploration, wrong.statesMax)).toBe("the known bug was not found");
-    expect(isCutShort(wrong, exploration, wrong.statesMax)).toBe(false);
-    expect(isCutShort(wrong, { ...exploration, ended: "fixpoint" }, 1)).toBe(false);
+    expect(hitStatesFlagLimit(wrong, exploration, wrong.statesMax)).toBe(false);
+    expect(hitStatesFlagLimit(wrong, { ...exploration, ended: "fixpoint" }, 1)).toBe(false);
   });
 });
 

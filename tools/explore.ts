@@ -6,7 +6,7 @@ import {
   type ExploreReport,
   type ExploreRun,
   tableHeader,
-  isCutShort,
+  hitStatesFlagLimit,
   describeFailure,
   formatRow,
   runs,
@@ -43,7 +43,7 @@ async function exploreAll(chosen: readonly ExploreRun[], jobs: number, bound: nu
     if (report.exploration.violation !== undefined) console.log(formatCounterexample(run, report.exploration));
     states += report.exploration.states;
     const problem = describeFailure(run, report.exploration, statesMax);
-    if (problem === undefined) good.push([run, isCutShort(run, report.exploration, statesMax)]);
+    if (problem === undefined) good.push([run, hitStatesFlagLimit(run, report.exploration, statesMax)]);
     else problems.push(`${run.name}: ${problem}`);
   });
   const seconds = ((performance.now() - startedAtMs) / 1000).toFixed(1);

@@ -8,7 +8,7 @@ import { root } from "./workspace.ts";
 const upToDate = "Scope: all 16 workspace projects\nLockfile is up to date, resolution step is skipped\n";
 
 /** Runs the setup with a fake `npx` that prints this output and exits with this code. */
-async function setupWith(output: string, code: number): Promise<RunResult> {
+async function runSetup(output: string, code: number): Promise<RunResult> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-setup-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "npx"), `#!/bin/sh\ncat <<'END'\n${output}END\nexit ${code}\n`, { mode: 0o755 });
@@ -18,7 +18,7 @@ async function setupWith(output: string, code: number): Promise<RunResult> {
 
 describe("the setup script", () => {
   it("prints nothing if everything is up to date", async () => {
-    expect(await setupWith(`${upToDate}@quorate/synod:build: cache hit, replaying logs 2b\n`, 0)).toEqual({
+    expect(await runSetup(`${upToDate}@quorate/synod:build: cache hit, replaying logs 2b\n`, 0)).toEqual({
       code: 0,
       output: "",
       stdout: "",
@@ -28,7 +28,7 @@ describe("the setup script", () => {
   it.each(["Packages: +595\n", "@quorate/synod:build: cache miss, executing 2b\n"])(
     "prints its entire log if it installs or builds something: %s",
     async (work) => {
-      expect(await setupWith(`${upToDate}${work}done\n`, 0)).toEqual({
+      expect(await runSetup(`${upToDate}${work}done\n`, 0)).toEqual({
         code: 0,
         output: `${upToDate}${work}done\n`,
         stdout: "",
@@ -37,6 +37,6 @@ describe("the setup script", () => {
   );
 
   it("prints its log if it fails", async () => {
-    expect(await setupWith(upToDate, 3)).toEqual({ code: 3, output: upToDate, stdout: "" });
+    expect(await runSetup(upToDate, 3)).toEqual({ code: 3, output: upToDate, stdout: "" });
   });
 });

@@ -58,7 +58,7 @@ describe("the arguments of npm run simulate", () => {
 describe("the saved progress of a simulation", () => {
   const one = { ...emptySummary, seeds: 1 };
 
-  it("sums the summaries, merges adjacent ranges and yields the remaining seeds", () => {
+  it("sums the run summaries, merges adjacent seed ranges and yields the remaining seeds", () => {
     let progress = noProgress;
     for (const range of [
       [10, 20],
@@ -157,12 +157,12 @@ describe("the report of a multi-seed run", () => {
 
   it("explains why seeds were not run, and how to resume", () => {
     const summary = { ...emptySummary, findings: [finding, finding] };
-    const endingFor = (left: number, isInterrupted: boolean, resume?: string) =>
+    const stopReasonFor = (left: number, isInterrupted: boolean, resume?: string) =>
       formatStopReason(summary, { left, isInterrupted, resume });
-    expect(endingFor(0, true)).toEqual([]);
-    expect(endingFor(30, false)).toEqual(["stopped after 2 violations; 30 seeds were not run"]);
-    expect(endingFor(1, true)).toEqual(["interrupted; 1 seed was not run; --resume FILE keeps what is done"]);
-    expect(endingFor(2, true, "f.json")).toEqual([
+    expect(stopReasonFor(0, true)).toEqual([]);
+    expect(stopReasonFor(30, false)).toEqual(["stopped after 2 violations; 30 seeds were not run"]);
+    expect(stopReasonFor(1, true)).toEqual(["interrupted; 1 seed was not run; --resume FILE keeps what is done"]);
+    expect(stopReasonFor(2, true, "f.json")).toEqual([
       "interrupted; 2 seeds were not run; call again with --resume f.json",
     ]);
   });

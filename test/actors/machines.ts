@@ -163,12 +163,12 @@ const policy = { timeoutMs: 1_500, retry: { attempts: 4, delayMs: 20, maxDelayMs
 const receipt = z.object({ effectId: z.string() });
 
 /** A transition that reaches an order after its deletion finds no placement, and leaves a state that the audit reports. */
-function placementOf(state: Order): Placement {
+function orderDetailsOf(state: Order): Placement {
   return state.placement ?? { sku: "none", count: 0, fate: "paid", isDeleted: false };
 }
 
 function messageToArticle(state: Order, id: string, name: "reserve" | "note" | "sell" | "restock", count = 0): Message {
-  return message(article, placementOf(state).sku, name, { from: id, number: ++state.sent, count });
+  return message(article, orderDetailsOf(state).sku, name, { from: id, number: ++state.sent, count });
 }
 
 function messageToSelf(id: string): Message {
@@ -180,7 +180,7 @@ function messageToSelf(id: string): Message {
  * duplicated the order reserves stock twice.
  */
 function startPendingWork(state: Order, id: string) {
-  const { waitsWith } = placementOf(state);
+  const { waitsWith } = orderDetailsOf(state);
   const alarm = { afterMs: 200, transition: "proceed", input: null } as const;
   const retry = { ...policy.retry, attempts: 1_000_000 };
   const effect = { type: "pause", input: null, onDone: "proceed", ...policy, retry } as const;
@@ -194,7 +194,7 @@ function startPendingWork(state: Order, id: string) {
 
 /** Passes on the units that the order holds, and sends the final mail. */
 function settleOrder(state: Order, id: string, status: Order["status"]) {
-  const { fate } = placementOf(state);
+  const { fate } = orderDetailsOf(state);
   const send = [messageToArticle(state, id, status === "paid" ? "sell" : "restock", state.held)];
   const retry = fate === "bounced" ? { attempts: 1 } : policy.retry;
   const mail = { type: "mail", input: { fate }, onDone: "mailed", ...policy, retry } as const;
@@ -238,7 +238,7 @@ export const order = defineMachine({
               state,
               send: [
                 messageToArticle(state, id, "note"),
-                messageToArticle(state, id, "reserve", placementOf(state).count),
+                messageToArticle(state, id, "reserve", orderDetailsOf(state).count),
               ],
             }
           : startPendingWork(state, id),
@@ -259,7 +259,7 @@ export const order = defineMachine({
       internal: true,
       input: numbered,
       apply(state, input) {
-        const { fate } = placementOf(state);
+        const { fate } = orderDetailsOf(state);
         return {
           state: { ...receiveUnits(state, input), status: "reserved" },
           effects: { charge: { type: "charge", input: { fate }, onDone: "paid", onError: "declined", ...policy } },
@@ -288,7 +288,7 @@ export const order = defineMachine({
       internal: true,
       input: receipt,
       apply(old, { effectId }, context) {
-        const { sku, fate, isDeleted } = placementOf(old);
+        const { sku, fate, isDeleted } = orderDetailsOf(old);
         if (fate === "held" && !old.isAllowed) reject("NOT_ALLOWED");
         const state = { ...recordEffectResult(old, context, effectId), isClosed: true };
         if (!isDeleted) return { state };

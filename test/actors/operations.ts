@@ -3,7 +3,7 @@ import { type Placement, article, fates, initialStock, order } from "./machines.
 import { collect } from "../support/collect.ts";
 
 /** Generates a random order for one of `articles` articles. `below(n)` returns a random integer in [0, n). */
-export function randomPlacement(below: (limit: number) => number, articles: number): Placement {
+export function randomOrder(below: (limit: number) => number, articles: number): Placement {
   const fate = fates.at(below(fates.length))!;
   const count = fate === "soldOut" ? initialStock + 1 : 1 + below(3);
   // A `reminded` order never deletes itself, because the failed alarm of a deleted order cannot be retried.

@@ -11,7 +11,7 @@ const EVENTS_MAX = 400;
 /** A shared link restores all of these panels except the first, which lists branches that the link does not include. */
 const panels = ["Cluster diagram", "Membership", "Node", "Request", "Events"];
 
-it("the simulated cluster grows from three to five members through joint configurations, both stepped and running", async () => {
+it("the simulated cluster grows from three to five members through joint configurations, with the Step and Run buttons", async () => {
   const page = await openCluster();
   await expectText(page, "Membership", /stable: n1 n2 n3\b/);
   await press(page, "Membership", "Add a node");
@@ -60,7 +60,7 @@ it("dragging a line across the diagram partitions the nodes", async () => {
   expect(await putAndReadResult(page, "n1")).toContain("not applied: no quorum");
 });
 
-it("acting after stepping back keeps the later steps as a branch, and the URL restores the run", async () => {
+it("a user action after stepping back keeps the later steps as a branch, and the URL restores the run", async () => {
   const page = await openCluster();
   await put(page, "n1");
   for (let count = 0; count < 6; count++) await pressTimeButton(page, "Step");

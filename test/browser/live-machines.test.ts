@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { type Client, connect } from "@quorate/client";
-import { quorateScript, withTimeout } from "@quorate/demo";
+import { resolveCliScript, withTimeout } from "@quorate/demo";
 import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { region } from "./support/page-actions.ts";
@@ -47,7 +47,7 @@ const tokens = { ada: "", bob: "" };
 beforeAll(async () => {
   writeFileSync(file, `${machines}\n${carrier}`);
   const ports = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
-  dev = spawn(process.execPath, [quorateScript(), "dev", file, ...ports]);
+  dev = spawn(process.execPath, [resolveCliScript(), "dev", file, ...ports]);
   for (const stream of [dev.stdout, dev.stderr]) stream?.on("data", (chunk: Buffer) => (output += chunk.toString()));
   await withTimeout("quorate dev to start", 60_000, waitForOutput("Press Ctrl-C"));
   const anonymous = connect({ endpoints: [printedUrl("gRPC")] });

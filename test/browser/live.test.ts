@@ -29,7 +29,7 @@ it("the Live page shows a restarted member as catching up until it is up to date
   await cluster.node("n3").kill();
   await expectEventually(() => dataStatusOf(page, "n3")).toBe("unknown");
 
-  const others = cluster.running();
+  const others = cluster.runningNodes();
   const resumePeers = (): void => others.forEach((other) => other.resume());
   for (const other of others) other.pause();
   // Resume the paused nodes even if this test fails, because later tests share the cluster.

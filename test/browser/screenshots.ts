@@ -140,7 +140,7 @@ async function captureLiveView(
 async function setUpLiveView(page: Page, cluster: Cluster): Promise<void> {
   await withClient({ endpoints: cluster.endpoints("n1") }, async (client) => {
     for (const name of ["n4", "n5"]) await cluster.start(name, ["--standby"]);
-    const members = cluster.running().map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
+    const members = cluster.runningNodes().map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
     const until = performance.now() + LOAD_MS;
     for (let turn = 0; performance.now() < until; turn++) {
       await client.put(`colour/${turn % 20}`, "blue");

@@ -139,13 +139,13 @@ async function checkKeysCanBeRecreated(client: Client, keys: number): Promise<re
 
 async function fetchStatuses(cluster: Cluster, client: Client): Promise<readonly NodeStatus[]> {
   return await Promise.all(
-    cluster.running().map(({ info }) => retryUntilAcknowledged(() => client.status(info.grpcUrl))),
+    cluster.runningNodes().map(({ info }) => retryUntilAcknowledged(() => client.status(info.grpcUrl))),
   );
 }
 
 async function formatDiskUsage(cluster: Cluster): Promise<string> {
   const all = await Promise.all(
-    cluster.running().map(async ({ name, directory }) => {
+    cluster.runningNodes().map(async ({ name, directory }) => {
       const files = await readdir(directory);
       // A compaction may delete a file at any time.
       const stats = await Promise.all(files.map((file) => stat(join(directory, file)).catch(() => ({ size: 0 }))));

@@ -126,7 +126,7 @@ export class ShopCluster {
   /** Ends all processes, and keeps their files. */
   async stop(): Promise<void> {
     for (const client of this.#clients) client.close();
-    await Promise.all([...this.#workers.map(kill), ...this.#cluster.running().map((node) => node.kill())]);
+    await Promise.all([...this.#workers.map(kill), ...this.#cluster.runningNodes().map((node) => node.kill())]);
   }
 
   /** Ends all processes, and removes their files. */

@@ -3,7 +3,7 @@ import { type Client, QuorateError } from "@quorate/client";
 import { mapConcurrently } from "@quorate/primitives";
 import { Audit } from "../actors/audit.ts";
 import { type Placement, order, workKinds } from "../actors/machines.ts";
-import { randomPlacement, retryFailures, readSnapshot } from "../actors/operations.ts";
+import { randomOrder, retryFailures, readSnapshot } from "../actors/operations.ts";
 import { eventually } from "../cluster/support/cluster-fixture.ts";
 import { ShopCluster } from "./orders-cluster.ts";
 import { type Random, createSeededRandom } from "./random.ts";
@@ -57,7 +57,7 @@ export async function runOrdersTest(options: OrdersOptions): Promise<Record<"ori
   try {
     await first.start();
     const shop = new Shop(first, [], (line) => options.echo(`original: ${line}`));
-    const backup = await shop.placeAll(options.orders, random);
+    const backup = await shop.placeOrders(options.orders, random);
     const original = await shop.drainAndAudit(true);
     await first.stop();
 
@@ -65,7 +65,7 @@ export async function runOrdersTest(options: OrdersOptions): Promise<Record<"ori
     await second.start({ file: backup.file, token: first.token });
     const copy = new Shop(second, backup.placed, (line) => options.echo(`restored: ${line}`));
     await Promise.all([second.killNode().then(() => second.replaceVoter()), second.killWorker()]);
-    await copy.releaseWaiting(backup.waiting);
+    await copy.releaseWaitingOrders(backup.waiting);
     return { original, restored: await copy.drainAndAudit(false) };
   } catch (error) {
     options.echo(current.logs());
@@ -93,7 +93,7 @@ class Shop {
   }
 
   /** Places the orders under faults, and resolves with a backup that was taken halfway. */
-  async placeAll(orders: number, random: Random): Promise<Backup> {
+  async placeOrders(orders: number, random: Random): Promise<Backup> {
     const cluster = this.#cluster;
     const batches = Math.max(batchesMin, Math.ceil(orders / batchMax));
     const articles = Math.ceil(orders / ordersPerArticle);
@@ -108,8 +108,8 @@ class Shop {
       const placing = mapConcurrently(ids.entries(), width, async ([index, id]) => {
         await sleep(Math.max(0, startedAt + (batchMs * index) / ids.length - performance.now()));
         const fate = firstFates.at(from + index);
-        const drawn = randomPlacement((limit) => random.below(limit), articles);
-        await this.#place(client, id, fate === undefined ? drawn : { ...plainOrder, fate });
+        const drawn = randomOrder((limit) => random.below(limit), articles);
+        await this.#placeOrder(client, id, fate === undefined ? drawn : { ...plainOrder, fate });
       });
       const injectFault = async (): Promise<void> => {
         await sleep(random.between(100, 700));
@@ -125,7 +125,7 @@ class Shop {
   }
 
   /** Counts the pending work of the waiting orders, and then lets them proceed. */
-  async releaseWaiting(waiting: readonly string[]): Promise<void> {
+  async releaseWaitingOrders(waiting: readonly string[]): Promise<void> {
     const client = this.#cluster.client();
     const { pending } = await this.#audit(client, false);
     for (const kind of workKinds) this.#counts[`pending ${kind}s`] = pending[`${kind}s`];
@@ -156,16 +156,16 @@ class Shop {
     }
   }
 
-  async #place(client: Client, id: string, placement: Placement): Promise<void> {
-    const place = () => client.machine(order, id).execute("place", placement, { idempotencyKey: id });
-    await eventually(`the placement of ${id}`, stallMs, place);
+  async #placeOrder(client: Client, id: string, placement: Placement): Promise<void> {
+    const placeOrder = () => client.machine(order, id).execute("place", placement, { idempotencyKey: id });
+    await eventually(`the placement of ${id}`, stallMs, placeOrder);
     this.#placed.push(id);
   }
 
   /** Takes a backup while the `waiting` orders have a pending message, alarm and effect. */
   async #backUp(client: Client, waiting: readonly string[]): Promise<Backup> {
     await Promise.all(
-      waiting.map((id, index) => this.#place(client, id, { ...plainOrder, waitsWith: workKinds.at(index)! })),
+      waiting.map((id, index) => this.#placeOrder(client, id, { ...plainOrder, waitsWith: workKinds.at(index)! })),
     );
     const placed = [...this.#placed];
     const file = await this.#cluster.saveBackup();

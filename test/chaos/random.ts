@@ -1,7 +1,7 @@
 /** A seeded random number generator. */
 export interface Random {
   /** A number in [0, 1). */
-  unit(): number;
+  nextFloat(): number;
   /** An integer in [0, limit). */
   below(limit: number): number;
   /** A number in [least, most). */
@@ -19,26 +19,26 @@ export interface Random {
 /** Creates a generator from a 32-bit seed. It mixes a counter with multiplications and shifts, like a hash function. */
 export function createSeededRandom(seed: number): Random {
   let state = seed >>> 0;
-  const unit = (): number => {
+  const nextFloat = (): number => {
     state = (state + 0x9e3779b9) >>> 0;
     let mixed = state;
     mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
     mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
     return ((mixed ^ (mixed >>> 16)) >>> 0) / 2 ** 32;
   };
-  const below = (limit: number): number => Math.floor(unit() * limit);
+  const below = (limit: number): number => Math.floor(nextFloat() * limit);
   return {
-    unit,
+    nextFloat,
     below,
-    between: (least, most) => least + unit() * (most - least),
-    chance: (probability) => unit() < probability,
+    between: (least, most) => least + nextFloat() * (most - least),
+    chance: (probability) => nextFloat() < probability,
     pick(items) {
       const item = items[below(items.length)];
       if (item === undefined) throw new RangeError("there is nothing to pick from");
       return item;
     },
     shuffled(items) {
-      const keyed = items.map((item) => ({ item, order: unit() }));
+      const keyed = items.map((item) => ({ item, order: nextFloat() }));
       return keyed.toSorted((a, b) => a.order - b.order).map(({ item }) => item);
     },
     fork: () => createSeededRandom(below(2 ** 32)),

@@ -146,7 +146,7 @@ class Failures {
 }
 
 interface Run {
-  readonly administrator: Pick<Administrator, "healed">;
+  readonly administrator: Pick<Administrator, "waitUntilHealthy">;
   readonly services: ServiceLoad | undefined;
   readonly fleet: Fleet;
   readonly load: Load;
@@ -177,7 +177,7 @@ async function monitorRun(
     await fleet.restartExitedNodes();
     if (performance.now() >= checkAt) {
       checkAt = performance.now() + CHECK_MS;
-      failures.findings.push(...load.checkRetired());
+      failures.findings.push(...load.checkRetiredKeys());
     }
     if (failures.hasAny || fleet.unexpectedExits.length > 0 || load.revisions.problems.length > 0) return;
     if (bank.problems.length > 0) return;
@@ -203,7 +203,7 @@ async function recoverAndVerify(
       await withTimeout("the last operations", STOPPED_MS, Promise.all([load.stop(), bank.stop(), services?.stop()]));
     }
     if (fleet.unexpectedExits.length > 0) return;
-    const view = await administrator.healed(HEALED_MS);
+    const view = await administrator.waitUntilHealthy(HEALED_MS);
     tally.record(`all is well at epoch ${view.epoch}: ${view.members.map(({ name }) => name).join()}`);
     const members = view.members.map(({ name }) => fleet.slot(name));
     failures.others.push(...(await readFinalState(load, members)));

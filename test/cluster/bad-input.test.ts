@@ -31,7 +31,7 @@ beforeAll(async () => {
   ]);
   ({ grpcUrl, httpUrl } = cluster.node("n1").info);
   n1 = connectRawNode(grpcUrl);
-  pids = cluster.running().map(({ pid }) => pid);
+  pids = cluster.runningNodes().map(({ pid }) => pid);
   for (const [key, value] of acknowledged) await n1.call(services.KV.Put, { key, value: Buffer.from(value) });
   expect((await execute({ by: 1 })).kind).toBe("answered");
 });
@@ -44,7 +44,7 @@ afterAll(async () => {
 afterEach(async ({ task }) => {
   if (task.result?.state === "fail") console.error(cluster.logs());
   // After any bad input, the same processes must still be running with the same data.
-  expect(cluster.running().map(({ pid }) => pid)).toEqual(pids);
+  expect(cluster.runningNodes().map(({ pid }) => pid)).toEqual(pids);
   expect((await fetchView(grpcUrl)).members).toEqual(["n1", "n2", "n3"]);
   for (const [key, value] of acknowledged) {
     const response = await n1.call(services.KV.Get, { key });

@@ -4,7 +4,7 @@ import { request } from "node:http";
 import { type AddressInfo, type Socket, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, quorateScript, startCluster } from "@quorate/demo";
+import { type Cluster, resolveCliScript, startCluster } from "@quorate/demo";
 import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { type Random, readSeed, createSeededRandom } from "../chaos/random.ts";
@@ -72,7 +72,7 @@ async function cancelRepeatedly(
   await mapConcurrently(calls(), concurrency, async (random) => {
     const [name, stop] = [random.pick(names), new AbortController()];
     const { signal } = stop;
-    const timer = setTimeout(() => stop.abort(), withinMs * random.unit() ** 2);
+    const timer = setTimeout(() => stop.abort(), withinMs * random.nextFloat() ** 2);
     try {
       await run({ name, client: clientOf(name), signal, due: once(signal, "abort"), random });
     } catch (error) {
@@ -198,7 +198,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
     // Starting a process costs too much to do it 100 times; the client's part is covered above.
     for (let count = 0; count < 10; count++) {
       const endpoints = cluster.endpoints(random.pick(names)).join();
-      const child = spawn(process.execPath, [quorateScript(), "backup", "save", "-", "--endpoints", endpoints]);
+      const child = spawn(process.execPath, [resolveCliScript(), "backup", "save", "-", "--endpoints", endpoints]);
       const exited = once(child, "exit");
       await Promise.race([once(child.stdout, "data"), exited]);
       await sleep(random.below(50));
@@ -248,7 +248,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
     );
   });
 
-  it("leaves a lock available while its waiters hand it over to each other", async () => {
+  it("leaves a lock available even if its waiters are cancelled during handovers", async () => {
     await cancelRepeatedly({ withinMs: 150, concurrency: 6 }, async ({ client, signal }) => {
       const lock = await client.lock("passed", { signal, ttlMs });
       await sleep(10);

@@ -57,7 +57,7 @@ it("a new member receives all values, revisions and deletions while clients writ
 /** Checks that the new member's own store has the latest value of every key, and none of the deleted keys. */
 async function checkStore(cluster: Cluster, written: ReadonlyMap<string, string>): Promise<void> {
   const { directory } = cluster.node("n4");
-  await Promise.all(cluster.running().map((node) => node.stop()));
+  await Promise.all(cluster.runningNodes().map((node) => node.stop()));
   const store = openLevelStore({ directory });
   await store.open();
   const stored = new Map<string, string>();

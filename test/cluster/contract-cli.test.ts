@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Cluster, freePort, machineFiles, quorateScript, startCluster } from "@quorate/demo";
+import { type Cluster, freePort, machineFiles, resolveCliScript, startCluster } from "@quorate/demo";
 import manifest from "@quorate/node/package.json" with { type: "json" };
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { type CommandOptions, runCommand, quorate } from "./support/cli.ts";
@@ -50,7 +50,7 @@ describe("quorate put, get, cas, del", () => {
       "-c",
       script,
       process.execPath,
-      quorateScript(),
+      resolveCliScript(),
       cluster.endpoints("n1").join(),
     ]);
     expect(stdout).toMatch(/^OK \S+\n ff 0a\n$/);
@@ -62,7 +62,7 @@ describe("quorate put, get, cas, del", () => {
       "-c",
       script,
       process.execPath,
-      quorateScript(),
+      resolveCliScript(),
       cluster.endpoints("n1").join(),
     ]);
     expect(code).toBe(3);

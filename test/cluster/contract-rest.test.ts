@@ -129,10 +129,10 @@ describe("/v1/machines/{machine}/{id}", () => {
   it("executes a transition and shows the state", async () => {
     const url = "/v1/machines/icbm/rest";
     const json = { "content-type": "application/json" };
-    const signRequestBody = (general: string) => JSON.stringify({ transition: "sign", input: { general } });
-    const lee = await sendRequest("POST", `${url}/execute`, { body: signRequestBody("Lee"), headers: json });
+    const signTransitionBody = (general: string) => JSON.stringify({ transition: "sign", input: { general } });
+    const lee = await sendRequest("POST", `${url}/execute`, { body: signTransitionBody("Lee"), headers: json });
     expect(await lee.json()).toEqual({ output: { launched: false }, revision: expect.any(String), version: 1 });
-    const ross = await sendRequest("POST", `${url}/execute`, { body: signRequestBody("Ross"), headers: json });
+    const ross = await sendRequest("POST", `${url}/execute`, { body: signTransitionBody("Ross"), headers: json });
     expect(await ross.json()).toMatchObject({ output: { launched: true }, version: 2 });
     const state = await sendRequest("GET", url);
     expect(await state.json()).toMatchObject({ state: { launchedBy: ["Lee", "Ross"] }, version: 2 });

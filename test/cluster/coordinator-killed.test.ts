@@ -157,7 +157,7 @@ async function waitForConvergence(cluster: Cluster, scenario: Scenario, epoch: n
 
 /** Whether all running members have the same stable configuration, and all other nodes are blank or have exited. */
 async function haveConverged(cluster: Cluster, silent: readonly string[], wanted: number): Promise<true | undefined> {
-  const nodes = cluster.running().filter(({ name }) => !silent.includes(name));
+  const nodes = cluster.runningNodes().filter(({ name }) => !silent.includes(name));
   const views = await Promise.all(nodes.map(async ({ name, info }) => ({ name, ...(await fetchView(info.grpcUrl)) })));
   const sets = new Set(views.filter(({ epoch }) => epoch === wanted).map(({ members }) => members.join()));
   const [currentMembers = ""] = sets;
@@ -170,7 +170,7 @@ async function haveConverged(cluster: Cluster, silent: readonly string[], wanted
 
 /** Reads back every key through every running member. */
 async function checkThroughEachMember(cluster: Cluster, ledger: Ledger): Promise<void> {
-  for (const { info } of cluster.running()) {
+  for (const { info } of cluster.runningNodes()) {
     const node = connectRawNode(info.grpcUrl);
     try {
       if ((await fetchView(info.grpcUrl)).stage !== "member") continue;

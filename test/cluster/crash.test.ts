@@ -28,7 +28,7 @@ describe("a cluster whose nodes crash or pause", () => {
       for (let round = 1; round <= ROUNDS; round++) {
         const { clients, writers } = startLoad(cluster, ledger, round);
         await waitForWrites(writers, WRITES);
-        await Promise.all(cluster.running().map((node) => node.kill()));
+        await Promise.all(cluster.runningNodes().map((node) => node.kill()));
         // The writers keep trying until the nodes are back. A write in flight during the crash may or may not be
         // applied, but an acknowledged one must not be lost.
         await Promise.all(["n1", "n2", "n3"].map(restart));
@@ -85,7 +85,7 @@ interface Load {
 
 /** Starts writers on each node. Half of their writes create a key. */
 function startLoad(cluster: Cluster, ledger: Ledger, round: number, names?: readonly string[]): Load {
-  const chosen = names ?? cluster.running().map(({ name }) => name);
+  const chosen = names ?? cluster.runningNodes().map(({ name }) => name);
   const clients = chosen.map((name) => connect({ endpoints: cluster.endpoints(name) }));
   const writers = clients.flatMap((client, at) =>
     Array.from({ length: WRITERS_OF_NODE }, (_, index) => {
@@ -125,7 +125,7 @@ function formatReports(reports: readonly WriterReport[]): string {
  * Reads back every key through each running node. It uses plain gRPC, so that no request fails over to another node.
  */
 async function checkThroughEachNode(cluster: Cluster, ledger: Ledger): Promise<void> {
-  for (const { info } of cluster.running()) {
+  for (const { info } of cluster.runningNodes()) {
     const node = connectRawNode(info.grpcUrl);
     try {
       expect(await readBack(createGrpcReader(node), ledger, ledger.keys())).toEqual([]);

@@ -83,9 +83,9 @@ describe("a key that clients of all nodes contend for", () => {
         const owner = new Load(cluster, "n3");
         await eventually("a promise of n3", LOAD_MS, () => (owner.tally.acknowledged >= 200 ? true : undefined));
         const others = ["n1", "n2"].map((name) => new Load(cluster, name));
-        const forwarded = () => sumMetric(cluster, 'quorate_proposer_forwarded_total{end="chosen"}');
+        const countForwarded = () => sumMetric(cluster, 'quorate_proposer_forwarded_total{end="chosen"}');
         await eventually("operations forwarded to n3", LOAD_MS, async () =>
-          (await forwarded()) > 500 ? true : undefined,
+          (await countForwarded()) > 500 ? true : undefined,
         );
         const before = others.map(({ tally }) => tally.acknowledged);
         const node = cluster.node("n3");
@@ -126,7 +126,7 @@ async function checkCount(cluster: Cluster, name: string, tallies: readonly Tall
 /** Returns the sum of a metric over the running nodes. */
 async function sumMetric(cluster: Cluster, metric: string): Promise<number> {
   const texts = await Promise.all(
-    cluster.running().map(async ({ info }) => (await fetch(`${info.httpUrl}/metrics`)).text()),
+    cluster.runningNodes().map(async ({ info }) => (await fetch(`${info.httpUrl}/metrics`)).text()),
   );
   return texts
     .flatMap((text) => text.split("\n"))

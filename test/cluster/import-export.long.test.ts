@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { connect } from "@quorate/client";
-import { freePort, quorateScript } from "@quorate/demo";
+import { freePort, resolveCliScript } from "@quorate/demo";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { requireProgram } from "../support/programs.ts";
 import { eventually, withCluster } from "./support/cluster-fixture.ts";
@@ -42,7 +42,7 @@ async function quorate(args: readonly string[], input = ""): Promise<string> {
   writeFileSync(join(folder, "report.cjs"), report);
   const startedAt = performance.now();
   const node = ["--max-old-space-size=40", "--require=./report.cjs"];
-  const stdout = await runProgram(process.execPath, [...node, quorateScript(), ...args], input);
+  const stdout = await runProgram(process.execPath, [...node, resolveCliScript(), ...args], input);
   const mebibytes = Math.round(Number(readFileSync(join(folder, "rss"), "utf8")) / 1024);
   console.log(`quorate ${args[0]}: ${Math.round(performance.now() - startedAt)} ms, peak RSS ${mebibytes} MiB`);
   return stdout;

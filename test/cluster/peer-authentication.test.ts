@@ -1,7 +1,7 @@
 import { readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, type ReadyNode, quorateScript } from "@quorate/demo";
+import { type Cluster, type ReadyNode, resolveCliScript } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { createProject } from "../released/support/release.ts";
 import { eventually, withCluster, withEmptyCluster, addAdministrator } from "./support/cluster-fixture.ts";
@@ -39,7 +39,7 @@ it("nodes warn of unauthenticated peers if release 0.2.0 enabled authentication,
   onTestFinished(() => rm(project, { recursive: true }));
   const script = join(project, "node_modules/@quorate/node/dist/main.js");
   await withEmptyCluster({ flags: [] }, async (cluster) => {
-    await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? quorateScript() : script })));
+    await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? resolveCliScript() : script })));
     const token = await enableAuthentication(cluster);
     const cli = (...args: string[]) =>
       quorate([...args, "--endpoints", cluster.node("n3").info.grpcUrl], { env: { QUORATE_TOKEN: token } });
@@ -58,7 +58,7 @@ it("nodes warn of unauthenticated peers if release 0.2.0 enabled authentication,
     await expectUnknownPeersRejected(cluster);
     expect((await cli("doctor")).stdout).not.toContain(warning);
 
-    await Promise.all(cluster.running().map((node) => node.kill()));
+    await Promise.all(cluster.runningNodes().map((node) => node.kill()));
     await Promise.all(names.map((name) => restart(cluster, name)));
     await expectUnknownPeersRejected(cluster);
     await client.put("after", "the restart");
@@ -87,7 +87,7 @@ it("peers stay authenticated after a damaged store is replaced, and after a rest
     const env = { QUORATE_TOKEN: token };
     const saved = await quorate(["backup", "save", backup, "--endpoints", cluster.endpoints().join()], { env });
     expect(saved).toMatchObject({ code: 0 });
-    await Promise.all(cluster.running().map((node) => node.stop()));
+    await Promise.all(cluster.runningNodes().map((node) => node.stop()));
     const r1 = await cluster.start("r1", ["--form", "--restore", backup]);
     const r2 = await cluster.start("r2", ["--join", r1.info.grpcUrl], { env });
     await expectUnknownPeersRejected(cluster);

@@ -40,7 +40,7 @@ it("256 concurrent puts are batched into shared network frames and fsyncs", asyn
 
 /** Scrapes the unlabelled samples from each node's /metrics, by node and metric name. */
 async function scrapeMetrics(cluster: Cluster): Promise<ReadonlyMap<string, ReadonlyMap<string, number>>> {
-  const pages = cluster.running().map(async ({ name, info }) => {
+  const pages = cluster.runningNodes().map(async ({ name, info }) => {
     const page = await (await fetch(`${info.httpUrl}/metrics`)).text();
     const samples = [...page.matchAll(/^(\w+) (\S+)$/gm)];
     return [name, new Map(samples.map(([, sample = "", value]) => [sample, Number(value)]))] as const;

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, createCluster, freePort, quorateScript } from "@quorate/demo";
+import { type Cluster, createCluster, freePort, resolveCliScript } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createCli } from "../../deploy/src/pod/command.ts";
 import type { Context } from "../../deploy/src/pod/context.ts";
@@ -35,7 +35,7 @@ describe.each([
     return {
       pod,
       directory,
-      quorate: createCli({ program: quorateScript(), env, directory, adminTokenFile: adminTokenFile() }),
+      quorate: createCli({ program: resolveCliScript(), env, directory, adminTokenFile: adminTokenFile() }),
       readStatefulSet: async () => ({ first: 0, replicas }),
       otherPodUrls: (set) => urls.slice(0, set.replicas).filter((url) => url !== pod.url),
       log: (message) => logs.push(message),
@@ -75,7 +75,7 @@ describe.each([
     await cluster?.close();
   });
 
-  it("a restart waits while pod 0 is down, and continues when pod 0 is back", async () => {
+  it("a pod's restart waits while pod 0 is down, and continues when pod 0 is back", async () => {
     await cluster.node("quorate-0").kill();
     const stopping = stop(2);
     await expect

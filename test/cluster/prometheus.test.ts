@@ -4,13 +4,13 @@ import { once } from "node:events";
 import { copyFileSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { freePort, quorateScript } from "@quorate/demo";
+import { freePort, resolveCliScript } from "@quorate/demo";
 import { expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
 import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 
-const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [quorateScript(), ...args]);
+const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [resolveCliScript(), ...args]);
 
 it("Prometheus scrapes a node with TLS and authentication, and notices when it is down", async (context) => {
   const program = requireProgram(context, "prometheus");

@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
-import { type Cluster, createCluster, freePort, quorateScript } from "@quorate/demo";
+import { type Cluster, createCluster, freePort, resolveCliScript } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, type TestContext } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
 import { eventually } from "./support/cluster-fixture.ts";
 
-const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [quorateScript(), ...args]);
+const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [resolveCliScript(), ...args]);
 
 let cluster: Cluster;
 let token: string | undefined;
@@ -77,7 +77,7 @@ async function callRest(
 
 /** Defines the tests that must pass through any proxy. */
 function defineCommonTests(start: (context: TestContext) => Promise<Proxy>): void {
-  it("a client writes several MiB, in sequence and concurrently", async (context) => {
+  it("a client writes several MiB through the proxy, in sequence and concurrently", async (context) => {
     const client = clientOf(await start(context), { discovery: false });
     for (let index = 0; index < 220; index++) await client.put("sequence", "x".repeat(10_000));
     // Use multi-byte keys and mixed sizes, so that only the encoded size predicts the size of the stream.
@@ -88,13 +88,13 @@ function defineCommonTests(start: (context: TestContext) => Promise<Proxy>): voi
     expect(entries.map((entry) => entry?.value.length)).toEqual(sizes);
   });
 
-  it("a lease is renewed by a POST without a body", async (context) => {
+  it("a lease is renewed through the proxy by a POST without a body", async (context) => {
     const proxy = await start(context);
     const { lease } = JSON.parse((await callRest(proxy, "POST", "/v1/leases", '{"ttlMs":60000}')).body);
     expect(await callRest(proxy, "POST", `/v1/leases/${lease}/keep-alive`)).toMatchObject({ status: 200 });
   });
 
-  it("the UI loads its script, and only its own origin may write", async (context) => {
+  it("the UI loads its script through the proxy, and only its own origin may write", async (context) => {
     const proxy = await start(context);
     const [, script] = /<script[^>]* src="\.\/([^"]+)"/.exec((await callRest(proxy, "GET", "/ui/")).body) ?? [];
     const origin = proxy.url;

@@ -62,7 +62,7 @@ it("no acknowledged write is lost while the cluster goes from 3 to 5 to 3 member
 /** Writes every key once, spreading the writes over all nodes. */
 async function seedKeys(cluster: Cluster, ledger: Ledger): Promise<void> {
   const startedAt = performance.now();
-  const nodes = cluster.running();
+  const nodes = cluster.runningNodes();
   const indices = Array.from({ length: KEYS }, (_, index) => index);
   await Promise.all(
     nodes.map(async ({ name }, share) => {
@@ -160,7 +160,7 @@ async function reconfigure(cluster: Cluster, names: readonly string[]): Promise<
 /** Reads back a third of the keys through each remaining node. */
 async function checkAllKeys(cluster: Cluster, ledger: Ledger): Promise<void> {
   const startedAt = performance.now();
-  const nodes = cluster.running();
+  const nodes = cluster.runningNodes();
   expect(nodes.map(({ name }) => name).toSorted()).toEqual(["n6", "n7", "n8"]);
   const problems = await Promise.all(
     nodes.map(async ({ name }, share) => {

@@ -29,10 +29,10 @@ class TransferClient {
   constructor(cluster: Cluster, node: string, index: number) {
     this.name = `${node}-${index}`;
     this.client = connect({ endpoints: cluster.endpoints(node), timeoutMs: 20_000 });
-    this.done = this.#work(index);
+    this.done = this.#runTransfers(index);
   }
 
-  async #work(seed: number): Promise<void> {
+  async #runTransfers(seed: number): Promise<void> {
     for (let sequence = 1; !this.isOver; sequence++) {
       const from = ACCOUNTS[(seed + sequence) % ACCOUNTS.length] ?? "";
       const to = ACCOUNTS[(seed + sequence * 3 + 1) % ACCOUNTS.length] ?? "";

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type Client, type KeyEvent, type Watching, connect } from "@quorate/client";
-import { type Cluster, quorateScript, withTimeout } from "@quorate/demo";
+import { type Cluster, resolveCliScript, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
 import { eventually, withCluster } from "./support/cluster-fixture.ts";
 
@@ -103,7 +103,7 @@ async function checkFinalState(
 /** Finds the node that serves the only watch stream. */
 function findWatchNode(cluster: Cluster): Promise<string> {
   return eventually("a node that tells", EVENT_MS, async () => {
-    for (const { name, info } of cluster.running()) {
+    for (const { name, info } of cluster.runningNodes()) {
       const metrics = await (await fetch(`${info.httpUrl}/metrics`)).text();
       if (/^quorate_watch_streams 1$/m.test(metrics)) return name;
     }
@@ -173,7 +173,7 @@ describe("watches over HTTP and the CLI", () => {
       expect(rest).toContain('"key":"w/b","value":"2"');
       expect(rest).not.toMatch(/w\/a|event: reset/);
 
-      const command = [quorateScript(), "watch", "--prefix", "w/", "--endpoints", grpcUrl];
+      const command = [resolveCliScript(), "watch", "--prefix", "w/", "--endpoints", grpcUrl];
       const unread = spawn(process.execPath, command);
       unread.stdout.destroy();
       expect(await withTimeout("the end of what nobody reads", EVENT_MS, once(unread, "close"))).toEqual([0, null]);

@@ -10,7 +10,7 @@ const lease = "$lease";
 
 /** Returns a size from `least` to `most`. It is the maximum half of the time, and otherwise log-uniform. */
 function randomSize(random: Random, least: number, most: number): number {
-  return random.chance(0.5) ? most : Math.min(most, least - 1 + Math.floor((most - least + 2) ** random.unit()));
+  return random.chance(0.5) ? most : Math.min(most, least - 1 + Math.floor((most - least + 2) ** random.nextFloat()));
 }
 
 /**

@@ -38,12 +38,12 @@ describe("every code block in the docs", () => {
     expect(locationsOf(steps.filter(({ action }) => action === "unknown"))).toEqual([]);
   });
 
-  it("that is `text` contains no command", () => {
+  it("contains no command if it is marked as `text`", () => {
     const command = /^(\$ )?(quorate|npm|node|curl|grpcurl|docker|kubectl|import|const|await) /m;
     expect(locationsOf(steps.filter(({ action, code }) => action === "text" && command.test(code)))).toEqual([]);
   });
 
-  it("that is saved is used by a command on its page", () => {
+  it("is used by a command on its page if it is saved to a file", () => {
     const unused = [...pages].flatMap(([page, blocks]) => {
       const all = buildSteps(page, blocks);
       const commands = all.flatMap(({ action, before, code, after }) => [before, action === "shell" && code, after]);

@@ -11,11 +11,11 @@ export function stepMarker(place: string): string {
  * examples are moved below `directory`.
  */
 export function buildScript(setup: string, steps: readonly Step[], directory: string): string {
-  const announce = (place: string): string => `printf %s '${stepMarker(place)}'`;
+  const printMarkerCommand = (place: string): string => `printf %s '${stepMarker(place)}'`;
   const lines = [
     setup,
-    ...steps.flatMap((step) => [step.before ?? "", announce(step.place), commandsOf(step), step.after ?? ""]),
-    announce("end"),
+    ...steps.flatMap((step) => [step.before ?? "", printMarkerCommand(step.place), commandsOf(step), step.after ?? ""]),
+    printMarkerCommand("end"),
   ];
   const body = lines.join("\n").replaceAll(/(?<=[\s"=:>'])\/(?=(etc|var|backups)\b)/g, () => `${directory}/`);
   return `source '${join(import.meta.dirname, "session.sh")}'\n${body}\n`;

@@ -74,7 +74,7 @@ describe("a worker process with TLS and authentication", { timeout: 3 * withinMs
     await start("2", null as never);
   });
 
-  it("delivers the result of a handler that blocks the event loop beyond the TTL, once", async () => {
+  it("delivers a result exactly once even if its handler blocks the event loop beyond the worker's TTL", async () => {
     const worker = startWorker("n1", 2_000);
     await start("3", { type: "block", input: 6_000, onDone: "note", onError: "note" });
     await worker.printed("its event loop was blocked");

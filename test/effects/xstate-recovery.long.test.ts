@@ -65,7 +65,7 @@ it("a spawned grandchild actor is found by its system id, and receives its promi
   expect(await state()).toMatchObject({ context: { type: "DONE" } });
 });
 
-it("a result that starts oversized, too much or non-JSON work is listed as a failure, without a rerun", async () => {
+it("a promise result whose transition starts oversized, non-JSON or too many effects is listed as a failure, without rerunning the promise", async () => {
   const many = enqueueActions(({ enqueue }) => {
     for (let id = 0; id < 101; id++) enqueue.spawnChild("next" as never, { id: String(id) });
   });

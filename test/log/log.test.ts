@@ -105,7 +105,7 @@ describe("a log on three nodes", () => {
   });
 });
 
-it("runs the same state machine definition on a register and on a log", async () => {
+it("the same state machine definition runs on a register and on a log", async () => {
   const flags = machineFiles.flatMap((file) => ["--machines", file]);
   await withClients({ flags }, async ([a, b]) => {
     if (a === undefined || b === undefined) throw new Error("there are clients");

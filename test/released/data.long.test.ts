@@ -13,7 +13,7 @@ import {
   authHeaders,
   backupFile,
   callRest,
-  readFeatures,
+  readFeatureData,
   passphraseFile,
   type StoredFeatures,
   type Target,
@@ -32,8 +32,8 @@ function machineFlags(folder: string): readonly string[] {
   return globSync(join(folder, "*.ts")).flatMap((file) => ["--machines", file]);
 }
 
-async function expectFeatures(target: Target, { lease, fence, observed }: StoredFeatures): Promise<void> {
-  expect(await readFeatures(target, lease)).toEqual(observed);
+async function expectFeatureData(target: Target, { lease, fence, observed }: StoredFeatures): Promise<void> {
+  expect(await readFeatureData(target, lease)).toEqual(observed);
   const next = await callRest(target, "POST", "locks/free/acquire", { ttlMs: 5_000 });
   expect(next.body["fence"]).toBeGreaterThan(fence);
   await callRest(target, "DELETE", `leases/${lease}`);
@@ -72,7 +72,7 @@ describe.each(releases)("data stored by release %s", (release) => {
       expect((await fetch(`${urls[1]}/v1/kv/${encodeURIComponent(key)}`, change)).status).toBe(412);
       if (features === undefined) return;
 
-      await expectFeatures({ directory, ...cluster.node("n4").info }, features);
+      await expectFeatureData({ directory, ...cluster.node("n4").info }, features);
       await expectPendingWork({ directory, ...cluster.node("n4").info }, pendingWork);
       const restore = ["--restore", join(directory, backupFile), "--passphrase-file", join(directory, passphraseFile)];
       const { info } = await cluster.start("restored", ["--form", ...restore, ...machineFlags(directory)]);
@@ -82,7 +82,7 @@ describe.each(releases)("data stored by release %s", (release) => {
       expect(valuesOf(restored)).toEqual(valuesOf(expected));
       // A restore also raises every fencing token above those that the old cluster may have issued (R25).
       const holder = { fence: expect.toSatisfy((fence: number) => fence > features.fence) };
-      await expectFeatures({ directory, ...info }, { ...features, observed: { ...features.observed, holder } });
+      await expectFeatureData({ directory, ...info }, { ...features, observed: { ...features.observed, holder } });
       await expectPendingWork({ directory, ...info }, pendingWork);
     });
   });

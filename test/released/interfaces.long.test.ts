@@ -1,7 +1,7 @@
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { join } from "node:path";
-import { freePort, quorateScript } from "@quorate/demo";
+import { freePort, resolveCliScript } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Example, parseExamples, runExample } from "../../tools/checks/examples.ts";
 import { compile, compileAgainstCurrent, type ExtendedTypes } from "./support/interfaces.ts";
@@ -121,7 +121,7 @@ describe.each(releases)("code written for release %s", (release) => {
 
   it("still runs (the examples in that release's READMEs)", async () => {
     const binaries = mkdtempSync(join(current, "binaries-"));
-    const quorate = `#!/bin/sh\nexec "${process.execPath}" "${quorateScript()}" "$@"\n`;
+    const quorate = `#!/bin/sh\nexec "${process.execPath}" "${resolveCliScript()}" "$@"\n`;
     writeFileSync(join(binaries, "quorate"), quorate, { mode: 0o755 });
     for (const example of examples) {
       const ended = await runExample(example, { cwd: current, binaries, nodeArguments: [] });

@@ -8,7 +8,7 @@ import { readManifest } from "../../tools/workspace.ts";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { pack, packPackages } from "./support/archive.ts";
 import { readContents, type Stored } from "./support/contents.ts";
-import { saveBackup, writeFeatures } from "./support/features.ts";
+import { saveBackup, writeFeatureData } from "./support/features.ts";
 import { writePendingWork } from "./support/pending-work.ts";
 import { dataArchivePath, packagesArchivePath } from "./support/release.ts";
 
@@ -54,15 +54,15 @@ async function archiveData(archive: string): Promise<void> {
     const stored: Stored = {
       members: Object.fromEntries(members.map(({ name, peerUrl }) => [name, peerUrl])),
       ...(await readContents(
-        cluster.running().map(({ info }) => info.httpUrl),
+        cluster.runningNodes().map(({ info }) => info.httpUrl),
         keys,
       )),
       // Use the features only after reading the keys, because this enables authentication.
-      features: await writeFeatures(target),
+      features: await writeFeatureData(target),
       pendingWork: await writePendingWork(target),
     };
     await saveBackup(target);
-    for (const node of cluster.running()) await node.stop();
+    for (const node of cluster.runningNodes()) await node.stop();
     rmSync(join(cluster.directory, "n2"), { recursive: true });
     for (const file of machines) copyFileSync(file, join(cluster.directory, basename(file)));
     writeFileSync(join(cluster.directory, "expected.json"), JSON.stringify(stored));

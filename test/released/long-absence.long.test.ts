@@ -21,7 +21,7 @@ describe("a member that was down for 300 backups", () => {
     });
   });
 
-  it("forms a majority with a new member before the upgrade from release 0.2.0, and restarts with a truncated history after it", async () => {
+  it("forms a majority with a new member before the format upgrade from release 0.2.0, and restarts successfully after it", async () => {
     const project = await createProject("0.2.0");
     onTestFinished(() => rmSync(project, { recursive: true, force: true }));
     const script = join(project, "node_modules/@quorate/node/dist/main.js");

@@ -70,7 +70,7 @@ describe.each(releases)("a cluster of release %s", (release) => {
         }
         for (const writer of writers) expect(await writer.stop()).toMatchObject({ notApplied: [], unknown: [] });
         for (const client of clients) client.close();
-        for (const { info } of cluster.running()) {
+        for (const { info } of cluster.runningNodes()) {
           const node = connectRawNode(info.grpcUrl);
           expect(await readBack(createGrpcReader(node), ledger, ledger.keys())).toEqual([]);
           node.close();

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
-import { quorateScript } from "@quorate/demo";
+import { resolveCliScript } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { run } from "../../tools/run.ts";
 import { eventually, withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
@@ -39,7 +39,7 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
       await restartNode(cluster, name);
     }
     const [before, after] = [join(project, "level-3.backup"), join(project, "level-5.backup")];
-    await cli(quorateScript(), "backup", "save", before, ...endpoints());
+    await cli(resolveCliScript(), "backup", "save", before, ...endpoints());
     await client.upgrade();
     await eventually("level 5 on every member", 30_000, async () => {
       const levels = await Promise.all(cluster.endpoints().map(async (url) => (await client.status(url)).level));
@@ -59,9 +59,9 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     expect(explained).toContain("it has a time to live of its own");
 
     // Release 0.2.0 would restore the new keys without their TTLs, so it must reject that backup.
-    await cli(quorateScript(), "backup", "save", after, ...endpoints());
+    await cli(resolveCliScript(), "backup", "save", after, ...endpoints());
     await cli(script, "backup", "inspect", before);
-    for (const file of [before, after]) await cli(quorateScript(), "backup", "inspect", file);
+    for (const file of [before, after]) await cli(resolveCliScript(), "backup", "inspect", file);
     const restoring = cluster.spawn("restored", ["--form", "--restore", after], { script });
     expect((await restoring.exited).code).not.toBe(0);
     expect(restoring.logs().join("\n")).toContain("the backup has format 3");

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, quorateScript } from "@quorate/demo";
+import { type Cluster, resolveCliScript } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
@@ -74,7 +74,7 @@ async function rollingRestart(cluster: Cluster, which: readonly string[], script
 }
 
 async function upgrade(cluster: Cluster): Promise<string> {
-  const verb = [quorateScript(), "upgrade", "--endpoints", cluster.endpoints().join()];
+  const verb = [resolveCliScript(), "upgrade", "--endpoints", cluster.endpoints().join()];
   const { code, output } = await run(process.execPath, verb, { deadlineMs: 30_000 });
   expect(code, output).toBe(0);
   return output;

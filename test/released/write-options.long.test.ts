@@ -23,7 +23,7 @@ const newWrites: Readonly<Record<string, (client: Client, key: string, lease: st
   update: (client, key, lease) => client.update(key, () => ({}), { lease }),
 };
 
-it("a node of release 0.2.0 rejects the write options that it lacks, and expires keys written with them", async () => {
+it("a node of release 0.2.0 rejects write options that it does not support, but expires keys that a current node wrote with them", async () => {
   const project = await createProject("0.2.0");
   const script = join(project, "node_modules/@quorate/node/dist/main.js");
   const clients: Client[] = [];

@@ -50,14 +50,14 @@ export interface Dimensions {
   readonly deployment?: Deployment | undefined;
 }
 
-export function drawDimensions(seed: number): Dimensions {
+export function randomPlanVariations(seed: number): Dimensions {
   const maybeGenerate = <Value>(name: string, share: number, valueOf: (stream: Stream) => Value): Value | undefined => {
     const stream = streamOf(seed).fork(name);
     return stream.chance(share) ? valueOf(stream) : undefined;
   };
   return {
     sizes: maybeGenerate("sizes and counts", 0.04, randomSizes),
-    distance: maybeGenerate("distance", 0.03, randomDistance),
+    distance: maybeGenerate("distance", 0.03, randomNetworkLatency),
     deployment: maybeGenerate("deployment", 0.06, randomDeployment),
   };
 }
@@ -84,7 +84,7 @@ function randomUpTo(stream: Stream, min: number, max: number): number {
   return stream.chance(0.25) ? max : Math.round(min * (max / min) ** (stream.uint32() / 2 ** 32));
 }
 
-function randomDistance(stream: Stream): Distance {
+function randomNetworkLatency(stream: Stream): Distance {
   return {
     roundTripMs: stream.pick([80, 300, 300, stream.between(40, 300)]),
     remoteNode: stream.chance(0.25) ? `n${stream.between(1, 3)}` : undefined,

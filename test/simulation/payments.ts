@@ -29,18 +29,18 @@ export function labelOf(kind: (typeof workKinds)[number], payment: number): stri
 }
 
 /** Returns the sum that code of this version reads from an input. */
-export function readSum(version: Version, { amount, currency }: Money): string {
+export function formatAmount(version: Version, { amount, currency }: Money): string {
   return version === 1 ? `${100 * amount} USD` : `${amount} ${currency}`;
 }
 
 /** Describes a misread input; undefined if `sum` is what its creator meant. */
-export function describeMisreading(reference: string, sum: string): string | undefined {
+export function findAmountMismatch(reference: string, sum: string): string | undefined {
   return reference.endsWith(`> ${sum}`) ? undefined : `${reference} was read as ${sum}`;
 }
 
 function createMoney(version: Version, label: string): Money {
   const money = version === 1 ? { amount: 5 } : { amount: 700, currency: "EUR" };
-  return { ...money, reference: `${label} ${readSum(version, { ...money, reference: "" })}` };
+  return { ...money, reference: `${label} ${formatAmount(version, { ...money, reference: "" })}` };
 }
 
 function toVersion2(input: unknown): Money {
@@ -48,7 +48,7 @@ function toVersion2(input: unknown): Money {
   return { ...old, amount: 100 * old.amount, currency: "USD" };
 }
 
-function bookTransition(version: Version) {
+function bookingTransition(version: Version) {
   const dollars = z.object({ reference: z.string(), amount: z.number() });
   const input: z.ZodType<Money> = version === 1 ? dollars : dollars.extend({ currency: z.string() });
   return {
@@ -56,7 +56,7 @@ function bookTransition(version: Version) {
     input,
     migrateInput: toVersion2,
     apply: (state: Books, money: Money) => ({
-      state: { ...state, booked: [...state.booked, { reference: money.reference, sum: readSum(version, money) }] },
+      state: { ...state, booked: [...state.booked, { reference: money.reference, sum: formatAmount(version, money) }] },
     }),
   };
 }
@@ -74,7 +74,7 @@ export function paymentMachines(dimensions: Dimensions, ledgerVersion: Version) 
     version: ledgerVersion,
     migrate: (state) => state as Books,
     initial,
-    transitions: { book: bookTransition(ledgerVersion) },
+    transitions: { book: bookingTransition(ledgerVersion) },
   });
   const payer = defineMachine({
     name: "payer",
@@ -83,7 +83,7 @@ export function paymentMachines(dimensions: Dimensions, ledgerVersion: Version) 
     migrateEffectInput: { charge: toVersion2 },
     initial,
     transitions: {
-      book: bookTransition(payerVersion),
+      book: bookingTransition(payerVersion),
       pay: {
         input: payment,
         apply(state, { number, ledger: id, afterMs }) {

@@ -1,5 +1,5 @@
 import { type Stream, streamOf } from "@quorate/simulator/services";
-import { type Dimensions, drawDimensions, padKey, slowdownFactor } from "./dimensions.ts";
+import { type Dimensions, randomPlanVariations, padKey, slowdownFactor } from "./dimensions.ts";
 import type { Transition } from "./model.ts";
 
 // Each seed enables a random subset of operations and faults (swarm testing). A fifth of the seeds draw all
@@ -99,13 +99,13 @@ export interface Plan extends Dimensions {
 
 /** Generates the plan of a seed. One seed in seven runs on two voters and a witness. */
 export function generatePlan(seed: number): Plan {
-  const plan = withDimensions(drawWorkloadPlan(seed), drawDimensions(seed));
+  const plan = applyVariations(randomWorkloadPlan(seed), randomPlanVariations(seed));
   if (plan.layout !== undefined || seed % 7 !== 3) return plan;
   return { ...plan, cluster: { ...plan.cluster, nodes: 3, birth: "form", witness: true, witnessChanges: 0.7 } };
 }
 
 /** Lengthens the keys, and keeps the number of faults and timeouts per round trip from growing with the distance. */
-function withDimensions(plan: Plan, dimensions: Dimensions): Plan {
+function applyVariations(plan: Plan, dimensions: Dimensions): Plan {
   const slowdown = slowdownFactor(dimensions);
   return {
     ...plan,
@@ -117,9 +117,9 @@ function withDimensions(plan: Plan, dimensions: Dimensions): Plan {
   };
 }
 
-function drawWorkloadPlan(seed: number): Plan {
+function randomWorkloadPlan(seed: number): Plan {
   const stream = streamOf(seed).fork("client plan");
-  const plan = drawIndependentPlan(stream);
+  const plan = randomBasePlan(stream);
   if (seed % 5 === 0) return { ...plan, ...contendedTransactionOverrides(stream, plan) };
   const narrowed = {
     ...plan,
@@ -146,7 +146,7 @@ function withRoles(stream: Stream, { cluster, thinkMs }: Plan): Partial<Plan> {
 }
 
 /** Draws every parameter independently. */
-function drawIndependentPlan(stream: Stream): Plan {
+function randomBasePlan(stream: Stream): Plan {
   const subjects = stream.pick(["keys", "machines", "both", "both", "both"]);
   const keys = keyNames.slice(0, subjects === "machines" ? 0 : stream.between(1, 3));
   const accounts = accountNames.slice(0, subjects === "keys" ? 0 : stream.between(1, 2));

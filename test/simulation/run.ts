@@ -185,12 +185,12 @@ class SeedRun {
 
     simulation.startFaults();
     faults.resetDeadConnections();
-    const watching = spawn(plan.watchers, stream.below(plan.clients), (process) => watcher.work(process));
+    const watching = spawn(plan.watchers, stream.below(plan.clients), (process) => watcher.runClient(process));
     watching.push(...spawn(Math.min(1, bank.tellers), 1, (process) => bank.followAccounts(process)));
-    const storing = Promise.all(spawn(plan.clients * plan.workers, 0, (process) => store.work(process)));
+    const storing = Promise.all(spawn(plan.clients * plan.workers, 0, (process) => store.runClient(process)));
     const others = Promise.all([
-      ...spawn(plan.lockers, 0, (process) => locks.work(process)),
-      ...spawn(queue.waiters, 0, (process) => queue.work(process)),
+      ...spawn(plan.lockers, 0, (process) => locks.runClient(process)),
+      ...spawn(queue.waiters, 0, (process) => queue.runClient(process)),
       ...spawn(plan.producers, 1, (process) => log.produce(process)),
       ...spawn(Math.min(1, plan.producers), 0, (process) => log.consume(process)),
       ...spawn(bank.tellers, 0, (process) => bank.runTransfers(process)),

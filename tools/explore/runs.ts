@@ -84,7 +84,7 @@ export const runs: readonly ExploreRun[] = [
 const nameWidth = 24;
 
 /** Whether the run stopped early because `--states` is below its own state limit. */
-export function isCutShort({ statesMax }: ExploreRun, { ended }: Exploration, bound: number): boolean {
+export function hitStatesFlagLimit({ statesMax }: ExploreRun, { ended }: Exploration, bound: number): boolean {
   return ended === "states" && bound < statesMax;
 }
 
@@ -101,7 +101,7 @@ export function formatRow(run: ExploreRun, { exploration, seconds }: ExploreRepo
   const { name } = run;
   const { states, transitions, depth, ended } = exploration;
   const numbers = [states, transitions, depth].map((each) => each.toLocaleString("en").padStart(12)).join("");
-  const ending = isCutShort(run, exploration, bound) ? "cut short" : ended === "states" ? "bound" : ended;
+  const ending = hitStatesFlagLimit(run, exploration, bound) ? "cut short" : ended === "states" ? "bound" : ended;
   const short = name.length > nameWidth ? `${name.slice(0, nameWidth - 3)}...` : name;
   return `${short.padEnd(nameWidth)}${numbers}  ${ending.padEnd(10)}${seconds.toFixed(1).padStart(7)} s`;
 }
@@ -120,7 +120,7 @@ export function formatCounterexample({ name }: ExploreRun, { violation }: Explor
 export function describeFailure(run: ExploreRun, exploration: Exploration, bound: number): string | undefined {
   const { isWrong, ends, statesMax } = run;
   const { ended } = exploration;
-  if (isCutShort(run, exploration, bound)) return undefined;
+  if (hitStatesFlagLimit(run, exploration, bound)) return undefined;
   if (isWrong) return ended === "violation" ? undefined : "the known bug was not found";
   if (ended === "violation") return "an invariant is violated";
   if (ends === "bound" || ended === "fixpoint") return undefined;

@@ -2,7 +2,7 @@ import { startCommand } from "../../apps/node/src/cli/commands/start.ts";
 import { buildProgram } from "../../apps/node/src/cli/program.ts";
 import { type ProcessContext, createShell } from "../../apps/node/src/cli/shell.ts";
 import { environmentName, flags } from "../../apps/node/src/start/settings/flags.ts";
-import { code, renderPage, escapeMarkdown, table } from "./markdown.ts";
+import { code, renderPage, escapeMarkdown, renderTable } from "./markdown.ts";
 
 type Command = ReturnType<typeof startCommand>;
 
@@ -47,7 +47,7 @@ function commandSection(command: Command, globalFlags: ReadonlySet<string>): rea
     heading,
     formatSentence(command.description()),
     `Usage: ${code(help.commandUsage(command))}`,
-    table(["Argument or flag", "Description"], parameters),
+    renderTable(["Argument or flag", "Description"], parameters),
     epilogueOf(command),
   ];
 }
@@ -63,13 +63,13 @@ export function renderCliPage(): string {
   const link = (command: Command): string => `[${code(command.name())}](#quorate-${command.name()})`;
   return renderPage([
     "# Command-line reference",
-    table(
+    renderTable(
       ["Subcommand", "Description"],
       program.commands.map((command) => [link(command), formatSentence(command.summary() || command.description())]),
     ),
     "## Global flags",
     "These flags go before or after the subcommand. They do not apply to `start` and `dev`. Put a value that begins with a dash after `--`.",
-    table(["Flag", "Description"], globalFlags),
+    renderTable(["Flag", "Description"], globalFlags),
     "An error is three lines on stderr (problem, subject, next step), or one object with `-w json`. See [exit codes](errors.md#exit-codes).",
     ...descendantsOf(program).flatMap((command) => commandSection(command, listed)),
   ]);
@@ -87,7 +87,7 @@ export function renderServerFlagsPage(): string {
   return renderPage([
     "# Server flags",
     "The flags of `quorate start`.",
-    table(["Flag", "Environment variable", "Description"], rows),
+    renderTable(["Flag", "Environment variable", "Description"], rows),
     epilogueOf(start),
   ]);
 }

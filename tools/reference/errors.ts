@@ -3,7 +3,7 @@ import { ExitCode, exitCodeOf } from "../../apps/node/src/base/exit-code.ts";
 import { explainError } from "../../apps/node/src/cli/failure.ts";
 import { type ErrorReason, wireStatus } from "../../packages/services/src/base/error.ts";
 import { statusName } from "../../packages/client/src/status.ts";
-import { code, renderPage, table } from "./markdown.ts";
+import { code, renderPage, renderTable } from "./markdown.ts";
 import { backupReasons, clientReasons, httpReasons, libraryReasons, nodeReasons, storeReasons } from "./reasons.ts";
 
 const exitCodes: Readonly<Record<keyof typeof ExitCode, string>> = {
@@ -23,16 +23,16 @@ function exitCodeOfWrite(reason: string, status = 0): string {
   return String(exitCodeOf({ reason, outcome, code: status }, "write"));
 }
 
-function plainRow([reason, remedy]: readonly [string, string]): readonly string[] {
+function remedyRow([reason, remedy]: readonly [string, string]): readonly string[] {
   return [code(reason), remedy];
 }
 
-function nodeRow([reason, remedy]: readonly [string, string]): readonly string[] {
+function nodeErrorRow([reason, remedy]: readonly [string, string]): readonly string[] {
   const { code: status, http } = wireStatus[reason as ErrorReason];
   return [code(reason), statusName(status), String(http), exitCodeOfWrite(reason, status), remedy];
 }
 
-function backupRow([reason, remedy]: readonly [string, string]): readonly string[] {
+function backupErrorRow([reason, remedy]: readonly [string, string]): readonly string[] {
   const error = new BackupError(reason as BackupReason, "", "");
   const { exitCode } = explainError(error, {
     command: "backup",
@@ -54,16 +54,16 @@ export function renderErrorsPage(): string {
 Read the key before retrying, or use compare-and-set or an [idempotency key](../guides/idempotency.md).`,
     "## Reasons",
     "The outcome is `not-applied` unless the error states otherwise.",
-    table(["Reason", "gRPC status", "HTTP", "Exit code", remedy], Object.entries(nodeReasons).map(nodeRow)),
+    renderTable(["Reason", "gRPC status", "HTTP", "Exit code", remedy], Object.entries(nodeReasons).map(nodeErrorRow)),
     "## REST errors",
-    table(["Reason", remedy], Object.entries(httpReasons).map(plainRow)),
+    renderTable(["Reason", remedy], Object.entries(httpReasons).map(remedyRow)),
     "## Store errors",
     "`quorate start` and `open()` report these reasons.",
-    table(["Reason", remedy], Object.entries(storeReasons).map(plainRow)),
+    renderTable(["Reason", remedy], Object.entries(storeReasons).map(remedyRow)),
     "## Client errors",
     `In TypeScript, errors are instances of \`QuorateError\`; \`instanceof\` works across copies of the package.
 An unknown option is ignored with one warning. If ignoring it would give a wrong result, as with a misspelt condition, TTL or filter, the call fails with \`INVALID_ARGUMENT\`.`,
-    table(
+    renderTable(
       ["Reason", "Exit code", remedy],
       [
         ...Object.entries(clientReasons).map(([reason, text]) => [code(reason), exitCodeOfWrite(reason), text]),
@@ -71,9 +71,9 @@ An unknown option is ignored with one warning. If ignoring it would give a wrong
       ],
     ),
     "## Backup errors",
-    table(["Reason", "Exit code", remedy], Object.entries(backupReasons).map(backupRow)),
+    renderTable(["Reason", "Exit code", remedy], Object.entries(backupReasons).map(backupErrorRow)),
     "## Exit codes",
-    table(
+    renderTable(
       ["Exit code", "Meaning"],
       Object.entries(ExitCode).map(([name, value]) => [String(value), exitCodes[name as keyof typeof ExitCode]]),
     ),

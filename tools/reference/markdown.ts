@@ -7,11 +7,11 @@ export function renderPage(blocks: readonly string[]): string {
 }
 
 /** A table, or nothing if there are no rows. Cells are Markdown. */
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function renderTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return "";
-  const line = (cells: readonly string[]): string =>
+  const renderRow = (cells: readonly string[]): string =>
     `| ${cells.map((cell) => cell.replaceAll("|", "\\|").replaceAll("\n", " ")).join(" | ")} |`;
-  return [head, head.map(() => "---"), ...rows].map(line).join("\n");
+  return [head, head.map(() => "---"), ...rows].map(renderRow).join("\n");
 }
 
 /** Inline code. */

@@ -1,5 +1,5 @@
 import { createMetrics } from "../../apps/node/src/telemetry/metrics.ts";
-import { code, renderPage, escapeMarkdown, table } from "./markdown.ts";
+import { code, renderPage, escapeMarkdown, renderTable } from "./markdown.ts";
 
 /** The reference of metrics, from a scrape of a node that has not started. */
 export async function renderMetricsPage(): Promise<string> {
@@ -22,6 +22,6 @@ export async function renderMetricsPage(): Promise<string> {
   return renderPage([
     "# Metrics",
     "`GET /metrics` serves these and the standard Node.js process metrics in Prometheus format. See also [Monitoring](../operations/monitoring.md).",
-    table(["Metric", "Type", "Labels", "Description"], rows),
+    renderTable(["Metric", "Type", "Labels", "Description"], rows),
   ]);
 }

@@ -1,7 +1,7 @@
 import type { Plan } from "./plan.ts";
 import { applicationTargets } from "./report/application-targets.ts";
 import { saveCell, loadSavedCells, writeResult } from "./report/files.ts";
-import { findTools, machineFacts, type MachineFacts } from "./report/machine-facts.ts";
+import { findTools, readMachineFacts, type MachineFacts } from "./report/machine-facts.ts";
 import { renderChart } from "./report/chart.ts";
 import { indexByCell } from "./report/results.ts";
 import type { CellResult, Sample } from "./samples/sample.ts";
@@ -38,7 +38,7 @@ export async function runPlan(plan: Plan, output: RunOutput): Promise<readonly s
   const tools = findTools();
   logMissingTools(tools, log);
   const done = plan.mode === "full" ? loadFinishedCells(plan, output) : [];
-  const facts = machineFacts(tools);
+  const facts = readMachineFacts(tools);
   if (facts.loadBefore > BUSY) {
     log(`this machine is busy (load average ${facts.loadBefore.toFixed(1)}): only the ratios are meaningful`);
   }
@@ -80,11 +80,11 @@ function loadFinishedCells({ cells }: Plan, { folder, log }: RunOutput): CellRes
 async function runCell(cell: Cell, context: Omit<Context, "record">): Promise<CellResult> {
   context.log(`${cell.id}: ${cell.title}`);
   const samples: Sample[] = [];
-  const record = (sample: Sample): void => {
+  const recordSample = (sample: Sample): void => {
     samples.push(sample);
     context.log(`  ${formatSample(cell.id, sample)}`);
   };
-  await cell.run({ ...context, record });
+  await cell.run({ ...context, record: recordSample });
   return { cell: cell.id, samples };
 }
 

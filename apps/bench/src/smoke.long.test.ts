@@ -65,7 +65,7 @@ it.each(applications)(
 );
 
 it(
-  "preserves the total balance across transfers with every driver",
+  "the transfer benchmark preserves the total balance with every driver",
   async () => {
     for (const [name, driver] of await createDrivers()) {
       const accounts = Array.from({ length: 3 }, (_, index) => `${name}/few/${index}`);
@@ -85,7 +85,7 @@ it(
 );
 
 it(
-  "delivers the final values to watchers with every driver that supports watches",
+  "the watch benchmark delivers the final values with every driver that supports watches",
   async () => {
     for (const [name, driver] of await createDrivers()) {
       if (driver.watch === undefined) continue;

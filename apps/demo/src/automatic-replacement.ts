@@ -27,7 +27,7 @@ export async function awaitReplacement(
   cluster: Cluster,
   { voter, kill, log, stop }: VoterFailure,
 ): Promise<readonly AutopilotAttempt[]> {
-  const survivors = cluster.running().filter(({ name }) => name !== voter);
+  const survivors = cluster.runningNodes().filter(({ name }) => name !== voter);
   const client = connect({ endpoints: survivors.map(({ info }) => info.grpcUrl), tls: cluster.tls });
   try {
     await client.autopilot.set({ replaceAfterMs: REPLACE_AFTER_MS });

@@ -144,7 +144,7 @@ describe("checkLoad", () => {
   });
 });
 
-it("requires autopilot to have completed exactly the expected replacement", () => {
+it("checkReplacement passes only if autopilot completed the expected member replacement and no other", () => {
   const action = { cause: "dead", remove: "n3", add: "n7" } as const;
   const done = { action, outcome: "done", coordinator: "n4", startedMs: 0 } as const;
   const failed = { ...done, outcome: "failed" } as const;

@@ -29,7 +29,7 @@ describe("process cluster harness", () => {
     try {
       const node = await cluster.start("n1", ["--form"]);
       expect(await node.kill()).toEqual({ code: null, signal: "SIGKILL" });
-      expect(cluster.running()).toEqual([]);
+      expect(cluster.runningNodes()).toEqual([]);
       expect(cluster.node("n1")).toBe(node);
       const again = await cluster.start("n1", []);
       expect(again.info.storeId).toBe(node.info.storeId);

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect, QuorateError } from "@quorate/client";
 import { type Certificates, makeCertificates } from "./certificates.ts";
 import { withTimeout } from "./deadline.ts";
-import { formatLastLogLines, type NodeProcess, type ReadyNode, spawnNode, whenReady } from "./node-process.ts";
+import { formatLastLogLines, type NodeProcess, type ReadyNode, spawnNode, waitUntilReady } from "./node-process.ts";
 import { freePort } from "./ports.ts";
 
 export interface ClusterOptions {
@@ -42,7 +42,7 @@ export interface Cluster {
   /** The TLS options for clients; undefined without TLS. */
   readonly tls: Certificates["client"] | undefined;
   /** The nodes that are still running, in start order. */
-  running(): readonly ReadyNode[];
+  runningNodes(): readonly ReadyNode[];
   /** The most recently started node with this name. Throws if there is none. */
   node(name: string): ReadyNode;
   /** Starts the nodes concurrently; the first forms the cluster and adds the others. Resolves when all are members. */
@@ -89,7 +89,7 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
   };
   process.on("exit", cleanUpAtExit);
 
-  const running = (): readonly ReadyNode[] => nodes.filter((node) => node.running());
+  const runningNodes = (): readonly ReadyNode[] => nodes.filter((node) => node.running());
   const spawnTrackedNode = (name: string, flags: readonly string[], settings: NodeSettings = {}): NodeProcess => {
     if (closed) throw new Error("the cluster is closed");
     const node = spawnNode({
@@ -109,7 +109,7 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
   return {
     directory,
     tls,
-    running,
+    runningNodes,
     node(name) {
       const found = nodes.findLast((node) => node.name === name);
       if (found === undefined) throw new Error(`no node "${name}" was started`);
@@ -119,7 +119,7 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
     async form(...initialMembers) {
       const bootstrapFlag = (index: number) => (index === 0 ? "--form" : "--standby");
       const starting = initialMembers.map(async ({ name, flags = [], ...settings }, index) =>
-        whenReady(spawnTrackedNode(name, [bootstrapFlag(index), ...(await withListenUrl(flags))], settings)),
+        waitUntilReady(spawnTrackedNode(name, [bootstrapFlag(index), ...(await withListenUrl(flags))], settings)),
       );
       const ready = await Promise.all(starting);
       nodes.push(...ready);
@@ -127,12 +127,12 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
         await withTimeout("the initial members to form a cluster", MEMBERS_MS, addAllMembers(ready, tls));
     },
     async start(name, flags, settings) {
-      const node = await whenReady(spawnTrackedNode(name, await withListenUrl(flags), settings));
+      const node = await waitUntilReady(spawnTrackedNode(name, await withListenUrl(flags), settings));
       nodes.push(node);
       return node;
     },
     endpoints(preferred) {
-      const all = running();
+      const all = runningNodes();
       const first = all.filter(({ name }) => name === preferred);
       return [...first, ...all.filter(({ name }) => name !== preferred)].map(({ info }) => info.grpcUrl);
     },

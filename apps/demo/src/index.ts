@@ -12,7 +12,7 @@ export {
   type Exit,
   type NodeOptions,
   type NodeProcess,
-  quorateScript,
+  resolveCliScript,
   type ReadyInfo,
   type ReadyNode,
   spawnNode,

@@ -78,7 +78,7 @@ export async function runIncrements(
   options: LoadOptions,
 ): Promise<readonly SentIncrements[]> {
   const { statistics, now, stop } = options;
-  const records = counters.map((id) => ({ client: name, counter: id, ...emptyRecord() }));
+  const records = counters.map((id) => ({ client: name, counter: id, ...emptyOutcomes() }));
   statistics.addClient(name, now());
   for (let turn = 0; !stop.aborted; turn += 1) {
     const record = records[turn % records.length];
@@ -125,6 +125,6 @@ async function tryOperation<Output>(
   }
 }
 
-function emptyRecord(): { acknowledged: number[]; unknown: number[]; refused: number[] } {
+function emptyOutcomes(): { acknowledged: number[]; unknown: number[]; refused: number[] } {
   return { acknowledged: [], unknown: [], refused: [] };
 }

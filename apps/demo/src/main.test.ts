@@ -8,7 +8,7 @@ it.each([
   [["--help"], 0],
   [["-h"], 0],
   [["--nonsense"], 64],
-])("the demo run with %j prints the usage, starts no node and exits with %i", async (argv, expected) => {
+])("given the arguments %j, the demo prints its usage, starts no node and exits with %i", async (argv, expected) => {
   const { code, stdout, stderr } = await run(argv);
   expect(code).toBe(expected);
   const usage = expected === 0 ? stdout : stderr;

@@ -100,7 +100,7 @@ function printSummary({ phases, checks, load }: RunResult): boolean {
 }
 
 function printExampleCommands(cluster: Cluster): void {
-  const { info } = cluster.running()[0] ?? {};
+  const { info } = cluster.runningNodes()[0] ?? {};
   if (info === undefined) return;
   // A client discovers the other endpoints from one. Only `endpoint status` needs all of them.
   const { tls } = cluster;

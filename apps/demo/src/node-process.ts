@@ -66,7 +66,7 @@ const STOP_WITHIN_MS = 15_000;
 const KILL_WITHIN_MS = 15_000;
 
 /** The script of the binary `quorate`, to be run with `process.execPath`. */
-export function quorateScript(): string {
+export function resolveCliScript(): string {
   const require = createRequire(import.meta.url);
   const path = require.resolve("@quorate/node/package.json");
   const { bin } = require(path) as { readonly bin: { readonly quorate: string } };
@@ -75,7 +75,7 @@ export function quorateScript(): string {
 
 /** Starts a node and does not wait; for nodes that are expected not to become ready. */
 export function spawnNode(options: NodeOptions): NodeProcess {
-  const { name, directory, script = quorateScript(), by = [] } = options;
+  const { name, directory, script = resolveCliScript(), by = [] } = options;
   const [command = "", ...args] = [...by, process.execPath, script, "start", ...nodeFlags(options)];
   const child = spawn(command, args, {
     stdio: ["ignore", "pipe", "pipe"],
@@ -124,13 +124,13 @@ export function spawnNode(options: NodeOptions): NodeProcess {
   return node;
 }
 
-/** Starts a node and resolves when it is ready; see {@link whenReady}. */
+/** Starts a node and resolves when it is ready; see {@link waitUntilReady}. */
 export async function startNode(options: NodeOptions): Promise<ReadyNode> {
-  return await whenReady(spawnNode(options));
+  return await waitUntilReady(spawnNode(options));
 }
 
 /** Waits up to a minute for the node to become ready. Otherwise kills it, and rejects with its last log lines. */
-export async function whenReady(node: NodeProcess): Promise<ReadyNode> {
+export async function waitUntilReady(node: NodeProcess): Promise<ReadyNode> {
   try {
     return { ...node, info: await withTimeout(`${node.name} to become ready`, READY_WITHIN_MS, node.ready) };
   } catch (error) {

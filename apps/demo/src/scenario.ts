@@ -72,7 +72,7 @@ export async function runScenario(context: ScenarioContext): Promise<RunResult> 
   const statistics = createStatistics();
   const loadClients = createLoadClients(cluster, statistics, now, COUNTERS);
   const exitMonitor = createExitMonitor();
-  for (const node of cluster.running()) exitMonitor.add(node);
+  for (const node of cluster.runningNodes()) exitMonitor.add(node);
   let load: LoadResult | undefined;
   try {
     const changes = await Promise.race([
@@ -104,7 +104,7 @@ async function runPhases(
   await phase("three members, steady load", STEADY_MS, async () => {
     loadClients.addGeneral("Lee", "n1");
     loadClients.addGeneral("Ross", "n2");
-    for (const { name } of cluster.running()) loadClients.addIncrements(name);
+    for (const { name } of cluster.runningNodes()) loadClients.addIncrements(name);
     await createLaunchOrders(cluster);
   });
   await phase("kill -9 n2, the node that Ross uses", PHASE_MS, async () => {
@@ -159,7 +159,7 @@ function createPhaseRunner({ now, stop, log, onPhase }: ScenarioContext, statist
     log(`${name} …`);
     const result = await act();
     await sleep(Math.max(0, endsAtMs - now()), undefined, { signal: stop });
-    statistics.end(now());
+    statistics.endPhase(now());
     const done = statistics.phases().at(-1);
     if (done !== undefined) onPhase(done);
     return result;
@@ -211,7 +211,7 @@ async function runChecks(
   { removed, autopilotHistory }: Changes,
 ): Promise<readonly Check[]> {
   const { cluster } = context;
-  const nodes = cluster.running();
+  const nodes = cluster.runningNodes();
   context.log(`reading the final state through ${nodes.map(({ name }) => name).join(", ")} …`);
   const clients = nodes.map(({ name }) => connect({ endpoints: cluster.endpoints(name), tls: cluster.tls }));
   try {

@@ -12,7 +12,7 @@ describe("Statistics", () => {
     statistics.acknowledge("a", 30);
     statistics.acknowledge("a", 31);
     statistics.recordFailure("not-applied");
-    statistics.end(40);
+    statistics.endPhase(40);
     expect(statistics.phases()).toMatchObject([
       { name: "one", startedAtMs: 0, endedAtMs: 20, operations: 1, unknown: 1, notApplied: 0 },
       {
@@ -58,7 +58,7 @@ describe("Statistics", () => {
     statistics.addClient("a", 0);
     statistics.acknowledge("a", 10);
     statistics.removeClient("a", 1_000);
-    statistics.end(1_000);
+    statistics.endPhase(1_000);
     expect(statistics.phases()).toMatchObject([{ longestPauseMs: 990, operations: 1 }]);
   });
 });

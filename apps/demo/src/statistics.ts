@@ -28,7 +28,7 @@ export interface Statistics {
   /** Unregisters a client, and records the time since its last acknowledgement as a pause. */
   removeClient(client: string, atMs: number): void;
   /** Ends the last phase. */
-  end(atMs: number): void;
+  endPhase(atMs: number): void;
   phases(): readonly Phase[];
 }
 
@@ -44,7 +44,7 @@ export function createStatistics(): Statistics {
     if (entry === undefined) throw new Error("no phase has begun");
     return entry;
   };
-  const end = (atMs: number): void => {
+  const endPhase = (atMs: number): void => {
     const entry = entries.at(-1);
     if (entry !== undefined) entry.endedAtMs ??= atMs;
   };
@@ -61,7 +61,7 @@ export function createStatistics(): Statistics {
 
   return {
     beginPhase(name, atMs) {
-      end(atMs);
+      endPhase(atMs);
       entries.push(emptyPhase(name, atMs));
     },
     addClient: (client, atMs) => void lastSeen.set(client, atMs),
@@ -78,7 +78,7 @@ export function createStatistics(): Statistics {
       recordPause(client, atMs);
       lastSeen.delete(client);
     },
-    end,
+    endPhase,
     phases: () => entries,
   };
 }

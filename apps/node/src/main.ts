@@ -17,8 +17,8 @@ if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
 async function loadForNode(): Promise<typeof Cli> {
   const { listenForSignals } = await import("./start/signals.ts");
   listenForSignals();
-  const { setYoungGenerationGrowth, sizeHeap } = await import("./start/memory/heap.ts");
-  await sizeHeap();
+  const { setYoungGenerationGrowth, configureHeapSize } = await import("./start/memory/heap.ts");
+  await configureHeapSize();
   setYoungGenerationGrowth(false);
   return await import("./cli/main.ts");
 }

@@ -10,7 +10,7 @@ import { Lazy } from "./ui/Lazy.tsx";
 import { HelpSheet, Shell } from "./ui/Shell.tsx";
 import { showToast } from "./ui/announce.ts";
 import { type Route, hashOf, parseRoute, replaceHash } from "./ui/routes.ts";
-import { share } from "./ui/share.ts";
+import { copyShareLink } from "./ui/share.ts";
 import { labels } from "./ui/labels.ts";
 
 const loadCluster = async () => (await import("./cluster/index.tsx")).ClusterPage;
@@ -77,19 +77,22 @@ function showCluster(state: string): void {
 }
 
 async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<void> {
-  if (isWitnessLesson(route)) return share(location.hash);
+  if (isWitnessLesson(route)) return copyShareLink(location.hash);
   switch (route.kind) {
     case "code":
     case "run":
     case "lesson":
-      return share(await page.createLink(), page.session.problems.peek().length > 0 ? labels.sharedWithoutDraft : "");
+      return copyShareLink(
+        await page.createLink(),
+        page.session.problems.peek().length > 0 ? labels.sharedWithoutDraft : "",
+      );
     case "cluster":
-      return share(
+      return copyShareLink(
         sharing.current === undefined ? location.hash : hashOf({ ...route, state: await sharing.current() }),
       );
     case "start":
     case "lessons":
-      return share(location.hash);
+      return copyShareLink(location.hash);
     case "trace":
     case "live":
       return showToast(labels.shareNothing);

@@ -22,7 +22,7 @@ const httpProbe = (path: string) => ({ httpGet: { path, port: "http" } });
  * The URL includes the namespace, so that it resolves from other namespaces and one wildcard certificate covers all
  * nodes.
  */
-export function advertiseUrl(scheme: "http" | "https"): string {
+export function advertisedUrlFor(scheme: "http" | "https"): string {
   return `${scheme}://$(QUORATE_NAME).${peers}.${namespace}.svc:${peerPort}`;
 }
 
@@ -32,7 +32,7 @@ export const container: IContainer = {
   command: ["quorate-pod", "start"],
   env: [
     ...podIdentityEnv,
-    { name: "QUORATE_ADVERTISE_URL", value: advertiseUrl("http") },
+    { name: "QUORATE_ADVERTISE_URL", value: advertisedUrlFor("http") },
     // Use a subdirectory, because the volume's root may contain `lost+found`.
     { name: "QUORATE_DATA_DIR", value: "/data/store" },
     { name: "QUORATE_ALLOWED_HOSTS", value: hosts.join(",") },

@@ -1,6 +1,6 @@
 import type { IContainer } from "kubernetes-models/v1/Container";
 import type { IVolume } from "kubernetes-models/v1/Volume";
-import { advertiseUrl, podIdentityEnv } from "./container.ts";
+import { advertisedUrlFor, podIdentityEnv } from "./container.ts";
 import { httpPort, name, peerPort } from "./names.ts";
 
 const folder = "/certificates";
@@ -14,7 +14,7 @@ const container: IContainer = {
     { name: "QUORATE_INSECURE", value: "false" },
     { name: "QUORATE_LISTEN_URL", value: `https://0.0.0.0:${peerPort}` },
     { name: "QUORATE_LISTEN_HTTP_URL", value: `https://0.0.0.0:${httpPort}` },
-    { name: "QUORATE_ADVERTISE_URL", value: advertiseUrl("https") },
+    { name: "QUORATE_ADVERTISE_URL", value: advertisedUrlFor("https") },
     { name: "QUORATE_CERT_FILE", value: `${folder}/tls.crt` },
     { name: "QUORATE_KEY_FILE", value: `${folder}/tls.key` },
     { name: "QUORATE_TRUSTED_CA_FILE", value: `${folder}/ca.crt` },

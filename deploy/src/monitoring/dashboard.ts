@@ -1,5 +1,5 @@
 import { metricDescriptions } from "./manual.ts";
-import { type Panel, rowsFor } from "./panels.ts";
+import { type Panel, buildRows } from "./panels.ts";
 
 const datasource = { type: "prometheus", uid: "${datasource}" };
 const columns = 3;
@@ -8,7 +8,7 @@ const size = { w: 24 / columns, h: 7 };
 /** Returns the dashboard in Grafana's import format. */
 export function buildDashboard(): object {
   let y = 0;
-  const panels = rowsFor(metricDescriptions.keys()).flatMap(([title, all]) => {
+  const panels = buildRows(metricDescriptions.keys()).flatMap(([title, all]) => {
     const row = { type: "row", title, collapsed: false, gridPos: { x: 0, y, w: 24, h: 1 }, panels: [] };
     const below = y + 1;
     y = below + Math.ceil(all.length / columns) * size.h;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { alerts } from "./alerts.ts";
 import { headings, metricDescriptions } from "./manual.ts";
-import { rowsFor } from "./panels.ts";
+import { buildRows } from "./panels.ts";
 
-const panels = rowsFor(metricDescriptions.keys()).flatMap(([, all]) => all);
+const panels = buildRows(metricDescriptions.keys()).flatMap(([, all]) => all);
 const extractMetricNames = (expr: string): readonly string[] =>
   [...expr.matchAll(/quorate_\w+/g)].map(([name]) => name.replace(/_bucket$/, ""));
 
@@ -26,7 +26,7 @@ describe("dashboard", () => {
   });
 
   it("puts a metric without a dedicated panel in the Others row", () => {
-    expect(rowsFor([...metricDescriptions.keys(), "quorate_new_total"]).at(-1)).toMatchObject([
+    expect(buildRows([...metricDescriptions.keys(), "quorate_new_total"]).at(-1)).toMatchObject([
       "Others",
       [{ metric: "quorate_new_total" }],
     ]);

@@ -147,7 +147,7 @@ const dedicatedRows: readonly Row[] = [
 ];
 
 /** Returns the dashboard's rows. Metrics without a dedicated panel get a default one in a final row. */
-export function rowsFor(metrics: Iterable<string>): readonly Row[] {
+export function buildRows(metrics: Iterable<string>): readonly Row[] {
   const shown = new Set(dedicatedRows.flatMap(([, panels]) => panels.map(({ metric }) => metric)));
   const others = [...metrics]
     .filter((metric) => !shown.has(metric))

@@ -53,7 +53,7 @@ function probeAndExit(path: string): void {
   const { port, protocol } = new URL(process.env["QUORATE_LISTEN_HTTP_URL"] ?? "http://127.0.0.1:4280");
   const fail = (): void => process.exit(1);
   // The request goes to localhost, so the server's certificate need not be verified.
-  const options = { port, path, timeout: probeTimeoutMs, rejectUnauthorized: false, ...ownCertificate() };
+  const options = { port, path, timeout: probeTimeoutMs, rejectUnauthorized: false, ...readOwnCertificate() };
   const request = (protocol === "https:" ? https : http).get(options, ({ statusCode }) =>
     process.exit(statusCode === 200 ? 0 : 1),
   );
@@ -61,7 +61,7 @@ function probeAndExit(path: string): void {
 }
 
 /** With `--client-cert-auth`, every request needs a client certificate. The node's own certificate is valid as one. */
-function ownCertificate(): https.RequestOptions {
+function readOwnCertificate(): https.RequestOptions {
   const { QUORATE_CERT_FILE: cert, QUORATE_KEY_FILE: key } = process.env;
   return cert && key ? { cert: readFileSync(cert), key: readFileSync(key) } : {};
 }

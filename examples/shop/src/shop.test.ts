@@ -96,7 +96,7 @@ describe("the shop under simulated faults", { timeout: 120_000 }, () => {
   const ids = ["1", "2", "3"];
 
   /** Three orders compete for the stock. Some of the successful ones are paid, and the others expire. */
-  async function scenario(cluster: SimulatedCluster, adapt?: (payments: Payments) => Payments) {
+  async function runScenario(cluster: SimulatedCluster, adapt?: (payments: Payments) => Payments) {
     const { client } = cluster;
     const { charges } = await openShop(cluster, adapt);
     await Promise.all(ids.map((id) => placeOrder(client, id, 2)));
@@ -108,7 +108,7 @@ describe("the shop under simulated faults", { timeout: 120_000 }, () => {
     return charges;
   }
 
-  async function invariant({ client }: SimulatedCluster, charges: ReadonlyMap<string, number>) {
+  async function checkInvariant({ client }: SimulatedCluster, charges: ReadonlyMap<string, number>) {
     const statuses = await Promise.all(ids.map((id) => statusOf(client, id)));
     const paid = statuses.filter((status) => status === "paid").length;
     expect(await stockOf(client), "stock").toBe(5 - 2 * paid);
@@ -116,7 +116,7 @@ describe("the shop under simulated faults", { timeout: 120_000 }, () => {
   }
 
   it("conserves stock and charges each paid order once", async () => {
-    await simulate({ machines, seeds: 10, scenario, invariant });
+    await simulate({ machines, seeds: 10, scenario: runScenario, invariant: checkInvariant });
   });
 
   it("charges a card twice if the effect ID is not used as the idempotency key", async () => {
@@ -124,7 +124,11 @@ describe("the shop under simulated faults", { timeout: 120_000 }, () => {
       let requests = 0;
       return { charge: (card, cents) => payments.charge(card, cents, `request-${++requests}`) };
     };
-    const simulation = simulate({ machines, scenario: (cluster) => scenario(cluster, withoutIdempotency), invariant });
+    const simulation = simulate({
+      machines,
+      scenario: (cluster) => runScenario(cluster, withoutIdempotency),
+      invariant: checkInvariant,
+    });
     await expect(simulation).rejects.toThrow(/^seed \d+ failed in the invariant: charges: expected/);
   });
 });

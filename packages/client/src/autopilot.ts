@@ -98,7 +98,7 @@ export function createAutopilotApi(runner: Runner): Autopilot {
     requireOptions(options);
     const [name, method] = [`autopilot.${rpc.toLowerCase()}`, services.Autopilot[rpc]];
     const kind = rpc === "Status" ? "read" : "write";
-    return autopilotStatusOf(await runner.unary(name, kind, method, request, options));
+    return autopilotStatusOf(await runner.runUnary(name, kind, method, request, options));
   };
   return {
     status: (options) => call("Status", {}, options),

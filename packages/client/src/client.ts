@@ -253,9 +253,9 @@ export function connect(options: ConnectOptions): Client {
     options.endpoints.map(requireEndpoint),
     options.clusterId,
     checkTimeout(options.timeoutMs),
-    http2Transport(checkTls(options.tls, options.token)),
-    checkFlag("discovery", options.discovery, true),
-    checkFlag("directWrites", options.directWrites, false),
+    http2Transport(createCredentials(options.tls, options.token)),
+    parseBooleanOption("discovery", options.discovery, true),
+    parseBooleanOption("directWrites", options.directWrites, false),
   );
   return createClient(runner, runner, new NetworkSource(runner));
 }
@@ -360,7 +360,7 @@ function checkOptions(options: ConnectOptions): void {
   if (problem !== undefined) throw new TypeError(problem);
 }
 
-function checkFlag(name: string, flag: unknown, byDefault: boolean): boolean {
+function parseBooleanOption(name: string, flag: unknown, byDefault: boolean): boolean {
   if (flag === undefined) return byDefault;
   if (typeof flag === "boolean") return flag;
   // Only warn, because programs written before this option existed may pass an unrelated field with the same name.
@@ -368,7 +368,7 @@ function checkFlag(name: string, flag: unknown, byDefault: boolean): boolean {
   return byDefault;
 }
 
-function checkTls(tls: TlsOptions | undefined, token: string | undefined): ReloadingCredentials {
+function createCredentials(tls: TlsOptions | undefined, token: string | undefined): ReloadingCredentials {
   if (tls !== undefined && (typeof tls !== "object" || tls === null || Array.isArray(tls))) {
     throw new TypeError(
       `\`tls\` must be an object such as { ca: "ca.pem" }, got ${typeName(tls)}; omit it to use the default CAs of Node.js`,

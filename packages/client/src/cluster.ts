@@ -1,7 +1,7 @@
 import type { ChangeProgressReceived, MemberReceived, ResponseHeaderReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import type { Method } from "./connection/method.ts";
-import { QuorateError, withMessage, createError, notify } from "./error.ts";
+import { QuorateError, withMessage, createError, invokeCallback } from "./error.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
 import { significant } from "./input/options.ts";
@@ -149,7 +149,7 @@ export class Cluster {
   async members(options: CallOptions = {}): Promise<Members> {
     requireOptions(options);
     const method = services.Cluster.MemberList;
-    const response = await this.runner.unary("members", "read", method, {}, options);
+    const response = await this.runner.runUnary("members", "read", method, {}, options);
     const { header, members, joining, joint, standbys, failuresTolerated, unreachable, diskFull, usesRoles } = response;
     return {
       ...headerOf(header),
@@ -167,7 +167,7 @@ export class Cluster {
   async reconfigurationStatus(options: CallOptions = {}): Promise<ReconfigurationStatus> {
     requireOptions(options);
     const method = services.Cluster.ReconfigurationStatus;
-    const response = await this.runner.unary("reconfigurationStatus", "read", method, {}, options);
+    const response = await this.runner.runUnary("reconfigurationStatus", "read", method, {}, options);
     return {
       ...headerOf(response.header),
       inProgress: response.inProgress,
@@ -181,7 +181,7 @@ export class Cluster {
   async abortReconfiguration(options: CallOptions = {}): Promise<Omit<Members, "joint" | "joining">> {
     requireOptionsWith(significant.condition, options);
     const method = services.Cluster.Abort;
-    const { header, members } = await this.runner.unary("abortReconfiguration", "write", method, {}, options);
+    const { header, members } = await this.runner.runUnary("abortReconfiguration", "write", method, {}, options);
     return { ...headerOf(header), members: members.map(memberOf) };
   }
 
@@ -257,7 +257,7 @@ export class Cluster {
     try {
       await this.runner.runMembershipChange(name, method, fullRequest, options, (message) => {
         seen.last = message;
-        if (onProgress !== undefined) notify(onProgress, progressOf(message));
+        if (onProgress !== undefined) invokeCallback(onProgress, progressOf(message));
       });
     } catch (error) {
       // After DONE the change is complete, so a broken stream does not matter.
@@ -311,11 +311,11 @@ function headerOf(header: ResponseHeaderReceived | null): { readonly clusterId: 
 
 export function memberOf(member: MemberReceived): Member {
   const { name, storeId, peerUrl, neverPromote } = member;
-  return { name, storeId, peerUrl, ...placementOf(member), ...(neverPromote === true && { neverPromote }) };
+  return { name, storeId, peerUrl, ...roleAndZoneOf(member), ...(neverPromote === true && { neverPromote }) };
 }
 
 /** Returns a member's role and zone, omitting those that the node did not report. */
-export function placementOf({ role, zone }: Pick<MemberReceived, "role" | "zone">): Pick<Member, "role" | "zone"> {
+export function roleAndZoneOf({ role, zone }: Pick<MemberReceived, "role" | "zone">): Pick<Member, "role" | "zone"> {
   return { ...(role === "" ? {} : { role: role as MemberRole }), ...(zone === "" ? {} : { zone }) };
 }
 

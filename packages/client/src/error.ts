@@ -112,7 +112,7 @@ export function createError(
 }
 
 /** Calls a user's callback. An exception is rethrown as uncaught, so that it does not end the calling stream. */
-export function notify<Value>(callback: (value: Value) => void, value: Value): void {
+export function invokeCallback<Value>(callback: (value: Value) => void, value: Value): void {
   try {
     callback(value);
   } catch (error) {

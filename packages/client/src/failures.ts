@@ -74,7 +74,7 @@ export function createFailuresApi(runner: Runner): Failures {
       throw invalidArgument(`failureId must be the failureId of a listed failure, got ${describeValue(failureId)}`);
     }
     const [name, method] = [`failures.${rpc.toLowerCase()}`, services.Failure[rpc]];
-    return (await runner.unary(name, "write", method, { failureId }, options)).found;
+    return (await runner.runUnary(name, "write", method, { failureId }, options)).found;
   };
   return {
     list: (options) => listFailures(runner, options),
@@ -97,7 +97,7 @@ async function* listFailures(runner: Runner, options: ListFailuresOptions = {}):
   };
   for (let left = limit, after = ""; left > 0; ) {
     const request = { ...filter, after, limit: left < pageMax ? left : 0 };
-    const { failures, next } = await runner.unary("failures.list", "read", services.Failure.List, request, options);
+    const { failures, next } = await runner.runUnary("failures.list", "read", services.Failure.List, request, options);
     yield* failures.map(decodeFailure);
     if (next === "") return;
     left -= failures.length;

@@ -223,7 +223,7 @@ export class FakeNode {
       this.messages.push({ requests: requests.length, bytes: message.length });
       for (const { id, timeoutMs, operation } of requests) {
         if (operation === undefined) throw new Error("a request has no operation");
-        const method = hasWriteOptions(operation) ? this.methodWithOptions(operation) : methodOf[operation.kind];
+        const method = hasWriteOptions(operation) ? this.methodNameFor(operation) : methodOf[operation.kind];
         this.calls.push(method);
         if (this.paused) continue;
         const handler = this.on[method] ?? this.defaultHandlers[method];
@@ -249,7 +249,7 @@ export class FakeNode {
     });
   }
 
-  private methodWithOptions({ kind }: SessionOperation): string {
+  private methodNameFor({ kind }: SessionOperation): string {
     if (this.isOutdated) return "Unknown";
     return kind === "txn" ? "TxnOnce" : "Write";
   }

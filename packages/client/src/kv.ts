@@ -142,12 +142,12 @@ export function parseExpected(expected: ExpectedEntry): ExpectedContent {
   const { revision, absent }: { readonly revision?: unknown; readonly absent?: unknown } = expected ?? {};
   const hasProperty = (name: string): boolean =>
     (Object(expected) as Readonly<Record<string, unknown>>)[name] !== undefined;
-  const describeMisplaced = (name: string): string =>
+  const describeMisplacedOption = (name: string): string =>
     `${name} must be passed in the options argument, not in the expected condition`;
   const unapplied = ["ttl", "ttlMs", "lease", "idempotencyKey"].find(hasProperty);
-  if (unapplied !== undefined) throw invalidArgument(describeMisplaced(unapplied));
+  if (unapplied !== undefined) throw invalidArgument(describeMisplacedOption(unapplied));
   for (const name of ["timeoutMs", "signal"])
-    if (hasProperty(name)) warnOnce(`${describeMisplaced(name)}, where it is ignored`);
+    if (hasProperty(name)) warnOnce(`${describeMisplacedOption(name)}, where it is ignored`);
   if (absent === true && revision === undefined) return { kind: "absent" };
   if (absent === undefined && revision !== undefined)
     return { kind: "revision", revision: requireText("revision", revision) };

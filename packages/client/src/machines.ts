@@ -86,7 +86,7 @@ export async function fetchAlarms(
   options: CallOptions = {},
 ): Promise<readonly PendingAlarm[]> {
   requireOptions(options);
-  const { alarms } = await runner.unary(
+  const { alarms } = await runner.runUnary(
     "alarms",
     "read",
     services.Machine.Alarms,

@@ -1,5 +1,5 @@
 import { type ResponseHeaderReceived, services } from "@quorate/protos/calls";
-import { type MemberRole, placementOf } from "./cluster.ts";
+import { type MemberRole, roleAndZoneOf } from "./cluster.ts";
 import { Endpoint } from "./connection/endpoint.ts";
 import type { Method } from "./connection/method.ts";
 import { type QuorateError, createError } from "./error.ts";
@@ -113,7 +113,7 @@ export async function fetchStatus(runner: Runner, endpoint: string, options?: Ca
     })),
     insecure: rest.insecure,
     machines: rest.machines,
-    ...placementOf(rest),
+    ...roleAndZoneOf(rest),
     ...(rest.failuresTolerated === undefined ? {} : { failuresTolerated: rest.failuresTolerated }),
     ...(rest.degraded ? { degraded: true } : {}),
   };

@@ -50,7 +50,7 @@ export async function fetchPendingWork(
 ): Promise<PendingWork> {
   requireOptions(options);
   const request = requireInstance(machine, id);
-  const { alarms, messages, effects } = await runner.unary(
+  const { alarms, messages, effects } = await runner.runUnary(
     "pending",
     "read",
     services.Machine.Pending,

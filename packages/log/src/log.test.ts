@@ -58,7 +58,7 @@ describe("a log", () => {
     expect(cluster.calls).toHaveLength(2);
   });
 
-  it("adds no reads between the attempts of a writer that loses races on a slow cluster", async () => {
+  it("does not read between the attempts of an append that conflicts with other writers on a slow cluster", async () => {
     const cluster = new FakeCluster();
     const [log, other] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await log.append(["first"]);
@@ -315,18 +315,27 @@ describe("an append that races with a trim", () => {
     return { memory: cluster, producer, other, consume, before: runBeforeCall, copies: countCopies };
   }
 
-  it.each([0, 99])("is applied once if it is consumed with %i later batches before it is confirmed", async (later) => {
-    const { producer, other, consume, before: runBeforeCall, copies: countCopies } = await createProducerAndConsumer();
-    runBeforeCall("get log/notes/bounds", async () => {
-      for (const note of createEvents(later)) {
-        await other.append([note]);
-        if (note.endsWith("0")) await consume();
-      }
-      await consume();
-    });
-    expect(await producer.append(["mine"])).toEqual({ position: 1_000 });
-    expect(await countCopies()).toBe(1);
-  });
+  it.each([0, 99])(
+    "is applied once if its batch and %i later ones are read and trimmed before it is confirmed",
+    async (later) => {
+      const {
+        producer,
+        other,
+        consume,
+        before: runBeforeCall,
+        copies: countCopies,
+      } = await createProducerAndConsumer();
+      runBeforeCall("get log/notes/bounds", async () => {
+        for (const note of createEvents(later)) {
+          await other.append([note]);
+          if (note.endsWith("0")) await consume();
+        }
+        await consume();
+      });
+      expect(await producer.append(["mine"])).toEqual({ position: 1_000 });
+      expect(await countCopies()).toBe(1);
+    },
+  );
 
   it("is retried if another writer's batch was trimmed from its position first", async () => {
     const { producer, other, consume, before: runBeforeCall, copies: countCopies } = await createProducerAndConsumer();

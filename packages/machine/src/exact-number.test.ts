@@ -47,7 +47,7 @@ describe("inexactNumber", () => {
   });
 });
 
-it("scans a long string with many escapes without timing out", () => {
+it("inexactNumber scans a long string with many escapes without timing out", () => {
   const json = JSON.stringify([`${'\\"'.repeat(500_000)}1234567890123456`, 1]);
   expect(inexactNumber(json)).toBeUndefined();
 });

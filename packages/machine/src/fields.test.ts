@@ -99,25 +99,25 @@ describe("an alarm", () => {
 
 describe("machine definition options", () => {
   const define = (options: object) => defineMachine({ name: `m${++machines}`, initial: 0, transitions, ...options });
-  const adapt = (options: object) => fromReducer((state: number = 0) => state, 0, options);
+  const adaptReducer = (options: object) => fromReducer((state: number = 0) => state, 0, options);
 
   it("cause an error if they are misspelled", () => {
     expect(() => define({ verison: 2 })).toThrow('did you mean "version"?');
     expect(() => define({ transitions: { t: { ...transitions.t, inputs: effectError } } })).toThrow(
       'did you mean "input"?',
     );
-    expect(() => adapt({ Name: "todos" })).toThrow('in the options of fromReducer; did you mean "name"?');
+    expect(() => adaptReducer({ Name: "todos" })).toThrow('in the options of fromReducer; did you mean "name"?');
   });
 
   it("cause a warning if they are unknown", () => {
     define({ description: "x", transitions: { t: { ...transitions.t, guard: () => true } } });
-    expect(adapt({ initial: 5 }).initial).toBe(0);
+    expect(adaptReducer({ initial: 5 }).initial).toBe(0);
     expect(warnings).toEqual(["description", "guard", "initial"].map((field) => expect.stringContaining(`"${field}"`)));
   });
 
   it("cause a warning if they resemble a known option but have another type", () => {
     define({ versions: ["a"], migrated: true, transitions: { t: { ...transitions.t, inputs: ["a"] } } });
-    adapt({ names: ["a"] });
+    adaptReducer({ names: ["a"] });
     expect(warnings).toEqual(
       ["version", "migrate", "input", "name"].map((name) => expect.stringContaining(`mean "${name}"`)),
     );

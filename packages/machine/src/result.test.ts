@@ -131,7 +131,7 @@ describe("the effects in a transition's result", () => {
 });
 
 describe("delete: true in a transition's result", () => {
-  it("needs no state, and keeps the output, the messages and cancellations", () => {
+  it("needs no state, and keeps the output, the sent messages and the effect cancellations", () => {
     const result = { state: undefined, delete: true, output: 1, send, effects: { e: null } };
     expect(run(result)).toStrictEqual(expectedApplied({ output: "1", isDeleted: true, send, effects: { e: null } }));
   });
@@ -150,7 +150,7 @@ it("a result with empty send, effects and delete fields causes no write and no w
   expect(warnings).toEqual([]);
 });
 
-describe("a field that resembles one added after release 0.2.0", () => {
+describe("a field whose name resembles that of a field added after release 0.2.0", () => {
   it.each([
     [{ sent: send }, "send"],
     [{ sends: send }, "send"],
@@ -198,7 +198,7 @@ it.each([
   [{ send }, "sends a message"],
   [{ effects }, 'starts the effect "mail"'],
   [{ delete: true }, "deletes its instance"],
-])("transitionChange rejects %j, and a replay of an accepted event ignores it", (fields, text) => {
+])("transitionChange rejects a result with %j, but replayTransition ignores those fields", (fields, text) => {
   const machine = machineReturning({ state: 1, ...fields });
   expect(transitionChange(machine, "t", undefined)(undefined)).toEqual({
     kind: "keep",
@@ -215,7 +215,7 @@ describe("a transition's context", () => {
     expect(runTransition(machine, "t", "0", undefined, { ...moment, effect })).toMatchObject({ output });
   });
 
-  it("fails a transition that reads a missing id, but not one that copies the context", () => {
+  it("throws if a transition reads an instance ID that was not provided, but not if it only copies the context", () => {
     const runWithoutId = (make: (context: InstanceContext) => object) =>
       runTransition(createMachine(make), "t", "0", undefined, { now: 1, seed: 1 });
     expect(runWithoutId(({ id }) => ({ output: id }))).toMatchObject(expectedBugRejection("cannot use `id`"));

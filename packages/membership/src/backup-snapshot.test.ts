@@ -44,7 +44,7 @@ describe("backup snapshot configuration (R25)", () => {
     );
   });
 
-  it("ends when a later configuration lists no snapshot stores", () => {
+  it("is no longer in effect once a later configuration lists no snapshot stores", () => {
     expect(snapshotStoresOf(withSnapshot(cut, [], nextConfigurationId()))).toEqual([]);
     expect(snapshotStoresOf(enterJoint(cut, [a], nextConfigurationId()))).toEqual([]);
   });

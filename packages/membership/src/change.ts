@@ -154,7 +154,7 @@ export interface ScanPage {
   readonly end: string | undefined;
   /** The total number of registers in the store. */
   readonly total: number;
-  /** A checksum of the keys and ballots. If it equals the requester's checksum, they are omitted. */
+  /** A checksum of the keys and ballots. If it equals the requester's checksum, the keys and ballots are omitted. */
   readonly sum?: number;
 }
 

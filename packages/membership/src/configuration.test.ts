@@ -102,7 +102,7 @@ describe("quorums (R10)", () => {
 });
 
 describe("member lists", () => {
-  it("list a member of both joint sets once, with its new address", () => {
+  it("include a member that is in both the old and the new set only once, with its new address", () => {
     const moved = enterJoint(base, members("3@http://elsewhere 4"), toConfigurationId("m"));
     expect(membersOf(moved)).toEqual([...members("1 2"), member("3@http://elsewhere"), member("4")]);
     expect(findMember(moved, member("3").store)?.address).toBe("http://elsewhere");

@@ -215,10 +215,10 @@ export function validateMembers(members: readonly Member[]): string | undefined 
  */
 function validateUniqueField(members: readonly Member[], field: "node" | "store" | "address"): string | undefined {
   for (let index = 0; index < members.length; index++) {
-    const name = (members[index] as Member)[field];
-    if (name === "") return `a member must not have an empty ${field}`;
+    const value = (members[index] as Member)[field];
+    if (value === "") return `a member must not have an empty ${field}`;
     for (let other = 0; other < index; other++) {
-      if ((members[other] as Member)[field] === name) return `two members have the same ${field}: ${name}`;
+      if ((members[other] as Member)[field] === value) return `two members have the same ${field}: ${value}`;
     }
   }
   return undefined;
@@ -289,8 +289,8 @@ function validateSnapshotStores(configuration: Configuration): string | undefine
   if (!supports(configuration, "snapshots"))
     return `a cut (backup snapshot) requires format level ${featureLevels.snapshots}, got ${level}`;
   const voters = votersIn(members);
-  const isOfVoters = cut.every((store, index) => findMemberIn(voters, store) && cut.indexOf(store) === index);
-  const isMajority = isOfVoters && isQuorum(majorityOfVoters(voters), cut);
+  const hasDistinctVoters = cut.every((store, index) => findMemberIn(voters, store) && cut.indexOf(store) === index);
+  const isMajority = hasDistinctVoters && isQuorum(majorityOfVoters(voters), cut);
   return isMajority ? undefined : "a cut (backup snapshot) must list a majority of the voters, without duplicates";
 }
 

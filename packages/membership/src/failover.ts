@@ -36,8 +36,8 @@ export interface FailoverLimits {
 const copyTimeouts = 5;
 
 /**
- * The maximum heartbeat interval. A long failover timeout must not delay handovers, or the durable batch numbers and
- * clock readings that heartbeats carry (R19, R24).
+ * The maximum heartbeat interval. A long failover timeout must not delay the failover from a voter that is shutting
+ * down, or the durable batch numbers and clock readings that heartbeats carry (R19, R24).
  */
 const heartbeatMsMax = 100;
 
@@ -146,7 +146,7 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   // Use a stricter bound than the failover timeout, so that a voter on a barely working link is not restored.
   const isHealthy = ({ store }: Member): boolean =>
     store === self || ((silentMs.get(store) ?? 0) < limits.timeoutMs / 2 && input.conditionOf(store) === "ready");
-  const returning = mayStartReturn(input) ? suspendedIn(configuration) : undefined;
+  const returning = mayStartFailback(input) ? suspendedIn(configuration) : undefined;
   const contactMs = returning !== undefined && isHealthy(returning) ? before.contactMs + elapsedMs : 0;
   const isPaired = configuration.kind === "stable" && canFailOver(configuration.members);
   const healthyMs = isPaired && votersOf(configuration).every(isHealthy) ? before.healthyMs + elapsedMs : 0;
@@ -193,7 +193,7 @@ export function awaitsHandover(
 }
 
 /** Whether this node is the sole voter of a stable configuration, and is free to coordinate a change. */
-function mayStartReturn({ self, configuration, conditionOf, isCoordinating }: FailoverInput): boolean {
+function mayStartFailback({ self, configuration, conditionOf, isCoordinating }: FailoverInput): boolean {
   if (configuration.kind !== "stable" || isCoordinating || conditionOf(self) === "leaving") return false;
   return storesIn(votersOf(configuration)).includes(self);
 }

@@ -33,8 +33,8 @@ export type HistoryUpdate =
 
 /**
  * Appends entries to a configuration history, all or none: each must be a valid successor of the previous one (R3).
- * From format level 4 on, an entry beyond a gap replaces the history, which is called a jump (T3). A different
- * configuration at a retained epoch is `forked`; an entry that does not follow the last one is `unfit`.
+ * From format level 4 on, an entry may skip epochs, and then replaces the history (T3). The result is `forked` if a
+ * retained epoch has a different configuration, and `unfit` if an entry is not a valid successor.
  */
 export function extendConfigurationHistory(
   history: ConfigurationHistory,

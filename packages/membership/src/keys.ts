@@ -10,12 +10,12 @@ export function compareByCodePoint(a: string, b: string): number {
   return codeUnitRank(a.charCodeAt(index)) - codeUnitRank(b.charCodeAt(index));
 }
 
-/** Whether a key is above an exclusive lower bound. An undefined bound is open. */
+/** Whether a key is above an exclusive lower bound. An undefined bound means no limit. */
 export function isAboveBound(key: string, bound: string | undefined): boolean {
   return bound === undefined || compareByCodePoint(key, bound) > 0;
 }
 
-/** Whether a key is at or below an inclusive upper bound. An undefined bound is open. */
+/** Whether a key is at or below an inclusive upper bound. An undefined bound means no limit. */
 export function isAtOrBelowBound(key: string, bound: string | undefined): boolean {
   return bound === undefined || key === bound || compareByCodePoint(key, bound) <= 0;
 }

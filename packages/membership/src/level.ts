@@ -16,7 +16,10 @@ export const featureLevels = {
   truncation: 4,
   /** Members with roles. Older releases would count a witness as a voter (W1). */
   roles: 4,
-  /** Commit records that store revisions and versions, so that a group can commit several writers (R32). */
+  /**
+   * Commit records that store revisions and versions, so that one group commit can include several writing transactions
+   * (R32).
+   */
   groupCommit: 4,
   /** Requests on the peer channel, such as forwarded transactions. */
   peerChannel: 4,

@@ -27,8 +27,8 @@ const committed = leaveJoint(joint, toConfigurationId("c10"));
 const cut = withSnapshot(committed, [], toConfigurationId("c11"));
 const history = [old, upgraded, joint, committed, cut];
 
-describe("the since and joined fields of a configuration (T1)", () => {
-  it("first appear on the upgrade to format level 4, with the epoch in which the members recorded that level (T5)", () => {
+describe("the epochs in which a configuration's members last changed (`since`) and each store joined (`joined`) (T1)", () => {
+  it("are first set by the upgrade to format level 4, using the epoch in which the members recorded that level (T5)", () => {
     expect(upgraded).toMatchObject({ epoch: 8, since: 5, joined: [7, 7, 7] });
     expect(withLevel(old, 4, toConfigurationId("c8")).since).toBe(7);
   });

@@ -162,12 +162,12 @@ function planMember(members: readonly Member[], target: Target, replace: readonl
 
 function validateTargets({ target }: ChangeRequest): string | undefined {
   if (target.length === 0) return "the member list must contain at least one member";
-  for (const part of ["node", "address"] as const) {
+  for (const field of ["node", "address"] as const) {
     const seen = new Set<string>();
     for (const entry of target) {
-      if (entry[part] === "") return `an entry in the member list has an empty ${part}`;
-      if (seen.has(entry[part])) return `the member list contains the ${part} ${entry[part]} twice`;
-      seen.add(entry[part]);
+      if (entry[field] === "") return `an entry in the member list has an empty ${field}`;
+      if (seen.has(entry[field])) return `the member list contains the ${field} ${entry[field]} twice`;
+      seen.add(entry[field]);
     }
   }
   return undefined;

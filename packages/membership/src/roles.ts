@@ -33,11 +33,11 @@ export function roleFields(role: Role | undefined): Pick<Member, "role"> {
  * until that change is committed (R31).
  */
 export function roleIn(configuration: Configuration, store: StoreId): Role | undefined {
-  const isStore = (member: Member): boolean => member.store === store;
+  const matchesStore = (member: Member): boolean => member.store === store;
   const member =
     configuration.kind === "stable"
-      ? configuration.members.find(isStore)
-      : (configuration.old.find(isStore) ?? configuration.new.find(isStore));
+      ? configuration.members.find(matchesStore)
+      : (configuration.old.find(matchesStore) ?? configuration.new.find(matchesStore));
   return member && roleOf(member);
 }
 

@@ -100,7 +100,7 @@ describe("a store's reservation for a cluster bootstrap", () => {
     ["token", buildReserveRequest({ token: "other" })],
     ["list", buildReserveRequest({ list: ["former=x", "self=y", "third=z"] })],
     ["former", buildReserveRequest({ former: "store-other" as StoreId })],
-  ])("rejects a second request with a different %s", async (_, body) => {
+  ])("rejects a second reservation request with a different %s", async (_, body) => {
     const { request, clock, replica } = await startReservedNode();
     const responses = request(former, noConfiguration, body, anyone);
     await clock.settle();

@@ -91,7 +91,7 @@ export class Bootstrap {
     const body: ControlBody = { kind: "reserve", token, list: canonicalMemberList(members), former: self };
     const reserve = ({ address }: Target) =>
       waitForCallback<ResponseBody>(clock, retryMs, (resolve) =>
-        exchange.requestAddress(address, body, (_, response) => resolve(response)),
+        exchange.sendToAddress(address, body, (_, response) => resolve(response)),
       );
     let missing = members.filter(({ node }) => node !== this.#options.node);
     while (missing.length > 0 && !isStopped()) {
@@ -154,10 +154,10 @@ export class Bootstrap {
 
 /** Validates an initial member list: no duplicates, and it includes this node. Returns an error message, if any. */
 function validateMemberList(members: readonly Target[], self: Target): string | undefined {
-  for (const part of ["node", "address"] as const) {
-    const names = members.map((member) => member[part]);
-    const twice = names.find((name, index) => names.indexOf(name) < index);
-    if (twice !== undefined) return `the initial member list contains the ${part} ${twice} twice`;
+  for (const field of ["node", "address"] as const) {
+    const names = members.map((member) => member[field]);
+    const duplicate = names.find((name, index) => names.indexOf(name) < index);
+    if (duplicate !== undefined) return `the initial member list contains the ${field} ${duplicate} twice`;
   }
   const isListed = members.some(({ node, address }) => node === self.node && address === self.address);
   return isListed ? undefined : `the initial member list must include this node, ${self.node} at ${self.address}`;

@@ -120,8 +120,8 @@ export async function loadStoreState(
   return { state, head: { ...head, sequence }, startHistory, isNew: found === undefined };
 }
 
-/** The commands of one forwarded batch may use at most 1/`commandsShare` of a frame. */
-const commandsShare = 4;
+/** The commands of one forwarded batch may use at most the frame size limit divided by this number. */
+const batchSizeDivisor = 4;
 
 /** Builds the components. `onFatal` must stop the process, so that nothing is served afterwards (R18). */
 export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal: (error: Error) => void): Core {
@@ -157,7 +157,7 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
   return core;
 }
 
-/** Builds the acceptor. Its callbacks run only after `core` is complete. */
+/** Builds the acceptor. Its callbacks run only after all components have been created, so they may call `core`. */
 function createAcceptor(
   options: ReplicaOptions,
   opened: OpenedStore,
@@ -224,7 +224,7 @@ function createVotingParts(
   const base = { ...injected, ...acceptor, roundMs, frameBytesMax, pageBytesMax, isNew: opened.isNew, onFatal };
   const from = { node, store: self, process };
   const completeHeader = (header: FrameHeader): Omit<Frame, "messages"> => {
-    const seen = header.to === "" ? [] : host.sightingsOf(header.to);
+    const seen = header.to === "" ? [] : host.seenBatchesOf(header.to);
     const plain = { ...header, from, durable: host.durableBatchFor(header.to), seen };
     const leaving = core().failover.isLeaving ? { ...plain, isLeaving: true as const } : plain;
     const full = host.isFull ? { ...leaving, isFull: true as const } : leaving;
@@ -274,7 +274,7 @@ function createVotingParts(
 function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Dependencies): ServingParts {
   const { store, clock, limits, host, ballots, currentConfiguration, peers, isFull } = shared;
   const promises = new PromiseCache(limits.cachedPromisesBytesMax, ballots);
-  const batchBytesMax = limits.frameBytesMax / commandsShare;
+  const batchBytesMax = limits.frameBytesMax / batchSizeDivisor;
   const forwarder = new Forwarder({ ...shared, isEnabled: commands !== undefined, batchBytesMax });
   // Ignore old reports of a full disk, because that store may have free space again.
   const lacksSpace = () => {

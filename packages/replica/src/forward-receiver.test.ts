@@ -146,14 +146,14 @@ describe("operations forwarded by another node", () => {
     expect(await takeReplies()).toMatchObject([{ answers: [{ output: { output: encodeText("o") } }] }]);
   });
 
-  it("are declined without being decoded if this node does not hold the promise", async () => {
+  it("are declined without being decoded if the receiver does not hold the key's promise", async () => {
     await node.forward();
     expect(await takeReplies()).toEqual([{ kind: "declined" }]);
     expect(node.decodedCount()).toBe(0);
     expect(await node.take("prepare")).toEqual([]);
   });
 
-  it("make this node take over their key if it is the preferred proposer for keys with several writers", async () => {
+  it("make the receiver take over their key if it is the preferred proposer for keys with several writers", async () => {
     for (let count = 0; count < 16; count++) {
       node.startAppend("a");
       const [sent] = await node.take("forward");
@@ -170,7 +170,7 @@ describe("operations forwarded by another node", () => {
     expect((await takeReplies()).map(({ kind }) => kind)).toEqual(["attempted", "chosen"]);
   });
 
-  it("are declined while this node is itself forwarding operations on the key", async () => {
+  it("are declined while the receiver is itself forwarding operations on the key", async () => {
     node.startAppend("a");
     await node.take("forward");
     await node.forward();
@@ -207,7 +207,7 @@ describe("operations forwarded by another node", () => {
     }
   });
 
-  it("are declined once this node is draining", async () => {
+  it("are declined once the receiver is draining", async () => {
     await takeOwnership();
     await node.replica.drain(node.clock.now());
     await node.forward();

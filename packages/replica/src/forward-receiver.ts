@@ -16,7 +16,7 @@ export interface ForwardReceiverOptions extends Dependencies {
   /** Decodes forwarded changes. Without it, every batch is declined. */
   readonly commands: Commands | undefined;
   readonly bounds: Bounds;
-  readonly transactions: Pick<Transactions, "decisionOn">;
+  readonly transactions: Pick<Transactions, "pendingDecisionOf">;
 }
 
 /**
@@ -38,7 +38,7 @@ export class ForwardReceiver {
   /** Handles a batch from `origin`, the process that sent the frame. `reply` reports its progress and result. */
   receive(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
     const { clock, phaseMs, transactions } = this.#options;
-    const decision = transactions.decisionOn(body.key);
+    const decision = transactions.pendingDecisionOf(body.key);
     // Reads never wait, because `ReplyBarrier` relies on a prompt reply to a forwarded read.
     if (decision === undefined || body.operations.every(({ command }) => command === undefined)) {
       return this.#enqueueOrDecline(header, origin, body, reply);
@@ -69,8 +69,8 @@ export class ForwardReceiver {
     const { proposer } = this.#options;
     const isAdmissible = this.#isAddressedToThisVoter(header) && this.#isValidBatch(header, body);
     // Check this before decoding the commands, which a declined batch does not need.
-    const mayJoin = isAdmissible && proposer.canAcceptBatch(body.key, body.operations.length);
-    const batch = mayJoin ? this.#decodeBatch(header, origin, body, reply) : undefined;
+    const canEnqueue = isAdmissible && proposer.canAcceptBatch(body.key, body.operations.length);
+    const batch = canEnqueue ? this.#decodeBatch(header, origin, body, reply) : undefined;
     if (batch === undefined || !proposer.enqueueBatch(body.key, batch)) reply({ kind: "declined" });
   }
 
@@ -91,7 +91,8 @@ export class ForwardReceiver {
     } catch {
       return false;
     }
-    // Observing the lower-bound ballot makes all later ballots higher (R17). An implausible counter is rejected (R20).
+    // Raising the local counter to the batch's lower-bound ballot makes all later ballots of this node higher (R17). An
+    // implausible counter is rejected (R20).
     return birth.epoch === epoch && this.#options.ballots.observeBallot(birth);
   }
 

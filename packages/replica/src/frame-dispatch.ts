@@ -52,7 +52,8 @@ export function dispatchFrame(core: Core, frame: Frame, inbound: PeerConnection)
       continue;
     }
     const member = currentConfiguration.memberOf(frame.from.store);
-    // Reply on the connection that accepts use, to preserve their order.
+    // Reply on the connection that this node uses for accept requests, so that results arrive before the accepts sent
+    // after them.
     const connection = member === undefined ? inbound : exchange.connectionTo(member);
     core.forwardReceiver.receive(header, process, body, createResponder(connection));
   }

@@ -28,18 +28,18 @@ async function adoptOwnRemoval(): Promise<void> {
 }
 
 /** Builds the frame field in which a peer reports a durable batch that it saw from this store. */
-const sightingOf = (process: string, durable: number) => ({ seen: [{ process: process as ProposerId, durable }] });
+const seenBatchField = (process: string, durable: number) => ({ seen: [{ process: process as ProposerId, durable }] });
 
 describe("R19: detecting a disk rollback from the write sequence numbers that peers saw", () => {
   it("stops the node if a peer saw a durable write that was missing at startup, regardless of later writes", async () => {
     // The store was blank when it was opened, and has written more since.
     expect(node.replica.status().durableSequence).toBeGreaterThan(2);
-    const sound = node.request(node.b, node.last, read, sightingOf("an earlier process", 0));
+    const sound = node.request(node.b, node.last, read, seenBatchField("an earlier process", 0));
     await node.clock.settle();
     expect(sound).toMatchObject([{ kind: "observed" }]);
     const pending = node.replica.change("k", write, farDeadline()).catch((error: unknown) => error);
     const responses = [
-      node.request(node.b, node.last, read, sightingOf("an earlier process", 1)),
+      node.request(node.b, node.last, read, seenBatchField("an earlier process", 1)),
       node.request(node.c, node.last, read),
     ];
     await node.clock.settle();
@@ -52,7 +52,7 @@ describe("R19: detecting a disk rollback from the write sequence numbers that pe
   it("keeps running if the sequence number was reported by the current process", async () => {
     void node.replica.read("k", farDeadline()).catch(() => undefined);
     const [sent] = await node.take("read");
-    const own = sightingOf(sent?.frame.from.process ?? "", node.replica.status().durableSequence);
+    const own = seenBatchField(sent?.frame.from.process ?? "", node.replica.status().durableSequence);
     const responses = node.request(node.b, node.last, read, own);
     await node.clock.settle();
     expect(responses).toMatchObject([{ kind: "observed" }]);
@@ -193,7 +193,7 @@ describe("key validation", () => {
 });
 
 describe("Replica.close", () => {
-  it("rejects a pending bootstrap as unknown and a pending read as not applied", async () => {
+  it("rejects a pending bootstrap with an unknown outcome, and a pending read as not applied", async () => {
     const blank = await startScriptedReplica();
     blank.store.block("write");
     const forming = blank.replica.form().catch((error: unknown) => error);

@@ -121,7 +121,7 @@ describe("R19: a store that lost durable writes which only an unreachable member
   });
 });
 
-describe("R19: the record of process starts", () => {
+describe("R19: the stored record of a process start, used to detect data loss", () => {
   const listStartRecords = () => node.store.batches.flatMap(({ meta }) => meta.filter(([name]) => name === "opening"));
 
   it("is durable before any frame is sent, and deleted once all other members have responded", async () => {

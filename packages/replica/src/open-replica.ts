@@ -162,7 +162,7 @@ class OpenReplica implements Replica {
 
   async change<Output>(
     key: string,
-    runReconfigure: Change<Output>,
+    change: Change<Output>,
     deadline: number,
     command?: Command<Output>,
   ): Promise<Applied<Output>> {
@@ -172,7 +172,7 @@ class OpenReplica implements Replica {
     const payloadBytesMax = valueLimitOf(bounds, key);
     const startedAt = this.#options.clock.now();
     try {
-      const bounded = enforceLimits(runReconfigure, bounds, payloadBytesMax);
+      const bounded = enforceLimits(change, bounds, payloadBytesMax);
       const noOp = bounds.hasSpace() ? undefined : await this.#tryAsRead(key, bounded, deadline);
       if (noOp !== undefined) return unwrapResult(noOp, payloadBytesMax);
       const codec = command && createForwardingCodec(command);
@@ -193,11 +193,11 @@ class OpenReplica implements Replica {
    */
   async #tryAsRead<Output>(
     key: string,
-    runReconfigure: Change<Output>,
+    change: Change<Output>,
     deadline: number,
   ): Promise<Applied<Output> | undefined> {
     const current = await this.#core.reader.read(key, deadline);
-    const decision = runReconfigure(current);
+    const decision = change(current);
     if (decision instanceof PendingDecision || decision.kind !== "keep") return undefined;
     return { output: decision.output, revision: current?.revision, version: current?.version ?? 0 };
   }
@@ -243,19 +243,19 @@ class OpenReplica implements Replica {
   ): Promise<Output> {
     this.#checkServing(keys);
     const sorted = [...new Set(keys)].toSorted(compareKeys);
-    const [only, ...others] = sorted;
+    const [firstKey, ...others] = sorted;
     // A single-key transaction runs as an ordinary change, unless local transactions use or await the key: it would
     // then have to wait for a gap between their commits.
-    if (only === undefined || others.length > 0 || this.#core.transactions.isInUse(only)) {
+    if (firstKey === undefined || others.length > 0 || this.#core.transactions.isInUse(firstKey)) {
       const onEachKey: OnKey = (key, result) => {
-        if (key === only && result !== undefined) onPrimary?.(result);
+        if (key === firstKey && result !== undefined) onPrimary?.(result);
         onKey?.(key, result);
       };
       return await this.#core.transactions.run(sorted, transform, deadline, onEachKey, shouldYield);
     }
-    const applied = await this.change(only, transformToChange(only, transform), deadline);
+    const applied = await this.change(firstKey, transformToChange(firstKey, transform), deadline);
     onPrimary?.(applied);
-    onKey?.(only, applied);
+    onKey?.(firstKey, applied);
     return unwrapTransformed(applied.output);
   }
 
@@ -439,7 +439,7 @@ class OpenReplica implements Replica {
     await withTimeout(this.#options.clock, timeoutMs, task).catch(() => undefined);
   }
 
-  /** Throws if the deadline has passed, because the change would continue with no caller waiting for it. */
+  /** Throws if the deadline has passed, because the operation would otherwise start with no caller waiting for it. */
   #checkDeadline(deadline: number, what: string): void {
     if (this.#options.clock.now() < deadline) return;
     throw notAppliedError("NO_QUORUM", `the deadline expired before ${what} started`);

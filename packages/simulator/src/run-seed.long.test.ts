@@ -163,12 +163,13 @@ describe("fault injection", () => {
     long,
     async () => {
       const results: SeedResult[] = [];
-      const isStranded = ({ situations }: SeedResult) => situations.some((each) => each.includes("long isolation"));
-      for (let seed = firstSeed; seed < firstSeed + 40 && !results.some(isStranded); seed++) {
+      const hasLongIsolation = ({ situations }: SeedResult) =>
+        situations.some((each) => each.includes("long isolation"));
+      for (let seed = firstSeed; seed < firstSeed + 40 && !results.some(hasLongIsolation); seed++) {
         results.push(await runSeed(seed, { plan: planWith(planOfSeed(seed), { ...calm, isolation: true }) }));
       }
       expect(describeViolations(results)).toEqual([]);
-      expect(Object.keys(results.find(isStranded)?.faults ?? {}).toSorted(compareCodeUnits)).toEqual([
+      expect(Object.keys(results.find(hasLongIsolation)?.faults ?? {}).toSorted(compareCodeUnits)).toEqual([
         "cut-frame",
         "isolation",
       ]);

@@ -12,7 +12,7 @@ import {
   createTestStore,
   withDatabase,
 } from "./level-store.test-support.ts";
-import { formatKey, kinds, textKey } from "./records/record.ts";
+import { formatKey, kinds, encodeTextKey } from "./records/record.ts";
 
 /** Names, sizes and times of all files. */
 async function describeFiles(directory: string): Promise<readonly string[]> {
@@ -90,7 +90,7 @@ describe("openStoreCopy", () => {
         const record = requireDefined(await database.get(key));
         await database.put(key, record.fill(9, 8, 10));
       });
-    await corruptRecord(textKey(kinds.register, "a"));
+    await corruptRecord(encodeTextKey(kinds.register, "a"));
     const copy = await openStoreCopy(directory, `${directory}-scratch`);
     expect(copy.damage).toMatchObject({ code: "CORRUPT", item: 'register "a"' });
     const { entries } = await copy.list(undefined, 10, 1_000);
@@ -117,7 +117,7 @@ describe("openStoreCopy", () => {
   });
 });
 
-describe("the batches of a multi-batch write", () => {
+describe("a multi-batch write", () => {
   it("is discarded on reopen unless its final batch was written", async () => {
     const directory = await scratchDirectory();
     const part = { ...batchOf([["a", registerAt(1, 10)]], 1, 5), isUnfinished: true };

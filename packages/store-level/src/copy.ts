@@ -10,7 +10,7 @@ import { toStoreError } from "./failure.ts";
 import { checkDatabaseFiles } from "./files/check.ts";
 import { type Database, type OpenedStore, keyRangeOfKind, decodeRegisterOrThrow } from "./records/head.ts";
 import { rangeAbove, readPage } from "./records/page.ts";
-import { kinds, textOf } from "./records/record.ts";
+import { kinds, decodeTextKey } from "./records/record.ts";
 import { tryDecode, salvageHead } from "./records/salvage.ts";
 import { dataFilePattern } from "./files/names.ts";
 
@@ -96,7 +96,7 @@ async function openIntact({ directory, path, scratch }: Source): Promise<Scratch
   try {
     // Intact files can contain records that were corrupted before they were written.
     for await (const [key, record] of database.iterator(keyRangeOfKind(kinds.register))) {
-      decodeRegisterOrThrow(directory, codec, textOf(key), record);
+      decodeRegisterOrThrow(directory, codec, decodeTextKey(key), record);
     }
   } catch (error) {
     await engine.close();

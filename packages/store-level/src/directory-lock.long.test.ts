@@ -51,7 +51,7 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
     expect((await storeErrorOf(createTestStore(link).open())).code).toBe("LOCKED");
   });
 
-  it("is taken over without data loss if flock is unavailable and the LOCK file was deleted", async () => {
+  it("is taken over by the second process without data loss if flock is unavailable and the LOCK file was deleted", async () => {
     const directory = await scratchDirectory();
     const env = { PATH: "" };
     const other = spawnWriter(directory, { env });

@@ -44,7 +44,7 @@ export class DirectoryMonitor {
    */
   checkLock(): void {
     const inode = statSync(this.#lock, { throwIfNoEntry: false })?.ino;
-    if (inode !== this.#lockInode) throw this.#displacedError("LOCK", inode === undefined);
+    if (inode !== this.#lockInode) throw this.#movedOrReplacedError("LOCK", inode === undefined);
   }
 
   /** Checks all monitored files. Rejects with a {@link StoreError} if any was removed or replaced. */
@@ -52,14 +52,14 @@ export class DirectoryMonitor {
     for (const [entry, identity] of this.#identities) {
       const now = await fileIdentityOf(entry);
       if (now !== identity)
-        throw this.#displacedError(entry === this.#directory ? undefined : entry, now === undefined);
+        throw this.#movedOrReplacedError(entry === this.#directory ? undefined : entry, now === undefined);
     }
     // Copying over the file changes its content but keeps its inode.
     const current = await readFile(join(this.#path, "CURRENT"), "latin1");
-    if (current !== this.#current) throw this.#displacedError("CURRENT", false);
+    if (current !== this.#current) throw this.#movedOrReplacedError("CURRENT", false);
   }
 
-  #displacedError(entry: string | undefined, isGone: boolean): StoreError {
+  #movedOrReplacedError(entry: string | undefined, isGone: boolean): StoreError {
     const name = entry?.split("/").at(-1);
     const isFile = fixedFiles.some((file) => file === name);
     const what = `${isFile ? `The file ${name}` : "The directory"} of the open store`;

@@ -29,14 +29,14 @@ async function spyOnWrites(): Promise<MockInstance<(options?: unknown) => Promis
 }
 
 /** Spies on the batches that are passed to LevelDB as arrays, as formatting and erasing do. */
-function spyOnArrays(): MockInstance<(operations: readonly unknown[], options?: unknown) => Promise<void>> {
-  return vi.spyOn(Level.prototype, "batch") as unknown as ReturnType<typeof spyOnArrays>;
+function spyOnArrayBatches(): MockInstance<(operations: readonly unknown[], options?: unknown) => Promise<void>> {
+  return vi.spyOn(Level.prototype, "batch") as unknown as ReturnType<typeof spyOnArrayBatches>;
 }
 
 describe("write batches", () => {
   it("are synced before they are acknowledged, including those for formatting and erasing", async () => {
     const writes = await spyOnWrites();
-    const arrays = spyOnArrays();
+    const arrays = spyOnArrayBatches();
     const unsynced = [
       vi.spyOn(Level.prototype, "put"),
       vi.spyOn(Level.prototype, "del"),

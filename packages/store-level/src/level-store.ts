@@ -20,7 +20,7 @@ import { Scrubber } from "./files/scrubber.ts";
 import { generateBindingId, eraseAll, eraseBatchMax, decodeRegisterOrThrow } from "./records/head.ts";
 import { type PageLimits, type PageRange, rangeAbove, readLastKeys, readPage } from "./records/page.ts";
 import { checkIntervalMs } from "./directory-monitor.ts";
-import { kinds, RecordCodec, textKey } from "./records/record.ts";
+import { kinds, RecordCodec, encodeTextKey } from "./records/record.ts";
 import { SpaceReclaimer, belowAllKeys, aboveAllKeys, compactRecentWrites } from "./disk-space/reclaim.ts";
 import { DiskReserve, spacePollMs } from "./disk-space/reserve.ts";
 import { type Read, createSnapshot } from "./snapshot.ts";
@@ -98,7 +98,7 @@ class LevelStore implements AcceptorStore {
   }
 
   async get(keys: readonly string[]): Promise<readonly (Register | undefined)[]> {
-    const encoded = keys.map((key) => textKey(kinds.register, key));
+    const encoded = keys.map((key) => encodeTextKey(kinds.register, key));
     return await this.#read(async ({ engine, codec }) => {
       const records = await engine.database.getMany(encoded);
       return keys.map((key, index) => {
@@ -364,14 +364,14 @@ class LevelStore implements AcceptorStore {
     try {
       result = await task();
     } catch (error) {
-      throw this.#fail(this.#displacementError() ?? error);
+      throw this.#fail(this.#findMovedDirectoryError() ?? error);
     }
     this.#assertNotFailed();
     return result;
   }
 
   /** If the whole directory was removed, report that instead of a single missing file. */
-  #displacementError(): unknown {
+  #findMovedDirectoryError(): unknown {
     try {
       this.#opened?.engine.monitor.checkLock();
       return undefined;

@@ -16,7 +16,7 @@ import {
   createTestStore,
   withDatabase,
 } from "./level-store.test-support.ts";
-import { encodeFormat, formatKey, kinds, batchRecordKey, textKey } from "./records/record.ts";
+import { encodeFormat, formatKey, kinds, batchRecordKey, encodeTextKey } from "./records/record.ts";
 
 /** A closed store with this many batches, each of which wrote one register of its own and a meta record. */
 async function createStore(batches: number): Promise<string> {
@@ -121,7 +121,7 @@ describe("opening a directory", () => {
   });
 });
 
-describe("store metadata on open", () => {
+describe("verification of store metadata on open", () => {
   it.each([1, 63, 64, 65, 200])(
     "reports the correct sequence number and register count after %i batches",
     async (batches) => {
@@ -161,7 +161,7 @@ describe("store metadata on open", () => {
   it.each([
     ["the format record", "INCOMPLETE", formatKey],
     ["the only ring record", "INCOMPLETE", batchRecordKey(1)],
-  ])("is reported as incomplete if %s is missing", async (_what, code, key) => {
+  ])("fails with INCOMPLETE if %s is missing", async (_what, code, key) => {
     const directory = await createStore(1);
     await withDatabase(directory, (database) => database.del(key));
     expect((await storeErrorOf(createTestStore(directory).open())).code).toBe(code);
@@ -170,8 +170,8 @@ describe("store metadata on open", () => {
   it.each([
     ["format", formatKey],
     ["ring", batchRecordKey(2)],
-    ["meta", textKey(kinds.meta, "identity")],
-  ])("is reported as corrupt if the %s record is damaged", async (_what, key) => {
+    ["meta", encodeTextKey(kinds.meta, "identity")],
+  ])("reports corruption if the %s record is damaged", async (_what, key) => {
     const directory = await createStore(3);
     await withDatabase(directory, (database) => flipByte(database, key));
     const error = await storeErrorOf(createTestStore(directory).open());
@@ -199,7 +199,7 @@ describe("store metadata on open", () => {
     ]);
   });
 
-  it("is rejected as unsupported if it has a later format version", async () => {
+  it("fails with UNSUPPORTED if the store has a later format version", async () => {
     const directory = await createStore(1);
     await withDatabase(directory, async (database) => {
       const record = requireDefined(await database.get(formatKey));
@@ -210,7 +210,7 @@ describe("store metadata on open", () => {
     expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("UNSUPPORTED");
   });
 
-  it("rejects a record from an erased and reused copy as corrupt, because checksums bind it to that copy", async () => {
+  it("rejects a record taken from an erased and reused copy of the store, because checksums are specific to each store", async () => {
     const directory = await createStore(3);
     const copy = await scratchDirectory();
     await copyStore(directory, copy, "");
@@ -221,10 +221,10 @@ describe("store metadata on open", () => {
     await erased.close();
     const foreign: Buffer[] = [];
     await withDatabase(copy, async (database) => {
-      foreign.push(requireDefined(await database.get(textKey(kinds.register, "key 1"))));
+      foreign.push(requireDefined(await database.get(encodeTextKey(kinds.register, "key 1"))));
     });
     await withDatabase(directory, (database) =>
-      database.put(textKey(kinds.register, "key 1"), requireDefined(foreign[0])),
+      database.put(encodeTextKey(kinds.register, "key 1"), requireDefined(foreign[0])),
     );
     const store = createTestStore(directory);
     await store.open();
@@ -235,7 +235,7 @@ describe("store metadata on open", () => {
 describe("a corrupt register record in intact LevelDB files", () => {
   it("is detected on read, and fails the store permanently", async () => {
     const directory = await createStore(3);
-    await withDatabase(directory, (database) => flipByte(database, textKey(kinds.register, "key 2")));
+    await withDatabase(directory, (database) => flipByte(database, encodeTextKey(kinds.register, "key 2")));
     const store = createTestStore(directory);
     await store.open();
     expect(await store.get(["key 1", "key 3"])).toEqual([registerAt(1, 10), registerAt(3, 10)]);
@@ -248,7 +248,7 @@ describe("a corrupt register record in intact LevelDB files", () => {
 
   it("is detected when listed, and never skipped", async () => {
     const directory = await createStore(3);
-    await withDatabase(directory, (database) => flipByte(database, textKey(kinds.register, "key 2")));
+    await withDatabase(directory, (database) => flipByte(database, encodeTextKey(kinds.register, "key 2")));
     const store = createTestStore(directory);
     await store.open();
     expect((await store.list(undefined, 1, 1000)).entries).toHaveLength(1);
@@ -258,8 +258,8 @@ describe("a corrupt register record in intact LevelDB files", () => {
   it("is detected if a valid record is stored under the wrong key", async () => {
     const directory = await createStore(3);
     await withDatabase(directory, async (database) => {
-      const record = requireDefined(await database.get(textKey(kinds.register, "key 1")));
-      await database.put(textKey(kinds.register, "key 3"), record);
+      const record = requireDefined(await database.get(encodeTextKey(kinds.register, "key 1")));
+      await database.put(encodeTextKey(kinds.register, "key 3"), record);
     });
     const store = createTestStore(directory);
     await store.open();

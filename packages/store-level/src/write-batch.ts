@@ -2,7 +2,7 @@ import type { StoreBatch } from "@quorate/replica";
 import type { Change } from "./engine.ts";
 import type { SpaceReclaimer } from "./disk-space/reclaim.ts";
 import { assertCount } from "./records/assert-count.ts";
-import { type RecordCodec, encodeFormat, formatKey, kinds, batchRecordKey, textKey } from "./records/record.ts";
+import { type RecordCodec, encodeFormat, formatKey, kinds, batchRecordKey, encodeTextKey } from "./records/record.ts";
 import type { DiskReserve } from "./disk-space/reserve.ts";
 
 export interface EncodedBatch {
@@ -27,12 +27,12 @@ export function encodeBatch(
   assertCount("registersTotal", registersTotal, 0);
   const changes: Change[] = [];
   for (const [name, register] of registers) {
-    const key = textKey(kinds.register, name);
+    const key = encodeTextKey(kinds.register, name);
     changes.push([key, register && codec.encodeRegister(key, register)]);
   }
   if (reserve.spaceState !== "ample") for (const [key] of changes) reclaimer.recordGarbage(key);
   for (const [name, value] of meta) {
-    const key = textKey(kinds.meta, name);
+    const key = encodeTextKey(kinds.meta, name);
     changes.push([key, value && codec.encodeMeta(key, value)]);
   }
   if (level !== undefined || isUnfinished !== undefined) {

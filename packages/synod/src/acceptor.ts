@@ -78,7 +78,7 @@ export function prepare(slot: Slot, ballot: Ballot): AcceptorStep<Promised | Con
   const highest = highestBallotOf(slot);
   // An equal ballot is rejected too: each promise is given once, so a ballot never has two owners.
   if (compareBallots(ballot, highest) <= 0) return refuse(slot, highest);
-  const { accepted, value } = slot.register ?? blank;
+  const { accepted, value } = slot.register ?? emptyRegister;
   return {
     register: { promised: ballot, accepted, value },
     changed: true,
@@ -117,7 +117,7 @@ export function installChosen(
   { ballot, value }: { readonly ballot: Ballot; readonly value: Uint8Array },
 ): { readonly register: Register; readonly changed: boolean } {
   // An absent register inherits the promise floor.
-  const register = slot.register ?? { ...blank, promised: slot.floor };
+  const register = slot.register ?? { ...emptyRegister, promised: slot.floor };
   if (compareBallots(ballot, register.accepted) <= 0) return { register, changed: false };
   return { register: { promised: maxBallot(register.promised, ballot), accepted: ballot, value }, changed: true };
 }
@@ -193,7 +193,7 @@ export function isAbsent(register: Register | undefined): boolean {
   return register === undefined || isZeroBallot(register.accepted);
 }
 
-const blank: Register = { promised: zeroBallot, accepted: zeroBallot, value: undefined };
+const emptyRegister: Register = { promised: zeroBallot, accepted: zeroBallot, value: undefined };
 
 function highestBallotOf({ register, floor }: Slot): Ballot {
   // The store's promise floor applies only to absent registers; an existing register has its own promise.

@@ -167,7 +167,7 @@ describe("C3: a quorum holds a value that was copied but never chosen", () => {
 
 describe("C4: a tombstone is removed while a later promise is outstanding", () => {
   /** Returns, for each of two proposers that both found the key deleted, whether its create was accepted. */
-  function createTwice(collect: (slot: Slot, tombstone: Ballot) => Slot): readonly boolean[] {
+  function raceTwoCreates(collect: (slot: Slot, tombstone: Ballot) => Slot): readonly boolean[] {
     const { a, b, c } = createStores("");
     const tombstone = ballot(1, 5, "g");
     for (const store of [a, b, c]) store.accept(tombstone, "");
@@ -181,17 +181,17 @@ describe("C4: a tombstone is removed while a later promise is outstanding", () =
     return [first, second].map((accepted) => accepted.every(Boolean));
   }
 
-  const removeBlindly = ({ floor }: Slot, tombstone: Ballot): Slot => ({
+  const removeUnconditionally = ({ floor }: Slot, tombstone: Ballot): Slot => ({
     register: undefined,
     floor: maxBallot(floor, tombstone),
   });
 
   it("acknowledges two conflicting creates if the promise is removed with the register", () => {
-    expect(createTwice(removeBlindly)).toEqual([true, true]);
+    expect(raceTwoCreates(removeUnconditionally)).toEqual([true, true]);
   });
 
   it("acknowledges only one create with R14, which keeps a register with a later promise", () => {
-    expect(createTwice(collect)).toEqual([false, true]);
+    expect(raceTwoCreates(collect)).toEqual([false, true]);
   });
 
   it("rejects delayed messages with R14, using the promise floor that the removal raised", () => {
@@ -208,7 +208,9 @@ describe("C4: a tombstone is removed while a later promise is outstanding", () =
 describe("C6: catch-up copies a value of the joint epoch to a store that has promised a higher ballot", () => {
   type Copy = (store: Store, from: Register) => boolean;
 
-  function copyInJoint(copy: Copy): readonly [copied: readonly boolean[], read: ReadVerdict, next: string] {
+  function copyDuringJointConsensus(
+    copy: Copy,
+  ): readonly [copied: readonly boolean[], read: ReadVerdict, next: string] {
     const { a, b, c, d, e } = createStores("abc");
     const y = ballot(2, 3, "y");
     runPrepare({ a, b, d, e }, y, "abc", "bde");
@@ -224,7 +226,7 @@ describe("C6: catch-up copies a value of the joint epoch to a store that has pro
   }
 
   it("returns a value that the next round loses if the copy bypasses the promise", () => {
-    const [, read, next] = copyInJoint((store, from) => {
+    const [, read, next] = copyDuringJointConsensus((store, from) => {
       store.copy(from);
       return true;
     });
@@ -233,7 +235,7 @@ describe("C6: catch-up copies a value of the joint epoch to a store that has pro
   });
 
   it("rejects the copy with R7, so that the read needs a full Paxos round", () => {
-    const [copied, read] = copyInJoint((store, from) => store.fill(from, 2));
+    const [copied, read] = copyDuringJointConsensus((store, from) => store.fill(from, 2));
     expect(copied).toEqual([false, false]);
     expect(read).toEqual({ kind: "unsettled" });
   });

@@ -230,7 +230,7 @@ describe("R8: a quorum read at epoch 2", () => {
   });
 });
 
-describe("unreachable", () => {
+describe("the unreachable() exhaustiveness check", () => {
   it("throws an error that shows the unhandled value", () => {
     expect(() => unreachable({ kind: "new" } as never)).toThrow('unreachable: {"kind":"new"}');
   });

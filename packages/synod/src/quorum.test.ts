@@ -57,7 +57,7 @@ describe("the majority", () => {
 });
 
 describe("a quorum", () => {
-  it("rejects no groups, an empty group, and a duplicate store in a group", () => {
+  it("cannot be built from zero groups, an empty group, or a group with a duplicate store", () => {
     expect(() => quorumOf()).toThrow("at least one group");
     expect(() => quorumOf([])).toThrow("not be empty");
     expect(() => quorumOf(storesIn(3), [])).toThrow("not be empty");

@@ -47,10 +47,10 @@ export function tally(quorum: Quorum, yes: readonly StoreId[], no: readonly Stor
 }
 
 /** Like {@link tally}, but looks up each store's vote with a function. */
-export function tallyOf(quorum: Quorum, opinion: Opinion): Tally {
+export function tallyOf(quorum: Quorum, voteOf: Opinion): Tally {
   let verdict: Tally = "won";
   for (const group of quorum.groups) {
-    const vote = tallyGroup(group, opinion);
+    const vote = tallyGroup(group, voteOf);
     if (vote === "lost") return "lost";
     if (vote === "pending") verdict = "pending";
   }
@@ -72,11 +72,11 @@ function hasDuplicates(group: readonly StoreId[]): boolean {
   return group.some((store, index) => group.indexOf(store) !== index);
 }
 
-function tallyGroup(group: readonly StoreId[], opinion: Opinion): Tally {
+function tallyGroup(group: readonly StoreId[], voteOf: Opinion): Tally {
   const needed = majority(group.length);
   let [agreed, refused] = [0, 0];
   for (const store of group) {
-    const vote = opinion(store);
+    const vote = voteOf(store);
     if (vote === true) agreed++;
     else if (vote === false) refused++;
   }

@@ -185,7 +185,7 @@ it("runs transactions and lists", async () => {
   expect(keys).toEqual(["sum"]);
 });
 
-it("waits for real I/O in the function of a transaction or an update", async () => {
+it("a test cluster waits for real I/O in the callback of a transaction or an update", async () => {
   const { client } = await start({ nodes: 1 });
   await client.transaction(async (transaction) => {
     await realSleep(100);
@@ -196,13 +196,13 @@ it("waits for real I/O in the function of a transaction or an update", async () 
   expect((await client.update<number>("key", (old = 0) => realSleep(100, old + 1))).value).toBe(2);
 });
 
-it("derives the random numbers of transitions from the seed", async () => {
+it("a test cluster derives the random numbers of transitions from its seed", async () => {
   const firstRandomNumber = async (seed: number) => (await startTimer(await start({ seed }), 1)).output;
   expect(await firstRandomNumber(7)).toBe(await firstRandomNumber(7));
   expect(await firstRandomNumber(7)).not.toBe(await firstRandomNumber(8));
 });
 
-it("rejects pending and later calls after the cluster is closed", async () => {
+it("a test cluster rejects pending and later calls after it is closed", async () => {
   const cluster = await start();
   const waits = Promise.allSettled([cluster.advance("1h"), cluster.client.get("key")]);
   await cluster.close();
@@ -213,7 +213,7 @@ it("rejects pending and later calls after the cluster is closed", async () => {
   await expect(cluster.settle()).rejects.toThrow("closed");
 });
 
-it("rejects invalid arguments with a message that explains the problem", async () => {
+it("a test cluster rejects invalid arguments with a message that explains the problem", async () => {
   const expectInvalid = (options: object, message: string) =>
     expect(testCluster({ machines: [], ...options })).rejects.toThrow(message);
   await expectInvalid({ node: 3 }, 'unknown option "node"');
@@ -232,7 +232,7 @@ it("rejects invalid arguments with a message that explains the problem", async (
   expect(() => cluster.crash("n4")).toThrow("expected a node (n1, n2, n3) or a worker of this cluster, got 'n4'");
 });
 
-it("logs an error for a worker whose state machine is not in the cluster", async () => {
+it("a test cluster logs an error for a worker whose state machine is not in the cluster", async () => {
   const errors: unknown[] = [];
   const log = { debug() {}, info() {}, warn() {}, error: (message: unknown) => void errors.push(message) };
   await using cluster = await testCluster({ machines: [], nodes: 1, log });

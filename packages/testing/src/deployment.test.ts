@@ -84,8 +84,8 @@ async function start(machines: readonly AnyMachine[], nodes = 1) {
   };
 }
 
-const alarm = (input: object) => ({ alarms: { due: { afterMs: 60_000, transition: "book", input } } });
-const charge = (input: object) => ({
+const stepWithAlarm = (input: object) => ({ alarms: { due: { afterMs: 60_000, transition: "book", input } } });
+const chargeEffect = (input: object) => ({
   type: "charge",
   input,
   onDone: "book",
@@ -97,7 +97,7 @@ const charge = (input: object) => ({
  * Returns a ledger without the transition `book`. A message to it becomes a failure, which a test can retry at any
  * time.
  */
-const ledgerWithoutBook = (version: number): AnyMachine =>
+const ledgerMissingTransition = (version: number): AnyMachine =>
   defineMachine({
     name: "ledger",
     initial: [],
@@ -108,10 +108,14 @@ const ledgerWithoutBook = (version: number): AnyMachine =>
 
 describe("state machine messages across a code deployment", () => {
   it.each([
-    ["both machines", [ledgerWithoutBook(2), orderMachine(2, ledger2)], v2],
-    ["the receiver, given by definition", [ledgerWithoutBook(2), orderMachine(1, ledger2)], [ledger2]],
-    ["the receiver, given by name", [ledgerWithoutBook(2), orderMachine(1, "ledger")], [ledger2]],
-    ["the sender", [ledgerWithoutBook(1), orderMachine(2, ledger1)], [ledgerMachine(1, 2), orderMachine(2, ledger1)]],
+    ["both machines", [ledgerMissingTransition(2), orderMachine(2, ledger2)], v2],
+    ["the receiver, given by definition", [ledgerMissingTransition(2), orderMachine(1, ledger2)], [ledger2]],
+    ["the receiver, given by name", [ledgerMissingTransition(2), orderMachine(1, "ledger")], [ledger2]],
+    [
+      "the sender",
+      [ledgerMissingTransition(1), orderMachine(2, ledger1)],
+      [ledgerMachine(1, 2), orderMachine(2, ledger1)],
+    ],
   ])("holds a message from newer code until a node has the new version of %s", async (_, sending, upgraded) => {
     const { cluster, run, booked, reasons, retryAll } = await start(sending, 3);
     await run("order", "pay", eur);
@@ -134,7 +138,7 @@ describe("state machine messages across a code deployment", () => {
   });
 
   it("keeps a message's original version when newer code retries it", async () => {
-    const { cluster, run, booked, retryAll } = await start([ledgerWithoutBook(1), orderMachine(1, ledger1)]);
+    const { cluster, run, booked, retryAll } = await start([ledgerMissingTransition(1), orderMachine(1, ledger1)]);
     await run("order", "pay", usd);
     await cluster.settle();
     cluster.deploy(v2);
@@ -163,7 +167,7 @@ describe("state machine messages across a code deployment", () => {
 describe("state machine alarms across a code deployment", () => {
   it("migrates the input of an alarm from an earlier version, but not the input of a client call", async () => {
     const { cluster, run, booked } = await start(v1);
-    await run("ledger", "do", alarm(usd));
+    await run("ledger", "do", stepWithAlarm(usd));
     cluster.deploy(v2);
     await run("ledger", "book", eur);
     await cluster.advance("1m");
@@ -174,7 +178,7 @@ describe("state machine alarms across a code deployment", () => {
 describe("state machine effects across a code deployment", () => {
   it("migrates the input of an effect from an earlier version, but not the result of a newer worker", async () => {
     const { cluster, client, run, booked } = await start(v1);
-    await run("ledger", "do", { effects: { one: charge(usd) } });
+    await run("ledger", "do", { effects: { one: chargeEffect(usd) } });
     cluster.deploy(v2);
     client.work(ledger2, {
       charge: (input: object, { version }: EffectContext) => ({ ...eur, currency: JSON.stringify([input, version]) }),
@@ -190,9 +194,9 @@ describe("state machine effects across a code deployment", () => {
     "does not give a newer effect to a worker with an older %s, and migrates that worker's results",
     async (_, machine, options) => {
       const { cluster, client, run, booked } = await start(v1);
-      await run("ledger", "do", { effects: { old: { ...charge(usd), queue: "q" } } });
+      await run("ledger", "do", { effects: { old: { ...chargeEffect(usd), queue: "q" } } });
       cluster.deploy(v2);
-      await run("ledger", "do", { effects: { new: charge(eur) } });
+      await run("ledger", "do", { effects: { new: chargeEffect(eur) } });
       client.work(machine, { charge: () => usd }, options);
       await cluster.advance("1m");
       expect(await booked()).toEqual([migrated]);
@@ -206,7 +210,7 @@ describe("state machine effects across a code deployment", () => {
     const { cluster, client, run, booked } = await start(v1);
     let runs = 0;
     client.work(ledger2, { charge: () => ({ ...eur, runs: ++runs }) });
-    await run("ledger", "do", { effects: { one: charge(usd) } });
+    await run("ledger", "do", { effects: { one: chargeEffect(usd) } });
     await cluster.advance("2m");
     expect([await booked(), runs]).toEqual([[], 1]);
     cluster.deploy(v2);
@@ -216,7 +220,7 @@ describe("state machine effects across a code deployment", () => {
 
   it("passes the version that started the effect to its result transition", async () => {
     const { cluster, client, run, booked } = await start(v1);
-    await run("ledger", "do", { effects: { one: charge(usd) } });
+    await run("ledger", "do", { effects: { one: chargeEffect(usd) } });
     cluster.deploy(v2);
     client.work(ledger2, { charge: () => reject("DECLINED") });
     await cluster.settle();
@@ -224,15 +228,15 @@ describe("state machine effects across a code deployment", () => {
   });
 });
 
-it("lists work from newer code as failed an hour after a rollback, and runs it unchanged after the next deployment", async () => {
+it("work from newer code is listed as failed an hour after a rollback, and runs unchanged after the next deployment", async () => {
   const { cluster, client, run, booked, reasons, retryAll } = await start([
-    ledgerWithoutBook(2),
+    ledgerMissingTransition(2),
     orderMachine(2, ledger2),
   ]);
   await run("order", "pay", eur);
   await cluster.settle();
   cluster.deploy(v2);
-  await run("ledger", "do", { ...alarm(eur), effects: { one: charge(eur) } });
+  await run("ledger", "do", { ...stepWithAlarm(eur), effects: { one: chargeEffect(eur) } });
   cluster.deploy(v1);
   await retryAll();
   const worker = client.work("ledger", { charge: () => usd });

@@ -37,7 +37,9 @@ export class Networks {
     });
     this.#clients = new ClientNetwork({ time, stream }, this.latency, (url, client) => {
       const node = nodes().find((each) => each.url === url);
-      return node === undefined || this.isCutOff(node) || this.#isCutOffWorker(client) ? undefined : node.running;
+      return node === undefined || this.isPartitioned(node) || this.#isPartitionedWorker(client)
+        ? undefined
+        : node.running;
     });
   }
 
@@ -50,7 +52,7 @@ export class Networks {
     return this.#clients.transportOf(client);
   }
 
-  isCutOff(target: Target): boolean {
+  isPartitioned(target: Target): boolean {
     return this.#sides.has(target);
   }
 
@@ -61,31 +63,33 @@ export class Networks {
   partition(targets: readonly Target[]): () => void {
     const side = {};
     for (const target of targets) this.#sides.set(target, side);
-    const processes = this.#nodes().flatMap((node) => (this.isCutOff(node) ? [node.running] : []));
-    this.drop(({ client, server }) => processes.some((each) => each === server) || this.#isCutOffWorker(client));
-    this.#cutPeers();
+    const processes = this.#nodes().flatMap((node) => (this.isPartitioned(node) ? [node.running] : []));
+    this.dropConnections(
+      ({ client, server }) => processes.some((each) => each === server) || this.#isPartitionedWorker(client),
+    );
+    this.#applyPeerPartitions();
     return () => {
       for (const target of targets) if (this.#sides.get(target) === side) this.#sides.delete(target);
-      this.#cutPeers();
+      this.#applyPeerPartitions();
     };
   }
 
   /** Ends all partitions. */
   heal(): void {
     this.#sides.clear();
-    this.#cutPeers();
+    this.#applyPeerPartitions();
   }
 
   /** Breaks the selected connections, and loses their data in flight. */
-  drop(selects: (connection: SimulatedConnection) => boolean): void {
+  dropConnections(selects: (connection: SimulatedConnection) => boolean): void {
     for (const connection of this.#clients.connections) if (selects(connection)) connection.drop();
   }
 
-  #isCutOffWorker(client: Owner): boolean {
+  #isPartitionedWorker(client: Owner): boolean {
     return [...this.#sides.keys()].some((target) => "handle" in target && target.process === client);
   }
 
-  #cutPeers(): void {
+  #applyPeerPartitions(): void {
     this.peers.heal();
     for (const from of this.#nodes()) {
       for (const to of this.#nodes()) {

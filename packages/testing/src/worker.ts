@@ -70,7 +70,7 @@ export class WorkerProcess {
   }
 
   /** Whether this worker runs effects of this type, or will when it has recovered. */
-  handles(machine: string, type: string): boolean {
+  handlesEffect(machine: string, type: string): boolean {
     const own = this.#work.machine;
     const isUp = this.isConnected || this.isRecovering;
     return (

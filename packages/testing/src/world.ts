@@ -123,7 +123,7 @@ export class World {
     const count = (this.#crashes.get(target) ?? 0) + 1;
     this.#crashes.set(target, count);
     target.crash();
-    this.networks.drop(({ server }) => !server.process.alive);
+    this.networks.dropConnections(({ server }) => !server.process.alive);
     return () => {
       this.#idle.recordActivity();
       if (this.#crashes.get(target) === count) target.start();
@@ -183,7 +183,7 @@ export class World {
       const pending = await findPendingWork(time, this.nodes, {
         dueAtMs: time.wallMs,
         includesRetries,
-        isHandled: (machine, type) => workers.some((worker) => worker.handles(machine, type)),
+        isHandled: (machine, type) => workers.some((worker) => worker.handlesEffect(machine, type)),
         isRunning: (id) =>
           !this.driver.realIo.isPending && workers.some(({ running }) => [...running.values()].includes(id)),
       });
@@ -209,7 +209,7 @@ export class World {
           log: this.#options.log,
           realIo: this.driver.realIo,
           spawn: (name) => this.#spawnClient(name),
-          isCutOff: (each) => this.networks.isCutOff(each),
+          isCutOff: (each) => this.networks.isPartitioned(each),
           kill: (process) => this.#killClient(process),
           drive: (closing) => this.#trackCall(closing, true),
           intercept: (...args) => this.intercept(...args),
@@ -256,7 +256,7 @@ export class World {
   }
 
   #isReachable(node: TestNode): boolean {
-    return !this.networks.isCutOff(node) && node.running?.services.health.isServing === true;
+    return !this.networks.isPartitioned(node) && node.running?.services.health.isServing === true;
   }
 
   #hasPendingCalls(): boolean {
@@ -272,7 +272,7 @@ export class World {
   #killClient(process: ClientProcess): void {
     process.alive = false;
     process.client.close();
-    this.networks.drop(({ client }) => client === process);
+    this.networks.dropConnections(({ client }) => client === process);
   }
 
   #fail(cause: unknown): void {

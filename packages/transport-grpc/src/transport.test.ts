@@ -165,7 +165,7 @@ describe("large frames", () => {
     expect(Math.max(...inbox.frames.map((frame) => encodeFrame(frame).length))).toBeLessThanOrEqual(2_000);
   });
 
-  it("are delivered without any single message that exceeds the limit, which is reported as dropped", async () => {
+  it("lose only a message that alone exceeds the size limit, which is reported as dropped", async () => {
     const inbox = openInbox();
     const testbed = openTestbed();
     const a = await testbed.start({ limits: { frameBytesMax: 2_000 } });
@@ -214,7 +214,7 @@ describe("closing the transport", () => {
     expect(performance.now() - started).toBeLessThan(1_000);
   });
 
-  it("makes it reject new streams with UNAVAILABLE", async () => {
+  it("causes new streams to be rejected with UNAVAILABLE", async () => {
     const peer = await openTestbed().start();
     await peer.transport.close();
     const stream = openRawStream(peer, encodeHandshake(hello));

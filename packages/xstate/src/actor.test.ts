@@ -197,7 +197,7 @@ describe("fromXState compared with an XState actor", () => {
   });
 });
 
-it("migrates a stored snapshot after the machine's states were renamed", () => {
+it("fromXState migrates a stored snapshot after the machine's states were renamed", () => {
   const renamed = createMachine({ id: "door", initial: "shut", states: { shut: { on: { OPEN: "open" } }, open: {} } });
   const machine = fromXState(renamed, { version: 2, migrate: (state) => ({ ...state, value: "shut" }) });
   const before = JSON.stringify({ ...machine.initial, value: "closed", isStarted: true });

@@ -240,7 +240,7 @@ describe("a durable child machine behaves as under XState's createActor", () => 
   });
 });
 
-it("keeps every child that spawnChild starts without an id, with ids that are the same on every node", () => {
+it("a machine keeps every child that spawnChild starts without an id, and generates the same ids on every node", () => {
   const reminder = createMachine({
     after: { 10: { actions: sendParent(({ self }) => ({ type: "DUE", id: self.id })) } },
   });
@@ -257,16 +257,16 @@ it("keeps every child that spawnChild starts without an id, with ids that are th
   expect(instance.state.context).toEqual({ due: ["x:1", "x:2", "x:3"] });
 });
 
-it("rejects the event if a child calls reject", () => {
+it("an event is rejected if a child machine calls reject", () => {
   const child = createMachine({ on: { GO: { actions: assign(() => reject("SOLD_OUT")) } } });
   const machine = createMachine({
     invoke: { id: "c", src: child, onError: {} },
     on: { GO: { actions: forwardTo("c") } },
   });
-  expect(new HostedInstance(fromXState(machine)).try("send", { type: "GO" })).toMatchObject({ code: "SOLD_OUT" });
+  expect(new HostedInstance(fromXState(machine)).tryRun("send", { type: "GO" })).toMatchObject({ code: "SOLD_OUT" });
 });
 
-it("restores an inline child with an id after its state's invoke list was reordered", () => {
+it("an inline child with an id is restored after its state's invoke list was reordered", () => {
   const createCounter = (by: number) => fromTransition((count: number) => count + by, 0);
   const invoke = [1, 100].map((by) => ({ id: `by${by}`, src: createCounter(by) }));
   const on = { GO: { actions: forwardTo("by1") } };

@@ -5,7 +5,7 @@ import { fromXState } from "./xstate.ts";
 
 const actors = { charge: fromPromise(async () => "charged"), quote: fromPromise(async () => "quoted") };
 const ends = { paid: {}, expired: {}, reminded: {} };
-const save = (key: string) => ({
+const assignOutputTo = (key: string) => ({
   actions: assign({ [key]: ({ event }: { event: { output?: unknown } }) => event.output }),
 });
 
@@ -101,7 +101,7 @@ describe.each(["this release", "an earlier release"])(
         .deploy(edited)
         .run("send", { type: "OTHER" });
       const alarm = { type: "xstate.after.4000.order.waiting" };
-      expect(instance.try("delayed", alarm)).toMatchObject({
+      expect(instance.tryRun("delayed", alarm)).toMatchObject({
         isMistake: true,
         message: expect.stringContaining("restore the delay"),
       });
@@ -126,7 +126,7 @@ describe.each(["this release", "an earlier release"])(
     });
 
     it("routes results to their own transitions after the invokes were reordered or given ids", async () => {
-      const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
+      const invoke = ["charge", "quote"].map((src) => ({ src, onDone: assignOutputTo(src) }));
       for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
         const instance = await startInstance({ busy: { invoke } })
           .deploy(orderMachine({ busy: { invoke: edited } }))
@@ -147,7 +147,7 @@ describe.each(["this release", "an earlier release"])(
         orderMachine({ busy: { invoke: { src: "quote", onDone: "expired" } } }),
       );
       const effect = { name: "x:1", id: "e" };
-      expect(instance.run("send", { type: "OTHER" }).try("resolved", 1, effect)).toMatchObject({
+      expect(instance.run("send", { type: "OTHER" }).tryRun("resolved", 1, effect)).toMatchObject({
         isMistake: true,
         message: expect.stringContaining("restore its invoke"),
       });
@@ -195,9 +195,9 @@ it("an alarm set by an earlier release fails if it could match either of two del
 
 it("reordered invokes are matched by their inline source, or by their transitions if they use the same actor", async () => {
   const invoke = [
-    { src: fromPromise(async () => "a"), onDone: save("a") },
-    { src: fromPromise(async () => "b"), onDone: save("b") },
-    ...["c", "d"].map((input) => ({ src: "charge", input, onDone: save(input) })),
+    { src: fromPromise(async () => "a"), onDone: assignOutputTo("a") },
+    { src: fromPromise(async () => "b"), onDone: assignOutputTo("b") },
+    ...["c", "d"].map((input) => ({ src: "charge", input, onDone: assignOutputTo(input) })),
   ];
   const instance = new HostedInstance(orderMachine({ busy: { invoke } })).run("start");
   instance

@@ -88,12 +88,12 @@ export class HostedInstance {
 
   /** Runs a transition, and throws if it is rejected. */
   run(transition: string, input?: unknown, effect?: Moment["effect"]): this {
-    const result = this.try(transition, input, effect);
+    const result = this.tryRun(transition, input, effect);
     if (result.kind === "rejected") throw new Error(result.message);
     return this;
   }
 
-  try(transition: string, input?: unknown, effect?: Moment["effect"]): TransitionRun {
+  tryRun(transition: string, input?: unknown, effect?: Moment["effect"]): TransitionRun {
     const moment = { now: this.#schedule.now, seed: this.#seed++, id: "instance", effect };
     const result = runTransition(this.#machine, transition, this.#state, JSON.stringify(input), moment);
     if (result.kind === "rejected") return result;

@@ -109,7 +109,7 @@ function canRestoreSnapshot({ child: { snapshot } }: RestoredChild, { source }: 
 
 type Criterion = (old: RestoredChild, current: Invoke) => boolean;
 
-const isNearby: Criterion = (old, current) =>
+const hasSameKeyOrParent: Criterion = (old, current) =>
   old.path !== undefined && sharesKeyOrParent({ state: "", path: old.path }, current.node);
 
 const sameLogic: readonly Criterion[] = [
@@ -119,9 +119,9 @@ const sameLogic: readonly Criterion[] = [
   (old, current) => old.id === current.id,
   (old, current) => old.node === current.node && Number.parseInt(old.id, 10) === Number.parseInt(current.id, 10),
   (old, current) => old.node === current.node,
-  (old, current) => old.hash === current.hash && isNearby(old, current),
+  (old, current) => old.hash === current.hash && hasSameKeyOrParent(old, current),
   (old, current) => old.hash === current.hash,
-  isNearby,
+  hasSameKeyOrParent,
   () => true,
 ];
 

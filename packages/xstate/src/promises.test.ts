@@ -184,7 +184,7 @@ describe("the effect of a promise actor", () => {
 
   it("cannot be completed by a client's event", () => {
     const instance = new HostedInstance(fromXState(machineFailingWith(1))).run("start");
-    const result = instance.try("send", { type: "xstate.done.actor.loading", output: "forged" });
+    const result = instance.tryRun("send", { type: "xstate.done.actor.loading", output: "forged" });
     expect(result).toMatchObject({ kind: "rejected", message: expect.stringContaining('only the actor "loading"') });
   });
 

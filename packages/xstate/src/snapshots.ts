@@ -61,7 +61,7 @@ export function isRunning({ actor, phase, parent }: ActorRecord): boolean {
 }
 
 /** Whether a snapshot has no state besides its error, like that of a machine that failed to start in XState 5.19. */
-export function isBareError(snapshot: { readonly status: string }): boolean {
+export function isErrorWithoutState(snapshot: { readonly status: string }): boolean {
   return snapshot.status === "error" && !("value" in snapshot);
 }
 
@@ -98,7 +98,7 @@ export function persist(record: ActorRecord, encode: (value: unknown) => unknown
 function persistedSnapshot(record: ActorRecord, encode: (value: unknown) => unknown): object {
   const { actor, source } = record;
   const snapshot = actor.getSnapshot() as AnyMachineSnapshot;
-  if (isBareError(snapshot)) return { ...snapshot };
+  if (isErrorWithoutState(snapshot)) return { ...snapshot };
   if (source.kind !== "machine") return { ...source.logic.getPersistedSnapshot(snapshot) };
   // XState's own form cannot hold a reference to a parent or sibling, or a child that is not in `children`.
   const bare = source.logic.getPersistedSnapshot({ ...snapshot, context: {}, children: {} });

@@ -16,7 +16,7 @@ import {
   type StoredChild,
   convertValues,
   initialSnapshot,
-  isBareError,
+  isErrorWithoutState,
   isRunning,
   persist,
   toRestorableSnapshot,
@@ -127,7 +127,7 @@ export class System {
     const event = from.timers.onAlarmFired(delayed);
     if (event === undefined) return;
     const sessionId = delayed["quorate.to"] ?? from.actor.sessionId;
-    if (delayed["quorate.handled"] && handles(this.#actors.get(sessionId), event) === false) {
+    if (delayed["quorate.handled"] && handlesEvent(this.#actors.get(sessionId), event) === false) {
       throw unsupportedError(
         `no state handles the delayed event ${JSON.stringify(event.type)} any more; restore its transition and retry, or discard it if it is obsolete`,
       );
@@ -291,7 +291,7 @@ export class System {
       schedule: (source: AnyActorRef, target: AnyActorRef, event: AnyEventObject, delay: number, id?: string) => {
         if (!this.#isStub(target)) this.#recordOf(target);
         const encoded = this.#runGuarded(undefined, () => this.#encode(event)) as DelayedEvent;
-        const isHandled = !isAfterEvent(event.type) && handles(this.#byActor.get(target), event);
+        const isHandled = !isAfterEvent(event.type) && handlesEvent(this.#byActor.get(target), event);
         const routed = source === target ? encoded : { ...encoded, "quorate.to": target.sessionId };
         this.#recordOf(source).timers.set(isHandled ? { ...routed, "quorate.handled": true } : routed, delay, id);
       },
@@ -344,7 +344,7 @@ export class System {
     record.wasRunning = snapshot.status === "active";
     const active = source.kind === "machine" && record.wasRunning ? source.chart.activeStatesOf(snapshot) : [];
     record.timers = this.#createTimers(stored, actor, source, active);
-    if (isBareError(snapshot)) return { ...snapshot };
+    if (isErrorWithoutState(snapshot)) return { ...snapshot };
     let restored: object = { ...snapshot };
     if (source.kind === "machine") {
       const { children, detached } = rebindChildren(source.chart, snapshot.children ?? {}, active);
@@ -402,7 +402,7 @@ export class System {
 }
 
 /** Whether the receiver's chart has a transition for an event; undefined unless the receiver is a machine. */
-function handles(receiver: ActorRecord | undefined, { type }: AnyEventObject): boolean | undefined {
+function handlesEvent(receiver: ActorRecord | undefined, { type }: AnyEventObject): boolean | undefined {
   return receiver?.source.kind === "machine" ? receiver.source.chart.handlesEvent(type) : undefined;
 }
 

@@ -16,11 +16,11 @@ import {
 import { HostedInstance } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
-const never = (): never => {
+const failIfStarted = (): never => {
   throw new Error("the adapter must not start this actor");
 };
-const load = fromPromise(never);
-const ticker = fromCallback(never);
+const load = fromPromise(failIfStarted);
+const ticker = fromCallback(failIfStarted);
 
 describe("fromXState with unsupported features", () => {
   it.each([
@@ -28,9 +28,12 @@ describe("fromXState with unsupported features", () => {
     ["m.a starts a fromCallback actor", { invoke: { src: "ticker" } }],
     ["m.a starts a fromCallback actor", { exit: spawnChild("ticker") }],
     ["inner starts a fromCallback actor", { invoke: { src: createMachine({ id: "inner", invoke: { src: ticker } }) } }],
-    ["m.a starts a fromObservable actor", { invoke: { src: fromObservable(never) } }],
-    ["m.a starts a fromEventObservable actor", { invoke: { src: fromEventObservable(never) } }],
-    ["m.a starts custom logic with a start function", { invoke: { src: { transition: never, start: never } } }],
+    ["m.a starts a fromObservable actor", { invoke: { src: fromObservable(failIfStarted) } }],
+    ["m.a starts a fromEventObservable actor", { invoke: { src: fromEventObservable(failIfStarted) } }],
+    [
+      "m.a starts custom logic with a start function",
+      { invoke: { src: { transition: failIfStarted, start: failIfStarted } } },
+    ],
     ['m.a starts the actor "missing", which has no implementation', { invoke: { src: "missing" } }],
     ["m.a spawns inline logic", { exit: spawnChild(load) }],
   ])("rejects a definition where %s", (message, a) => {
@@ -62,11 +65,11 @@ describe.each(["the root", "a child with onError"])("an unsupported operation in
     ['"outsider" was created outside this instance', sendTo(outsider, { type: "GO" })],
     ["contains an actor reference", spawnChild("load", { input: ({ self }: { self: unknown }) => self })],
     ["an instance of Date at input.at", spawnChild("load", { input: { at: new Date(0) } })],
-    ["a function at args.params", { type: "note", params: () => never }],
+    ["a function at args.params", { type: "note", params: () => failIfStarted }],
     ["an instance of Set at state", assign({ tags: new Set() })],
     ["a cycle at state", assign({ cycle })],
   ])("fails the event with the error: %s", (message, actions) => {
-    const inner = setup({ actors: { load, ticker }, actions: { note: never } }).createMachine({
+    const inner = setup({ actors: { load, ticker }, actions: { note: failIfStarted } }).createMachine({
       on: { GO: { actions: actions as never } },
     });
     const outer = createMachine({
@@ -76,14 +79,14 @@ describe.each(["the root", "a child with onError"])("an unsupported operation in
     const instance = new HostedInstance(
       fromXState(where === "the root" ? inner : (outer as never), { actions: "worker" }),
     );
-    expect(instance.try("send", { type: "GO" })).toMatchObject({
+    expect(instance.tryRun("send", { type: "GO" })).toMatchObject({
       isMistake: true,
       message: expect.stringContaining(message),
     });
   });
 });
 
-it("fails an event that actors would forward to each other forever", () => {
+it("an event fails if actors would forward it to each other forever", () => {
   const echo = createMachine({ on: { GO: { actions: sendTo(({ self }) => self, { type: "GO" }) } } });
   expect(() => new HostedInstance(fromXState(echo)).run("send", { type: "GO" })).toThrow("more than 10000 events");
 });

@@ -38,7 +38,7 @@ describe("a machine written for release 0.2.0", () => {
 
   it("loads despite an unsupported spawnChild, and fails only the event that triggers it", () => {
     const { instance, warnings } = loadMachine({ on: { GO: { actions: spawnChild("ticker") } } });
-    expect(instance.run("start").try("send", go)).toMatchObject({ isMistake: true });
+    expect(instance.run("start").tryRun("send", go)).toMatchObject({ isMistake: true });
     expect(warnings).toEqual([expect.stringContaining("m.a starts a fromCallback actor")]);
   });
 

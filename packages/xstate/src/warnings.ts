@@ -33,7 +33,7 @@ export class Warnings {
         }
       }
       for (const [action, node] of actionsWithoutCaller(chart)) {
-        const name = returnedName(chart, action, policy);
+        const name = returnedActionName(chart, action, policy);
         if (name !== undefined) lost.add(`${JSON.stringify(name)} in ${node.id}`);
       }
     }
@@ -76,7 +76,7 @@ function formatList(names: ReadonlySet<string>): string {
 }
 
 /** The name under which an action would be returned; undefined if it is run. */
-function returnedName(chart: Chart, action: unknown, { runsActions }: Policy): string | undefined {
+function returnedActionName(chart: Chart, action: unknown, { runsActions }: Policy): string | undefined {
   const code = chart.resolveAction(action);
   const isLog = (code as { readonly type?: unknown } | undefined)?.type === "xstate.log";
   if (code !== undefined && (runsActions || !(isLog || isCustomAction(code)))) return undefined;

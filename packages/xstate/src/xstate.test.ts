@@ -122,10 +122,13 @@ describe("XState machine input", () => {
 
   it("is required before the first event, and rejected after the start", () => {
     const instance = new HostedInstance(fromXState(greeter));
-    expect(instance.try("send", { type: "GO" })).toMatchObject({ code: "INPUT_REQUIRED" });
-    expect(instance.try("start")).toMatchObject({ code: "INPUT_REQUIRED", message: expect.stringContaining("'name'") });
+    expect(instance.tryRun("send", { type: "GO" })).toMatchObject({ code: "INPUT_REQUIRED" });
+    expect(instance.tryRun("start")).toMatchObject({
+      code: "INPUT_REQUIRED",
+      message: expect.stringContaining("'name'"),
+    });
     instance.run("start", { name: "Ada" }).run("start");
-    expect(instance.try("start", { name: "Bo" })).toMatchObject({ code: "ALREADY_STARTED" });
+    expect(instance.tryRun("start", { name: "Bo" })).toMatchObject({ code: "ALREADY_STARTED" });
   });
 
   it("is not needed at load even if the initial context would be NaN without it", () => {
@@ -154,7 +157,7 @@ describe("an XState instance stored by release 0.2.0", () => {
   });
 });
 
-it("fromXState exposes send and start to clients, and exposes delayed only if the machine invokes no actor", () => {
+it("fromXState exposes the send and start transitions to clients, and the delayed transition only if the machine invokes no actor", () => {
   const publicTransitions = ({ transitions }: AnyMachine) =>
     Object.keys(transitions).filter((name) => !transitions[name]?.internal);
   expect(publicTransitions(machine)).toEqual(["send", "start", "delayed"]);

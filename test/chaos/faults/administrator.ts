@@ -119,7 +119,7 @@ export class Administrator {
    * Waits until all members are serving and agree. Resolves with the view, excluding wiped members that have not been
    * replaced yet. Rejects with a diagnosis after `withinMs`.
    */
-  async healed(withinMs: number): Promise<View> {
+  async waitUntilHealthy(withinMs: number): Promise<View> {
     const until = performance.now() + withinMs;
     for (;;) {
       const view = await this.waitForStableView(undefined, Math.max(0, until - performance.now()));
@@ -189,7 +189,7 @@ export class Administrator {
       const witness = members.find(({ name }) => name === this.#witness);
       return randomWitnessPlan({ members, witness, fresh }, random, options);
     }
-    const choice = random.unit();
+    const choice = random.nextFloat();
     if (fresh !== undefined && members.length < MEMBERS_MAX && choice < 0.25) {
       const request = (client: Client) => client.addMember(fresh.name, fresh.url, options);
       return { kind: "add", newcomers: [fresh], wiped: [], request };

@@ -73,7 +73,7 @@ export class AutopilotOperator {
   }
 
   /** Waits until autopilot has nothing left to do, and all members agree. */
-  async healed(withinMs: number): Promise<View> {
+  async waitUntilHealthy(withinMs: number): Promise<View> {
     const until = performance.now() + withinMs;
     for (let explanation = "no status"; ; await sleepUnlessStopped(pollMs, new AbortController().signal)) {
       const status = await this.#withClient((client) => client.autopilot.status()).catch((error: unknown) => {
@@ -88,7 +88,7 @@ export class AutopilotOperator {
     }
     // The audit needs the members to stay the same, however slow the machine is.
     await this.#withClient((client) => client.autopilot.pause());
-    return await this.#observer.healed(withinMs);
+    return await this.#observer.waitUntilHealthy(withinMs);
   }
 
   async #waitUntilReplaced(store: string, withinMs: number): Promise<void> {

@@ -3,7 +3,7 @@ const programmingErrorTypes = [TypeError, RangeError, ReferenceError, SyntaxErro
 /** Counts the injected faults by kind and records a timestamped log of them. */
 export class FaultLog {
   readonly #counts = new Map<string, number>();
-  readonly #formatSchedule: string[] = [];
+  readonly #scheduleLines: string[] = [];
   readonly #injectorBugs: string[] = [];
   readonly #startedAt = performance.now();
   readonly #echo: (line: string) => void;
@@ -27,7 +27,7 @@ export class FaultLog {
   /** Adds a timestamped line to the log. */
   record(what: string): void {
     const line = `${((performance.now() - this.#startedAt) / 1_000).toFixed(3)} ${what}`;
-    this.#formatSchedule.push(line);
+    this.#scheduleLines.push(line);
     this.#echo(line);
   }
 
@@ -47,6 +47,6 @@ export class FaultLog {
   }
 
   formatSchedule(): readonly string[] {
-    return this.#formatSchedule;
+    return this.#scheduleLines;
   }
 }

@@ -56,8 +56,8 @@ async function injectProcessFault(
   leastMs: number = 0,
 ): Promise<void> {
   if (slot.condition !== "running" || slot.held) return;
-  const choice = random.unit();
-  const forMs = leastMs + random.between(0, DOWN_MOST_MS) * random.unit();
+  const choice = random.nextFloat();
+  const forMs = leastMs + random.between(0, DOWN_MOST_MS) * random.nextFloat();
   if (choice < 0.5) {
     tally.countFault("kills");
     tally.record(`${slot.name} is killed, for ${Math.round(forMs)} ms`);

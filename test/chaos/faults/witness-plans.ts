@@ -34,7 +34,7 @@ export function randomWitnessPlan(
   });
   const member = random.pick(members);
   if (witness === undefined) return planReplacement("convert to a witness", member, "witness");
-  const choice = random.unit();
+  const choice = random.nextFloat();
   if (choice < 0.2) return planReplacement("convert to three voters", witness, "voter");
   const role = member === witness ? "the witness" : "a voter";
   if (choice < 0.7) return planReplacement(`replace ${role}`, member);

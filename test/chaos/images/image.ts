@@ -41,7 +41,7 @@ export async function createCrashImages(random: Random): Promise<Images> {
       });
     }
     client.close();
-    await Promise.all(cluster.running().map((node) => node.kill()));
+    await Promise.all(cluster.runningNodes().map((node) => node.kill()));
   }
   const directories = new Map(NODES.map((name) => [name, cluster.node(name).directory]));
   return {

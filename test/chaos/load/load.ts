@@ -66,7 +66,7 @@ export class Load {
    * Checks some histories of keys and counters that are no longer in use. When too many have passed, the oldest are
    * discarded. All others are read and checked again at the end.
    */
-  checkRetired(): readonly Finding[] {
+  checkRetiredKeys(): readonly Finding[] {
     const takeRetired = (objects: ObjectPool, histories: Load["keys" | "counters"]) =>
       objects.takeRetired().map((key) => ({ histories, key }));
     this.#complete.push(
@@ -136,7 +136,7 @@ export class Load {
       return await (random.chance(0.8) ? counters.increment(client, counter) : counters.get(client, counter));
     }
     const key = (random.chance(0.6) ? this.#hot : this.#many).pick(random);
-    const choice = random.unit();
+    const choice = random.nextFloat();
     if (choice < 0.35) return await keys.get(client, key);
     if (choice < 0.5) return await keys.delete(client, key, random.chance(0.5));
     const name = next();

@@ -87,7 +87,7 @@ export class Pipe {
   #delayMs(length: number): number {
     switch (this.#impairment.kind) {
       case "delay":
-        return this.#impairment.delayMs + this.#random.unit() * this.#impairment.jitterMs;
+        return this.#impairment.delayMs + this.#random.nextFloat() * this.#impairment.jitterMs;
       case "throttle":
         return Math.max(0, this.#lastDueAt - performance.now()) + (length / this.#impairment.bytesPerSecond) * 1_000;
       case "none":

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@quorate/client";
-import { type Cluster, quorateScript } from "@quorate/demo";
+import { type Cluster, resolveCliScript } from "@quorate/demo";
 import { expect, it } from "vitest";
 import { eventually, withCluster } from "../support/cluster-fixture.ts";
 import { GuardedNumbers } from "./guarded-numbers.ts";
@@ -76,7 +76,7 @@ it("a new leader is elected within the TTL plus one second after the leader is k
       let last = 0;
       for (const killed of [[], ["n1"], ["n3"]]) {
         const args = [
-          quorateScript(),
+          resolveCliScript(),
           "elect",
           "boss",
           "old",

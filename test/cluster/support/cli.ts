@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
-import { quorateScript } from "@quorate/demo";
+import { resolveCliScript } from "@quorate/demo";
 
 /** The exit code and output of a command. */
 export interface CommandResult {
@@ -20,7 +20,7 @@ const COMMAND_MS = 30_000;
 
 /** Runs `quorate` to completion. */
 export function quorate(args: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
-  return runCommand(process.execPath, [quorateScript(), ...args], options);
+  return runCommand(process.execPath, [resolveCliScript(), ...args], options);
 }
 
 /** Runs a command to completion. After 30 s it is killed, and its exit code is null. */

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { quorateScript, withTimeout } from "@quorate/demo";
+import { resolveCliScript, withTimeout } from "@quorate/demo";
 import { recordText } from "./cli.ts";
 
 /** A running shell command that was entered verbatim. */
@@ -20,7 +20,7 @@ const STOP_MS = 15_000;
 export async function openShell(directory: string): Promise<{ type(line: string): TypedCommand }> {
   const bin = join(directory, "bin");
   await mkdir(bin, { recursive: true });
-  const quoted = [process.execPath, quorateScript()].map((word) => `'${word}'`).join(" ");
+  const quoted = [process.execPath, resolveCliScript()].map((word) => `'${word}'`).join(" ");
   await writeFile(join(bin, "quorate"), `#!/bin/sh\nexec ${quoted} "$@"\n`, { mode: 0o755 });
   return { type: (line) => startCommand(line, `${bin}:${process.env["PATH"] ?? ""}`) };
 }

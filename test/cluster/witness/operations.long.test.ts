@@ -147,7 +147,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 4 * with
     expect(await getText(name, "degraded")).toBe("written with one voter");
   });
 
-  it("cannot serve without the only voter, rejects anonymous callers even then, and can be rescued", async () => {
+  it("cannot serve without the sole voter, rejects anonymous callers even then, and can be recovered with quorate rescue", async () => {
     await fixture.process("n2").stop();
     await fixture.waitForRoles({ ...layout, n2: "suspended" }, ["n1", "w1"]);
     await fixture.client(["n1"]).put("last", "only on n1");
@@ -162,7 +162,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 4 * with
     });
     await Promise.all(["n2", "w1"].map((name) => fixture.process(name).kill()));
 
-    const rescue = (...names: readonly string[]) =>
+    const runRescueCommand = (...names: readonly string[]) =>
       quorate([
         "rescue",
         ...names.map((name) => fixture.process(name).directory),
@@ -170,9 +170,9 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 4 * with
         "--out",
         join(fixture.cluster.directory, names.join("-") + ".backup"),
       ]);
-    expect((await rescue("w1")).stderr).toContain("requires the store of a voter");
-    expect((await rescue("n2", "w1")).stdout).toContain("writes stored only on n1");
-    expect((await rescue("n1")).stdout).toContain("no acknowledged write is missing");
+    expect((await runRescueCommand("w1")).stderr).toContain("requires the store of a voter");
+    expect((await runRescueCommand("n2", "w1")).stdout).toContain("writes stored only on n1");
+    expect((await runRescueCommand("n1")).stdout).toContain("no acknowledged write is missing");
     await fixture.start("r1", "--form", "--restore", join(fixture.cluster.directory, "n1.backup"));
     expect(await getText("r1", "last")).toBe("only on n1");
     await fixture.start("r2", "--form", "--restore", join(fixture.cluster.directory, "degraded.backup"));

@@ -225,8 +225,8 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/forwarding/peer-channel-sender.ts",
-        from: "Math.min(peers.distanceOf(store) ?? 0, roundMs);",
-        to: "peers.distanceOf(store) ?? 0;",
+        from: "Math.min(peers.roundTripMsOf(store) ?? 0, roundMs);",
+        to: "peers.roundTripMsOf(store) ?? 0;",
       },
     ],
     killer: byTest(

@@ -77,7 +77,7 @@ export async function saveBackup(target: Target): Promise<void> {
 }
 
 /** Enables authentication and uses each feature. */
-export async function writeFeatures(target: Target): Promise<StoredFeatures> {
+export async function writeFeatureData(target: Target): Promise<StoredFeatures> {
   const cli = (line: string): Promise<void> => runCli(target, line);
   await cli("user add root --role admin --out root.token");
   await cli("role add app");
@@ -96,11 +96,11 @@ export async function writeFeatures(target: Target): Promise<StoredFeatures> {
   }
   await addIdempotently(target);
   await post(target, "machines/order/o1/execute", { transition: "add" });
-  return { lease, fence, observed: await readFeatures(target, lease) };
+  return { lease, fence, observed: await readFeatureData(target, lease) };
 }
 
-/** Reads what `writeFeatures` left, without changing it. */
-export async function readFeatures(target: Target, lease: string): Promise<StoredFeatures["observed"]> {
+/** Reads what `writeFeatureData` left, without changing it. */
+export async function readFeatureData(target: Target, lease: string): Promise<StoredFeatures["observed"]> {
   const get = async (path: string): Promise<RestResponse["body"]> => (await callRest(target, "GET", path)).body;
   const statusFor = async (headers: Readonly<Record<string, string>>, key: string): Promise<number> =>
     (await callRest(target, "GET", `kv/${key}`, undefined, headers)).status;

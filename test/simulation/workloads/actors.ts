@@ -3,7 +3,7 @@ import type { Stream } from "@quorate/simulator/services";
 import { Audit, type Observed } from "../../actors/audit.ts";
 import { type EffectRun, createHandlers } from "../../actors/handlers.ts";
 import { order } from "../../actors/machines.ts";
-import { randomPlacement, retryFailures } from "../../actors/operations.ts";
+import { randomOrder, retryFailures } from "../../actors/operations.ts";
 import { type ClientProcess, type Context, takeBackup, randomCallOptions, classifyFailure } from "../context.ts";
 import { sleep } from "../globals.ts";
 import type { Workload } from "./workload.ts";
@@ -93,7 +93,7 @@ export class ActorWorkload implements Workload {
     const [context, stream] = [this.#context, this.#stream];
     while (!context.isOver() && this.#orders < ordersMax) {
       const id = `${this.#runs === undefined ? "r" : "o"}${++this.#orders}`;
-      const placement = randomPlacement((limit) => stream.below(limit), this.#articles);
+      const placement = randomOrder((limit) => stream.below(limit), this.#articles);
       const key = stream.chance(0.5) ? { idempotencyKey: id } : undefined;
       for (let left = key === undefined ? 1 : 3; left > 0; left--) {
         try {

@@ -23,7 +23,7 @@ export async function checkContention(
   const stream = simulation.stream.fork("contention workload");
   const untilMs = time.nowMs + roundTrips * roundTripMs;
   let left = transactionsMax;
-  const work = async ({ client, name }: ClientProcess): Promise<void> => {
+  const runTransfers = async ({ client, name }: ClientProcess): Promise<void> => {
     for (let startedAtMs = time.nowMs; startedAtMs < untilMs && left-- > 0; startedAtMs = time.nowMs) {
       const [from = "", to = ""] = stream.shuffled(accounts);
       try {
@@ -38,7 +38,7 @@ export async function checkContention(
   await Promise.all(
     Array.from({ length: callers }, (_, index) => {
       const process = processes.at(index % processes.length)!;
-      return process.spawn(() => work(process));
+      return process.spawn(() => runTransfers(process));
     }),
   );
 }

@@ -9,9 +9,9 @@ import {
   type Money,
   type Version,
   labelOf,
-  describeMisreading,
+  findAmountMismatch,
   paymentMachines,
-  readSum,
+  formatAmount,
   workKinds,
 } from "../payments.ts";
 import type { Workload } from "./workload.ts";
@@ -130,7 +130,7 @@ export class DeploymentWorkload implements Workload {
     const process = this.#createProcess(name);
     const { payer, payerVersion } = paymentMachines(this.#context.plan, deployed);
     const charge = async (money: Money): Promise<Money> => {
-      this.#checkDecodedSum(money.reference, readSum(payerVersion, money));
+      this.#checkDecodedSum(money.reference, formatAmount(payerVersion, money));
       await sleep(this.#stream.between(0, this.#deployment.stepMs));
       return money;
     };
@@ -139,7 +139,7 @@ export class DeploymentWorkload implements Workload {
   }
 
   #checkDecodedSum(reference: string, sum: string): void {
-    const detail = describeMisreading(reference, sum);
+    const detail = findAmountMismatch(reference, sum);
     if (detail !== undefined) this.#reportViolation("work is read as the code that created it meant it", detail);
   }
 

@@ -23,7 +23,7 @@ export class LockQueueWorkload {
   }
 
   /** Acquires the lock once. Some waiters time out or cancel in the middle of the queue. */
-  async work(process: ClientProcess): Promise<void> {
+  async runClient(process: ClientProcess): Promise<void> {
     const stream = this.#stream;
     await sleep(stream.between(0, 300));
     const cancellation = new AbortController();

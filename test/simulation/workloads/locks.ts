@@ -31,7 +31,7 @@ export class LockWorkload {
     this.#stream = context.simulation.stream.fork("lock workload");
   }
 
-  async work(process: ClientProcess): Promise<void> {
+  async runClient(process: ClientProcess): Promise<void> {
     const stream = this.#stream;
     while (!this.#context.isOver()) {
       await sleep(stream.between(0, 100));

@@ -33,7 +33,7 @@ interface PlannedCall {
   readonly acceptsKey?: boolean;
 }
 
-function keyOf({ id }: Request): { readonly idempotencyKey: string } {
+function idempotencyKeyOf({ id }: Request): { readonly idempotencyKey: string } {
   return { idempotencyKey: `key-${id}` };
 }
 
@@ -59,7 +59,7 @@ export class StoreWorkload {
   }
 
   /** Makes one burst of calls after another until the plan's operations are used up. */
-  async work(process: ClientProcess): Promise<void> {
+  async runClient(process: ClientProcess): Promise<void> {
     const { plan, isOver } = this.#context;
     while (this.#left > 0 && !isOver()) {
       const length = this.#stream.between(1, plan.burst);
@@ -93,7 +93,7 @@ export class StoreWorkload {
   async checkIdempotencyKeys({ client }: ClientProcess): Promise<void> {
     const { history, report } = this.#context;
     for (const request of this.#keyed.filter((each) => history.isNotApplied(each))) {
-      await client.delete("unused", keyOf(request)).catch((error: unknown) => {
+      await client.delete("unused", idempotencyKeyOf(request)).catch((error: unknown) => {
         if (!(error instanceof QuorateError) || error.reason !== "INVALID_ARGUMENT")
           return classifyFailure(this.#context, error);
         const detail = `${formatRequest(request)} was reported as not applied, but its idempotency key has a result`;
@@ -126,7 +126,7 @@ export class StoreWorkload {
   async #callAndMaybeRepeat(process: ClientProcess, { send, request, acceptsKey = false }: PlannedCall): Promise<void> {
     const { plan, history, simulation, count } = this.#context;
     const stream = this.#stream;
-    const key = acceptsKey && stream.chance(plan.idempotent) ? keyOf(request) : undefined;
+    const key = acceptsKey && stream.chance(plan.idempotent) ? idempotencyKeyOf(request) : undefined;
     if (key !== undefined) this.#keyed.push(request);
     const steps = [...request.success, ...request.failure];
     for (const step of steps) {

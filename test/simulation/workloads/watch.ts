@@ -16,7 +16,7 @@ export class WatchWorkload {
   }
 
   /** Watches until {@link stop} is called. Starts a new watch whenever one ends. */
-  async work(process: ClientProcess): Promise<void> {
+  async runClient(process: ClientProcess): Promise<void> {
     while (!this.#stop.signal.aborted) {
       await this.#watch(process).catch((error: unknown) => classifyFailure(this.#context, error));
       if (!this.#stop.signal.aborted) await sleep(20);

@@ -21,7 +21,7 @@ grpc_server_handled_total{grpc_code="OK",grpc_method="Status",grpc_service="etcd
   expect(parseRequestCounts(page, "etcd")).toEqual({ succeeded: 69_723, failed: 22 });
 });
 
-it("sums the rounds and syncs of several nodes", () => {
+it("parseReplicationWork sums the replication rounds and disk syncs of several nodes", () => {
   const ours = "quorate_disk_batch_operations_sum 30\nquorate_disk_batch_operations_count 4\n";
   expect(parseReplicationWork(ours + ours, "quorate")).toEqual({ rounds: 60, syncs: 8 });
   const theirs = `etcd_server_proposals_committed_total 1.5e+03

@@ -11,7 +11,7 @@ const SCRAPE_MS = 5_000;
 
 /** Scrapes every node. h2load sees only the HTTP status, which in gRPC is the same for success and failure. */
 export async function scrapeRequestCounts(cluster: StoreCluster): Promise<RequestCounts> {
-  return parseRequestCounts((await scrape(cluster)).join("\n"), cluster.system);
+  return parseRequestCounts((await scrapeMetrics(cluster)).join("\n"), cluster.system);
 }
 
 /** The replication work of a node since it started. */
@@ -26,7 +26,7 @@ export interface ReplicationWork {
 
 /** Scrapes every node and returns the mean work per node. */
 async function scrapeReplicationWork(cluster: StoreCluster): Promise<ReplicationWork> {
-  const pages = await scrape(cluster);
+  const pages = await scrapeMetrics(cluster);
   const { rounds, syncs } = parseReplicationWork(pages.join("\n"), cluster.system);
   return { rounds: rounds / pages.length, syncs: syncs / pages.length };
 }
@@ -68,7 +68,7 @@ const workMetrics: Readonly<Record<System, Readonly<Record<keyof ReplicationWork
 
 /** The sum of a metric over all nodes and labels. Throws if no node reports it. */
 export async function scrapeMetricTotal(cluster: StoreCluster, metric: string): Promise<number> {
-  const text = (await scrape(cluster)).join("\n");
+  const text = (await scrapeMetrics(cluster)).join("\n");
   if (!text.includes(`# TYPE ${metric} `)) throw new Error(`the nodes do not report ${metric}`);
   return sumSeries(text, `${metric}(?:\\{.*\\})?`);
 }
@@ -79,7 +79,7 @@ function sumSeries(text: string, pattern: string): number {
   return [...samples].reduce((total, [, value]) => total + Number(value), 0);
 }
 
-function scrape({ nodes }: StoreCluster): Promise<string[]> {
+function scrapeMetrics({ nodes }: StoreCluster): Promise<string[]> {
   return Promise.all(
     nodes.map(async ({ metricsUrl }) => {
       const response = await fetch(metricsUrl, { signal: AbortSignal.timeout(SCRAPE_MS) });

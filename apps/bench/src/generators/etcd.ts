@@ -15,13 +15,13 @@ export function createEtcdDriver(endpoints: readonly string[]): Driver {
   };
   const txn = (request: TxnRequest) => connection.call(etcd.Txn, request, OPERATION_TIMEOUT_MS);
   const ledger: Ledger = {
-    read: async (names) => parseAccounts(await txn({ compare: [], success: names.map(rangeOperation) })),
+    read: async (names) => parseAccounts(await txn({ compare: [], success: names.map(toRangeOperation) })),
     async swap(accounts) {
       const swaps = accounts.map(({ name, revision, value }) => compareAndSwapRequest(name, revision, value));
       const response = await txn({
         compare: swaps.flatMap(({ compare }) => compare),
         success: swaps.flatMap(({ success }) => success),
-        failure: accounts.map(({ name }) => rangeOperation(name)),
+        failure: accounts.map(({ name }) => toRangeOperation(name)),
       });
       return response.succeeded ? undefined : parseAccounts(response);
     },
@@ -60,7 +60,7 @@ export function compareAndSwapRequest(key: string, modRevision: string, value: U
   };
 }
 
-function rangeOperation(key: string): RequestOp {
+function toRangeOperation(key: string): RequestOp {
   return { requestRange: { key } };
 }
 

@@ -42,7 +42,7 @@ describe("parseH2load", () => {
   });
 });
 
-it("merges the reports of concurrent processes and weights the mean latency by rate", () => {
+it("mergeReports combines the reports of concurrent h2load processes and weights the mean latency by rate", () => {
   const one = { perSecond: 100, requests: 300, failed: 1, meanMs: 2, maxMs: 9 };
   const other = { perSecond: 300, requests: 900, failed: 0, meanMs: 4, maxMs: 5 };
   expect(mergeReports([one, other])).toEqual({ perSecond: 400, requests: 1_200, failed: 1, meanMs: 3.5, maxMs: 9 });
@@ -53,11 +53,11 @@ it("parses h2load durations in every unit", () => {
   expect(() => parseDurationMs("9 parsecs")).toThrow("9 parsecs");
 });
 
-it("prefixes a message with the gRPC frame header", () => {
+it("frameGrpcMessage prefixes a message with the gRPC frame header", () => {
   expect([...frameGrpcMessage(Buffer.from([7, 8, 9]))]).toEqual([0, 0, 0, 0, 3, 7, 8, 9]);
 });
 
-it("divides all in-flight requests evenly among the processes", () => {
+it("splitConcurrency divides the in-flight requests evenly among the h2load processes", () => {
   expect(splitConcurrency(256, 12)).toEqual([22, 22, 22, 22, 21, 21, 21, 21, 21, 21, 21, 21]);
   expect(splitConcurrency(1, 12)).toEqual([1]);
 });

@@ -15,7 +15,7 @@ const idle: Driver = {
   transfer: async () => 0,
   close: () => undefined,
 };
-const shortDelay = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
+const sleepBriefly = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
 
 const load: Load = {
   operation: "put",
@@ -35,7 +35,7 @@ describe("closed-loop load", () => {
       expect(value).toHaveLength(16);
       keys.add(key);
       most = Math.max(most, ++inFlight);
-      await shortDelay();
+      await sleepBriefly();
       inFlight -= 1;
     };
     const [report] = await runLoad([{ ...idle, put }], load).done;
@@ -44,14 +44,14 @@ describe("closed-loop load", () => {
     expect(report?.operations).toBeGreaterThan(0);
   });
 
-  it("does mostly gets in the mixed workload, and uses a single key in the hot workload", async () => {
+  it("sends mostly gets in the mixed workload, and uses a single key in the hot-key workload", async () => {
     const counts = { put: 0, get: 0 };
     const hot = new Set<string>();
     const driver: Driver = {
       ...idle,
-      put: async () => shortDelay().then(() => void counts.put++),
-      get: async () => shortDelay().then(() => void counts.get++),
-      modify: async (key) => shortDelay().then(() => hot.add(key).size),
+      put: async () => sleepBriefly().then(() => void counts.put++),
+      get: async () => sleepBriefly().then(() => void counts.get++),
+      modify: async (key) => sleepBriefly().then(() => hot.add(key).size),
     };
     await runLoad([driver], { ...load, operation: "mixed", pace: { kind: "closed", inFlight: 64 } }).done;
     expect(counts.get / (counts.get + counts.put)).toBeGreaterThan(0.8);
@@ -60,7 +60,7 @@ describe("closed-loop load", () => {
     expect([...hot]).toEqual(["k/0"]);
   });
 
-  it("counts a list that outlasts the measurement window only if lastMs is set", async () => {
+  it("counts a list request that ends after the measurement window only if lastMs allows extra time", async () => {
     const entries = ["k/0", "k/1", "k/2"].map((key) => ({ key, value: new Uint8Array() }));
     const list = (): Promise<typeof entries> => new Promise((resolve) => setTimeout(() => resolve(entries), 50));
     const lists = { ...load, operation: "all", warmUpMs: 0, measureMs: 5 } as const;
@@ -70,8 +70,8 @@ describe("closed-loop load", () => {
     expect(report.seconds).toBeGreaterThan(0.04);
   });
 
-  it("counts a list with missing keys as a failure", async () => {
-    const list = async (prefix: string) => shortDelay().then(() => [{ key: `${prefix}0`, value: new Uint8Array() }]);
+  it("counts a list response with missing keys as a failure", async () => {
+    const list = async (prefix: string) => sleepBriefly().then(() => [{ key: `${prefix}0`, value: new Uint8Array() }]);
     const { operations, errors } = getSingleReport(
       await runLoad([{ ...idle, list }], { ...load, operation: "all" }).done,
     );
@@ -81,7 +81,7 @@ describe("closed-loop load", () => {
 
   it("picks distinct accounts for each transfer", async () => {
     const drawn: (readonly string[])[] = [];
-    const transfer: Driver["transfer"] = async (accounts) => shortDelay().then(() => drawn.push(accounts) && 0);
+    const transfer: Driver["transfer"] = async (accounts) => sleepBriefly().then(() => drawn.push(accounts) && 0);
     await runLoad([{ ...idle, transfer }], { ...load, operation: "transfer", accounts: 3 }).done;
     expect(drawn.length).toBeGreaterThan(4);
     for (const accounts of drawn) expect(accounts.toSorted()).toEqual(["k/0", "k/1", "k/2"]);
@@ -90,7 +90,7 @@ describe("closed-loop load", () => {
   it("counts failed operations and continues", async () => {
     let calls = 0;
     const put: Driver["put"] = async () => {
-      await shortDelay();
+      await sleepBriefly();
       if (++calls % 2 === 0) throw new Error("lost");
     };
     const [report] = await runLoad([{ ...idle, put }], load).done;

@@ -141,27 +141,27 @@ async function performOperation(driver: Driver, state: State): Promise<number | 
   const isOver = (): boolean => state.ended;
   switch (operation) {
     case "put":
-      return await withZeroRetries(driver.put(key, value));
+      return await reportZeroRetries(driver.put(key, value));
     case "idempotent":
-      return await withZeroRetries(driver.putOnce?.(key, value, randomUUID()) ?? throwUnsupported(operation));
+      return await reportZeroRetries(driver.putOnce?.(key, value, randomUUID()) ?? throwUnsupported(operation));
     case "expiring":
-      return await withZeroRetries(driver.putWithTtl?.(key, value) ?? throwUnsupported(operation));
+      return await reportZeroRetries(driver.putWithTtl?.(key, value) ?? throwUnsupported(operation));
     case "dated":
-      return await withZeroRetries(driver.put(key, withTimestamp(value)));
+      return await reportZeroRetries(driver.put(key, withTimestamp(value)));
     case "get":
-      return await withZeroRetries(driver.get(key));
+      return await reportZeroRetries(driver.get(key));
     case "mixed":
-      return await withZeroRetries(random() < 0.1 ? driver.put(key, value) : driver.get(key));
+      return await reportZeroRetries(random() < 0.1 ? driver.put(key, value) : driver.get(key));
     case "modify":
     case "hot":
       return await driver.modify(key, value, isOver);
     case "list": {
       // Each leading digit is a prefix of 1 + 10 + … + 10^n keys, where n is the number of digits after it.
       const first = 1 + Math.floor(random() * Math.max(1, Math.min(9, Math.floor(keys.count / PAGE_KEYS) - 1)));
-      return await withZeroRetries(listAndCheckCount(driver, formatKey(keys, first), PAGE_KEYS, PAGE_KEYS));
+      return await reportZeroRetries(listAndCheckCount(driver, formatKey(keys, first), PAGE_KEYS, PAGE_KEYS));
     }
     case "all":
-      return await withZeroRetries(listAndCheckCount(driver, formatKey(keys, ""), keys.count));
+      return await reportZeroRetries(listAndCheckCount(driver, formatKey(keys, ""), keys.count));
     case "transfer":
       return await driver.transfer(pickDistinctKeys(keys, load.accounts ?? 2, random), isOver);
     default:
@@ -178,7 +178,7 @@ async function listAndCheckCount(driver: Driver, prefix: string, count: number, 
   if (length !== count) throw new Error(`expected ${count} keys in the list, got ${length}`);
 }
 
-async function withZeroRetries(operation: Promise<void>): Promise<0> {
+async function reportZeroRetries(operation: Promise<void>): Promise<0> {
   await operation;
   return 0;
 }

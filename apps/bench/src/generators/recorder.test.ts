@@ -15,7 +15,7 @@ describe("Recorder", () => {
     expect(maxMs).toBeGreaterThan(99);
   });
 
-  it("reports the longest gap of any loop, including an unfinished gap, and the longest time without any completion", () => {
+  it("reports the longest stall of any one client loop, even if unfinished, and the longest stall of all loops at once", () => {
     const recorder = createRecorder(2, 0);
     recorder.recordSuccess(0, 0, 100, 0);
     recorder.recordSuccess(1, 0, 300, 0);
@@ -46,7 +46,7 @@ describe("Recorder", () => {
   });
 });
 
-it("labels a failure by its reason or gRPC code in preference to its message", () => {
+it("errorLabel prefers an error's reason or gRPC code to its message", () => {
   expect(errorLabel(Object.assign(new Error("words"), { reason: "NO_QUORUM", outcome: "not-applied" }))).toBe(
     "NO_QUORUM (not-applied)",
   );

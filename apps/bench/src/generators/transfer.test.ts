@@ -3,7 +3,7 @@ import { type Account, type Ledger, totalBalance, transferWithRetry, applyTransf
 
 const filled = Buffer.from("whatever an account was filled with");
 
-it("moves one unit to each other account, and preserves the total and the remaining bytes", () => {
+it("applyTransfer moves one unit from the first account to each other one, and preserves the total and the padding", () => {
   const before = [filled, filled, filled];
   const after = applyTransfer(before);
   expect(after.map((value) => value.readBigInt64LE() - filled.readBigInt64LE())).toEqual([-2n, 1n, 1n]);
@@ -12,7 +12,7 @@ it("moves one unit to each other account, and preserves the total and the remain
   expect(() => applyTransfer([new Uint8Array()])).toThrow("invalid account balance");
 });
 
-it("retries a transfer on the current state after each conflict", async () => {
+it("transferWithRetry retries with the current balances after each conflict", async () => {
   let revision = 0;
   const swapped: (readonly Account[])[] = [];
   const read = async (names: readonly string[]): Promise<readonly Account[]> =>

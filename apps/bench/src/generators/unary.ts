@@ -28,13 +28,13 @@ export function createUnaryDriver(endpoints: readonly string[]): Driver {
   const txn = (request: TxnRequest) =>
     callUnary<TxnResponseReceived>((done) => nextStub().kv.Txn(request, callOptions(), done));
   const ledger: Ledger = {
-    read: async (names) => parseAccounts(names, await txn({ success: names.map(readOperation) })),
+    read: async (names) => parseAccounts(names, await txn({ success: names.map(toGetOperation) })),
     async swap(accounts) {
       const names = accounts.map(({ name }) => name);
       const response = await txn({
         compare: accounts.map(({ name, revision }) => ({ key: name, revision })),
         success: accounts.map(({ name, value }) => ({ put: { key: name, value } })),
-        failure: names.map(readOperation),
+        failure: names.map(toGetOperation),
       });
       return response.succeeded ? undefined : parseAccounts(names, response);
     },
@@ -90,7 +90,7 @@ function callUnary<Response>(
   });
 }
 
-function readOperation(key: string): { readonly get: { readonly key: string } } {
+function toGetOperation(key: string): { readonly get: { readonly key: string } } {
   return { get: { key } };
 }
 

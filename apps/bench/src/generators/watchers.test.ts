@@ -22,9 +22,9 @@ describe("startWatchers", () => {
   it("counts the events of each watcher and measures their delivery latency", async () => {
     const { driver, put, onChange } = fakeStore();
     const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: 1_000 });
-    const load = shortDelay().then(async () => {
+    const load = sleepBriefly().then(async () => {
       put("k/007");
-      await shortDelay();
+      await sleepBriefly();
       onChange();
     });
     const report = await watchers.record(0, load);
@@ -39,7 +39,7 @@ describe("startWatchers", () => {
     onChange();
     put("k/007");
     const report = watchers.record(0, Promise.resolve());
-    await shortDelay();
+    await sleepBriefly();
     onChange();
     expect(await report).toMatchObject({ operations: 1, errors: {} });
   });
@@ -85,6 +85,6 @@ function fakeStore(): {
   };
 }
 
-function shortDelay(): Promise<void> {
+function sleepBriefly(): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, 10));
 }

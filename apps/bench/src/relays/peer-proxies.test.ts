@@ -87,7 +87,7 @@ describe("PeerProxies", () => {
   });
 });
 
-it("finds the inode of the socket between two ports in /proc/net/tcp", () => {
+it("findSocketInode finds the socket between two ports in /proc/net/tcp", () => {
   const table = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
    0: 0100007F:1F90 0100007F:C350 01 00000000:00000000 00:00000000 00000000     0        0 111 1 0 20 4 30 10 -1
    1: 0100007F:C350 0100007F:1F90 01 00000000:00000000 00:00000000 00000000     0        0 222 1 0 20 4 30 10 -1

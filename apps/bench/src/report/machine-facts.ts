@@ -17,7 +17,7 @@ export interface MachineFacts extends Tools {
   readonly loadBefore: number;
 }
 
-export function machineFacts(tools: Tools): MachineFacts {
+export function readMachineFacts(tools: Tools): MachineFacts {
   const processors = cpus();
   const manifest = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")) as {
     readonly version: string;

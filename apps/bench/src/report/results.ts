@@ -1,5 +1,5 @@
 import type { CellResult, Sample } from "../samples/sample.ts";
-import { maxOfSeries, ratios, type Series, metricSeries } from "../samples/statistics.ts";
+import { maxOfSeries, divideSeries, type Series, metricSeries } from "../samples/statistics.ts";
 
 /** The samples of a run, by cell. */
 export type Results = ReadonlyMap<string, readonly Sample[]>;
@@ -18,7 +18,7 @@ export function metricQuery(cell: string, contender: string, name = "perSecond")
 }
 
 export function ratioQuery(measured: Query, against: Query): Query {
-  return (results) => ratios(measured(results), against(results));
+  return (results) => divideSeries(measured(results), against(results));
 }
 
 /** A contender's metric as a multiple of the same metric of another contender in the cell. */

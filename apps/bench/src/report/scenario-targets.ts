@@ -1,10 +1,10 @@
 import { changeCellId } from "../scenarios/change.ts";
 import { faults, faultsId } from "../scenarios/faults.ts";
-import { handoverContender, handoverId } from "../scenarios/locks.ts";
-import { membersContender, membersId } from "../scenarios/members.ts";
+import { labelForWaiters, handoverId } from "../scenarios/locks.ts";
+import { labelForClusterSize, membersId } from "../scenarios/members.ts";
 import { idleId, messageContenders, messageWorkloads } from "../scenarios/messages.ts";
 import { repairId } from "../scenarios/repair.ts";
-import { scaleContender, scaleCellId } from "../scenarios/scale.ts";
+import { labelForKeyCount, scaleCellId } from "../scenarios/scale.ts";
 import { nearestRoundTripMs, regions, wideAreaId } from "../scenarios/wide-area.ts";
 import { layouts, witnessId } from "../scenarios/witness.ts";
 import { contenders } from "../workloads/contenders.ts";
@@ -119,22 +119,22 @@ export const scenarioTargets: readonly Target[] = [
   {
     measure: "1,000 vs 50 waiters: CPU per lock handover",
     ...atMost(2, "x"),
-    values: ratioToBaseline(handoverId, handoverContender(1_000), handoverContender(50), "handoverCpuMs"),
+    values: ratioToBaseline(handoverId, labelForWaiters(1_000), labelForWaiters(50), "handoverCpuMs"),
   },
   {
     measure: "10,000,000 vs 10,000 keys: put throughput",
     ...atLeast(0.8, "x"),
-    values: ratioToBaseline(largest, scaleContender(10_000_000), scaleContender(10_000)),
+    values: ratioToBaseline(largest, labelForKeyCount(10_000_000), labelForKeyCount(10_000)),
   },
   {
     measure: "10,000,000 vs 10,000 keys: resident memory of the largest node",
     ...atMost(1.5, "x"),
-    values: ratioToBaseline(largest, scaleContender(10_000_000), scaleContender(10_000), "residentMiB"),
+    values: ratioToBaseline(largest, labelForKeyCount(10_000_000), labelForKeyCount(10_000), "residentMiB"),
   },
   {
     measure: "9 vs 3 members on the same CPUs: put throughput",
     ...atLeast(0.3, "x"),
-    values: ratioToBaseline(membersId, membersContender(9), membersContender(3)),
+    values: ratioToBaseline(membersId, labelForClusterSize(9), labelForClusterSize(3)),
   },
   {
     measure: "2 voters and a witness vs 3 voters: put throughput",

@@ -38,7 +38,7 @@ describe("evaluateTargets", () => {
 });
 
 describe("benchmark targets", () => {
-  it("compare the session with etcd's fastest load generator", () => {
+  it("compare quorate's throughput over a session stream with etcd's under its fastest load generator", () => {
     const cell = [
       createSample(contenders.quorateSession, 1, 100),
       createSample(contenders.etcdH2load, 1, 20),

@@ -20,7 +20,7 @@ describe("number formatting", () => {
   });
 });
 
-it("left-aligns the first column of a table and right-aligns the others", () => {
+it("a text table has a left-aligned first column and right-aligned other columns", () => {
   const rows = [
     ["name", "n"],
     ["a", "10"],
@@ -43,7 +43,7 @@ describe("throughput report", () => {
     ["limits/128B", [createSample(limits.batch(256), 1, 6_000), createSample(limits.plain, 1, 300)]],
   ]);
 
-  it("shows the median, the per-repetition ratio to etcd, and the share of the limit for three replicas", () => {
+  it("shows the median rate, its per-repetition ratio to etcd, and its percentage of the upper bound for three replicas", () => {
     const [, , session, etcd] = formatThroughputTable(results).split("\n");
     expect(session).toMatch(/quorate session +200 +2\.50 x .*10 % LevelDB/);
     expect(etcd).toMatch(/etcd h2load +75 +1\.00 x .*25 % unary/);

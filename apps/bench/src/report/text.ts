@@ -4,7 +4,7 @@ import { contenders } from "../workloads/contenders.ts";
 import { formatDuration, formatPercent, formatRate, formatRatio } from "./numbers.ts";
 import { type Results, maxThroughput } from "./results.ts";
 import type { Sample } from "../samples/sample.ts";
-import { sumErrors, median, medianOf, ratios, metricSeries } from "../samples/statistics.ts";
+import { sumErrors, median, medianOf, divideSeries, metricSeries } from "../samples/statistics.ts";
 import { formatTable } from "./table.ts";
 import type { Target, Verdict } from "./targets.ts";
 
@@ -43,7 +43,7 @@ export function formatThroughputTable(results: Results): string {
   const rows = [...results]
     .filter(([cell]) => isThroughput(cell))
     .flatMap(([cell, samples]) =>
-      contenderNames(samples).map((contender) => throughputRow(results, cell, samples, contender)),
+      contenderNames(samples).map((contender) => buildThroughputRow(results, cell, samples, contender)),
     );
   return rows.length === 0 ? "" : formatTable([head, ...rows]);
 }
@@ -99,7 +99,7 @@ function isThroughput(cell: string): boolean {
 /** Metrics that every load has, but that are secondary in these cells. They appear only in the JSON. */
 const minor = new Set(["failed", "retries", "longestGapMs", "longestSilenceMs", "generatorCores", "meanMs", "p90Ms"]);
 
-function throughputRow(results: Results, cell: string, samples: readonly Sample[], contender: string): string[] {
+function buildThroughputRow(results: Results, cell: string, samples: readonly Sample[], contender: string): string[] {
   const value = (metric: string): number | undefined => medianOf(samples, contender, metric);
   const formatMedian = (metric: string, write: (value: number) => string): string => {
     const found = value(metric);
@@ -107,7 +107,7 @@ function throughputRow(results: Results, cell: string, samples: readonly Sample[
   };
   const { etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients } = contenders;
   const etcd = maxThroughput(cell, [etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients])(results);
-  const ratio = median([...ratios(metricSeries(samples, contender, "perSecond"), etcd).values()]);
+  const ratio = median([...divideSeries(metricSeries(samples, contender, "perSecond"), etcd).values()]);
   return [
     cell,
     contender,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createSample } from "./sample.test-support.ts";
-import { sumErrors, maxOfSeries, median, medianOf, zipSeries, ratios, metricSeries } from "./statistics.ts";
+import { sumErrors, maxOfSeries, median, medianOf, zipSeries, divideSeries, metricSeries } from "./statistics.ts";
 
 describe("median", () => {
   it("returns the middle value of an unsorted list", () => {
@@ -24,7 +24,7 @@ describe("ratios", () => {
       ...[10, 100, 20].map((value, index) => createSample("a", index + 1, value)),
       ...[5, 50, 10].map((value, index) => createSample("b", index + 1, value)),
     ];
-    const found = ratios(metricSeries(samples, "a", "perSecond"), metricSeries(samples, "b", "perSecond"));
+    const found = divideSeries(metricSeries(samples, "a", "perSecond"), metricSeries(samples, "b", "perSecond"));
     expect([...found.values()]).toEqual([2, 2, 2]);
   });
 
@@ -33,11 +33,11 @@ describe("ratios", () => {
       [1, 10],
       [2, 20],
     ]);
-    expect(ratios(one, new Map([[2, 10]]))).toEqual(new Map([[2, 2]]));
+    expect(divideSeries(one, new Map([[2, 10]]))).toEqual(new Map([[2, 2]]));
   });
 });
 
-it("takes the maximum of two series in each repetition", () => {
+it("maxOfSeries takes the maximum of two series in each repetition", () => {
   const one = new Map([
     [1, 10],
     [2, 20],
@@ -55,17 +55,17 @@ it("takes the maximum of two series in each repetition", () => {
   );
 });
 
-it("combines two series with the given function", () => {
+it("zipSeries combines two series with the given function", () => {
   expect(zipSeries(new Map([[1, 8]]), new Map([[1, 3]]), (one, other) => one - other)).toEqual(new Map([[1, 5]]));
 });
 
-it("skips a sample that lacks the metric instead of counting it as zero", () => {
+it("medianOf skips a sample that lacks the metric instead of counting it as zero", () => {
   const samples = [createSample("a", 1, 5), { ...createSample("a", 2, 0), metrics: {} }];
   expect(medianOf(samples, "a", "perSecond")).toBe(5);
   expect(medianOf(samples, "b", "perSecond")).toBeUndefined();
 });
 
-it("sums failures by error label", () => {
+it("sumErrors sums the failures of all samples by error label", () => {
   const samples = [
     { ...createSample("a", 1, 5), errors: { late: 2, lost: 1 } },
     { ...createSample("a", 2, 5), errors: { late: 3 } },

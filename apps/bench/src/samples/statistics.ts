@@ -36,7 +36,7 @@ export function zipSeries(one: Series, other: Series, combine: (one: number, oth
 }
 
 /** Divides one series by another, repetition by repetition. */
-export function ratios(measured: Series, against: Series): Series {
+export function divideSeries(measured: Series, against: Series): Series {
   return zipSeries(measured, against, (one, other) => one / other);
 }
 

@@ -17,7 +17,7 @@ export async function withCluster(
 }
 
 /** Runs `count` copies of a task, spread evenly over the clients. */
-export async function inParallel(
+export async function runInParallel(
   count: number,
   clients: readonly Client[],
   task: (client: Client) => Promise<void>,

@@ -4,7 +4,7 @@ import type { StoreCluster } from "../clusters/cluster.ts";
 import { totalCpuSeconds } from "../clusters/process.ts";
 import type { Sample } from "../samples/sample.ts";
 import { type Cell, recordInterleaved } from "../workloads/cell.ts";
-import { inParallel, withCluster } from "./clients.ts";
+import { runInParallel, withCluster } from "./clients.ts";
 
 /** The queue lengths that are compared. */
 const waiterCounts: readonly number[] = [50, 1_000];
@@ -13,7 +13,7 @@ const waiterCounts: readonly number[] = [50, 1_000];
 export const handoverId = "locks/handover";
 
 /** The name of a queue length in the results. */
-export function handoverContender(waiters: number): string {
+export function labelForWaiters(waiters: number): string {
   return `quorate, ${waiters} waiters`;
 }
 
@@ -36,7 +36,7 @@ export function handoverCell(): Cell {
         await measureHandovers(cluster, clients, "warm-up", 70);
         await recordInterleaved(context, waiterCounts, async (waiters, repetition) => {
           const measured = await measureHandovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
-          return { contender: handoverContender(waiters), repetition, ...measured };
+          return { contender: labelForWaiters(waiters), repetition, ...measured };
         });
       }),
   };
@@ -52,7 +52,7 @@ export function reclaimCell(names: number): Cell {
         const baseline = await countRegisters(cluster, clients);
         const startedAt = performance.now();
         let next = 0;
-        await inParallel(NAMES_IN_FLIGHT, clients, async (client) => {
+        await runInParallel(NAMES_IN_FLIGHT, clients, async (client) => {
           while (next < names) await (await client.lock(`name/${next++}`, { ttlMs: TTL_MS })).release();
         });
         const releasedAt = performance.now();
@@ -98,7 +98,7 @@ async function measureHandovers(
     if (!(error instanceof QuorateError && error.retryable)) throw error;
     errors[error.reason] = (errors[error.reason] ?? 0) + 1;
   };
-  await inParallel(waiters + 1, clients, async (client) => {
+  await runInParallel(waiters + 1, clients, async (client) => {
     while (!stop.signal.aborted) await acquireAndRelease(client).catch(onError);
   });
   await waitForWaiters(cluster, name, 0);

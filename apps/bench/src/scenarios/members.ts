@@ -10,7 +10,7 @@ const memberCounts: readonly number[] = [3, 5, 7, 9];
 export const membersId = "members";
 
 /** The contender name for a cluster size. */
-export function membersContender(members: number): string {
+export function labelForClusterSize(members: number): string {
   return `quorate, ${members} members`;
 }
 
@@ -26,7 +26,7 @@ export function membersCell(): Cell {
         await using cluster = await startQuorate({ members });
         await using generator = await startGenerator([{ kind: "session", endpoints: endpointsOf(cluster) }]);
         const load = { keys: KEYS, seed: repetition, warmUpMs: 2 * warmUpMs, measureMs };
-        return { contender: membersContender(members), repetition, ...(await measurePuts(generator, load)) };
+        return { contender: labelForClusterSize(members), repetition, ...(await measurePuts(generator, load)) };
       }),
   };
 }

@@ -4,7 +4,7 @@ import type { StoreCluster } from "../clusters/cluster.ts";
 import { scrapeMetricTotal, measureUsage } from "../clusters/counters.ts";
 import type { Sample } from "../samples/sample.ts";
 import { type Cell, recordInterleaved } from "../workloads/cell.ts";
-import { inParallel, withCluster } from "./clients.ts";
+import { runInParallel, withCluster } from "./clients.ts";
 import { countErrors } from "../samples/statistics.ts";
 
 /** A workload in which each request makes one instance send a message to another. */
@@ -80,7 +80,7 @@ export function idleCell(instances: number): Cell {
         const empty = await measureIdleUsage(cluster);
         log(`creating ${instances} instances`);
         let next = 0;
-        await inParallel(IN_FLIGHT, clients, async (client) => {
+        await runInParallel(IN_FLIGHT, clients, async (client) => {
           while (next < instances) {
             const [from, to] = [`i${next++}`, `i${next++}`];
             await client.machine("mailbox", from).execute("send", { to, wantsReply: true });
@@ -117,7 +117,7 @@ async function measureClosedLoop(
   let [count, drainMs] = [0, 0];
   const { rounds, syncs, cpuSeconds, seconds } = await measureUsage(cluster, async () => {
     const endsAt = performance.now() + ms;
-    await inParallel(IN_FLIGHT, clients, async (client) => {
+    await runInParallel(IN_FLIGHT, clients, async (client) => {
       while (performance.now() < endsAt) {
         try {
           await operation(client);

@@ -2,7 +2,7 @@ import type { Generator } from "../generators/generator.ts";
 import type { Keys, LoadReport, Load } from "../generators/load.ts";
 import { type Context, VALUE_BYTES } from "../workloads/cell.ts";
 import type { Sample } from "../samples/sample.ts";
-import { loadMetrics } from "../workloads/contenders.ts";
+import { reportToMetrics } from "../workloads/contenders.ts";
 
 /** The concurrency of {@link measurePuts}. */
 export const IN_FLIGHT = 256;
@@ -25,5 +25,5 @@ export async function measurePuts(
 ): Promise<Pick<Sample, "metrics" | "errors">> {
   const pace = { kind: "closed", inFlight: IN_FLIGHT } as const;
   const [report] = await generator.run({ operation: "put", pace, valueBytes: VALUE_BYTES, ...load });
-  return { metrics: loadMetrics(report), errors: report.errors };
+  return { metrics: reportToMetrics(report), errors: report.errors };
 }

@@ -20,7 +20,7 @@ export function scaleCellId(keys: number): string {
 }
 
 /** The contender name for a key count. */
-export function scaleContender(keys: number): string {
+export function labelForKeyCount(keys: number): string {
   return `quorate, ${keys} keys`;
 }
 
@@ -76,7 +76,7 @@ async function measureSample(
   const { metrics, errors } = await measurePuts(generator, { keys, seed: repetition, warmUpMs, measureMs });
   const memory = await Promise.all(cluster.nodes.map(({ pid }) => readMemoryUsage(pid)));
   const all = { ...metrics, fillPerSecond, ...peakMemory(memory) };
-  return { contender: scaleContender(count), repetition, metrics: all, errors };
+  return { contender: labelForKeyCount(count), repetition, metrics: all, errors };
 }
 
 /** The largest resident memory of any node, with and without file mappings. */

@@ -50,7 +50,7 @@ async function measureSample(system: System, repetition: number, log: (line: str
   await using cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
   applyRegionDelays(cluster, proxies);
   await sleep(SETTLE_MS);
-  if (system === "etcd") log(`etcd's leader is in ${await leadingRegion(cluster)}`);
+  if (system === "etcd") log(`etcd's leader is in ${await findLeaderRegion(cluster)}`);
   const results = await Promise.all(regions.map((region, index) => measureRegion(region, cluster, index)));
   return {
     contender: system,
@@ -65,7 +65,7 @@ function applyRegionDelays({ nodes }: StoreCluster, proxies: PeerProxies): void 
   for (const [one, other, ms] of roundTrips) proxies.delay(nodeNameInRegion(one), nodeNameInRegion(other), ms / 2);
 }
 
-async function leadingRegion(cluster: StoreCluster): Promise<Region | undefined> {
+async function findLeaderRegion(cluster: StoreCluster): Promise<Region | undefined> {
   const { name } = await cluster.leader();
   return regions[cluster.nodes.findIndex((node) => node.name === name)];
 }

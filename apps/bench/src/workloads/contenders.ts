@@ -5,7 +5,7 @@ import type { Load, LoadReport } from "../generators/load.ts";
 import { decodeLatencies } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Context } from "./cell.ts";
-import { etcdCalls, isSingleRequest, H2LOAD_PROCESSES, quorateCalls } from "./h2load-calls.ts";
+import { buildEtcdCalls, isSingleRequest, H2LOAD_PROCESSES, buildQuorateCalls } from "./h2load-calls.ts";
 import { countErrors } from "../samples/statistics.ts";
 
 /** The participants of a cell. Each is one system under one load generator. */
@@ -91,12 +91,12 @@ async function measureDriver(
   const load: Load = { ...what, pace, seed: repetition, warmUpMs, measureMs };
   const { result, ...usage } = await measureUsage(cluster, () => generator.run(load));
   const [report] = result;
-  const metrics = loadMetrics(report);
+  const metrics = reportToMetrics(report);
   return { metrics: { ...metrics, ...usagePerOperation(usage, metrics.perSecond) }, errors: report.errors };
 }
 
 /** Converts a report to the metrics of a sample. */
-export function loadMetrics(report: LoadReport): Readonly<Record<string, number>> & { readonly perSecond: number } {
+export function reportToMetrics(report: LoadReport): Readonly<Record<string, number>> & { readonly perSecond: number } {
   return {
     perSecond: report.operations / report.seconds,
     failed: countErrors(report.errors),
@@ -117,8 +117,8 @@ async function measureWithH2load(
   const cluster = await testbed.cluster(keyOwnerByContender[contender]);
   const value = Buffer.alloc(valueBytes, "v");
   const calls = isEtcd
-    ? etcdCalls(operation, await cluster.leader(), keys, value)
-    : quorateCalls(operation, cluster.nodes, keys, value);
+    ? buildEtcdCalls(operation, await cluster.leader(), keys, value)
+    : buildQuorateCalls(operation, cluster.nodes, keys, value);
   if (calls === undefined) throw new Error(`h2load does not support ${operation}`);
   const before = await scrapeRequestCounts(cluster);
   const { result, ...usage } = await measureUsage(cluster, () =>

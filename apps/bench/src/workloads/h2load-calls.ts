@@ -14,7 +14,7 @@ export function isSingleRequest(operation: Operation): operation is "put" | "get
 }
 
 /** The requests that h2load sends to quorate, distributed over the nodes round-robin. */
-export function quorateCalls(
+export function buildQuorateCalls(
   operation: Operation,
   nodes: readonly StoreNode[],
   keys: Keys,
@@ -39,7 +39,7 @@ export function quorateCalls(
 /**
  * The requests that h2load sends to etcd's leader. It cannot send a read-modify-write, which takes two dependent calls.
  */
-export function etcdCalls(
+export function buildEtcdCalls(
   operation: Operation,
   leader: StoreNode,
   keys: Keys,

@@ -4,7 +4,7 @@ import { decodeLatencies } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import { sumErrors } from "../samples/statistics.ts";
 import { type Cell, type Context, recordInterleaved, VALUE_BYTES } from "./cell.ts";
-import { type Contender, contenders, keyOwnerByContender, loadMetrics } from "./contenders.ts";
+import { type Contender, contenders, keyOwnerByContender, reportToMetrics } from "./contenders.ts";
 
 /** The watcher counts to measure. */
 export const watcherCounts: readonly number[] = [1, 100, 10_000];
@@ -63,7 +63,7 @@ async function measureSample(
     contender,
     repetition,
     metrics: {
-      ...watchMetrics(alone),
+      ...toWatchMetrics(alone),
       beginMs,
       putsPerSecond: throughputOf(watched),
       unwatchedPerSecond: throughputOf(unwatched),
@@ -73,13 +73,13 @@ async function measureSample(
 }
 
 /** The metrics of the watch events, and the latency of the puts that caused them. */
-function watchMetrics([puts, events]: readonly LoadReport[]): Readonly<Record<string, number>> {
+function toWatchMetrics([puts, events]: readonly LoadReport[]): Readonly<Record<string, number>> {
   if (puts === undefined || events === undefined) throw new Error("the watchers returned no result");
   const { p50Ms: putP50Ms, p99Ms: putP99Ms } = decodeLatencies(puts);
-  return { ...loadMetrics(events), putP50Ms, putP99Ms };
+  return { ...reportToMetrics(events), putP50Ms, putP99Ms };
 }
 
 function throughputOf([first]: readonly LoadReport[]): number {
   if (first === undefined) throw new Error("a load generator returned no result");
-  return loadMetrics(first).perSecond;
+  return reportToMetrics(first).perSecond;
 }

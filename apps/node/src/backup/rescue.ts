@@ -41,7 +41,7 @@ export interface RescueResult {
  * Builds a backup offline from the surviving stores of a cluster, without modifying them (R25). Rejects with a
  * StoreError or a BackupError. The caller finishes or abandons the target.
  */
-export async function rescue(options: RescueOptions, target: BackupTarget): Promise<RescueResult> {
+export async function rescueToBackup(options: RescueOptions, target: BackupTarget): Promise<RescueResult> {
   // `mkdtemp` makes the directory private, and unique even where containers share a PID.
   const scratch = await mkdtemp(
     options.out === stdioFileName ? join(tmpdir(), "quorate-") : `${resolve(options.out)}.scratch-`,

@@ -11,14 +11,14 @@ function setUp() {
   const directory = mkdtempSync(join(tmpdir(), "run-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const [end, interrupt] = [new AbortController(), new AbortController()];
-  const path = (name: string) => join(directory, name);
+  const pathOf = (name: string) => join(directory, name);
   const run = (script: string, graceMs = 60_000, isForeground = false) => {
     const options = { end: end.signal, interrupt: interrupt.signal, isForeground, graceMs };
     return runProcessGroup(["sh", "-c", `cd "$DIRECTORY"; ${script}`], { DIRECTORY: directory }, options);
   };
   const waitUntilReady = () =>
-    vi.waitFor(() => expect(readFileSync(path("ready"), "utf8")).toMatch(/\n$/), waitOptions);
-  return { end, interrupt, path, run, ready: waitUntilReady };
+    vi.waitFor(() => expect(readFileSync(pathOf("ready"), "utf8")).toMatch(/\n$/), waitOptions);
+  return { end, interrupt, path: pathOf, run, ready: waitUntilReady };
 }
 
 /** Whether the process whose pid is in this file is running. */

@@ -16,7 +16,7 @@ export function checkFlags(program: Command, start: Command, stderr: Sink): void
   const overridable = new Set(program.options.map((option) => option.name()));
   // `start` validates its values itself, together with those of the environment and the configuration file, and `doctor`
   // must accept the same command line.
-  const others = withSubcommands(program).filter((command) => command !== start && command.name() !== "doctor");
+  const others = flattenCommands(program).filter((command) => command !== start && command.name() !== "doctor");
   for (const command of others) checkValues(command, overridable, warn);
   program.hook("preSubcommand", (_, command) => {
     const misplaced = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === "cli");
@@ -35,8 +35,8 @@ export function checkFlags(program: Command, start: Command, stderr: Sink): void
   });
 }
 
-function withSubcommands(command: Command): readonly Command[] {
-  return [command, ...command.commands.flatMap(withSubcommands)];
+function flattenCommands(command: Command): readonly Command[] {
+  return [command, ...command.commands.flatMap(flattenCommands)];
 }
 
 function checkValues(command: Command, overridable: ReadonlySet<string>, warn: (message: string) => void): void {

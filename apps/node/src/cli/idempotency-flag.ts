@@ -14,6 +14,6 @@ export function idempotencyOption(): Option {
 }
 
 /** The options argument of a client call, without unset options. Empty if no option is set. */
-export function optionsArgument<Options extends object>(options: Options): [] | [Options] {
+export function optionsIfAnySet<Options extends object>(options: Options): [] | [Options] {
   return Object.values(options).some((value) => value !== undefined) ? [options] : [];
 }

@@ -34,7 +34,7 @@ describe("findMisspelledVariable", () => {
   });
 });
 
-it("ignores the variables of a Kubernetes service named quorate-discovery", () => {
+it("findMisspelledVariable ignores the variables of a Kubernetes service named quorate-discovery", () => {
   expect(
     findMisspelledVariable({ QUORATE_DISCOVERY_PORT: "tcp://10.0.0.1:1", QUORATE_DISCOVERY_SERVICE_HOST: "10.0.0.1" }),
   ).toBeUndefined();

@@ -22,9 +22,9 @@ import {
   parseListenUrl,
 } from "@quorate/services/values";
 import { describeCertificates } from "../diagnostics/certificates.ts";
-import { type Finding, Findings, certificateFindings, hostFindings } from "../diagnostics/finding.ts";
+import { type Finding, Findings, diagnoseCertificates, diagnoseHost } from "../diagnostics/finding.ts";
 import { examineHost } from "../diagnostics/host.ts";
-import { securityFindings, describeTrust } from "../diagnostics/security.ts";
+import { toSecurityFindings, describeTrust } from "../diagnostics/security.ts";
 
 /**
  * Checks the conditions that `quorate start` would meet with these options, without changing anything. `timeoutMs`
@@ -45,7 +45,7 @@ export async function runPreflightChecks(options: StartOptions, timeoutMs: numbe
   const hasMachines = machineFiles.length > 0;
   const host = await examineHost({ directory: nearestExistingDirectory(dataDirectory), valueBytesMax, hasMachines });
   // This process's resource usage says nothing about the node's.
-  return [...findings.all, ...shown, ...hostFindings(options.name, { ...host, filesOpen: 0, memoryBytes: 0 })];
+  return [...findings.all, ...shown, ...diagnoseHost(options.name, { ...host, filesOpen: 0, memoryBytes: 0 })];
 }
 
 /** The URLs that the node must contact: those of --join, or the other nodes of --initial-cluster. */
@@ -67,8 +67,8 @@ async function checkCertificates(findings: Findings, options: StartOptions): Pro
   try {
     const certificates = await openCertificates(options, createLogger(options.name, "silent", "json"));
     return [
-      ...certificateFindings(options.name, describeCertificates(certificates, initialAddress(options)), Date.now()),
-      ...securityFindings(options.name, describeTrust(certificates, Date.now()).security),
+      ...diagnoseCertificates(options.name, describeCertificates(certificates, initialAddress(options)), Date.now()),
+      ...toSecurityFindings(options.name, describeTrust(certificates, Date.now()).security),
     ];
   } catch (error) {
     findings.fail(

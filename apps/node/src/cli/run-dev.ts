@@ -75,8 +75,8 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
   });
   const parts = await assembleNode(options, {
     host: {
-      failed: () => process.exit(ExitCode.error),
-      ended: (error) => process.exit(error === undefined ? ExitCode.ok : ExitCode.error),
+      onFailed: () => process.exit(ExitCode.error),
+      onEnded: (error) => process.exit(error === undefined ? ExitCode.ok : ExitCode.error),
     },
     log,
     clock: systemClock,

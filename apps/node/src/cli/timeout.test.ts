@@ -112,7 +112,7 @@ it("the --timeout tests cover every command", async () => {
   );
 });
 
-describe.concurrent.each(Object.keys(commands))("%s", (name) => {
+describe.concurrent.each(Object.keys(commands))("the command %s", (name) => {
   it("passes a long --timeout to the client unchanged", async () => {
     const connect = (): never => {
       throw createClientError("UNREACHABLE", "not-applied", 14);
@@ -130,11 +130,11 @@ describe.concurrent.each(Object.keys(commands))("%s", (name) => {
 });
 
 it("backup save stops waiting for a snapshot at --timeout, and suggests export and rescue", async () => {
-  const backup = ({ signal }: CallOptions) =>
+  const hangUntilAborted = ({ signal }: CallOptions) =>
     new Promise((_, reject) =>
       signal?.addEventListener("abort", () => reject(createClientError("CANCELLED", "not-applied", 1))),
     );
-  const { code, stderr } = await runCli(buildArgv("backup save", "20ms"), { answers: { backup } });
+  const { code, stderr } = await runCli(buildArgv("backup save", "20ms"), { answers: { backup: hangUntilAborted } });
   expect([code, stderr]).toEqual([7, expect.stringMatching(/within 20ms[^]*quorate export [^]*quorate rescue /)]);
 });
 

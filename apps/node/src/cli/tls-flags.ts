@@ -1,6 +1,6 @@
 import type { TlsOptions } from "@quorate/client";
 import { Option } from "commander";
-import { environmentName, camelCase } from "../start/settings/flags.ts";
+import { environmentName, toCamelCase } from "../start/settings/flags.ts";
 
 /** For each flag: its name, its key in TlsOptions, its value placeholder and its help text. */
 const flags = [
@@ -24,7 +24,7 @@ export function readTlsOptions(
   environment: Readonly<Record<string, string | undefined>>,
 ): TlsOptions | undefined {
   const given = flags.flatMap(([name, option, value]) => {
-    const setting = flag(camelCase(name)) ?? (environment[environmentName(name)] || undefined);
+    const setting = flag(toCamelCase(name)) ?? (environment[environmentName(name)] || undefined);
     if (setting === undefined) return [];
     return [[option, value === undefined ? setting !== "false" && setting !== "0" : setting] as const];
   });

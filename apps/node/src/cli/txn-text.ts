@@ -59,11 +59,11 @@ export class TxnTextParser {
       const execution = { machine: first, id: second, transition: third };
       return { execute: input === undefined ? execution : { ...execution, input: readInput(input) } };
     }
-    throw invalidOperation(line);
+    throw invalidOperationError(line);
   }
 }
 
-function invalidOperation(line: string): InvalidInput {
+function invalidOperationError(line: string): InvalidInput {
   return new InvalidInput(
     `invalid operation: ${line}`,
     `use ${forms.operation}, and quote arguments that contain spaces`,
@@ -74,7 +74,7 @@ function invalidOperation(line: string): InvalidInput {
 function parseExpiry(words: readonly string[], line: string): { readonly ttlMs?: number; readonly lease?: string } {
   if (words.length === 0) return {};
   const [, flag, value = ""] = /^--(ttl|lease)[= ](\S+)$/.exec(words.join(" ")) ?? [];
-  if (flag === undefined) throw invalidOperation(line);
+  if (flag === undefined) throw invalidOperationError(line);
   if (flag === "lease") return { lease: value };
   try {
     return { ttlMs: parseDurationMs(value) };

@@ -1,22 +1,22 @@
 import { expect, it } from "vitest";
-import { reloadWarnings } from "./reload-warnings.ts";
+import { findReloadWarnings } from "./reload-warnings.ts";
 
 const createMachineList = (initial: unknown, version = 1) => [{ name: "order", initial, version }];
 
-it("reloadWarnings lists each added, removed and retyped field of the initial state", () => {
+it("findReloadWarnings lists each added, removed and retyped field of the initial state", () => {
   const before = createMachineList({ total: 0, note: "", address: { city: "" } });
   const after = createMachineList({ total: [], address: { city: "", zip: "" } });
-  expect(reloadWarnings(before, after)).toEqual([
+  expect(findReloadWarnings(before, after)).toEqual([
     expect.stringContaining(
       "(state.total changed from number to array, state.note was removed, state.address.zip was added)",
     ),
   ]);
 });
 
-it("reloadWarnings ignores new values, optional fields, a raised version and an added machine", () => {
+it("findReloadWarnings ignores new values, optional fields, a raised version and an added machine", () => {
   expect(
-    reloadWarnings(createMachineList({ a: 1, b: null, c: [] }), createMachineList({ a: 2, b: "x", c: [1] })),
+    findReloadWarnings(createMachineList({ a: 1, b: null, c: [] }), createMachineList({ a: 2, b: "x", c: [1] })),
   ).toEqual([]);
-  expect(reloadWarnings(createMachineList(0), createMachineList({ total: 0 }, 2))).toEqual([]);
-  expect(reloadWarnings([], createMachineList(0))).toEqual([]);
+  expect(findReloadWarnings(createMachineList(0), createMachineList({ total: 0 }, 2))).toEqual([]);
+  expect(findReloadWarnings([], createMachineList(0))).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { describeType } from "../base/text.ts";
 type Facts = Pick<MachineFacts, "name" | "initial" | "version">;
 
 /** Explains the differences between two loads that can make stored instances unusable. */
-export function reloadWarnings(before: readonly Facts[], after: readonly Facts[]): readonly string[] {
+export function findReloadWarnings(before: readonly Facts[], after: readonly Facts[]): readonly string[] {
   return before.flatMap((old) => {
     const { name } = old;
     const next = after.find((machine) => machine.name === name);

@@ -1,5 +1,5 @@
 import { FileWatcher } from "./file-watcher.ts";
-import { reloadWarnings } from "./reload-warnings.ts";
+import { findReloadWarnings } from "./reload-warnings.ts";
 import type { ReloadableMachines } from "./reloadable-machines.ts";
 
 /** Loading the state machine files is assumed to be in an endless loop once it has used this much CPU time. */
@@ -37,7 +37,7 @@ export function loadAndWatch(
         report({ kind: "failed", names: [...code.machines.keys()], message: (error as Error).message });
         return resolve();
       }
-      const warnings = reloadWarnings(before, [...code.machines.values()]);
+      const warnings = findReloadWarnings(before, [...code.machines.values()]);
       report({ kind: "loaded", names: [...code.machines.keys()], warnings });
       resolve();
     };

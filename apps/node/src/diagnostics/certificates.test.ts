@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { issueCertificate, makeAuthority } from "../net/tls/certificate-authority.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { describeCertificates } from "./certificates.ts";
-import { certificateFindings } from "./finding.ts";
+import { diagnoseCertificates } from "./finding.ts";
 
 const day = 86_400_000;
 
@@ -31,7 +31,7 @@ describe("certificate diagnostics", () => {
   it("requires renewal two weeks before expiry, or after four fifths of a short lifetime", () => {
     const findingsFor = (lifetimeMs: number, remainingMs: number, unnamed = ""): readonly string[] => {
       const certificate = { name: "it", fromMs: day - lifetimeMs + remainingMs, untilMs: day + remainingMs, unnamed };
-      return certificateFindings("n1", [certificate], day).map(({ urgency, found }) => `${urgency} ${found}`);
+      return diagnoseCertificates("n1", [certificate], day).map(({ urgency, found }) => `${urgency} ${found}`);
     };
     expect(findingsFor(365 * day, 15 * day)).toEqual(["ok it is valid until 1970-01-17"]);
     expect(findingsFor(365 * day, 13 * day)).toEqual(["must it expires on 1970-01-15"]);

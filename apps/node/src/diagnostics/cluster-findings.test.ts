@@ -2,7 +2,7 @@ import type { Member, NodeStatus } from "@quorate/client";
 import { describe, expect, it } from "vitest";
 import { createClientError } from "../cli/fake-cluster.test-support.ts";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
-import { type NodeReport, clusterFindings } from "./cluster-findings.ts";
+import { type NodeReport, diagnoseCluster } from "./cluster-findings.ts";
 import type { Survey } from "./survey.ts";
 
 const createMember = (name: string): Member => ({
@@ -67,8 +67,8 @@ function createSurvey(
 }
 
 /** Returns the findings whose urgency is not `ok`, as text. */
-const findProblems = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
-  clusterFindings(...given)
+const findProblems = (...given: Parameters<typeof diagnoseCluster>): readonly string[] =>
+  diagnoseCluster(...given)
     .filter(({ urgency }) => urgency !== "ok")
     .map(({ urgency, about, check, found }) => `${urgency} ${about} ${check}: ${found}`);
 
@@ -80,7 +80,7 @@ const reportsWithOverride = (
 ): readonly NodeReport[] =>
   healthy.map((each) => (each.member === name ? createNodeReport(name, overrides, status) : each));
 
-describe("clusterFindings", () => {
+describe("diagnoseCluster", () => {
   it("reports no problems for a healthy cluster", () => {
     expect(findProblems(createSurvey(healthy))).toEqual([]);
   });
@@ -101,14 +101,14 @@ describe("clusterFindings", () => {
   });
 
   it("advises `quorate rescue` if a majority is lost", () => {
-    const found = clusterFindings(createSurvey([createNodeReport("n1")], { n2: "DEADLINE", n3: "DEADLINE" }));
+    const found = diagnoseCluster(createSurvey([createNodeReport("n1")], { n2: "DEADLINE", n3: "DEADLINE" }));
     const quorum = found.find(({ about, check }) => about === "cluster" && check === "quorum");
     expect(quorum?.todo).toContain("quorate rescue");
   });
 
   it("advises replacing a member only while the others can still change the membership", () => {
     const adviceFor = (...given: Parameters<typeof createSurvey>) =>
-      clusterFindings(createSurvey(...given))
+      diagnoseCluster(createSurvey(...given))
         .map(({ todo }) => todo)
         .join("\n");
     expect(adviceFor([createNodeReport("n1"), createNodeReport("n2")], { n3: "DEADLINE" })).toContain(
@@ -238,7 +238,7 @@ describe("clusterFindings", () => {
   });
 });
 
-describe("clusterFindings with witnesses and standbys", () => {
+describe("diagnoseCluster with witnesses and standbys", () => {
   const standby: Member = { ...createMember("n4"), role: "standby" };
   const standbyReport = (overrides: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport =>
     createNodeReport("n4", { stage: "blank", ...overrides }, { role: "standby", ...status });
@@ -251,7 +251,7 @@ describe("clusterFindings with witnesses and standbys", () => {
       createNodeReport("n3", { members }, { role: "witness", machines: [], registers: 0 }),
     ]);
     expect(findProblems(survey)).toEqual([]);
-    const roles = clusterFindings(survey).filter(({ check }) => check === "role");
+    const roles = diagnoseCluster(survey).filter(({ check }) => check === "role");
     expect(roles.map(({ found }) => found)).toEqual(["voter in zone a", "voter", "witness"]);
   });
 
@@ -273,10 +273,10 @@ describe("clusterFindings with witnesses and standbys", () => {
   });
 });
 
-it("reports blocked garbage collection only while the member that blocked it is down", () => {
+it("diagnoseCluster reports blocked garbage collection only while the member that blocked it is down", () => {
   const blocked = createNodeReport("n1", {}, { collection: { waiting: 1, blockedBy: ["n3"], collected: 0 } });
   const reportsTombstones = (survey: Survey<NodeReport>) =>
-    JSON.stringify(clusterFindings(survey)).includes("tombstones");
+    JSON.stringify(diagnoseCluster(survey)).includes("tombstones");
   expect(reportsTombstones(createSurvey([blocked, createNodeReport("n2")], { n3: "UNREACHABLE" }))).toBe(true);
   expect(reportsTombstones(createSurvey([blocked, createNodeReport("n2"), createNodeReport("n3")]))).toBe(false);
 });

@@ -1,9 +1,9 @@
 import type { AutopilotStatus, Examined, Member, NodeStatus } from "@quorate/client";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
-import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
-import { autopilotFindings, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
-import { type ClusterCondition, canReconfigure, isVoter, memberAdvice, namesOf } from "./recovery-advice.ts";
-import { mutualTrustFindings, securityFindings } from "./security.ts";
+import { type Finding, Findings, diagnoseCertificates, diagnoseHost } from "./finding.ts";
+import { diagnoseAutopilot, diagnoseQuorum, diagnoseStandbys, diagnoseZones } from "./layout-findings.ts";
+import { type ClusterCondition, canReconfigure, isVoter, memberRecoveryAdvice, namesOf } from "./recovery-advice.ts";
+import { diagnoseMutualTrust, toSecurityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
 /** Everything that one node reported about itself. */
@@ -34,7 +34,7 @@ const skewMsNoted = 200;
  * Derives findings from the nodes' reports, most urgent first, without side effects. `localNodeName` names a node that
  * will be started on this host, so that the local clock is compared too.
  */
-export function clusterFindings(survey: ClusterReport, localNodeName?: string): readonly Finding[] {
+export function diagnoseCluster(survey: ClusterReport, localNodeName?: string): readonly Finding[] {
   const allReports = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
   const reports = allReports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
   const alive = runningStoreIds(survey, reports);
@@ -48,14 +48,14 @@ export function clusterFindings(survey: ClusterReport, localNodeName?: string): 
   ];
   const all = [
     ...checkMembers(survey, reports, condition),
-    ...quorumFindings(newest, alive, full),
-    ...zoneFindings(newest.joint ? newest.joining : newest.members),
-    ...standbyFindings(standbys, alive),
+    ...diagnoseQuorum(newest, alive, full),
+    ...diagnoseZones(newest.joint ? newest.joining : newest.members),
+    ...diagnoseStandbys(standbys, alive),
     ...(autopilot === undefined
       ? []
       : autopilot instanceof Error
         ? [autopilotUnavailableFinding(autopilot)]
-        : autopilotFindings(autopilot)),
+        : diagnoseAutopilot(autopilot)),
     ...checkPendingChanges(newest, reports, condition),
     ...checkClockSkew(
       reports.filter((report) => !isStandby(report)),
@@ -116,7 +116,7 @@ function checkMembers(
     if (!condition.alive.has(storeId)) {
       // A member that is being added cannot be replaced.
       const todo = newest.members.includes(member)
-        ? memberAdvice(member, other !== undefined || error?.reason === "NOT_READY", condition)
+        ? memberRecoveryAdvice(member, other !== undefined || error?.reason === "NOT_READY", condition)
         : "restart it, or wait until the membership change is aborted";
       findings.fail("members", `${name} did not respond: ${why}`, todo);
     } else if (error?.reason === "UNIMPLEMENTED") {
@@ -268,9 +268,9 @@ function checkNode(report: NodeReport, newest: NodeReport, reports: readonly Nod
       "the node listens on a non-loopback address without TLS",
       "enable TLS, or restrict access to the cluster's network",
     );
-  const shown = certificateFindings(member, report.certificates, report.wallMs);
-  const security = [...securityFindings(member, report.security), ...mutualTrustFindings(report, reports)];
-  return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : hostFindings(member, host))];
+  const shown = diagnoseCertificates(member, report.certificates, report.wallMs);
+  const security = [...toSecurityFindings(member, report.security), ...diagnoseMutualTrust(report, reports)];
+  return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : diagnoseHost(member, host))];
 }
 
 /**

@@ -49,7 +49,7 @@ const recommendedFilesMax = 1_024;
 const usageWarningRatio = 0.9;
 
 /** Checks a host's disk, file descriptor limit and memory. */
-export function hostFindings(about: string, facts: HostFacts): readonly Finding[] {
+export function diagnoseHost(about: string, facts: HostFacts): readonly Finding[] {
   const findings = new Findings(about);
   addDiskFindings(findings, facts);
   const { filesOpen, filesMax, memoryBytes, memoryBytesMax, memoryBytesNeeded } = facts;
@@ -79,7 +79,7 @@ export function hostFindings(about: string, facts: HostFacts): readonly Finding[
 }
 
 /** Checks the validity period and host names of a node's certificates. `nowMs` is the wall-clock time. */
-export function certificateFindings(
+export function diagnoseCertificates(
   about: string,
   certificates: readonly CertificateFacts[],
   nowMs: number,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
-import { hostFindings } from "./finding.ts";
+import { diagnoseHost } from "./finding.ts";
 import { examineHost, coalesceConcurrentCalls } from "./host.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-host-"));
@@ -23,7 +23,7 @@ describe("host diagnostics", () => {
   it("reports a data directory that is not writable", async () => {
     const facts = await examineHost({ ...needs, directory: join(directory, "gone") });
     expect(facts).toMatchObject({ syncUs: undefined, problem: expect.stringContaining("ENOENT") });
-    expect(hostFindings("n1", facts)).toContainEqual(expect.objectContaining({ urgency: "must", check: "disk" }));
+    expect(diagnoseHost("n1", facts)).toContainEqual(expect.objectContaining({ urgency: "must", check: "disk" }));
   });
 
   it("shares one measurement between concurrent callers", async () => {
@@ -42,7 +42,7 @@ describe("host diagnostics", () => {
     [{ memoryBytesMax: 1e8 }, "must memory"],
     [{ memoryBytes: 2e9 }, "note memory"],
   ])("reports exactly one problem, with advice, for %j", (facts, expected) => {
-    const problems = hostFindings("n1", { ...hostFacts, ...facts }).filter(({ urgency }) => urgency !== "ok");
+    const problems = diagnoseHost("n1", { ...hostFacts, ...facts }).filter(({ urgency }) => urgency !== "ok");
     expect(problems.map(({ urgency, check }) => `${urgency} ${check}`)).toEqual([expected]);
     expect(problems[0]?.todo).toBeTruthy();
   });

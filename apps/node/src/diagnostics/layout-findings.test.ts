@@ -1,7 +1,7 @@
 import type { AutopilotStatus, Member, MemberRole } from "@quorate/client";
 import { describe, expect, it } from "vitest";
 import type { Finding } from "./finding.ts";
-import { autopilotFindings, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
+import { diagnoseAutopilot, diagnoseQuorum, diagnoseStandbys, diagnoseZones } from "./layout-findings.ts";
 
 const createMember = (name: string, role: MemberRole = "voter"): Member => ({
   name,
@@ -18,13 +18,13 @@ function quorumFindingsFor(
   joining: readonly Member[] = [],
 ): readonly Finding[] {
   const view = { clusterId: "c", epoch: 3, storeId: "a", joint: joining.length > 0, members, joining };
-  return quorumFindings(view, new Set(alive));
+  return diagnoseQuorum(view, new Set(alive));
 }
 
 const [a, b, w] = [createMember("a"), createMember("b"), createMember("w", "witness")];
 const degraded = [a, createMember("b", "suspended"), w];
 
-describe("quorumFindings", () => {
+describe("diagnoseQuorum", () => {
   it("reports how many more failures the running members tolerate", () => {
     const five = ["a", "b", "c", "d", "e"].map((name) => createMember(name));
     expect(formatFindings(quorumFindingsFor(five, "abcde"))).toEqual([
@@ -58,7 +58,7 @@ describe("quorumFindings", () => {
     ]);
   });
 
-  it("advises export and rescue if only the sole voter runs, and restoring a backup if only the witness runs", () => {
+  it("advises `quorate export` and `quorate rescue` if only the sole voter runs, and a restore if only the witness runs", () => {
     for (const members of [degraded, [a, w]]) {
       expect(quorumFindingsFor(members, "a")).toMatchObject([
         { urgency: "must", todo: expect.stringMatching(/quorate export .*quorate rescue /) },
@@ -71,10 +71,10 @@ describe("quorumFindings", () => {
 
   it("does not count a member with a full disk toward the quorum", () => {
     const view = { clusterId: "c", epoch: 3, storeId: "a", joint: false, members: [a, b, w], joining: [] };
-    expect(formatFindings(quorumFindings(view, new Set("abw"), new Set("w")))).toEqual([
+    expect(formatFindings(diagnoseQuorum(view, new Set("abw"), new Set("w")))).toEqual([
       "ok spare: 3 of 3 members responded, 1 with a full disk; a quorum is 2, so the cluster tolerates 0 more failures",
     ]);
-    expect(quorumFindings(view, new Set("aw"), new Set("w"))).toMatchObject([
+    expect(diagnoseQuorum(view, new Set("aw"), new Set("w"))).toMatchObject([
       { urgency: "must", todo: "free up disk space on w" },
     ]);
   });
@@ -92,10 +92,10 @@ describe("quorumFindings", () => {
   });
 });
 
-describe("zoneFindings", () => {
+describe("diagnoseZones", () => {
   const zoneFindingsFor = (...zones: readonly string[]): readonly string[] =>
     formatFindings(
-      zoneFindings(zones.map((zone, index) => ({ ...createMember(`n${index + 1}`), ...(zone !== "" && { zone }) }))),
+      diagnoseZones(zones.map((zone, index) => ({ ...createMember(`n${index + 1}`), ...(zone !== "" && { zone }) }))),
     );
 
   it("reports nothing if no member has a zone", () => expect(zoneFindingsFor("", "", "")).toEqual([]));
@@ -118,20 +118,20 @@ describe("zoneFindings", () => {
   });
 });
 
-describe("standbyFindings", () => {
+describe("diagnoseStandbys", () => {
   it("requires no action for a standby that is down", () => {
     expect(
-      formatFindings(standbyFindings([createMember("s", "standby"), createMember("t", "standby")], new Set("s"))),
+      formatFindings(diagnoseStandbys([createMember("s", "standby"), createMember("t", "standby")], new Set("s"))),
     ).toEqual(["note standbys: standby t did not respond at http://t", "ok standbys: 1 standby responded: s"]);
   });
 });
 
-describe("autopilotFindings", () => {
+describe("diagnoseAutopilot", () => {
   const standby = { name: "s", role: "standby", health: "reachable", silentMs: 0 } as const;
   const idle: AutopilotStatus = { state: "idle", reason: "healthy", explanation: "why", nodes: [standby], history: [] };
-  const autopilotFindingsFor = (changes: Partial<AutopilotStatus>) => autopilotFindings({ ...idle, ...changes });
+  const autopilotFindingsFor = (changes: Partial<AutopilotStatus>) => diagnoseAutopilot({ ...idle, ...changes });
 
-  it("reports nothing while autopilot is off, and ok while it has a standby", () => {
+  it("reports nothing while autopilot is off, and an ok finding while a standby is available", () => {
     expect(autopilotFindingsFor({ state: "off", nodes: [] })).toEqual([]);
     expect(formatFindings(autopilotFindingsFor({}))).toEqual(["ok autopilot: autopilot is idle: why"]);
   });

@@ -1,12 +1,12 @@
 import type { AutopilotStatus, Member } from "@quorate/client";
 import { majority } from "@quorate/synod";
 import { type Finding, Findings } from "./finding.ts";
-import { type ClusterCondition, canReconfigure, disasterAdvice, isVoter, namesOf } from "./recovery-advice.ts";
+import { type ClusterCondition, canReconfigure, quorumLossAdvice, isVoter, namesOf } from "./recovery-advice.ts";
 import type { ConfigurationView } from "./survey.ts";
 import { pluralize } from "../base/text.ts";
 
 /** Checks whether the running members form a quorum, and how many more failures the cluster tolerates. */
-export function quorumFindings(
+export function diagnoseQuorum(
   { members, joining, joint }: ConfigurationView,
   alive: ReadonlySet<string>,
   full: ReadonlySet<string> = new Set(),
@@ -51,7 +51,7 @@ function addMajorityFindings(
     // Only a membership change can lack a quorum while the current members could still decide one.
     const todo = canReconfigure(condition)
       ? `restart ${namesOf(down)}, or roll back with \`quorate reconfig abort\``
-      : disasterAdvice(condition);
+      : quorumLossAdvice(condition);
     findings.fail("quorum", `${summary}, but a quorum is ${needed}: reads and writes fail`, todo);
   } else if (spare < 0) {
     const found = `${summary}${butFull}, but a quorum is ${needed}: writes fail`;
@@ -77,12 +77,12 @@ function addSoleVoterFindings(findings: Findings, voter: Member, condition: Clus
   if (!alive.has(voter.storeId)) {
     const stale = suspended === undefined ? "" : `, and the data of ${suspended.name} is stale`;
     const found = `the only voter, ${voter.name}, did not respond${stale}: reads and writes fail`;
-    findings.fail("quorum", found, disasterAdvice(condition));
+    findings.fail("quorum", found, quorumLossAdvice(condition));
   } else if (!canReconfigure(condition)) {
     findings.fail(
       "quorum",
       `only ${voter.name} responded: membership changes and backups fail, and it will not serve again after a restart`,
-      `while ${voter.name} serves, save its keys with \`quorate export FILE\`; ${disasterAdvice(condition)}`,
+      `while ${voter.name} serves, save its keys with \`quorate export FILE\`; ${quorumLossAdvice(condition)}`,
     );
   } else if (suspended === undefined) {
     addMajorityFindings(findings, [voter], condition, { noun: "voter", suffix: "" });
@@ -100,7 +100,7 @@ function addSoleVoterFindings(findings: Findings, voter: Member, condition: Clus
 }
 
 /** Checks whether the cluster survives the loss of any one zone. Reports nothing if no member has a zone. */
-export function zoneFindings(members: readonly Member[]): readonly Finding[] {
+export function diagnoseZones(members: readonly Member[]): readonly Finding[] {
   const findings = new Findings("cluster");
   const zones = Map.groupBy(members, ({ zone }) => zone);
   const withoutZone = zones.get(undefined);
@@ -126,7 +126,7 @@ export function zoneFindings(members: readonly Member[]): readonly Finding[] {
 }
 
 /** Reports the registered standbys. A standby that is down affects only its own clients, so it requires no action. */
-export function standbyFindings(standbys: readonly Member[], responded: ReadonlySet<string>): readonly Finding[] {
+export function diagnoseStandbys(standbys: readonly Member[], responded: ReadonlySet<string>): readonly Finding[] {
   const findings = new Findings("cluster");
   const running = standbys.filter(({ storeId }) => responded.has(storeId));
   for (const { name, peerUrl } of standbys.filter((standby) => !running.includes(standby))) {
@@ -146,7 +146,7 @@ const blockedAdvice: Readonly<Record<string, string>> = {
 };
 
 /** Checks whether autopilot could replace a voter now. Reports nothing if it is off. */
-export function autopilotFindings({ state, reason, explanation, nodes, history }: AutopilotStatus): readonly Finding[] {
+export function diagnoseAutopilot({ state, reason, explanation, nodes, history }: AutopilotStatus): readonly Finding[] {
   const findings = new Findings("cluster");
   if (state === "off") return [];
   if (state === "blocked") {

@@ -33,7 +33,11 @@ export function canServe(condition: Omit<ClusterCondition, "full">): boolean {
 /**
  * Returns the advice for a member that is down. `isEmpty` means that a node with a different store responds at its URL.
  */
-export function memberAdvice({ name, role, peerUrl }: Member, isEmpty: boolean, condition: ClusterCondition): string {
+export function memberRecoveryAdvice(
+  { name, role, peerUrl }: Member,
+  isEmpty: boolean,
+  condition: ClusterCondition,
+): string {
   const restart = isEmpty ? "restart it on its own data directory" : "restart it";
   if (!canReconfigure(condition)) {
     const why =
@@ -56,7 +60,7 @@ export function memberAdvice({ name, role, peerUrl }: Member, isEmpty: boolean, 
 }
 
 /** The advice for a cluster that cannot replace the members that are down. */
-export function disasterAdvice({ members, alive }: Omit<ClusterCondition, "full">): string {
+export function quorumLossAdvice({ members, alive }: Omit<ClusterCondition, "full">): string {
   const running = members.filter(({ storeId }) => alive.has(storeId));
   const down = members.filter((member) => !running.includes(member));
   const restart = `restart ${namesOf(down)}; if the data there is permanently lost, stop all nodes`;

@@ -7,9 +7,9 @@ import { createTestNodes } from "../embedded/cluster.test-support.ts";
 import { tlsSettingsFromFlags } from "../start/settings/tls.ts";
 import { Certificates } from "../net/tls/certificates.ts";
 import { type TestCertificate, createTestPki } from "../net/tls/pki.test-support.ts";
-import { clusterFindings } from "./cluster-findings.ts";
+import { diagnoseCluster } from "./cluster-findings.ts";
 import { surveyCluster } from "./survey.ts";
-import { type TrustFacts, mutualTrustFindings, describeTrust } from "./security.ts";
+import { type TrustFacts, diagnoseMutualTrust, describeTrust } from "./security.ts";
 
 const hourMs = 3_600_000;
 const named = { "peer-cert-allowed-cn": ["n1"] };
@@ -59,10 +59,10 @@ it("diagnostics report a certificate from a different CA with the same name, whe
     { member: "n1", ...buildTrustFacts(n1, namesake.certFile) },
     { member: "n2", ...buildTrustFacts(n2, ca.certFile) },
   ];
-  expect(mutualTrustFindings(one, [one, two])).toMatchObject([
+  expect(diagnoseMutualTrust(one, [one, two])).toMatchObject([
     { urgency: "must", found: expect.stringContaining("not trusted by n2") },
   ]);
-  expect(mutualTrustFindings(two, [two, { ...two, member: "n3" }])).toEqual([]);
+  expect(diagnoseMutualTrust(two, [two, { ...two, member: "n3" }])).toEqual([]);
 });
 
 it("diagnostics report a CA in use that expires within an hour, but not one that was rotated out", async () => {
@@ -101,7 +101,7 @@ it("diagnostics require action if a running node's certificate was renewed by an
       const [examined, status] = await Promise.all([client.examine(endpoint), client.status(endpoint)]);
       return { ...examined, status, isServing: true, aheadMs: 0, unsureMs: 0 };
     });
-    const findings = clusterFindings(surveyed).filter(
+    const findings = diagnoseCluster(surveyed).filter(
       ({ urgency, check }) => urgency === "must" && check === "certificate",
     );
     return findings.map(({ found }) => found).join("\n");

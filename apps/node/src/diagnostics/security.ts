@@ -45,7 +45,7 @@ export function describeTrust({ now, settings }: Pick<Certificates, "now" | "set
 const untrustedCaAdvice =
   "renew the certificate with a trusted CA, or add its CA to every node's trusted CA file; open connections keep working, but new ones fail";
 
-export function securityFindings(about: string, security: readonly SecurityFinding[] = []): readonly Finding[] {
+export function toSecurityFindings(about: string, security: readonly SecurityFinding[] = []): readonly Finding[] {
   return security.map(({ urgent, check, found, todo }) => {
     return { urgency: urgent ? "must" : "note", about, check, found, todo };
   });
@@ -57,7 +57,7 @@ type Peer = Pick<Examined, "member" | "peerChain" | "peerAuthorities">;
  * Detects a node that the other members would reject: either its certificate and CA file were both replaced, so that
  * only it trusts itself, or its chain lacks a key usage that a node needs.
  */
-export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: readonly Peer[]): readonly Finding[] {
+export function diagnoseMutualTrust({ member, peerChain = "" }: Peer, all: readonly Peer[]): readonly Finding[] {
   const findings = new Findings(member);
   const distrusting = all.filter(({ member: other, peerAuthorities = "" }) => {
     return other !== member && peerChain !== "" && peerAuthorities !== "" && !isTrusted(peerChain, peerAuthorities);

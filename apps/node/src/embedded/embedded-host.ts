@@ -11,12 +11,12 @@ export class EmbeddedHost implements Host {
   /** Called as soon as the node fails. */
   onFailure: (error: unknown) => void = () => {};
 
-  failed(error: unknown): void {
+  onFailed(error: unknown): void {
     this.failure ??= { error };
     this.onFailure(error);
   }
 
-  ended(error?: unknown): void {
+  onEnded(error?: unknown): void {
     this.#end.resolve(this.failure ?? (error === undefined ? undefined : { error }));
   }
 }

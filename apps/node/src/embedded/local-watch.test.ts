@@ -11,7 +11,7 @@ const counter = defineMachine({
   transitions: { add: { apply: ({ count }) => ({ state: { count: count + 1 } }) } },
 });
 
-function open() {
+function setUp() {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
   return { replica, node, ...connectLocally(createLocalNode(node, "http://127.0.0.1:1"), 1_000) };
@@ -19,7 +19,7 @@ function open() {
 
 describe("a watch on an embedded node", () => {
   it("delivers key and typed machine events without a connection", async () => {
-    const { client, node } = open();
+    const { client, node } = setUp();
     await client.put("a", "one");
     const keys = client.watch({ prefix: "" });
     const counters = client.follow(counter);
@@ -40,7 +40,7 @@ describe("a watch on an embedded node", () => {
   });
 
   it("resumes after a transient failure without duplicate events", async () => {
-    const { client, replica } = open();
+    const { client, replica } = setUp();
     await client.put("a", "one");
     const watch = replica.watch.bind(replica);
     let calls = 0;
@@ -63,7 +63,7 @@ describe("a watch on an embedded node", () => {
   });
 
   it("ends when the node closes, and rejects with the cause if the node fails", async () => {
-    const [own, other] = [open(), open()];
+    const [own, other] = [setUp(), setUp()];
     const one = own.client.watch("a");
     await one.next();
     const last = one.next();

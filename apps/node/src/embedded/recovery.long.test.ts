@@ -22,7 +22,7 @@ const waitForLog = (log: () => string, pattern: RegExp): Promise<string[]> =>
     return pattern.exec(log())?.slice(1) ?? [];
   }, longWait);
 
-it("a voter that left restarts as a standby with the same options, even if it starts before the members", async () => {
+it("a voter that left the cluster restarts as a standby with unchanged options, even while all members are down", async () => {
   const { start, logOf } = createTestNodes();
   const a = await start("a");
   const b = await start("b", { join: [a.url] });

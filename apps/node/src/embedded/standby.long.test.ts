@@ -111,7 +111,7 @@ it("a standby is promoted in place, and restarts with the same options after the
   await expect(connectTo(standby).status(standby.url)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
 });
 
-it("a node started as a standby becomes a standby with a new store when it is removed from the members", async () => {
+it("a promoted standby reverts to a standby with a new store when it is removed from the membership", async () => {
   const { start, directoryOf } = createTestNodes();
   const voter = await start("a");
   const node = await start("s", { join: [voter.url], role: "standby" });

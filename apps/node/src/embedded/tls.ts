@@ -1,4 +1,4 @@
-import { type FlagName, camelCase, tlsFlags } from "../start/settings/flags.ts";
+import { type FlagName, toCamelCase, tlsFlags } from "../start/settings/flags.ts";
 import { UsageError, type FlagValue } from "../start/settings/sources.ts";
 import { isOptionsObject } from "./object.ts";
 import { describeType } from "../base/text.ts";
@@ -41,9 +41,9 @@ export function tlsOptionsToFlags(tls: OpenTls = {}): readonly (readonly [FlagNa
       `\`tls\` must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${describeType(tls)}`,
     );
   return Object.entries(tls).flatMap(([option, value]) => {
-    const flag = tlsFlags.find(({ name }) => camelCase(name) === option);
+    const flag = tlsFlags.find(({ name }) => toCamelCase(name) === option);
     if (flag === undefined) {
-      const known = tlsFlags.map(({ name }) => camelCase(name)).join(", ");
+      const known = tlsFlags.map(({ name }) => toCamelCase(name)).join(", ");
       throw new UsageError(`unknown option tls.${option}; the options are ${known}`);
     }
     return value === undefined ? [] : [[flag.name, { value, origin: `tls.${option}` }] as const];
@@ -52,5 +52,5 @@ export function tlsOptionsToFlags(tls: OpenTls = {}): readonly (readonly [FlagNa
 
 /** The name of the option for a TLS flag; undefined for other flags. */
 export function tlsOptionOf(flag: string): string | undefined {
-  return tlsFlags.some(({ name }) => name === flag) ? `tls.${camelCase(flag)}` : undefined;
+  return tlsFlags.some(({ name }) => name === flag) ? `tls.${toCamelCase(flag)}` : undefined;
 }

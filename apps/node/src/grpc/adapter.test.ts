@@ -39,7 +39,7 @@ afterEach(() => {
 type Call = (message: object, options?: { readonly deadlineMs?: number }) => Promise<Record<string, unknown>>;
 
 /** Starts a real gRPC server for the node, and returns its unary methods as promise-returning functions. */
-async function serve(node: RequestContext) {
+async function startServer(node: RequestContext) {
   const server = new Server();
   addMethods(server, new RpcServer(node));
   const port = await bindFreePort(server);
@@ -151,7 +151,7 @@ describe("gRPC error responses", () => {
   it("carry the reason and outcome in trailers and in the error details", async () => {
     const replica = new MemoryReplica();
     replica.failure = new OperationError("NOT_A_MEMBER", "not-applied", "gone", { members: "http://a:1,http://b:2" });
-    const { put } = await serve(memoryNode(replica));
+    const { put } = await startServer(memoryNode(replica));
     const error = await expectGrpcError(put({ key: "k", value: Buffer.from("v") }));
     expect(error).toMatchObject({ code: status.FAILED_PRECONDITION, details: "gone" });
     expect(trailersOf(error)).toEqual({ reason: "NOT_A_MEMBER", outcome: "not-applied" });
@@ -171,7 +171,7 @@ describe("gRPC error responses", () => {
   ])("preserve the outcome of a %s error", async (reason, outcome) => {
     const replica = new MemoryReplica();
     replica.failure = new OperationError(reason, outcome, "no");
-    const { put } = await serve(memoryNode(replica));
+    const { put } = await startServer(memoryNode(replica));
     expect(trailersOf(await expectGrpcError(put({ key: "k" })))).toEqual({ reason, outcome });
   });
 
@@ -180,7 +180,7 @@ describe("gRPC error responses", () => {
     replica.failure = new TypeError("secret detail");
     const node = memoryNode(replica);
     const logged = vi.spyOn(node.log, "error");
-    const { put, get } = await serve(node);
+    const { put, get } = await startServer(node);
     const error = await expectGrpcError(put({ key: "k" }));
     expect(error.code).toBe(status.INTERNAL);
     expect(error.details).not.toContain("secret");
@@ -198,7 +198,7 @@ describe("gRPC error responses", () => {
     ["has a key that is not UTF-8", [0x0a, 0x02, 0xff, 0xfe]],
   ])("report INVALID_ARGUMENT, without writing or closing the connection, for a message that %s", async (_, bytes) => {
     const replica = new MemoryReplica();
-    const { kv, get } = await serve(memoryNode(replica));
+    const { kv, get } = await startServer(memoryNode(replica));
     const malformed = new Promise((resolve, reject) => {
       const raw = Buffer.from(bytes);
       const { path } = services.KV.Put;
@@ -226,7 +226,7 @@ describe("gRPC error responses", () => {
     ["a value above the limit", { key: "k", value: Buffer.alloc(1_025) }, "VALUE_TOO_LARGE"],
   ])("reject %s before calling the replica", async (_, message, reason) => {
     const replica = new MemoryReplica();
-    const { put } = await serve(memoryNode(replica));
+    const { put } = await startServer(memoryNode(replica));
     const error = await expectGrpcError(put(message));
     expect(error.code).toBe(status.INVALID_ARGUMENT);
     expect(trailersOf(error)).toEqual({ reason, outcome: "not-applied" });
@@ -236,7 +236,7 @@ describe("gRPC error responses", () => {
   it("report NOT_READY for a member list if the node has not joined a cluster", async () => {
     const replica = new MemoryReplica();
     replica.overrides.configuration = undefined;
-    const { list } = await serve(memoryNode(replica));
+    const { list } = await startServer(memoryNode(replica));
     const error = await expectGrpcError(list({}));
     expect(error).toMatchObject({ code: status.UNAVAILABLE, details: expect.stringMatching(/n1 .*cluster/) });
     expect(trailersOf(error)).toEqual({ reason: "NOT_READY", outcome: "not-applied" });
@@ -246,7 +246,7 @@ describe("gRPC error responses", () => {
     const replica = () => {
       throw new ServiceError("NOT_READY", "n1 is starting");
     };
-    const { get, list } = await serve(memoryNode(new MemoryReplica(), { replica }));
+    const { get, list } = await startServer(memoryNode(new MemoryReplica(), { replica }));
     for (const call of [get({ key: "k" }), list({})]) {
       expect(await expectGrpcError(call)).toMatchObject({ code: status.UNAVAILABLE });
     }
@@ -257,7 +257,7 @@ describe("the deadline of a gRPC call", () => {
   it("is the client's deadline minus a margin for sending the response", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica);
-    const { put } = await serve(node);
+    const { put } = await startServer(node);
     const before = node.clock.now();
     await put({ key: "k" }, { deadlineMs: 1_000 });
     expect((replica.deadlines[0] ?? 0) - node.clock.now()).toBeLessThanOrEqual(950);
@@ -267,7 +267,7 @@ describe("the deadline of a gRPC call", () => {
   it("is capped by the node's request timeout", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica, { requestTimeoutMs: 300 });
-    const { put } = await serve(node);
+    const { put } = await startServer(node);
     const before = node.clock.now();
     await put({ key: "k" }, { deadlineMs: 4_000 });
     expect((replica.deadlines[0] ?? 0) - node.clock.now()).toBeLessThanOrEqual(300);
@@ -277,7 +277,7 @@ describe("the deadline of a gRPC call", () => {
   it("fails an operation that never completes with OUTCOME_UNKNOWN", async () => {
     const replica = new MemoryReplica();
     replica.change = () => new Promise(() => {});
-    const { put } = await serve(memoryNode(replica, { requestTimeoutMs: 100 }));
+    const { put } = await startServer(memoryNode(replica, { requestTimeoutMs: 100 }));
     const error = await expectGrpcError(put({ key: "k" }));
     expect(error.code).toBe(status.UNKNOWN);
     expect(trailersOf(error)).toEqual({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
@@ -297,7 +297,7 @@ describe("a streamed membership change", () => {
   it("reports its progress and ends with exactly one DONE", async () => {
     const replica = new MemoryReplica();
     stubReconfigure(replica);
-    const { cluster } = await serve(memoryNode(replica));
+    const { cluster } = await startServer(memoryNode(replica));
     await expect(collectProgress(cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" }))).resolves.toEqual([
       { phase: "PROBING", epoch: "1", keysDone: "0", keysTotal: "0", bytesDone: "0", silent: [], level: "0" },
       { phase: "CATCH_UP", epoch: "2", keysDone: "3", keysTotal: "5", bytesDone: "432", silent: [], level: "0" },
@@ -306,7 +306,7 @@ describe("a streamed membership change", () => {
   });
 
   it("ends with the reason code if the change is rejected", async () => {
-    const { cluster } = await serve(memoryNode(new MemoryReplica()));
+    const { cluster } = await startServer(memoryNode(new MemoryReplica()));
     const error = await expectGrpcError(collectProgress(cluster.memberRemove({ name: "n1" })));
     expect(error.code).toBe(status.FAILED_PRECONDITION);
     expect(trailersOf(error)).toEqual({ reason: "LAST_MEMBER", outcome: "not-applied" });
@@ -325,7 +325,7 @@ describe("a streamed membership change", () => {
       finished.resolve();
       return entry;
     };
-    const { cluster, list } = await serve(memoryNode(replica));
+    const { cluster, list } = await startServer(memoryNode(replica));
     const stream = cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" });
     const cancelled = expectGrpcError(collectProgress(stream));
     await started.promise;
@@ -344,7 +344,7 @@ describe("a streamed membership change", () => {
       return Promise.reject(new OperationError("OUTCOME_UNKNOWN", "unknown", "it goes on by itself"));
     };
     const node = memoryNode(replica);
-    const { cluster } = await serve(node);
+    const { cluster } = await startServer(node);
     const before = node.clock.now();
     const request = { name: "n2", peerUrl: "http://n2:1" };
     const error = await expectGrpcError(collectProgress(cluster.memberAdd(request, { deadline: Date.now() + 60_000 })));
@@ -359,7 +359,7 @@ describe("a streamed membership change", () => {
   });
 
   it("rejects an expected epoch that exceeds the safe integer range", async () => {
-    const { cluster } = await serve(memoryNode(new MemoryReplica()));
+    const { cluster } = await startServer(memoryNode(new MemoryReplica()));
     const options = { expectedEpoch: "18446744073709551615" };
     const error = await expectGrpcError(collectProgress(cluster.memberRemove({ name: "n1", options })));
     expect(trailersOf(error).reason).toBe("INVALID_ARGUMENT");
@@ -376,21 +376,21 @@ describe("aborting a membership change", () => {
     );
     const ballot = { epoch: 4, counter: 1, proposer: "p" } as ConfigurationEntry["ballot"];
     replica.abort = async () => ({ configuration: stableConfigurationOf(["n1"], 5), ballot });
-    const { abort } = await serve(memoryNode(replica));
+    const { abort } = await startServer(memoryNode(replica));
     expect(await abort({})).toMatchObject({ header: { epoch: "5", member: "n1" }, members: [{ name: "n1" }] });
   });
 });
 
 describe("compare-and-set", () => {
   it("rejects a request without an expected revision or `absent`", async () => {
-    const { cas } = await serve(memoryNode(new MemoryReplica()));
+    const { cas } = await startServer(memoryNode(new MemoryReplica()));
     for (const message of [{ key: "k" }, { key: "k", revision: "" }]) {
       expect(trailersOf(await expectGrpcError(cas(message))).reason).toBe("INVALID_ARGUMENT");
     }
   });
 
   it("writes if the revision matches, and otherwise returns the current revision in the error", async () => {
-    const { cas, get } = await serve(memoryNode(new MemoryReplica()));
+    const { cas, get } = await startServer(memoryNode(new MemoryReplica()));
     const { revision } = await cas({ key: "k", absent: {}, value: Buffer.from("1") });
     await expect(get({ key: "k" })).resolves.toMatchObject({ revision });
     expect(trailersOf(await expectGrpcError(cas({ key: "k", absent: {} }))).reason).toBe("KEY_EXISTS");

@@ -29,21 +29,23 @@ type LibraryCall = ServerDuplexStream<unknown, unknown> & { readonly request?: u
  */
 export function addMethods(server: Pick<Server, "addService">, rpc: RpcServer, peer?: RpcCall["peer"]): void {
   for (const method of rpc.methods.values()) {
-    const handle = method.responseStream ? streamHandler(rpc, method, peer) : unaryHandler(rpc, method, peer);
+    const handle = method.responseStream
+      ? createStreamHandler(rpc, method, peer)
+      : createUnaryHandler(rpc, method, peer);
     server.addService({ handle: method }, { handle: handle as UntypedHandleCall });
   }
 }
 
-function unaryHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
+function createUnaryHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
   return (call: LibraryCall, respond: sendUnaryData<object>): void => {
     rpc.unary(method, call.request, new GrpcCall(call, peer)).then(
       (response) => respond(null, response),
-      (error: unknown) => respond(errorResponse(rpc.services, method.path, error)),
+      (error: unknown) => respond(toErrorResponse(rpc.services, method.path, error)),
     );
   };
 }
 
-function streamHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
+function createStreamHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
   return (call: LibraryCall): void => {
     const stream = openStream(rpc.services, call, peer);
     if (method.requestStream) limitReadAhead(rpc.services, call);
@@ -54,23 +56,23 @@ function streamHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
     };
     rpc.stream(method, call.request, stream).then(
       () => end(),
-      (error: unknown) => end(errorResponse(rpc.services, method.path, error)),
+      (error: unknown) => end(toErrorResponse(rpc.services, method.path, error)),
     );
   };
 }
 
 /** Puts a library's streaming handler behind an access rule. Nothing is read from a stream until its handler listens. */
-export function guardStream(rpc: RpcServer, rule: AccessRule<unknown>, peer: RpcCall["peer"]) {
+export function createStreamAuthorizer(rpc: RpcServer, rule: AccessRule<unknown>, peer: RpcCall["peer"]) {
   return (call: LibraryCall, handle: () => void): void => {
     rpc.open(call.getPath(), rule, undefined, openStream(rpc.services, call, peer)).then(
       () => void (call.cancelled || handle()),
-      (error: unknown) => call.emit("error", errorResponse(rpc.services, call.getPath(), error)),
+      (error: unknown) => call.emit("error", toErrorResponse(rpc.services, call.getPath(), error)),
     );
   };
 }
 
 /** Converts an error into a gRPC status, with the reason and the outcome in its trailers. */
-export function errorResponse(services: Services, method: string, thrown: unknown): ServerErrorResponse {
+export function toErrorResponse(services: Services, method: string, thrown: unknown): ServerErrorResponse {
   const { code, message, reason, outcome, metadata: facts } = toWireError(services, method, thrown);
   const metadata = new Metadata();
   metadata.set("quorate-reason", reason);

@@ -2,7 +2,7 @@ import type { ServerHttp2Stream } from "node:http2";
 import { Duplex } from "node:stream";
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import { type Services, deadlineOf, smallBytes } from "@quorate/services/internal";
-import { errorResponse } from "./adapter.ts";
+import { toErrorResponse } from "./adapter.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 
 /** The prefix of a gRPC message: a compression flag and a four-byte length. */
@@ -38,7 +38,7 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
       if (admission === undefined) return onAdmitted();
       stream.pause();
       admission.then(onAdmitted, (error: unknown) => {
-        const { code, details, metadata } = errorResponse(node, path, error);
+        const { code, details, metadata } = toErrorResponse(node, path, error);
         call.sendStatus({ code: code ?? status.INTERNAL, details: details ?? "", metadata: metadata ?? null });
       });
     });

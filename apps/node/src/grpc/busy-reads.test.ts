@@ -34,13 +34,13 @@ function setUp() {
 }
 
 describe("a transaction function whose keys change during every run", () => {
-  it("returns a consistent result from its second run if it only reads", async () => {
+  it("returns a consistent result on its second attempt if it only reads", async () => {
     const { client, read, runs } = setUp();
     expect(await client.transaction((tx) => read(tx))).toEqual([1, 1]);
     expect(runs()).toBe(2);
   });
 
-  it("throws its own error from its second run, and writes nothing", async () => {
+  it("fails with the error that it throws on its second attempt, and writes nothing", async () => {
     const { client, read } = setUp();
     const failing = client.transaction(async (tx) => {
       await tx.put("result", "v");

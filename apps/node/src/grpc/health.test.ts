@@ -10,7 +10,7 @@ const unknown = Buffer.of(0x08, 3);
 /** Encodes a HealthCheckRequest, whose field 1 is the service name. */
 const encodeCheckRequest = (service: string) => Buffer.concat([Buffer.of(0x0a, service.length), Buffer.from(service)]);
 
-async function serve(): Promise<{ health: Health; server: Server; client: Client }> {
+async function startServer(): Promise<{ health: Health; server: Server; client: Client }> {
   const [health, server] = [new Health(), new Server()];
   health.addTo(server);
   const port = await bindFreePort(server);
@@ -31,7 +31,7 @@ function call(client: Client, method: string, request: Buffer): Promise<Buffer |
 }
 
 it("the health service returns the status of each service, and NOT_FOUND for an unknown one", async () => {
-  const { health, client } = await serve();
+  const { health, client } = await startServer();
   health.setStatus("", "SERVING");
   health.setStatus("a", "NOT_SERVING");
   expect(await call(client, "Check", Buffer.alloc(0))).toEqual(serving);
@@ -52,7 +52,7 @@ it("the health service returns the status of each service, and NOT_FOUND for an 
 });
 
 it("a health watch streams each status change and does not block a graceful shutdown", async () => {
-  const { health, server, client } = await serve();
+  const { health, server, client } = await startServer();
   const watching = client.makeServerStreamRequest(
     "/grpc.health.v1.Health/Watch",
     identity,

@@ -39,9 +39,9 @@ describe("the client's idempotencyKey", () => {
   it("applies a transaction once", async () => {
     const { ada } = await setUp();
     // oxlint-disable-next-line unicorn/no-thenable -- a transaction has a list of that name
-    const txn = () => ada.txn({ then: [{ execute: { machine: "counter", id: "a", transition: "add" } }] }, once);
+    const sendTxn = () => ada.txn({ then: [{ execute: { machine: "counter", id: "a", transition: "add" } }] }, once);
     const first = { succeeded: true, results: [{ output: 1 }] };
-    expect([await txn(), await txn()]).toEqual([first, first]);
+    expect([await sendTxn(), await sendTxn()]).toEqual([first, first]);
   });
 
   it("does not delete a key or an instance again on a retry after it was rewritten", async () => {
@@ -195,7 +195,7 @@ describe("idempotency keys with authentication", () => {
     expect(await incrementCounter(ada)).toBe(1);
   });
 
-  it("refresh the shared record that a 0.2.0 member reads whenever another user's record is written", async () => {
+  it("also rewrite the unscoped record, which 0.2.0 members read, when a second user uses the same key", async () => {
     const { ada, bob, enable, replica, records: listRecordKeys } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await enable();

@@ -15,7 +15,7 @@ describe("R16: a conditional put with an idempotency key whose first response is
     ["KEY_EXISTS", { ifAbsent: true }],
     ["KEY_EXISTS", { ifAbsent: true, ttlMs: 60_000 }],
     ["REVISION_MISMATCH", { ifRevision: "other", ttlMs: 60_000 }],
-  ])("reports %s as not applied with %o", async (reason, options) => {
+  ])("fails with %s and outcome not-applied, given the options %o", async (reason, options) => {
     const { client, replica } = await setUp();
     await client.put("k", "1");
     const transact = replica.transact.bind(replica);

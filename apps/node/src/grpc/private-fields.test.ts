@@ -31,7 +31,7 @@ async function setUpMutualTls(): Promise<readonly [Certificates, ChannelCredenti
   return [certificates, credentials.createSsl(pems[0], pems[1], pems[2])];
 }
 
-async function serve([certificates, secrets]: readonly [Certificates | undefined, ChannelCredentials]) {
+async function startServer([certificates, secrets]: readonly [Certificates | undefined, ChannelCredentials]) {
   const node = memoryNode(new MemoryReplica(), { valueBytesMax: value.length });
   const target = `127.0.0.1:${(await startGrpcServer(node, certificates)).port}`;
   const kv = new clients.KV(target, secrets, { "grpc.ssl_target_name_override": "localhost" });
@@ -47,7 +47,7 @@ describe("memory limits that depend on private fields of grpc-js and Node.js", (
     ["plaintext", setUpPlaintext],
     ["mutual TLS", setUpMutualTls],
   ])("count large unary requests and unsent responses over %s", async (_, security) => {
-    const { node, kv } = await serve(await security());
+    const { node, kv } = await startServer(await security());
     const [admitted, unsent] = [vi.spyOn(node.arriving, "take"), vi.spyOn(node.answering, "lend")];
     await promisify((done: (error: Error | null) => void) => kv.put({ key: "a", value }, done))();
     expect(admitted.mock.calls.map(([bytes]) => bytes >= value.length)).toEqual([true]);

@@ -45,7 +45,7 @@ function lazyReflectionService(path: string, guard: Guard): Parameters<Server["a
     responseSerialize: (response) => getLoadedMethod().responseSerialize(response),
     responseDeserialize: (bytes) => getLoadedMethod().responseDeserialize(bytes),
   };
-  const reflect: handleBidiStreamingCall<object, object> = (call) => {
+  const handleReflection: handleBidiStreamingCall<object, object> = (call) => {
     // No message is read until a handler listens.
     (loaded ??= loadReflection()).then(
       (all) => {
@@ -56,7 +56,7 @@ function lazyReflectionService(path: string, guard: Guard): Parameters<Server["a
       (error: unknown) => call.emit("error", error),
     );
   };
-  const ServerReflectionInfo: typeof reflect = (call) => guard(call, () => reflect(call));
+  const ServerReflectionInfo: typeof handleReflection = (call) => guard(call, () => handleReflection(call));
   return [{ ServerReflectionInfo: definition }, { ServerReflectionInfo }];
 }
 

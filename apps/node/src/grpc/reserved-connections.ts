@@ -1,7 +1,7 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import { type ConnectionLimiter, tooManyConnectionsError } from "../net/connection-limiter.ts";
 import type { Services } from "@quorate/services/internal";
-import { errorResponse } from "./adapter.ts";
+import { toErrorResponse } from "./adapter.ts";
 
 /** Rejects all calls except those in `paths` with OVERLOADED. It is used for connections beyond the client limit. */
 export function rejectAllExcept(
@@ -13,7 +13,7 @@ export function rejectAllExcept(
     if (paths.includes(path)) limiter.markAsPeer(call.getPeer());
     else {
       call.start = () => {
-        const { details = "", metadata = null } = errorResponse(node, path, tooManyConnectionsError(node));
+        const { details = "", metadata = null } = toErrorResponse(node, path, tooManyConnectionsError(node));
         call.sendStatus({ code: status.RESOURCE_EXHAUSTED, details, metadata });
       };
     }

@@ -22,7 +22,7 @@ afterEach(() => {
  * Starts a server that accepts this many client connections and two spare ones. Its peer service ends every stream
  * immediately.
  */
-async function serve(clientsMax: number): Promise<string> {
+async function startServer(clientsMax: number): Promise<string> {
   node = memoryNode(new MemoryReplica());
   const { port } = await startGrpcServer(node, undefined, clientsMax);
   return `127.0.0.1:${port}`;
@@ -45,7 +45,7 @@ describe("the flow control window of a session", () => {
     { memory: 512 * mebibyte, window: 65_535 },
   ])("is $window bytes on a node with $memory bytes of memory", async ({ memory, window }) => {
     vi.spyOn(memoryLimit, "memoryLimitBytes").mockReturnValueOnce(memory);
-    const connection = connect(`http://${await serve(1)}`);
+    const connection = connect(`http://${await startServer(1)}`);
     try {
       const { path } = services.Session.Operate;
       const stream = connection.request({ ":method": "POST", ":path": path, "content-type": "application/grpc" });
@@ -60,7 +60,7 @@ describe("the flow control window of a session", () => {
 
 describe("a node at its client connection limit", () => {
   it("rejects further clients with OVERLOADED, still serves peers, and accepts clients again after one disconnects", async () => {
-    const target = await serve(1);
+    const target = await startServer(1);
     const warn = vi.spyOn(node.log, "warn");
     expect(await callOnNewConnection(target)).toMatchObject({ code: status.OK });
     expect(await callOnNewConnection(target)).toEqual({ code: status.RESOURCE_EXHAUSTED, reason: "OVERLOADED" });
@@ -80,7 +80,7 @@ describe("a node at its client connection limit", () => {
 });
 
 it("the gRPC server releases a watch stream promptly when the client's connection closes", async () => {
-  const session = connect(`http://${await serve(1)}`);
+  const session = connect(`http://${await startServer(1)}`);
   const headers = { ":method": "POST", ":path": services.Watch.Watch.path, "content-type": "application/grpc" };
   const stream = session.request({ ...headers, te: "trailers" });
   await once(stream, "response");
@@ -94,7 +94,7 @@ describe("gRPC reflection", () => {
   const list = Buffer.of(0x3a, 0x01, 0x2a);
 
   it.each(["v1", "v1alpha"])("lists the services over %s, for repeated requests and calls", async (version) => {
-    const channel = new Client(await serve(2), credentials.createInsecure());
+    const channel = new Client(await startServer(2), credentials.createInsecure());
     channels.push(channel);
     const path = `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`;
     const identity = (bytes: Buffer): Buffer => bytes;

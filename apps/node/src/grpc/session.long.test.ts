@@ -52,7 +52,7 @@ class SessionClient {
   }
 }
 
-async function serve(node: RequestContext) {
+async function startServer(node: RequestContext) {
   const server = new Server({ "grpc.max_receive_message_length": 4 * 1024 * 1024 });
   const sessions = new RpcServer(node);
   addMethods(server, sessions);
@@ -63,16 +63,16 @@ async function serve(node: RequestContext) {
     server.forceShutdown();
   });
   /** Completes a request on another session, which gives the node time to process pending work. */
-  const roundTrip = async (): Promise<void> => {
+  const waitForRoundTrip = async (): Promise<void> => {
     const other = new SessionClient(client.operate());
     other.send({ id: 0, get: { key: "other" } });
     await other.waitForResponses(1);
     other.stream.cancel();
   };
-  return { sessions, client, roundTrip, caller: new SessionClient(client.operate()) };
+  return { sessions, client, roundTrip: waitForRoundTrip, caller: new SessionClient(client.operate()) };
 }
 
-function put(id: number, key = `k${id}`): SessionRequest {
+function putRequest(id: number, key = `k${id}`): SessionRequest {
   return { id, put: { key, value: Buffer.from(`v${id}`) } };
 }
 
@@ -105,8 +105,10 @@ const counter = defineMachine({
 
 describe("a gRPC session stream", () => {
   it("responds to every kind of operation with its request ID, and identifies the node in the first header", async () => {
-    const { caller } = await serve(memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) }));
-    caller.send(put(1, "a"));
+    const { caller } = await startServer(
+      memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) }),
+    );
+    caller.send(putRequest(1, "a"));
     const revision = (await caller.waitForResponses(1)).get("1")?.put?.revision ?? "";
     expect(revision).not.toBe("");
     caller.send({ id: 2, get: { key: "a" } });
@@ -136,9 +138,9 @@ describe("a gRPC session stream", () => {
 
   it("returns the same error for a failed operation as a unary call would, and stays open", async () => {
     const replica = new MemoryReplica();
-    const { caller } = await serve(memoryNode(replica, { machines: new Map([["counter", counter]]) }));
+    const { caller } = await startServer(memoryNode(replica, { machines: new Map([["counter", counter]]) }));
     const add = { machine: "counter", id: "c", transition: "add" };
-    caller.send(put(1, "a"), { id: 2, execute: add });
+    caller.send(putRequest(1, "a"), { id: 2, execute: add });
     await caller.waitForResponses(2);
     caller.send(
       { id: 3, compareAndSet: { key: "a", absent: {}, value: Buffer.of() } },
@@ -171,24 +173,24 @@ describe("a gRPC session stream", () => {
       message: expect.stringContaining('"a"'),
     });
     replica.failure = new OperationError("OUTCOME_UNKNOWN", "unknown", "no quorum accepted");
-    caller.send(put(13));
+    caller.send(putRequest(13));
     const last = (await caller.waitForResponses(13)).get("13");
     expect(last?.error).toMatchObject({ reason: "OUTCOME_UNKNOWN", code: status.UNKNOWN, outcome: "unknown" });
   });
 
   it("fails only the request that cannot be decoded, and echoes its id", async () => {
-    const { caller } = await serve(memoryNode(new MemoryReplica()));
+    const { caller } = await startServer(memoryNode(new MemoryReplica()));
     const huge = "18446744073709551615";
     const get = { key: "k" };
     caller.send(
-      put(1),
+      putRequest(1),
       { id: 2, txn: { compare: [{ key: "k", version: huge }] } },
       { id: 3, write: { key: "k", ttlMs: huge } },
       { id: 4, txn: { success: Array.from({ length: 5_000 }, () => ({ get })) } },
       { id: huge, get },
-      put(5),
+      putRequest(5),
     );
-    caller.send(put(6));
+    caller.send(putRequest(6));
     const answers = await caller.waitForResponses(7);
     const error = { reason: "INVALID_ARGUMENT", outcome: "not-applied" };
     for (const id of ["2", "3", "4", huge]) expect(answers.get(id)).toMatchObject({ error });
@@ -198,7 +200,7 @@ describe("a gRPC session stream", () => {
   it("completes earlier requests, then fails with INVALID_ARGUMENT without running any part of a malformed message", async () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
-    const { client } = await serve(memoryNode(replica));
+    const { client } = await startServer(memoryNode(replica));
     const stream = client.makeBidiStreamRequest(
       operateMethod.path,
       (bytes: Buffer) => bytes,
@@ -221,7 +223,7 @@ describe("a gRPC session stream", () => {
   });
 
   it("rejects a message above the transport's size limit", async () => {
-    const { caller } = await serve(memoryNode(new MemoryReplica()));
+    const { caller } = await startServer(memoryNode(new MemoryReplica()));
     caller.send({ id: 1, put: { key: "a", value: Buffer.alloc(5 * 1024 * 1024) } });
     expect(await caller.ended).toMatchObject({ code: status.RESOURCE_EXHAUSTED });
   });
@@ -229,9 +231,9 @@ describe("a gRPC session stream", () => {
   it("runs at most 4,096 operations concurrently and completes all of 10,000", async () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
-    const { caller, roundTrip } = await serve(memoryNode(replica));
+    const { caller, roundTrip } = await startServer(memoryNode(replica));
     for (let message = 0; message < 10; message++) {
-      caller.send(...Array.from({ length: 1_000 }, (_, index) => put(message * 1_000 + index)));
+      caller.send(...Array.from({ length: 1_000 }, (_, index) => putRequest(message * 1_000 + index)));
     }
     await vi.waitFor(() => expect(blocked.started).toBe(4_096));
     caller.send({ id: 1, get: { key: "a" } });
@@ -246,7 +248,7 @@ describe("a gRPC session stream", () => {
   it("stops reading requests while the client does not read responses, and resumes when it does", async () => {
     const replica = new MemoryReplica();
     await replica.write("kv/large", Buffer.alloc(1024 * 1024));
-    const { caller, roundTrip } = await serve(memoryNode(replica));
+    const { caller, roundTrip } = await startServer(memoryNode(replica));
     const before = replica.deadlines.length;
     caller.stream.pause();
     for (let id = 0; id < 100; id++) caller.send({ id, get: { key: "large" } });
@@ -262,7 +264,7 @@ describe("a gRPC session stream", () => {
   it("buffers at most 64 MiB of responses for a client that does not read, and fails the rest with OVERLOADED", async () => {
     const replica = new MemoryReplica();
     await replica.write("kv/large", Buffer.alloc(1024 * 1024));
-    const { caller } = await serve(memoryNode(replica));
+    const { caller } = await startServer(memoryNode(replica));
     caller.stream.pause();
     caller.send(...Array.from({ length: 100 }, (_, id) => ({ id, get: { key: "large" } })));
     await vi.waitFor(() => expect(replica.deadlines.length).toBe(100));
@@ -277,11 +279,11 @@ describe("a gRPC session stream", () => {
   it("uses the client's timeout for an operation, capped by the node's request timeout", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica, { requestTimeoutMs: 2_000 });
-    const { caller } = await serve(node);
+    const { caller } = await startServer(node);
     const before = node.clock.now();
-    caller.send({ ...put(1), timeoutMs: 400 });
+    caller.send({ ...putRequest(1), timeoutMs: 400 });
     await caller.waitForResponses(1);
-    caller.send({ ...put(2), timeoutMs: 60_000 }, put(3));
+    caller.send({ ...putRequest(2), timeoutMs: 60_000 }, putRequest(3));
     await caller.waitForResponses(3);
     const after = node.clock.now();
     const [short = 0, long = 0, none = 0] = replica.deadlines;
@@ -304,8 +306,8 @@ describe("a gRPC session stream", () => {
       now: () => real.now() + skippedMs,
       after: (_: number, task: () => void) => (due.push(task), () => {}),
     };
-    const { caller } = await serve(memoryNode(replica, { clock, requestTimeoutMs: 2_000 }));
-    caller.send(put(1));
+    const { caller } = await startServer(memoryNode(replica, { clock, requestTimeoutMs: 2_000 }));
+    caller.send(putRequest(1));
     await vi.waitFor(() => expect(due.length).toBe(1));
     due.shift()?.();
     skippedMs = 10_000;
@@ -320,8 +322,8 @@ describe("a gRPC session stream", () => {
   it("responds to all pending requests after the client half-closes, then ends the stream", async () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
-    const { caller } = await serve(memoryNode(replica));
-    caller.send(put(1), put(2));
+    const { caller } = await startServer(memoryNode(replica));
+    caller.send(putRequest(1), putRequest(2));
     caller.stream.end();
     await vi.waitFor(() => expect(blocked.started).toBe(2));
     blocked.release();
@@ -333,8 +335,8 @@ describe("a gRPC session stream", () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
     const node = memoryNode(replica);
-    const { sessions, caller, client } = await serve(node);
-    caller.send(put(1));
+    const { sessions, caller, client } = await startServer(node);
+    caller.send(putRequest(1));
     await vi.waitFor(() => expect(blocked.started).toBe(1));
     let idle = false;
     void node.inFlight.idle().then(() => (idle = true));
@@ -358,8 +360,8 @@ describe("a gRPC session stream", () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
     const node = memoryNode(replica);
-    const { sessions, caller, client } = await serve(node);
-    caller.send(...Array.from({ length: 5_000 }, (_, id) => put(id)));
+    const { sessions, caller, client } = await startServer(node);
+    caller.send(...Array.from({ length: 5_000 }, (_, id) => putRequest(id)));
     await vi.waitFor(() => expect(blocked.started).toBe(4_096));
     sessions.close();
     expect(await caller.ended).toBeUndefined();
@@ -368,7 +370,7 @@ describe("a gRPC session stream", () => {
     await node.inFlight.idle();
     blocked.release();
     const late = new SessionClient(client.operate());
-    late.send(put(1));
+    late.send(putRequest(1));
     expect(await late.ended).toBeUndefined();
     expect(late.responses).toEqual([]);
     expect(blocked.started).toBe(4_096);
@@ -378,8 +380,8 @@ describe("a gRPC session stream", () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
     const node = memoryNode(replica);
-    const { caller, client } = await serve(node);
-    caller.send(put(1), put(2));
+    const { caller, client } = await startServer(node);
+    caller.send(putRequest(1), putRequest(2));
     await vi.waitFor(() => expect(blocked.started).toBe(2));
     caller.stream.cancel();
     expect(await caller.ended).toMatchObject({ code: status.CANCELLED });
@@ -397,8 +399,8 @@ describe("a gRPC session stream", () => {
     const replica = (): never => {
       throw new ServiceError("NOT_READY", "starting");
     };
-    const { caller } = await serve(memoryNode(new MemoryReplica(), { replica }));
-    caller.send(put(1));
+    const { caller } = await startServer(memoryNode(new MemoryReplica(), { replica }));
+    caller.send(putRequest(1));
     expect((await caller.waitForResponses(1)).get("1")?.error).toMatchObject({
       reason: "NOT_READY",
       outcome: "not-applied",

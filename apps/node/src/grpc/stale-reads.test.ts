@@ -35,7 +35,7 @@ function setUp() {
 }
 
 describe("a transaction function that fails after a single read", () => {
-  it("runs again if a transition rejected it because the instance has changed", async () => {
+  it("is retried if a state machine rejected its transition and the instance has changed since", async () => {
     const { client, other } = setUp();
     const seen: number[] = [];
     await client.transaction(async (tx) => {
@@ -66,7 +66,7 @@ describe("a transaction function that fails after a single read", () => {
     expect(value).toBe(2);
   });
 
-  it("fails with its own error, after one run, if nothing has changed", async () => {
+  it("fails with the error that it threw, without a retry, if nothing has changed", async () => {
     const { client } = setUp();
     let runs = 0;
     const countRunAndThrow = (): never => {

@@ -46,7 +46,7 @@ class WatchClient {
   }
 }
 
-async function serve(node: RequestContext): Promise<() => WatchClient> {
+async function startServer(node: RequestContext): Promise<() => WatchClient> {
   const server = new Server();
   addMethods(server, new RpcServer(node));
   const port = await bindFreePort(server);
@@ -63,7 +63,7 @@ describe("a gRPC watch stream", () => {
     const node = memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) });
     await putKey(node, "a/1", Buffer.from("one"), noDeadline);
     await execute(node, { machine: "counter", id: "c1", transition: "add", input: undefined }, noDeadline);
-    const caller = (await serve(node))();
+    const caller = (await startServer(node))();
     caller.watch({ id: 1, prefix: "a/" });
     caller.watch({ id: 2, key: "b" });
     caller.watch({ id: 3, machine: { name: "counter" } });
@@ -85,7 +85,7 @@ describe("a gRPC watch stream", () => {
 
   it("ends a cancelled or invalid watch without affecting the others", async () => {
     const node = memoryNode(new MemoryReplica());
-    const caller = (await serve(node))();
+    const caller = (await startServer(node))();
     caller.watch({ id: 1, prefix: "" });
     caller.watch({ id: 2, key: "a" });
     caller.watch({ id: 3, key: "" });
@@ -106,7 +106,7 @@ describe("a gRPC watch stream", () => {
   });
 
   it("sends a heartbeat immediately and then every second while idle", async () => {
-    const caller = (await serve(memoryNode(new MemoryReplica())))();
+    const caller = (await startServer(memoryNode(new MemoryReplica())))();
     const startedAt = performance.now();
     await vi.waitFor(() => expect(caller.messages.length).toBe(1), 900);
     await vi.waitFor(() => expect(caller.messages.length).toBe(3), 5_000);
@@ -117,7 +117,7 @@ describe("a gRPC watch stream", () => {
   it("stays open after the client half-closes, and ends with its last watch", async () => {
     const replica = new MemoryReplica();
     const node = memoryNode(replica);
-    const caller = (await serve(node))();
+    const caller = (await startServer(node))();
     caller.watch({ id: 1, key: "a" });
     caller.stream.end();
     await vi.waitFor(() => expect(caller.eventsOf(1)).toEqual(["SYNCED"]));
@@ -128,7 +128,7 @@ describe("a gRPC watch stream", () => {
       ...watch(query),
       next: () => Promise.reject(new OperationError("NOT_A_MEMBER", "not-applied", "gone")),
     });
-    const other = (await serve(node))();
+    const other = (await startServer(node))();
     other.watch({ id: 1, key: "a" });
     other.stream.end();
     expect(await other.ended).toMatchObject({ code: status.OK });
@@ -137,7 +137,7 @@ describe("a gRPC watch stream", () => {
 
   it("ends with OK and a draining flag when the node drains, and releases the watches of a client that cancels", async () => {
     const node = memoryNode(new MemoryReplica());
-    const call = await serve(node);
+    const call = await startServer(node);
     const [one, other] = [call(), call()];
     for (const caller of [one, other]) caller.watch({ id: 1, prefix: "" });
     await vi.waitFor(() => expect(node.watchers.watches).toBe(2));
@@ -152,7 +152,7 @@ describe("a gRPC watch stream", () => {
 
   it("is drained, and new streams fail with UNAVAILABLE, while the node cannot reach a quorum", async () => {
     const node = memoryNode(new MemoryReplica());
-    const call = await serve(node);
+    const call = await startServer(node);
     const caller = call();
     await vi.waitFor(() => expect(caller.messages).not.toEqual([]));
     for (const now of [0, 5_000]) node.watchers.reach(false, now);
@@ -171,7 +171,7 @@ describe("a gRPC watch stream", () => {
       ...watch(query),
       next: async () => [{ kind: "put", key: `kv/${taken++}`, current, position: "p" }],
     });
-    const caller = (await serve(node))();
+    const caller = (await startServer(node))();
     caller.stream.pause();
     caller.watch({ id: 1, prefix: "" });
     await vi.waitFor(() => expect(taken).toBeGreaterThan(4));

@@ -4,15 +4,15 @@ import { describe, expect, it } from "vitest";
 import { Connection } from "./connection.ts";
 import { createRestFixture, sendRawRequests } from "./rest.test-support.ts";
 
-const put = (key: string, value: string, length = Buffer.byteLength(value)) =>
+const putRequest = (key: string, value: string, length = Buffer.byteLength(value)) =>
   `PUT /v1/kv/${key} HTTP/1.1\r\nhost: localhost\r\ncontent-length: ${length}\r\n\r\n${value}`;
 const requestHead = (method: string, key: string, headers = "") =>
   `${method} /v1/kv/${key} HTTP/1.1\r\nhost: localhost\r\n${headers}\r\n`;
 
 describe("HTTP request framing", () => {
   it.each([
-    ["a Content-Length that counts characters instead of bytes", put("k", "café", 4)],
-    ["a short Content-Length whose excess bytes could start another request", put("k", "Müller GmbH", 11)],
+    ["a Content-Length that counts characters instead of bytes", putRequest("k", "café", 4)],
+    ["a short Content-Length whose excess bytes could start another request", putRequest("k", "Müller GmbH", 11)],
     ["a body but no Content-Length", `${requestHead("PUT", "k")}HELLO`],
     [
       "excess bytes and Connection: close",
@@ -30,7 +30,11 @@ describe("HTTP request framing", () => {
 
   it("rejects a DELETE that is followed by excess bytes, and keeps the key", async () => {
     const node = createRestFixture();
-    const [created, rejected] = await sendRawRequests(node, [put("k", "v"), `${requestHead("DELETE", "k")}é`], 2);
+    const [created, rejected] = await sendRawRequests(
+      node,
+      [putRequest("k", "v"), `${requestHead("DELETE", "k")}é`],
+      2,
+    );
     expect([created?.slice(0, 3), rejected?.slice(0, 3)]).toEqual(["201", "400"]);
     expect(node.replica.registers.get("kv/k")?.payload).toEqual(new Uint8Array(Buffer.from("v")));
   });
@@ -45,7 +49,7 @@ describe("HTTP request framing", () => {
       await excessReceived.promise;
       return change(...operation) as never;
     };
-    const responses = sendRawRequests(node, [put("k", "v"), begun.promise], 2);
+    const responses = sendRawRequests(node, [putRequest("k", "v"), begun.promise], 2);
     setTimeout(() => excessReceived.resolve(), 200);
     expect((await responses).map((response) => response.slice(0, 3))).toEqual(["201"]);
   });
@@ -79,9 +83,9 @@ describe("pipelined requests", () => {
       return change(...operation) as never;
     };
     const requests = [
-      put("k", "one"),
+      putRequest("k", "one"),
       requestHead("GET", "k"),
-      put("%6b", "two"),
+      putRequest("%6b", "two"),
       requestHead("GET", "k"),
       requestHead("DELETE", "k"),
       requestHead("GET", "k"),
@@ -93,7 +97,7 @@ describe("pipelined requests", () => {
     expect(brief).toEqual(["201 ", "200 one", "204 ", "200 two", "204 ", "404 "]);
   });
 
-  it("are indexed in linear time", () => {
+  it("are matched to earlier requests for the same key in linear total time", () => {
     const connection = new Connection(new Socket());
     let urlReads = 0;
     const registerRequest = (method: string, key: number) => {
@@ -114,15 +118,20 @@ describe("pipelined requests", () => {
 
   it("may be split across TCP segments", async () => {
     const node = createRestFixture();
-    const responses = await sendRawRequests(node, [`${put("k", "one")}GE`, requestHead("GET", "k").slice(2)], 2);
+    const responses = await sendRawRequests(node, [`${putRequest("k", "one")}GE`, requestHead("GET", "k").slice(2)], 2);
     expect(responses.map((response) => response.slice(0, 3))).toEqual(["201", "200"]);
   });
 });
 
 it("the HTTP server responds to a client that half-closes after its last request, as nc does", async () => {
-  const responses = await sendRawRequests(createRestFixture(), [put("k", "v") + requestHead("GET", "k")], 2, "end");
+  const responses = await sendRawRequests(
+    createRestFixture(),
+    [putRequest("k", "v") + requestHead("GET", "k")],
+    2,
+    "end",
+  );
   expect(responses.map((response) => response.slice(0, 3))).toEqual(["201", "200"]);
-  const [truncated] = await sendRawRequests(createRestFixture(), [put("k", "v", 2)], 1, "end");
+  const [truncated] = await sendRawRequests(createRestFixture(), [putRequest("k", "v", 2)], 1, "end");
   expect(truncated).toMatch(/^400 /);
 });
 
@@ -137,7 +146,7 @@ describe("a value above the size limit", () => {
     ]);
   });
 
-  it("is not confused with a transaction of that size, which gets 100 Continue", async () => {
+  it("is rejected early only in a PUT, so a transaction body of the same size gets 100 Continue", async () => {
     const head = "POST /v1/txn HTTP/1.1\r\nhost: localhost\r\nexpect: 100-continue\r\ncontent-length: 2000\r\n\r\n";
     const responses = await sendRawRequests(
       createRestFixture(),
@@ -148,10 +157,10 @@ describe("a value above the size limit", () => {
   });
 
   it("is rejected with 413 while it is still being sent, and the connection stays usable", async () => {
-    const large = put("k", "v".repeat(3_000_000));
+    const large = putRequest("k", "v".repeat(3_000_000));
     const responses = await sendRawRequests(
       createRestFixture(),
-      [large.slice(0, 1_000), large.slice(1_000), put("k", "v")],
+      [large.slice(0, 1_000), large.slice(1_000), putRequest("k", "v")],
       2,
     );
     expect(responses.map((response) => response.slice(0, 3))).toEqual(["413", "201"]);

@@ -13,8 +13,8 @@ async function setUp() {
   return { request, text, paths };
 }
 
-describe("the OpenAPI document and the server agree on", () => {
-  it("which requests need a body", async () => {
+describe("the OpenAPI document and the server", () => {
+  it("agree on which requests need a body", async () => {
     const { request, paths } = await setUp();
     const operations = Object.entries(paths).flatMap(([path, methods]) =>
       Object.entries(methods).flatMap(([method, { requestBody }]) =>
@@ -29,7 +29,7 @@ describe("the OpenAPI document and the server agree on", () => {
     }
   });
 
-  it("the range of a TTL", async () => {
+  it("agree on the valid range of a TTL", async () => {
     const { request, text } = await setUp();
     const ranges = new Set<string>();
     JSON.parse(text, (name, value: { minimum?: number; maximum?: number }) => {
@@ -46,7 +46,7 @@ describe("the OpenAPI document and the server agree on", () => {
     expect((await request("POST", "/v1/locks/a/acquire", { payload: '{"ttlMs":999}' })).status).toBe(400);
   });
 
-  it("the ETag of a failed precondition", async () => {
+  it("agree on the ETag returned for a failed precondition", async () => {
     const { request, paths } = await setUp();
     await request("PUT", "/v1/kv/a", { payload: "1" });
     for (const method of ["GET", "PUT", "DELETE"] as const) {

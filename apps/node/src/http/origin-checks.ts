@@ -36,14 +36,14 @@ export class OriginChecks {
   }
 
   /** Throws an {@link HttpError} for a forbidden request. Returns true for a CORS preflight, which needs no handler. */
-  admit(request: FastifyRequest, reply: FastifyReply): boolean {
+  checkRequest(request: FastifyRequest, reply: FastifyReply): boolean {
     const { headers, method, url } = request;
     const { host, origin } = headers;
     if (host !== undefined && !this.#accepted.has(host) && !probes.has(url)) this.#checkHost(host);
     if (origin !== undefined && !isSameOrigin(origin, headers)) {
       // Browsers send Origin for the UI's scripts, and a proxy may have replaced Host. These files are public.
       if (!this.#allowsOrigin(origin) && isSafeMethod({ method }) && request.routeOptions.url === "/ui/*") return false;
-      return this.#admitCrossOrigin(origin, method, headers, reply);
+      return this.#handleCors(origin, method, headers, reply);
     }
     const site = headers["sec-fetch-site"];
     if (site === undefined || site === "same-origin" || site === "none" || this.#origins.has("*")) return false;
@@ -73,7 +73,7 @@ export class OriginChecks {
     return this.#origins.has("*") || this.#origins.has(origin.toLowerCase());
   }
 
-  #admitCrossOrigin(origin: string, method: string, headers: FastifyRequest["headers"], reply: FastifyReply): boolean {
+  #handleCors(origin: string, method: string, headers: FastifyRequest["headers"], reply: FastifyReply): boolean {
     if (!this.#allowsOrigin(origin)) throw crossOriginError(origin);
     reply.headers({ "access-control-allow-origin": origin, vary: "Origin", "access-control-expose-headers": "ETag" });
     if (method !== "OPTIONS" || headers["access-control-request-method"] === undefined) return false;

@@ -37,7 +37,7 @@ export function encodeProxiedRequest(route: Route, { body, headers, ...rest }: R
 }
 
 /** Returns the decoder of the requests that {@link encodeProxiedRequest} encodes. */
-export function proxiedRequestDecoder(routes: readonly Route[]): (request: Buffer) => ReceivedOperation {
+export function createRequestDecoder(routes: readonly Route[]): (request: Buffer) => ReceivedOperation {
   return (request) => {
     const end = request.indexOf("\n");
     const head = request.subarray(0, Math.max(0, end));
@@ -85,7 +85,7 @@ function bytesToBase64(value: unknown): unknown {
 }
 
 function decodeOutput(response: Buffer): unknown {
-  const revive = (_: string, value: { readonly $base64?: string } | null): unknown =>
+  const reviveBytes = (_: string, value: { readonly $base64?: string } | null): unknown =>
     value?.$base64 === undefined ? value : Buffer.from(value.$base64, "base64");
-  return (JSON.parse(response.toString(), revive) as { output: unknown }).output;
+  return (JSON.parse(response.toString(), reviveBytes) as { output: unknown }).output;
 }

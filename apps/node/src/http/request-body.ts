@@ -26,7 +26,7 @@ export function parseJsonBody(bytes: Uint8Array): unknown {
 }
 
 /** A JSON object with these fields and no others. An empty body counts as `{}`. Errors quote the example. */
-export function jsonBody<Fields extends v.ObjectEntries>(
+export function defineJsonBody<Fields extends v.ObjectEntries>(
   fields: Fields,
   example: object,
 ): Body<v.InferOutput<v.StrictObjectSchema<Fields, undefined>>> {

@@ -335,10 +335,17 @@ describe("health and status endpoints", () => {
     const { request, replica } = createRestFixture();
     const target = ["n1", "n2"] as NodeId[];
     replica.overrides.progress = { phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target };
-    const change = async () => JSON.parse((await request("GET", "/v1/status")).text).change;
-    expect(await change()).toEqual({ phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target });
+    const fetchChangeStatus = async () => JSON.parse((await request("GET", "/v1/status")).text).change;
+    expect(await fetchChangeStatus()).toEqual({
+      phase: "CATCH_UP",
+      epoch: 2,
+      keysDone: 3,
+      keysTotal: 5,
+      bytesDone: 432,
+      target,
+    });
     replica.overrides.progress = { ...replica.overrides.progress, phase: "DONE" };
-    expect(await change()).toBeNull();
+    expect(await fetchChangeStatus()).toBeNull();
   });
 
   it("/v1/members returns 503 if the node has not joined a cluster", async () => {

@@ -20,7 +20,7 @@ import type { OperatorOptions } from "./routes/operator.ts";
 import { createDrainer } from "./drain.ts";
 import { HttpError, malformedPathError } from "./problem.ts";
 import { normalizeTarget, splitTarget } from "./target.ts";
-import { missingFileMessage, uiRoutes } from "./routes/ui.ts";
+import { missingFileMessage, addUiRoutes } from "./routes/ui.ts";
 import { type OriginOptions, OriginChecks } from "./origin-checks.ts";
 import { rejectUnsupported } from "./request-validation.ts";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
@@ -122,7 +122,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     // A cache would serve stale values, and a compressing proxy would weaken the ETag.
     reply.header("cache-control", "no-cache, no-transform");
     checkHeaders(raw);
-    if (originChecks.admit(request, reply)) return reply.code(204).send();
+    if (originChecks.checkRequest(request, reply)) return reply.code(204).send();
     rejectUnsupported(request);
     // Content-Type is ignored: values are opaque bytes, and routes parse JSON where they expect it.
     if (raw.headers["content-type"] !== undefined) raw.headers["content-type"] = "application/octet-stream";
@@ -146,7 +146,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
   });
   server.setNotFoundHandler((request, reply) => sendErrorResponse(node, reply, unmatchedRouteError(routes, request)));
   addRoutes(server, node, routes);
-  uiRoutes(server, options.pageFolder);
+  addUiRoutes(server, options.pageFolder);
   return server;
 }
 

@@ -160,7 +160,7 @@ describe("changes to users and roles", () => {
     expect(JSON.parse(Buffer.from(after?.payload ?? []).toString())).toEqual({ rung: 0 });
   });
 
-  it("apply to restored alarms, which belong to the restoring user unless that is an administrator", async () => {
+  it("apply to alarms restored from a backup, which the restoring user owns unless that user is an administrator", async () => {
     const { eve, root, replica, change, enable } = await setUp();
     await enable();
     await change({ kind: "grant", role: "eve", grant: createGrant("admin", "machine/reminder/") });

@@ -20,13 +20,13 @@ async function setUp() {
   await enable();
   const client = connect({ endpoints: [url], discovery: false, token: tokenOf("root") });
   onTestFinished(() => client.close());
-  const cli = (commandLine: string, user = "root") => {
+  const runAutopilotCli = (commandLine: string, user = "root") => {
     const env = { QUORATE_ENDPOINTS: url, QUORATE_DISCOVERY: "false", QUORATE_TOKEN: tokenOf(user) };
     return runCli(["autopilot", ...commandLine.split(" ")], { env, connect });
   };
   const getRestStatus = async (): Promise<unknown> =>
     (await http.inject({ url: "/v1/autopilot", headers: { authorization: `Bearer ${tokenOf("guest")}` } })).json();
-  return { autopilot: client.autopilot, cli, rest: getRestStatus };
+  return { autopilot: client.autopilot, cli: runAutopilotCli, rest: getRestStatus };
 }
 
 it("autopilot is configured through the client, and shows the same status over REST", async () => {

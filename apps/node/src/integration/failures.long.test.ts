@@ -65,14 +65,14 @@ async function setUp(via: "voter" | "standby" = "voter") {
     const text = await response.text();
     return { status: response.status, text, body: text.startsWith("{") ? (JSON.parse(text) as unknown) : undefined };
   };
-  const cli = (...argv: string[]) =>
+  const runCommand = (...argv: string[]) =>
     runCli(argv, { connect, env: { QUORATE_ENDPOINTS: node.url, QUORATE_TOKEN: token, QUORATE_TIMEOUT: "20s" } });
   const readAdded = async (id: string) => (await voter.machine(gate, id).get()).state.added;
-  return { node, client, rest: callRest, cli, added: readAdded, logOf };
+  return { node, client, rest: callRest, cli: runCommand, added: readAdded, logOf };
 }
 
 it.each(["voter", "standby"] as const)(
-  "failed background work can be listed, retried and discarded through every interface of a %s",
+  "failed background work can be listed, retried and discarded through the client, REST and the CLI on a %s",
   async (via) => {
     const { node, client, rest: callRest, cli, added: readAdded } = await setUp(via);
     const failurePath = (failureId: string) => `/v1/failures/${encodeURIComponent(failureId)}`;

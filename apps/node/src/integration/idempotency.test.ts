@@ -54,7 +54,7 @@ describe("an operation with an idempotency key", () => {
     expect(replica.registers.get("machine/counter/a")?.version).toBe(1);
   });
 
-  it("does not record an error that the client retries", async () => {
+  it("does not record a retryable error as its result", async () => {
     const { add, replica } = setUp();
     await replica.write("machine/counter/a", Buffer.from("0"), '{"version":9}');
     await expect(add("one")).rejects.toMatchObject({ reason: "MACHINE_OUTDATED" });

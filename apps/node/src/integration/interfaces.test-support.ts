@@ -24,15 +24,19 @@ export async function startTestServers(
 ) {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, changes);
-  const change = (usersChange: UsersChange): Promise<void> =>
+  const applyUsersChange = (usersChange: UsersChange): Promise<void> =>
     updateUsers(node, usersChange, operator, node.clock.now() + 1_000);
   const root: Grant = { right: "admin", on: "", isPrefix: true };
   for (const [user, grants] of Object.entries({ root: [root], ...users })) {
-    await change({ kind: "addUser", user, id: `id-of-${user}` });
-    await change({ kind: "addToken", user, token: { id: `${user}-1`, hash: hashOf(tokenOf(user)), createdMs: 0 } });
-    await change({ kind: "addRole", role: user });
-    for (const grant of grants) await change({ kind: "grant", role: user, grant });
-    await change({ kind: "giveRole", user, role: user });
+    await applyUsersChange({ kind: "addUser", user, id: `id-of-${user}` });
+    await applyUsersChange({
+      kind: "addToken",
+      user,
+      token: { id: `${user}-1`, hash: hashOf(tokenOf(user)), createdMs: 0 },
+    });
+    await applyUsersChange({ kind: "addRole", role: user });
+    for (const grant of grants) await applyUsersChange({ kind: "grant", role: user, grant });
+    await applyUsersChange({ kind: "giveRole", user, role: user });
   }
   const before = decodeUsers(replica.registers.get(accessRegister)?.payload);
   const enabled = changeUsers(before, { kind: "enable" }, { user: "id-of-root", token: hashOf(tokenOf("root")) });
@@ -48,5 +52,5 @@ export async function startTestServers(
     node.stop();
     await http.close();
   });
-  return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change, enable: enableAuth };
+  return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change: applyUsersChange, enable: enableAuth };
 }

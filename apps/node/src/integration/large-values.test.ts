@@ -46,7 +46,7 @@ afterEach(async () => {
 });
 
 /** Starts one node, and returns a client for each of its interfaces. */
-async function serve(requestTimeoutMs = 10_000) {
+async function startNode(requestTimeoutMs = 10_000) {
   const replica = new SlowReplica();
   const createBudget = () => new ByteBudget(systemClock, { bytesMax, waitingMax: 1_000 });
   const changes = {
@@ -105,7 +105,7 @@ describe.each(["a call", "a session", "REST", "REST in chunks"] as const)(
   "memory admission for large values over %s",
   (transport) => {
     it("limits concurrent large reads and writes without delaying small ones", slow, async () => {
-      const { replica, edges } = await serve();
+      const { replica, edges } = await startNode();
       const { put, get } = edges[transport];
       const keys = Array.from({ length: count }, (_, index) => `k${index}`);
       const puts = Promise.all(keys.map((key) => put(key, value)));
@@ -122,7 +122,7 @@ describe.each(["a call", "a session", "REST", "REST in chunks"] as const)(
 
 describe.each(["a call", "REST"] as const)("an exhausted memory budget over %s", (transport) => {
   it("rejects a large value at the timeout, and accepts it once memory is free", slow, async () => {
-    const { node, edges } = await serve(200);
+    const { node, edges } = await startNode(200);
     const { put, get } = edges[transport];
     void node.arriving.take(bytesMax, 0);
     await expect(put("k", value)).rejects.toThrow(/memory budget/);

@@ -18,16 +18,16 @@ async function setUp() {
   const url = await http.listen({ host: "127.0.0.1", port: 0 });
   const grpc = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
   onTestFinished(() => grpc.close());
-  const lockQueue = () => parseLock(replica.registers.get(register)).places;
+  const readLockQueue = () => parseLock(replica.registers.get(register)).places;
   const lockRequest = (lease: string) => ({ name, lease, by: "", value: "" });
   for (const id of ["first", "a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, noDeadline);
   await acquireLock(node, lockRequest("first"), 0);
   return {
     node,
     replica,
-    places: lockQueue,
+    places: readLockQueue,
     party: lockRequest,
-    queue: () => lockQueue().map(({ lease }) => lease),
+    queue: () => readLockQueue().map(({ lease }) => lease),
     release: (lease: string) => releaseLock(node, lockRequest(lease)),
     overRest: (body: object) => {
       const sent = request(`${url}/v1/locks/${name}/acquire`, { method: "POST", agent: false });
@@ -82,8 +82,8 @@ describe("a REST lock waiter", () => {
   });
 });
 
-describe("R24: a failed request never releases a lock that another request acquired", () => {
-  it("when the retry has the same lease", async () => {
+describe("R24: a failed lock request does not release the lock that its retry acquired", () => {
+  it("if it disconnected while both were waiting with the same lease", async () => {
     const { attempt, places: lockQueue, queue, release } = await setUp();
     const dead = attempt("a", 60_000);
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
@@ -96,7 +96,7 @@ describe("R24: a failed request never releases a lock that another request acqui
     expect(await next.result).toBe(3);
   });
 
-  it("when it arrives after its retry, however many retries there were", async () => {
+  it("if it arrives after the retry, however many retries there were", async () => {
     const { attempt, queue, release } = await setUp();
     await release("first");
     expect(await attempt("a", 0).result).toBe(2);
@@ -128,7 +128,7 @@ describe("R24: a failed request never releases a lock that another request acqui
     expect(queue()).toEqual(["a"]);
   });
 
-  it("when an intervening request has timed out", async () => {
+  it("if a third request with the same lease has timed out in between", async () => {
     const { attempt, places: lockQueue, release, replica, queue } = await setUp();
     const waiter = attempt("a", 60_000);
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
@@ -219,10 +219,10 @@ describe("R24: a lock whose holder's lease has ended", () => {
 
   it("is not revived by granting the same lease ID again if release 0.2.0 stored the lock", async () => {
     const { node, replica, party: lockRequest } = await setUp();
-    const store = (key: string, payload: Uint8Array) =>
+    const writeRegister = (key: string, payload: Uint8Array) =>
       replica.change(key, () => ({ kind: "write", payload, output: undefined }), noDeadline);
-    await store("time/lease/old", encodeContent({ ttlMs: 60_000, registers: [] }));
-    await store(register, encodeContent({ fence: 7, places: [{ lease: "old", by: "", fence: 7, value: "" }] }));
+    await writeRegister("time/lease/old", encodeContent({ ttlMs: 60_000, registers: [] }));
+    await writeRegister(register, encodeContent({ fence: 7, places: [{ lease: "old", by: "", fence: 7, value: "" }] }));
     await renewLease(node, "old", noDeadline);
     expect(await acquireLock(node, lockRequest("old"), 0)).toEqual({ fence: 7, ahead: 0 });
     await revokeLease(node, "old", noDeadline);

@@ -9,7 +9,7 @@ function writeAll(replica: Pick<Replica, "transact">, deadline: number, keys: re
   return replica.transact([...writes.keys()], () => ({ writes, output: undefined }), deadline);
 }
 
-it("a watch ends a transaction's event group at the last key that the user may read, over gRPC and REST", async () => {
+it("a gRPC or REST watch marks the last key that the user may read as the last event of a transaction", async () => {
   const { url, http, replica, node, enable } = await startTestServers({
     ada: [{ right: "read", on: "kv/app/", isPrefix: true }],
   });

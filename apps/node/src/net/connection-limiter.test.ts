@@ -37,7 +37,7 @@ async function connectAndAdmit(
   return { place: limiter.admit(socket), socket };
 }
 
-it("a rejected connection is evicted for a new one after a second, but a peer's connection is not", async () => {
+it("a connection above the client limit can be evicted for a new one after a second, unless it belongs to a peer", async () => {
   const limiter = new ConnectionLimiter({ clients: 1, spare: 2 }, pino({ level: "silent" }));
   const served = await connectAndAdmit(limiter);
   const [node, rejected] = [await connectAndAdmit(limiter), await connectAndAdmit(limiter)];

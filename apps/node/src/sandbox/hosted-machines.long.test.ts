@@ -28,15 +28,15 @@ it("the machine process migrates an input that was written for an earlier machin
     log,
     failureLog: new FailureLog(realClock, log),
   });
-  const check = async (transition: string, input: unknown, version?: number) =>
+  const checkInput = async (transition: string, input: unknown, version?: number) =>
     await machines.get("m")?.check("a", transition, input, version);
   expect(
     await Promise.all([
-      check("wrap", 5),
-      check("wrap", 5, 2),
-      check("wrap", undefined, 1),
-      check("drop", 5, 1),
-      check("broken", 5, 1),
+      checkInput("wrap", 5),
+      checkInput("wrap", 5, 2),
+      checkInput("wrap", undefined, 1),
+      checkInput("drop", 5, 1),
+      checkInput("broken", 5, 1),
     ]),
   ).toEqual([
     { kind: "ok", input: "5" },

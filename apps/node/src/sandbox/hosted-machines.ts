@@ -55,7 +55,7 @@ export function createHostedMachine(facts: MachineFacts, runner: Runner): Hosted
         return { kind: "ok", input: undefined };
       }
       const text = input === undefined ? undefined : JSON.stringify(input);
-      return await runner.check(createSubject(id, false), checkStepOf(transition, text, inputVersion));
+      return await runner.checkInput(createSubject(id, false), checkStepOf(transition, text, inputVersion));
     },
     change: (id, step, host) => createChange(id, step, false, host),
     mayTravel: (id, step) => runner.mayForward(createSubject(id, false), step),

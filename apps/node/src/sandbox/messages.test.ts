@@ -2,7 +2,7 @@ import { defineMachine, message, runTransition } from "@quorate/machine";
 import { expect, it } from "vitest";
 import { packResult, unpackResult } from "./messages.ts";
 
-it("a packed result preserves the receiver's machine version of a sent message", () => {
+it("packResult and unpackResult preserve the version of the state machine that a message is sent to", () => {
   const take = { apply: (state: number) => ({ state }) };
   const receiver = defineMachine({ name: "receiver", version: 3, migrate: Number, initial: 0, transitions: { take } });
   const send = { apply: (state: number) => ({ state, send: [message(receiver, "a", "take")] }) };

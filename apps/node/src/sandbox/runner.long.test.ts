@@ -65,7 +65,7 @@ describe("the sandboxed state machine Runner", () => {
   );
 
   it("validates inputs in batches, and individually if one validation never ends", async () => {
-    const checkInput = (input: unknown) => runner.check(createSubject("a"), ["take", JSON.stringify(input)]);
+    const checkInput = (input: unknown) => runner.checkInput(createSubject("a"), ["take", JSON.stringify(input)]);
     const [even, odd, text] = await Promise.all([checkInput(4), checkInput(5), checkInput("6")]);
     expect([even, text]).toEqual([
       { kind: "ok", input: "4" },

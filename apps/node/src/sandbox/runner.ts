@@ -118,7 +118,7 @@ export class Runner {
   }
 
   /** Validates an input against its transition's schema. */
-  async check(subject: Subject, step: Step): Promise<CheckedText | RunnerRejection> {
+  async checkInput(subject: Subject, step: Step): Promise<CheckedText | RunnerRejection> {
     const { machine, submittedAt } = subject;
     const result =
       (this.isSuspect(subject, step) ? undefined : await this.#checks.check(machine, step, submittedAt)) ??

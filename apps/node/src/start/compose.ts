@@ -25,8 +25,8 @@ import { type GrpcServer, createGrpcServer } from "../grpc/server.ts";
 import { packageVersion } from "../base/version.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { createPeerEncrypter, proxyEncryption } from "../net/tls/dial.ts";
-import { peerVerification } from "../net/tls/settings.ts";
-import { proxiedRequestDecoder } from "../http/proxied-requests.ts";
+import { peerVerificationMode } from "../net/tls/settings.ts";
+import { createRequestDecoder } from "../http/proxied-requests.ts";
 import { allRoutes } from "../http/routes/all.ts";
 import { announceDeparture } from "./standby/depart.ts";
 import { ShutdownController } from "./shutdown-controller.ts";
@@ -50,7 +50,7 @@ export interface NodeComponents {
   readonly node: Services;
   /** Explains why a node's URL is unreachable; resolves with an empty string if the cause is unknown. */
   readonly diagnose: (url: string) => Promise<string>;
-  attach(replica: Replica): void;
+  attachReplica(replica: Replica): void;
 }
 
 /** The dependencies that are created before the components. */
@@ -68,7 +68,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
   const status = () => replica?.status();
   const peers = new PeerMonitor(status, log);
   const sources = { peers, status, certificates };
-  const verified = peerVerification(options.listen.secure === true ? certificates.settings : undefined);
+  const verified = peerVerificationMode(options.listen.secure === true ? certificates.settings : undefined);
   const network = http2Transport(proxyEncryption(certificates));
   const node: Services = createServices({
     ...given,
@@ -99,7 +99,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
   const limiter = new ConnectionLimiter(connectionLimits(), log);
   const [atGrpc, atHttp] = [options.listen, options.listenHttp].map((url) => url?.secure && certificates);
   const operator = { metrics, draining: () => node.health.stopped };
-  const [peerOptions, receiveHttp] = [peerServerOptions(transportLimits), proxiedRequestDecoder(allRoutes(operator))];
+  const [peerOptions, receiveHttp] = [peerServerOptions(transportLimits), createRequestDecoder(allRoutes(operator))];
   const grpc: GrpcServer = createGrpcServer(node, transport.service(), limiter, peerOptions, atGrpc, receiveHttp);
   const http = createHttpServer(node, {
     ...operator,
@@ -118,7 +118,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
     ...stoppable,
     depart: (isLeaving) => announceDeparture(node, departing, isLeaving),
   });
-  const attach = (opened: Replica): void => {
+  const attachReplica = (opened: Replica): void => {
     replica = opened;
     peers.onStoreOpened();
     node.start(opened);
@@ -127,7 +127,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
   };
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
   const diagnose = (url: string): Promise<string> => network.diagnose([url]);
-  return { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node, diagnose, attach };
+  return { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node, diagnose, attachReplica };
 }
 
 function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" | "log"> {
@@ -156,13 +156,13 @@ interface DiagnosticSources extends Pick<NodeDependencies, "certificates"> {
 function createNodeMetrics(node: Services, options: StartOptions, sources: DiagnosticSources): Metrics {
   const { peers, status, certificates } = sources;
   const monitor = new FailoverMonitor(node.log);
-  const onAdopted = (): void => monitor.observe(status()?.configuration);
+  const onConfigAdopted = (): void => monitor.observe(status()?.configuration);
   // The first role change occurs when the store opens, and gives the failover monitor its initial configuration.
-  node.role.onChange(onAdopted);
+  node.role.onChange(onConfigAdopted);
   return createMetrics({
     work: node,
     roles: { ...node, failovers: () => monitor.failovers, unreached: () => node.host.unreached() },
-    onAdopted,
+    onAdopted: onConfigAdopted,
     version: node.version,
     status,
     peers: () => peers.peerStates(status()),

@@ -13,8 +13,8 @@ const duplicateSignalMs = 100;
 /** The host of a standalone server: the process exits when its node stops. */
 export function createDaemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   return {
-    failed: () => process.exit(ExitCode.error),
-    ended: (error) => void flushAndExit(tracing, error === undefined ? ExitCode.ok : ExitCode.error),
+    onFailed: () => process.exit(ExitCode.error),
+    onEnded: (error) => void flushAndExit(tracing, error === undefined ? ExitCode.ok : ExitCode.error),
     startAgain: (store) => void restartProcess(store, log),
   };
 }

@@ -11,11 +11,11 @@ export interface Host {
    * Called when the node's state can no longer be trusted. That state is never used after this returns (R18), so a
    * standalone server exits here.
    */
-  failed(error: unknown): void;
+  onFailed(error: unknown): void;
   /**
    * Called when the node has released all resources, with the error that stopped it or that occurred during shutdown.
    */
-  ended(error?: unknown): void;
+  onEnded(error?: unknown): void;
   /** Restarts the node to reopen its store. If the host does not provide this, the node fails instead. */
   startAgain?(store: Pick<AcceptorStore, "close">): void;
 }

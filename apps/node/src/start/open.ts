@@ -96,7 +96,7 @@ export async function openNode(
     await replica.close();
     throw error;
   }
-  parts.attach(replica);
+  parts.attachReplica(replica);
   const address = advertisedAddressOf(options, replica.status());
   const { certificates } = parts;
   if (options.listen.secure === true) {

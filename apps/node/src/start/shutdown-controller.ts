@@ -59,7 +59,7 @@ export class ShutdownController {
   fail(error: unknown): void {
     const { host, log } = this.#options;
     log.fatal({ err: error }, "stopping immediately after a fatal storage or consensus error");
-    host.failed(error);
+    host.onFailed(error);
     void this.#haltAndReport(error);
   }
 
@@ -80,7 +80,7 @@ export class ShutdownController {
 
   async #haltAndReport(error: unknown): Promise<void> {
     await this.halt();
-    this.#options.host.ended(error);
+    this.#options.host.onEnded(error);
   }
 
   #beginShutdown(afterMs: number): void {
@@ -102,10 +102,10 @@ export class ShutdownController {
     } catch (error) {
       log.error({ err: error }, "graceful shutdown failed");
       await flushLog();
-      return host.ended(error);
+      return host.onEnded(error);
     }
     log.info("stopped");
     await flushLog();
-    host.ended();
+    host.onEnded();
   }
 }

@@ -58,7 +58,7 @@ const sizes = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024];
  */
 let processRegistry: Registry | undefined;
 
-function processMetrics(): Registry {
+function getProcessRegistry(): Registry {
   if (processRegistry !== undefined) return processRegistry;
   processRegistry = new Registry();
   collectDefaultMetrics({ register: processRegistry });
@@ -68,7 +68,7 @@ function processMetrics(): Registry {
 /** Metrics of one node, in a registry of its own, and those of the process. */
 export function createMetrics(sources: MetricsSources): Metrics {
   const registry = new MetricRegistry();
-  const measured = sources.isScraped === false ? undefined : processMetrics();
+  const measured = sources.isScraped === false ? undefined : getProcessRegistry();
   addNodeMetrics(registry, sources);
   addMemberMetrics(registry, sources);
   addRoleMetrics(registry, sources.status, sources.roles);
@@ -90,31 +90,31 @@ function createEventObserver(
   requests: RequestMetrics,
   { onAdopted }: MetricsSources,
 ): (event: ReplicaEvent) => void {
-  const conflicts = registry.counter(
+  const conflicts = registry.addCounter(
     "quorate_proposer_conflicts_total",
     "Paxos rounds that were rejected because of a higher ballot",
     ["phase"],
   );
-  const forwarded = registry.counter(
+  const forwarded = registry.addCounter(
     "quorate_proposer_forwarded_total",
     "Operations forwarded to the node that holds the key's promise",
     ["end"],
   );
-  const adoptions = registry.counter(
+  const adoptions = registry.addCounter(
     "quorate_reconfig_adoptions_total",
     "Membership configurations that this node adopted",
   );
-  const absurd = registry.counter(
+  const absurd = registry.addCounter(
     "quorate_absurd_counters_total",
     "Ballot counters from peers that were rejected as implausibly high",
   );
-  const frameMessages = registry.histogram(
+  const frameMessages = registry.addHistogram(
     "quorate_network_frame_messages",
     "Messages per frame sent to a peer",
     sizes,
   );
-  const batchOperations = registry.histogram("quorate_disk_batch_operations", "Acceptor responses per fsync", sizes);
-  const batchSeconds = registry.histogram(
+  const batchOperations = registry.addHistogram("quorate_disk_batch_operations", "Acceptor responses per fsync", sizes);
+  const batchSeconds = registry.addHistogram(
     "quorate_disk_batch_fsync_duration_seconds",
     "Latency of writing a batch, including fsync; investigate above 0.1 s",
     durations,
@@ -211,39 +211,39 @@ function addNodeMetrics(
   { version, status, inFlight, damaged, probes, forwardedTransactions }: MetricsSources,
 ): void {
   const build = { version, node_version: process.versions.node };
-  registry.gauge(
+  registry.addGauge(
     "quorate_build_info",
     "Always 1; the labels give the quorate and Node.js versions",
     () => [[build, 1]],
     Object.keys(build),
   );
   for (const [name, help, read] of statusGauges) {
-    registry.gauge(name, help, () => {
+    registry.addGauge(name, help, () => {
       const current = status();
       return current === undefined ? 0 : read(current);
     });
   }
-  registry.gauge(
+  registry.addGauge(
     "quorate_requests_in_flight",
     "Client requests in flight, including lock waiters but not watches, backups or membership changes",
     () => inFlight?.() ?? 0,
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_store_damaged",
     "Corrupt stores that were replaced and remain in the data directory",
     () => damaged?.() ?? 0,
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_gc_removed_total",
     "Tombstones removed by garbage collection",
     () => status()?.collection.collected ?? 0,
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_proposer_probes_total",
     "Reads that the node made as readiness probes, one per second; included in quorate_proposer_requests_total",
     () => probes?.() ?? 0,
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_transactions_forwarded_total",
     "Transactions and idempotent writes that another node ran for this one",
     () => forwardedTransactions?.() ?? 0,
@@ -253,11 +253,11 @@ function addNodeMetrics(
 /** Gauges with one sample per peer or member. */
 function addMemberMetrics(registry: MetricRegistry, { status, peers }: MetricsSources): void {
   const peerUpSamples = (): Sample[] => [...peers()].map(([peer, isUp]) => [{ peer }, Number(isUp)]);
-  registry.gauge("quorate_network_peer_up", "1 if the peer is connected, 0 if it is unreachable", peerUpSamples, [
+  registry.addGauge("quorate_network_peer_up", "1 if the peer is connected, 0 if it is unreachable", peerUpSamples, [
     "peer",
   ]);
   const gcBlockedSamples = (): Sample[] => (status()?.collection.blockedBy ?? []).map((peer) => [{ peer }, 1]);
-  registry.gauge(
+  registry.addGauge(
     "quorate_gc_blocked",
     "1 for each unresponsive or suspended member that blocks garbage collection",
     gcBlockedSamples,
@@ -265,7 +265,7 @@ function addMemberMetrics(registry: MetricRegistry, { status, peers }: MetricsSo
   );
   const addLagGauge = (name: string, help: string, field: "isBehind" | "missing"): void => {
     const read = (): Sample[] => (status()?.standings ?? []).map((one) => [{ member: one.node }, Number(one[field])]);
-    registry.gauge(name, help, read, ["member"]);
+    registry.addGauge(name, help, read, ["member"]);
   };
   addLagGauge(
     "quorate_repair_behind",
@@ -276,14 +276,14 @@ function addMemberMetrics(registry: MetricRegistry, { status, peers }: MetricsSo
 }
 
 function addWatchMetrics(registry: MetricRegistry, { watchers }: MetricsSources): void {
-  registry.gauge("quorate_watch_streams", "Open watch streams", () => watchers?.streams ?? 0);
-  registry.gauge("quorate_watch_watchers", "Active watches", () => watchers?.watches ?? 0);
-  registry.scrapedCounter(
+  registry.addGauge("quorate_watch_streams", "Open watch streams", () => watchers?.streams ?? 0);
+  registry.addGauge("quorate_watch_watchers", "Active watches", () => watchers?.watches ?? 0);
+  registry.addScrapedCounter(
     "quorate_watch_events_total",
     "Put and delete events sent to watchers",
     () => watchers?.events ?? 0,
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_watch_resyncs_total",
     "Watches that restarted with the full state",
     () => watchers?.resyncs ?? 0,
@@ -293,7 +293,7 @@ function addWatchMetrics(registry: MetricRegistry, { watchers }: MetricsSources)
 /** The size and free space of the file system that holds the data directory. */
 function addDiskMetrics(registry: MetricRegistry, { dataDirectory }: MetricsSources): void {
   const addDiskGauge = (name: string, help: string, field: "bavail" | "blocks"): void =>
-    registry.gauge(name, help, async () => {
+    registry.addGauge(name, help, async () => {
       const stats = dataDirectory === undefined ? undefined : await statfs(dataDirectory).catch(() => undefined);
       // Some file systems report no size. Omit the sample, because a zero would suggest a full disk.
       return stats === undefined || stats.blocks === 0 ? [] : stats[field] * stats.bsize;
@@ -311,7 +311,7 @@ function addCertificateMetrics(registry: MetricRegistry, { certificates }: Metri
         const subject = (certificate.subject as string | undefined)?.replaceAll("\n", ", ") ?? "";
         return [{ source, subject, serial: certificate.serialNumber }, Date.parse(certificate[field]) / 1_000];
       });
-    registry.gauge(name, help, read, ["source", "subject", "serial"]);
+    registry.addGauge(name, help, read, ["source", "subject", "serial"]);
   };
   addValidityGauge(
     "quorate_tls_certificate_start_timestamp_seconds",

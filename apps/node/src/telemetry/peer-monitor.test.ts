@@ -17,7 +17,7 @@ it("PeerMonitor logs one line when a member becomes unreachable and one when it 
   const [[address] = [""]] = watch.peerStates(replica.status());
   const emitEvent = (kind: "peer-up" | "peer-down"): void =>
     watch.observe({ kind, direction: "outgoing", address, reason: "gone", hello: {} } as unknown as TransportEvent);
-  const flap = (): void => {
+  const flapConnection = (): void => {
     for (let times = 0; times < 10; times++) {
       emitEvent("peer-down");
       vi.advanceTimersByTime(100);
@@ -25,13 +25,13 @@ it("PeerMonitor logs one line when a member becomes unreachable and one when it 
       vi.advanceTimersByTime(100);
     }
   };
-  flap();
+  flapConnection();
   vi.advanceTimersByTime(5_000);
   expect(messages).toEqual([]);
   emitEvent("peer-down");
   vi.advanceTimersByTime(5_000);
   expect(messages).toEqual(["member n2 is unreachable"]);
-  flap();
+  flapConnection();
   vi.advanceTimersByTime(5_000);
   expect(messages).toEqual(["member n2 is unreachable", "member n2 is reachable again"]);
   emitEvent("peer-down");

@@ -9,7 +9,7 @@ type Reading = number | readonly Sample[];
 /** A Prometheus registry that also creates its metrics. */
 export class MetricRegistry extends Registry {
   /** Adds a gauge that is read on each scrape. */
-  gauge(name: string, help: string, read: () => Reading | Promise<Reading>, labelNames: string[] = []): void {
+  addGauge(name: string, help: string, read: () => Reading | Promise<Reading>, labelNames: string[] = []): void {
     new Gauge({
       name,
       help,
@@ -26,7 +26,7 @@ export class MetricRegistry extends Registry {
   }
 
   /** Adds a counter that is kept elsewhere, and read on each scrape. */
-  scrapedCounter(name: string, help: string, read: () => Reading, labelNames: string[] = []): void {
+  addScrapedCounter(name: string, help: string, read: () => Reading, labelNames: string[] = []): void {
     new Counter({
       name,
       help,
@@ -39,11 +39,11 @@ export class MetricRegistry extends Registry {
     });
   }
 
-  counter<Label extends string>(name: string, help: string, labelNames: Label[] = []): Counter<Label> {
+  addCounter<Label extends string>(name: string, help: string, labelNames: Label[] = []): Counter<Label> {
     return new Counter({ name, help, labelNames, registers: [this] });
   }
 
-  histogram(name: string, help: string, buckets: number[]): Histogram {
+  addHistogram(name: string, help: string, buckets: number[]): Histogram {
     return new Histogram({ name, help, buckets, registers: [this] });
   }
 }

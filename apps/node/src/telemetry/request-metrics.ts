@@ -23,14 +23,14 @@ export class RequestMetrics {
     const ended = this.#ended;
     const collectSamples = (): Sample[] =>
       kinds.flatMap((op) => outcomes.map((outcome): Sample => [{ op, outcome }, ended[op][outcome]]));
-    registry.scrapedCounter(
+    registry.addScrapedCounter(
       `${prefix}_requests_total`,
       "Completed operations by outcome, including readiness probes",
       collectSamples,
       ["op", "outcome"],
     );
     const countUnknownOutcomes = (): number => ended.read.unknown + ended.change.unknown;
-    registry.scrapedCounter(
+    registry.addScrapedCounter(
       `${prefix}_outcome_unknown_total`,
       "Operations that ended with an unknown outcome",
       countUnknownOutcomes,

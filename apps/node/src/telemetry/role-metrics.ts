@@ -20,73 +20,77 @@ export function addRoleMetrics(
   status: () => ReplicaStatus | undefined,
   sources: RoleSources | undefined,
 ): void {
-  const collector = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
+  const createCollector = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
   const memberCountOf = (wanted: "suspended" | undefined) =>
-    collector(({ role: { view } }) => {
+    createCollector(({ role: { view } }) => {
       // A standby has no configuration of its own.
       const { configuration } = status() ?? {};
       const members = configuration === undefined ? (view?.members ?? []) : membershipOf(configuration).members;
       return members.filter(({ role }) => role === wanted).length;
     });
-  registry.gauge(
+  registry.addGauge(
     "quorate_node_info",
     "Always 1; the labels give this node's zone and its role: voter, suspended, witness, standby or none",
-    collector(({ role }) => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]]),
+    createCollector(({ role }) => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]]),
     ["role", "zone"],
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_node_ready",
     "1 if this node can serve requests, itself or through a voter, otherwise 0",
-    collector(({ health }) => Number(health.isServing)),
+    createCollector(({ health }) => Number(health.isServing)),
   );
-  registry.gauge("quorate_cluster_voters", "Members that store current data and vote on it", memberCountOf(undefined));
-  registry.gauge(
+  registry.addGauge(
+    "quorate_cluster_voters",
+    "Members that store current data and vote on it",
+    memberCountOf(undefined),
+  );
+  registry.addGauge(
     "quorate_cluster_suspended_voters",
     "1 from a failover until the suspended voter has returned or is removed, otherwise 0",
     memberCountOf("suspended"),
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_cluster_standbys",
     "Registered standbys, as last known to this node",
-    collector(({ directory }) => directory.standbys().length),
+    createCollector(({ directory }) => directory.standbys().length),
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_cluster_failures_tolerated",
     "How many more members can fail before the cluster stops serving, given those that this member can reach",
-    collector(({ unreached }) => {
+    createCollector(({ unreached }) => {
       const current = status();
       return (current && failuresToleratedBy(current, unreached())) ?? [];
     }),
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_cluster_failovers_total",
     "Failovers to a single voter that this member has adopted",
-    collector(({ failovers }) => failovers()),
+    createCollector(({ failovers }) => failovers()),
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_relay_requests_total",
     "Client calls that this node relayed to a voter",
-    collector(({ relay }) => relay.calls),
+    createCollector(({ relay }) => relay.calls),
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_autopilot_state",
     "1 on each voter while autopilot is on; the labels give its state and reason",
-    collector(({ autopilot: { latest } }) =>
+    createCollector(({ autopilot: { latest } }) =>
       latest === undefined ? [] : [[{ state: latest.state, reason: latest.reason }, 1]],
     ),
     ["state", "reason"],
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_autopilot_changes_total",
     "Membership changes that autopilot coordinated on this node; the cause of a replacement after a failure is dead",
-    collector(({ autopilot }) => changeSamples(autopilot)),
+    createCollector(({ autopilot }) => autopilotChangeSamples(autopilot)),
     ["cause", "outcome"],
   );
 }
 
 /** While autopilot is on, every series starts at zero: `increase()` would otherwise miss the first change. */
-function changeSamples({ latest, changes }: RoleSources["autopilot"]): readonly Sample[] {
+function autopilotChangeSamples({ latest, changes }: RoleSources["autopilot"]): readonly Sample[] {
   if (latest === undefined && changes.size === 0) return [];
   return (["dead", "leaving", "grow", "shrink", "spread"] as const).flatMap((cause) =>
     (["done", "failed"] as const).map(

@@ -31,7 +31,7 @@ function setUp() {
 }
 
 describe("SlowLog", () => {
-  it("logs the latency of each phase, the last member to respond and the members that had not", () => {
+  it("logs the latency of each phase, the last member to respond and the members that had not responded", () => {
     const { slow, lines, operate: simulateOperation } = setUp();
     slow.recordSync(40);
     simulateOperation(

@@ -49,7 +49,9 @@ function ancestorNames(name: string, traceId: string): readonly string[] {
 }
 
 describe("observability of a node process", () => {
-  it("serves inspect and examine requests, and logs slow operations", { timeout: 60_000 }, async () => {
+  it("provides register details to client.inspect, host diagnostics to client.examine, and a slow operation log", {
+    timeout: 60_000,
+  }, async () => {
     const client = connect({ endpoints: [ready.grpcUrl] });
     await client.put("greeting", "hello");
     const { member, register } = await client.inspect(ready.grpcUrl, { key: "greeting" }, { withValue: true });

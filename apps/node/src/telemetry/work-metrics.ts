@@ -8,34 +8,34 @@ export type WorkSources = Pick<Services, "workCounters" | "failureIndex">;
 export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
   const createCollector = (read: (given: WorkSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_machine_messages_delivered_total",
     "Messages between state machine instances that this node delivered",
     createCollector(({ workCounters }) => workCounters.messagesDelivered),
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_machine_messages_pending",
     "Undelivered messages in this node's store",
     createCollector(({ workCounters }) => workCounters.messagesPending),
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_machine_effect_attempts_total",
     "Attempts of effects whose end this node recorded; the outcome is done, retried or timeout if another attempt follows, or failed",
     createCollector(({ workCounters }) => samplesOf("outcome", workCounters.effects)),
     ["outcome"],
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_machine_effects_pending",
     "Effects in this node's store that are waiting or running",
     createCollector(({ workCounters }) => workCounters.effectsPending),
   );
-  registry.scrapedCounter(
+  registry.addScrapedCounter(
     "quorate_machine_failures_total",
     "Failures that this node recorded; the kind is alarm, message or effect",
     createCollector(({ workCounters }) => samplesOf("kind", workCounters.failures)),
     ["kind"],
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_machine_failures_stored",
     "Failures in this node's store that remain until they are retried or discarded",
     createCollector(({ failureIndex: { counts, expiring } }) =>
@@ -43,7 +43,7 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
     ),
     ["kind"],
   );
-  registry.gauge(
+  registry.addGauge(
     "quorate_machine_failures_expiring",
     "Failures in this node's store of alarms whose transition called reject; they expire after 24 hours",
     createCollector(({ failureIndex }) => failureIndex.expiring),

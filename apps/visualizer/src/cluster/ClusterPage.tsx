@@ -186,7 +186,7 @@ function NewClusterPanel({ state: { controller }, onKeys }: NewClusterPanelProps
     event.preventDefault();
     void controller.startRun(options);
   };
-  const numberField = (name: "nodes" | "seed", min: number, max: number) => (
+  const renderNumberField = (name: "nodes" | "seed", min: number, max: number) => (
     <label class="field">
       {labels[name]}
       <input
@@ -201,8 +201,8 @@ function NewClusterPanel({ state: { controller }, onKeys }: NewClusterPanelProps
   return (
     <Panel label={labels.fresh} tab="fresh" head={<Button kind="quiet" label={labels.keys} onPress={onKeys} />}>
       <form class="panel-body ask" onSubmit={onSubmit}>
-        {numberField("nodes", 1, stageLimits.members)}
-        {numberField("seed", 0, 999_999)}
+        {renderNumberField("nodes", 1, stageLimits.members)}
+        {renderNumberField("seed", 0, 999_999)}
         <Select
           label={labels.birth}
           value={options.birth}

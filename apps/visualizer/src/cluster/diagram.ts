@@ -1,6 +1,6 @@
 import type { Chronicle, FramePath, StageView } from "@quorate/simulator/stage";
 import { type Arrow, type Diagram, type Mark, partitionPoint } from "../ui/space-time/model.ts";
-import { feedText, frameText, frameStyleOf } from "./labels.ts";
+import { describeEvent, describeFrame, frameStyleOf } from "./labels.ts";
 
 /** Node colours, reused cyclically if there are more nodes. */
 const colours = ["--general-0", "--general-1", "--general-2", "--accent", "--warn", "--good"];
@@ -46,10 +46,10 @@ export function diagramOf({ entries, paths }: Chronicle, nodes: StageView["nodes
   const rows = new Map(steps.map((step, row) => [step, row]));
   const rowOf = (step: number): number => rows.get(step) ?? 0;
   const marks = seen.map(
-    (entry): Mark => ({ process: entry.where, at: rowOf(entry.step), kind: entry.kind, label: feedText(entry) }),
+    (entry): Mark => ({ process: entry.where, at: rowOf(entry.step), kind: entry.kind, label: describeEvent(entry) }),
   );
   const processes = nodes.map(({ name }, index) => ({ id: name, label: name, colour: colourOf(index) }));
-  return { diagram: { processes, marks, arrows: paths.map((path) => arrowOf(path, rowOf)) }, steps };
+  return { diagram: { processes, marks, arrows: paths.map((path) => frameToArrow(path, rowOf)) }, steps };
 }
 
 /** The row of a step, or of the nearest earlier step that has one. */
@@ -58,7 +58,7 @@ export function rowOfStep(steps: readonly number[], step: number): number {
   return Math.max(0, reached - 1);
 }
 
-function arrowOf(path: FramePath, rowOf: (step: number) => number): Arrow {
+function frameToArrow(path: FramePath, rowOf: (step: number) => number): Arrow {
   const { from, to, sentAt, endedAt, state, isCopy } = path;
   const isArrived = state === "arrived" && endedAt !== undefined;
   return {
@@ -66,7 +66,7 @@ function arrowOf(path: FramePath, rowOf: (step: number) => number): Arrow {
     fromAt: rowOf(sentAt),
     to,
     toAt: isArrived ? rowOf(endedAt) : undefined,
-    label: frameText(path),
+    label: describeFrame(path),
     kind: frameStyleOf(path),
     state: isArrived ? (isCopy ? "duplicate" : "delivered") : state === "flying" ? "waiting" : "lost",
   };

@@ -71,7 +71,7 @@ describe("cluster drawing geometry", () => {
     expect(Math.hypot(positionAt(105, there).x - back.x, positionAt(105, there).y - back.y)).toBeGreaterThan(15);
   });
 
-  it("spaces out held frames on the same link so that they do not overlap", () => {
+  it("spaces out frames that await manual delivery on the same link, so that they do not overlap", () => {
     const frames = [1, 2, 3, 4].map((id) => createFrame(id, "n1", "n2"));
     const placed = positionFrames(frames, nodePositions(nodeNames(3)), { ms: 999, isHeld: true }).map(
       ({ position }) => position,

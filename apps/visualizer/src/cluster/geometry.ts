@@ -47,7 +47,7 @@ export function positionFrames(
   return frames.flatMap((frame) => {
     const [a, b] = [positions.get(frame.from), positions.get(frame.to)];
     if (a === undefined || b === undefined) return [];
-    const line = laneOf(a, b);
+    const line = offsetLineBetween(a, b);
     const direction = `${frame.from} ${frame.to}`;
     const before = queues.get(direction) ?? 0;
     queues.set(direction, before + 1);
@@ -101,7 +101,7 @@ export function partitionLines(
   if (gaps.length === 2 && first !== undefined && second !== undefined && sides.length > 2) {
     return [extendLine({ from: first, to: second })];
   }
-  return wall.from.flatMap((a) => wall.to.flatMap((b) => barBetween(positions.get(a), positions.get(b))));
+  return wall.from.flatMap((a) => wall.to.flatMap((b) => dividerBetween(positions.get(a), positions.get(b))));
 }
 
 /** Converts a pointer position to drawing coordinates. */
@@ -116,7 +116,7 @@ export function pointerPosition(
   return { x: (pointer.clientX - left) / scale, y: (pointer.clientY - top) / scale };
 }
 
-function laneOf(a: Point, b: Point): Line {
+function offsetLineBetween(a: Point, b: Point): Line {
   const length = Math.hypot(b.x - a.x, b.y - a.y);
   const [x, y] = [(b.x - a.x) / length, (b.y - a.y) / length];
   const pointAt = (along: number): Point => ({
@@ -138,7 +138,7 @@ function extendLine({ from, to }: Line): Line {
   return { from: { x: from.x - x, y: from.y - y }, to: { x: to.x + x, y: to.y + y } };
 }
 
-function barBetween(a: Point | undefined, b: Point | undefined): readonly Line[] {
+function dividerBetween(a: Point | undefined, b: Point | undefined): readonly Line[] {
   if (a === undefined || b === undefined) return [];
   const { x, y } = midpoint(a, b);
   const length = Math.hypot(b.x - a.x, b.y - a.y);

@@ -2,20 +2,28 @@ import { describe, expect, it } from "vitest";
 import { clusterKeyOf, clusterKeys } from "./keys.ts";
 import { rules } from "./rules.ts";
 import { runCommands, put } from "./view.test-support.ts";
-import { configurationText, feedText, frameText, frameStyleOf, nodeText, outcomeText, validateText } from "./labels.ts";
+import {
+  formatConfiguration,
+  describeEvent,
+  describeFrame,
+  frameStyleOf,
+  describeNode,
+  describeOutcome,
+  validateText,
+} from "./labels.ts";
 import { changePhases } from "../ui/labels.ts";
 
 describe("cluster page labels", () => {
   it("describe a complete membership change without exposing internal step names", async () => {
     const playback = await runCommands([put, { kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] }]);
-    const feed = playback.chronicle.entries.map(feedText);
+    const feed = playback.chronicle.entries.map(describeEvent);
     expect(feed.join("\n")).not.toMatch(/reconfig-|link\/|undefined/);
     expect(feed).toContain("n1 copies the keys to the new set (R6, R7)");
     expect(feed.some((line) => /^n4 adopted epoch 5 \(R3, R4\)$/.test(line))).toBe(true);
-    expect(configurationText(playback.view.chain.at(-2) as never)).toBe("epoch 4, joint: n1 n2 n3 and n1 n2 n4");
-    expect(playback.view.nodes.map(nodeText)).toContain("n3: retired, epoch 5");
+    expect(formatConfiguration(playback.view.chain.at(-2) as never)).toBe("epoch 4, joint: n1 n2 n3 and n1 n2 n4");
+    expect(playback.view.nodes.map(describeNode)).toContain("n3: retired, epoch 5");
     for (const path of playback.chronicle.paths)
-      expect(`${frameStyleOf(path)} ${frameText(path)}`).not.toMatch(/undefined/);
+      expect(`${frameStyleOf(path)} ${describeFrame(path)}`).not.toMatch(/undefined/);
   });
 
   it("classify the confirm message of a read as a read, not as a membership change", async () => {
@@ -23,7 +31,7 @@ describe("cluster page labels", () => {
       put,
       { kind: "operate", node: "n1", operation: "get", key: "colour", value: "" },
     ]);
-    const descriptions = playback.chronicle.paths.map((path) => `${frameStyleOf(path)} ${frameText(path)}`);
+    const descriptions = playback.chronicle.paths.map((path) => `${frameStyleOf(path)} ${describeFrame(path)}`);
     expect(descriptions.some((description) => description.startsWith("read confirm"))).toBe(true);
     expect(descriptions.some((description) => description.startsWith("change confirm"))).toBe(false);
   });
@@ -38,7 +46,7 @@ describe("cluster page labels", () => {
     }
     expect(phases.size).toBeGreaterThan(2);
     for (const phase of phases) expect(changePhases[phase]).toMatch(/^[A-Z][a-z-]+: /);
-    const named = new Set(playback.chronicle.entries.flatMap((entry) => feedText(entry).match(/\bR\d+\b/g) ?? []));
+    const named = new Set(playback.chronicle.entries.flatMap((entry) => describeEvent(entry).match(/\bR\d+\b/g) ?? []));
     expect(named.size).toBeGreaterThan(5);
     for (const rule of named) expect(rules).toHaveProperty(rule);
   });
@@ -51,8 +59,8 @@ describe("cluster page labels", () => {
 
   it("distinguish an unknown outcome from an operation that was not applied", () => {
     const operation = { id: 1, node: "n1", key: "k", asked: "put a", answer: "the node died" } as const;
-    expect(outcomeText({ ...operation, state: "unknown" })).toBe("outcome unknown: the node died");
-    expect(outcomeText({ ...operation, state: "not-applied" })).toMatch(/^not applied/);
+    expect(describeOutcome({ ...operation, state: "unknown" })).toBe("outcome unknown: the node died");
+    expect(describeOutcome({ ...operation, state: "not-applied" })).toMatch(/^not applied/);
   });
 
   it("bind each shortcut key to one command, and ignore Ctrl combinations", () => {

@@ -132,27 +132,27 @@ export function validateText(field: string, text: string): string | undefined {
 }
 
 /** Abbreviates a ballot as `epoch.counter node`. */
-export function ballotText({ epoch, counter, by }: BallotView): string {
+export function formatBallot({ epoch, counter, by }: BallotView): string {
   return `${epoch}.${counter}${by === "" ? "" : ` ${by}`}`;
 }
 
 /** Formats a key for display. */
-export function keyText(key: string): string {
+export function formatKey(key: string): string {
   return key.startsWith("\u0000") ? labels.configurationKey : key;
 }
 
 /** Formats a configuration as one line of the legend. */
-export function configurationText({ epoch, kind, members, old, roles, oldRoles }: ConfigurationView): string {
-  if (kind === "stable") return `epoch ${epoch}, stable: ${setText(members, roles)}`;
-  return `epoch ${epoch}, joint: ${setText(old, oldRoles)} and ${setText(members, roles)}`;
+export function formatConfiguration({ epoch, kind, members, old, roles, oldRoles }: ConfigurationView): string {
+  if (kind === "stable") return `epoch ${epoch}, stable: ${formatMemberSet(members, roles)}`;
+  return `epoch ${epoch}, joint: ${formatMemberSet(old, oldRoles)} and ${formatMemberSet(members, roles)}`;
 }
 
-function setText(names: readonly string[], roles: ConfigurationView["roles"]): string {
+function formatMemberSet(names: readonly string[], roles: ConfigurationView["roles"]): string {
   return names.map((name) => (roles?.[name] === undefined ? name : `${name} (${roles[name]})`)).join(" ");
 }
 
 /** Describes a node's status, for its label and for screen readers. */
-export function nodeText({ name, stage, isPaused, isStranger, adopted }: NodeView): string {
+export function describeNode({ name, stage, isPaused, isStranger, adopted }: NodeView): string {
   const state = isPaused ? "paused" : stageLabels[stage];
   const epoch = adopted === undefined ? "" : `, epoch ${adopted.epoch}`;
   return `${name}: ${state}${epoch}${isStranger ? ", lost its data and must be replaced" : ""}`;
@@ -170,16 +170,16 @@ export const stageLabels: Readonly<Record<NodeView["stage"], string>> = {
 };
 
 /** Describes one message of a frame: its request or response type, key and ballot. */
-export function messageText({ what, key, ballot, why, isAnswer }: MessageView): string {
-  const parts = [why === undefined ? what : `${what} as ${why}`, key && keyText(key), ballot && ballotText(ballot)];
+export function describeMessage({ what, key, ballot, why, isAnswer }: MessageView): string {
+  const parts = [why === undefined ? what : `${what} as ${why}`, key && formatKey(key), ballot && formatBallot(ballot)];
   return `${isAnswer ? "↩ " : ""}${parts.filter(Boolean).join(" ")}`;
 }
 
 /** Describes a frame in one line. */
-export function frameText({ messages, isCopy }: Pick<FrameView, "messages" | "isCopy">): string {
+export function describeFrame({ messages, isCopy }: Pick<FrameView, "messages" | "isCopy">): string {
   const [first] = messages;
   const more = messages.length > 1 ? ` and ${messages.length - 1} more` : "";
-  return `${isCopy ? "copy of " : ""}${first === undefined ? "an empty frame" : messageText(first)}${more}`;
+  return `${isCopy ? "copy of " : ""}${first === undefined ? "an empty frame" : describeMessage(first)}${more}`;
 }
 
 /** The category of a frame, which determines its colour and letter. */
@@ -215,7 +215,7 @@ export const frameStyleLabels: Readonly<Record<FrameStyle, string>> = {
 };
 
 /** Describes the outcome of an operation. */
-export function outcomeText({ state, answer }: OperationView): string {
+export function describeOutcome({ state, answer }: OperationView): string {
   switch (state) {
     case "waiting":
       return "waiting for a quorum";
@@ -248,7 +248,7 @@ const changeSteps: Readonly<Record<string, string>> = {
 };
 
 /** Describes an event in one sentence. */
-export function feedText({ kind, where, detail }: FeedEntry): string {
+export function describeEvent({ kind, where, detail }: FeedEntry): string {
   switch (kind) {
     case "durable":
       return `${where} synced to disk: ${detail.replaceAll(" ", ", ").replaceAll(/link\/0+/g, "configuration of epoch ")} (R18)`;

@@ -30,34 +30,34 @@ export function selectRequestNode({ nodes }: StageView, preferred: string): stri
 /** The command that adds a member: a running non-member if there is one, otherwise a new node. */
 export function proposeAdd(view: StageView, coordinator: string | undefined): ProposedCommand {
   const free = selectNewMember(view);
-  if (free === undefined) return unavailable(`The simulation supports at most ${stageLimits.nodes} nodes.`);
+  if (free === undefined) return unavailableCommand(`The simulation supports at most ${stageLimits.nodes} nodes.`);
   return proposeChange(view, coordinator, [...membersOf(view), free]);
 }
 
 /** The command that removes a member. */
 export function proposeRemove(view: StageView, coordinator: string | undefined, name: string): ProposedCommand {
   const members = membersOf(view);
-  if (!members.includes(name)) return unavailable(`${name} is not a member.`);
+  if (!members.includes(name)) return unavailableCommand(`${name} is not a member.`);
   const others = members.filter((member) => member !== name);
-  if (others.length === 0) return unavailable(`${name} is the last member.`);
+  if (others.length === 0) return unavailableCommand(`${name} is the last member.`);
   return proposeChange(view, coordinator, others);
 }
 
 /** The command that replaces a member with another node or, if the member lost its disk, with its new store. */
 export function proposeReplace(view: StageView, coordinator: string | undefined, name: string): ProposedCommand {
   const members = membersOf(view);
-  if (!members.includes(name)) return unavailable(`${name} is not a member.`);
+  if (!members.includes(name)) return unavailableCommand(`${name} is not a member.`);
   const node = view.nodes.find((each) => each.name === name);
   if (node?.isStranger === true && node.stage === "blank") return proposeChange(view, coordinator, members, [name]);
   const other = selectNewMember(view);
-  if (other === undefined) return unavailable(`The simulation supports at most ${stageLimits.nodes} nodes.`);
+  if (other === undefined) return unavailableCommand(`The simulation supports at most ${stageLimits.nodes} nodes.`);
   return proposeChange(view, coordinator, members.with(members.indexOf(name), other));
 }
 
 /** The command that aborts the change in progress. */
 export function proposeAbort(view: StageView, coordinator: string | undefined): ProposedCommand {
-  if (coordinator === undefined) return unavailable("No member is up.");
-  if (!isChanging(view)) return unavailable("No membership change is in progress.");
+  if (coordinator === undefined) return unavailableCommand("No member is up.");
+  if (!isChanging(view)) return unavailableCommand("No membership change is in progress.");
   return { kind: "command", command: { kind: "abort", node: coordinator } };
 }
 
@@ -72,14 +72,14 @@ function proposeChange(
   target: readonly string[],
   replace: readonly string[] = [],
 ): ProposedCommand {
-  if (coordinator === undefined) return unavailable("No member is up.");
-  if (isChanging(view)) return unavailable("A membership change is already in progress.");
+  if (coordinator === undefined) return unavailableCommand("No member is up.");
+  if (isChanging(view)) return unavailableCommand("A membership change is already in progress.");
   if (target.length > stageLimits.members)
-    return unavailable(`The simulation supports at most ${stageLimits.members} members.`);
+    return unavailableCommand(`The simulation supports at most ${stageLimits.members} members.`);
   return { kind: "command", command: { kind: "change", node: coordinator, target, replace } };
 }
 
-function unavailable(why: string): ProposedCommand {
+function unavailableCommand(why: string): ProposedCommand {
   return { kind: "refused", why };
 }
 

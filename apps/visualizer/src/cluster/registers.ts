@@ -10,7 +10,7 @@ export function dataKeys({ nodes }: StageView): readonly string[] {
 }
 
 /** Formats a register's value for display. */
-export function valueText({ value, isTombstone, accepted }: RegisterView, deleted: string): string {
+export function formatValue({ value, isTombstone, accepted }: RegisterView, deleted: string): string {
   if (isTombstone) return deleted;
   return accepted === undefined ? "" : (value ?? "");
 }

@@ -1,7 +1,7 @@
 import { useSignalEffect } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect } from "preact/hooks";
-import { lessonOf } from "../lessons/index.ts";
+import { findLesson } from "../lessons/index.ts";
 import { Lazy } from "../ui/Lazy.tsx";
 import type { Route } from "../ui/routes.ts";
 import { Cards } from "./panels/Cards.tsx";
@@ -42,7 +42,7 @@ export function CodePage({ page, route }: { readonly page: Page; readonly route:
   const lesson = page.lessonProgress.lesson.value;
   if (lesson !== undefined) return <Lazy load={loadLessonView} props={{ page, lesson }} />;
   // The effect above is about to start the lesson: avoid a flash of the Code view.
-  if (route.kind === "lesson" && lessonOf(route.id) !== undefined) return <main />;
+  if (route.kind === "lesson" && findLesson(route.id) !== undefined) return <main />;
   return (
     <main class="code-page" data-shown={page.tab.value}>
       <h1 class="visually-hidden">{labels.title}</h1>

@@ -1,6 +1,6 @@
 import type { Instruction } from "../lessons/index.ts";
 import { type Action, messageTitle } from "../world/index.ts";
-import { stepOver, actionsUntilOperationReturns, actionsUntilNextMessage } from "./next-actions.ts";
+import { actionsForStepOver, actionsUntilOperationReturns, actionsUntilNextMessage } from "./next-actions.ts";
 import type { Player } from "./player.ts";
 import type { Session } from "./session.ts";
 import { labels } from "./labels.ts";
@@ -30,7 +30,7 @@ export class Commands {
 
   stepOver(general: number): void {
     this.#recordGeneralPress(general, labels.stepOver);
-    this.#performSteps(general, stepOver);
+    this.#performSteps(general, actionsForStepOver);
   }
 
   toNextMessage(general: number): void {
@@ -70,12 +70,12 @@ export class Commands {
   }
 
   crashAcceptor(acceptor: number): void {
-    this.#recordAcceptorPress(acceptor, labels.crash);
+    this.#recordAcceptorButton(acceptor, labels.crash);
     this.#perform({ kind: "crash-acceptor", acceptor });
   }
 
   restartAcceptor(acceptor: number, disk: "kept" | "wiped"): void {
-    this.#recordAcceptorPress(acceptor, disk === "kept" ? labels.restartKept : labels.restartWiped);
+    this.#recordAcceptorButton(acceptor, disk === "kept" ? labels.restartKept : labels.restartWiped);
     this.#perform({ kind: "restart-acceptor", acceptor, disk });
   }
 
@@ -98,7 +98,7 @@ export class Commands {
   }
 
   /** Moves a message to a zero-based list position. */
-  moveTo(message: number, position: number): void {
+  moveMessageTo(message: number, position: number): void {
     const { network } = this.#session.world.peek();
     const from = network.findIndex(({ id }) => id === message);
     if (from < 0 || from === position || position < 0 || position >= network.length) return;
@@ -108,9 +108,9 @@ export class Commands {
   }
 
   /** Moves a message by `offset` positions in the list. */
-  moveBy(message: number, offset: number): void {
+  moveMessageBy(message: number, offset: number): void {
     const { network } = this.#session.world.peek();
-    this.moveTo(message, network.findIndex(({ id }) => id === message) + offset);
+    this.moveMessageTo(message, network.findIndex(({ id }) => id === message) + offset);
   }
 
   /** Moves the selection by `offset` positions in the list. */
@@ -124,17 +124,17 @@ export class Commands {
   /** Moves the cursor by `offset` steps along the current branch of the run. */
   moveCursor(offset: number): void {
     this.#player.stop();
-    this.#session.move(offset);
+    this.#session.moveCursor(offset);
   }
 
-  jump(id: number): void {
+  jumpToStep(id: number): void {
     this.#player.stop();
-    this.#session.jump(id);
+    this.#session.jumpToStep(id);
   }
 
   /** Moves the cursor to the given index of the current branch. */
-  showMoment(index: number): void {
-    this.jump(this.#session.branch.peek()[index] ?? 0);
+  jumpToBranchIndex(index: number): void {
+    this.jumpToStep(this.#session.branch.peek()[index] ?? 0);
   }
 
   #recordGeneralPress(index: number, press: string): void {
@@ -142,13 +142,13 @@ export class Commands {
     this.#onPress({ kind: "general", general, press });
   }
 
-  #recordAcceptorPress(index: number, press: string): void {
+  #recordAcceptorButton(index: number, press: string): void {
     const acceptor = this.#session.world.peek().acceptors[index]?.name ?? "";
     this.#onPress({ kind: "acceptor", acceptor, press });
   }
 
   /** Performs the planned steps. If there are none, it attempts one, so that the session reports why it cannot. */
-  #performSteps(general: number, plan: typeof stepOver): void {
+  #performSteps(general: number, plan: typeof actionsForStepOver): void {
     this.#player.stop();
     const actions = plan(this.#session.compiled.peek(), this.#session.world.peek(), general);
     this.#session.performAll(actions.length === 0 ? [{ kind: "step", general }] : actions);

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { TestRun, compileWith } from "../world/stage.test-support.ts";
 import { describeBallot, describePhase } from "./describe.ts";
-import { messageSentence } from "./sentences.ts";
+import { describeMessage } from "./sentences.ts";
 
 /** The displayed descriptions of the in-flight messages. */
 function messageDescriptions({ world }: TestRun): readonly string[] {
-  return world.network.map(messageSentence);
+  return world.network.map(describeMessage);
 }
 
-describe("messageSentence", () => {
+describe("describeMessage", () => {
   it("describes prepare, promise, accept and rejection messages in the terms of the CASPaxos paper", () => {
     const play = new TestRun(compileWith({}, 2, "plain")).start(0).start(1);
     play.deliver("prepare 100 · Lee → A0");

@@ -40,9 +40,9 @@ function executeCommand(page: Page, command: KeyCommand): void {
     case "duplicate":
       return message === undefined ? undefined : commands.applyToMessage(command, message);
     case "moveUp":
-      return message === undefined ? undefined : commands.moveBy(message, -1);
+      return message === undefined ? undefined : commands.moveMessageBy(message, -1);
     case "moveDown":
-      return message === undefined ? undefined : commands.moveBy(message, 1);
+      return message === undefined ? undefined : commands.moveMessageBy(message, 1);
     case "back":
       return commands.moveCursor(-1);
     case "forward":

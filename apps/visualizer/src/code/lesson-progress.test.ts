@@ -75,7 +75,7 @@ describe("LessonProgress", () => {
 
   it("does not report the goal as reached in a run with a different number of proposers", () => {
     const page = startFirstLesson();
-    page.begin({ ...page.session.run.value.scenario, generals: 3 });
+    page.startRun({ ...page.session.run.value.scenario, generals: 3 });
     expect(page.lessonProgress.isReached.value).toBe(false);
   });
 

@@ -2,7 +2,7 @@ import { type ReadonlySignal, type Signal, batch, computed, effect, signal } fro
 import { type Instruction, type Lesson, type LessonView, lessons, instructionLabel } from "../lessons/index.ts";
 import { announce } from "../ui/announce.ts";
 import type { Verdict } from "../search/index.ts";
-import { presetOf } from "../texts/presets.ts";
+import { findPreset } from "../texts/presets.ts";
 import type { Scenario } from "../world/index.ts";
 import type { ViolationSearch } from "./violation-search.ts";
 import type { Session } from "./session.ts";
@@ -10,7 +10,7 @@ import { labels } from "./labels.ts";
 
 /** The initial scenario of a lesson. */
 export function initialScenarioOf({ preset: id, generals }: Lesson): Scenario {
-  const preset = presetOf(id);
+  const preset = findPreset(id);
   if (preset === undefined) throw new RangeError(`unknown example ${id}`);
   const { engine, machine, acceptors } = preset;
   return { texts: { engine, machine }, generals: generals ?? preset.generals, acceptors };

@@ -6,7 +6,7 @@ import {
   nextActionOf,
   pickRandomAction,
   parseSeed,
-  stepOver,
+  actionsForStepOver,
   actionsUntilOperationReturns,
   actionsUntilNextMessage,
 } from "./next-actions.ts";
@@ -25,7 +25,7 @@ describe("multi-step debugger commands", () => {
     session.perform({ kind: "start", general: 0 });
     const lines: number[] = [];
     for (let count = 0; count < 4; count++) {
-      session.performAll(stepOver(session.compiled.value, session.world.value, 0));
+      session.performAll(actionsForStepOver(session.compiled.value, session.world.value, 0));
       const { thread } = session.world.value.generals[0] ?? {};
       if (thread !== undefined) lines.push(depthOf(thread));
       if (session.world.value.generals[0]?.phase === "waiting") break;

@@ -7,7 +7,7 @@ const actionsMax = 2000;
 /**
  * The actions of a debugger "step over": they run the client until it returns to its initial call depth, waits or ends.
  */
-export function stepOver(compiled: CompiledScenario, world: World, general: number): readonly Action[] {
+export function actionsForStepOver(compiled: CompiledScenario, world: World, general: number): readonly Action[] {
   const depth = callDepthOf(world, general);
   return stepsUntil(compiled, world, general, (after) => callDepthOf(after, general) <= depth);
 }
@@ -126,7 +126,7 @@ const faultWeights: Readonly<Record<string, number>> = {
 export function pickRandomAction(world: World, seed: number, hasFaults: boolean): Action | undefined {
   const candidates = possibleActions(world).flatMap((action) => {
     const weight =
-      weights[action.kind] ?? (hasFaults || mustGiveUp(world, action) ? faultWeights[action.kind] : 0) ?? 0;
+      weights[action.kind] ?? (hasFaults || isRequiredTimeout(world, action) ? faultWeights[action.kind] : 0) ?? 0;
     if (isExcludedFromRandomRun(world, action)) return [];
     return weight === 0 ? [] : [{ action, weight }];
   });
@@ -149,6 +149,6 @@ function isExcludedFromRandomRun({ generals }: World, action: Action): boolean {
 }
 
 /** Whether an action is a timeout while no message is in flight, without which the proposer would wait forever. */
-function mustGiveUp({ network }: World, { kind }: Action): boolean {
+function isRequiredTimeout({ network }: World, { kind }: Action): boolean {
   return kind === "give-up" && network.length === 0;
 }

@@ -1,8 +1,8 @@
 import { type ReadonlySignal, type Signal, computed, effect, signal } from "@preact/signals";
 import { type Verdict, checkLinearizability } from "../search/index.ts";
-import { lessonOf } from "../lessons/index.ts";
+import { findLesson } from "../lessons/index.ts";
 import { type Run, RunLinkError, decodeRun, encodeRun } from "../run/index.ts";
-import { type Preset, presetOf, presets } from "../texts/presets.ts";
+import { type Preset, findPreset, presets } from "../texts/presets.ts";
 import { announce, showToast } from "../ui/announce.ts";
 import { type Route, hashOf, replaceHash } from "../ui/routes.ts";
 import { type Chosen, type Scenario, type Texts, findChosenValues } from "../world/index.ts";
@@ -55,7 +55,7 @@ export class Page {
     this.commands = new Commands(this.session, this.player, (pressed) => this.lessonProgress.recordPress(pressed));
     this.showHelp = showHelp;
     const { session } = this;
-    this.preset = computed(() => presetOfTexts(session.run.value.scenario.texts) ?? this.#chosen.value);
+    this.preset = computed(() => findPresetBySource(session.run.value.scenario.texts) ?? this.#chosen.value);
     this.violationSearch = new ViolationSearch(session, this.player, () => this.preset.peek().rightEngine);
     this.chosen = computed(() => findChosenValues(session.compiled.value, session.history.value));
     const operations = computed(() => session.world.value.operations);
@@ -77,19 +77,19 @@ export class Page {
   }
 
   /** Starts a new run and discards the previous search result. */
-  begin(scenario: Scenario): void {
+  startRun(scenario: Scenario): void {
     this.player.stop();
     this.violationSearch.reset();
-    const problems = this.session.begin(scenario);
+    const problems = this.session.startRun(scenario);
     if (problems.length > 0) this.session.problems.value = problems;
   }
 
   /** Starts a new run from a preset. */
   beginPreset(id: string): void {
-    const preset = presetOf(id);
+    const preset = findPreset(id);
     if (preset === undefined) return;
     this.#chosen.value = preset;
-    this.begin(scenarioOf(preset));
+    this.startRun(scenarioOf(preset));
     announce(preset.words);
   }
 
@@ -102,12 +102,12 @@ export class Page {
 
   /** Starts a lesson from the beginning and updates the URL. */
   beginLesson(id: string): void {
-    const lesson = lessonOf(id);
+    const lesson = findLesson(id);
     if (lesson === undefined) return showToast(labels.noLesson(id));
     if (this.lessonProgress.lesson.peek() === undefined) this.#beforeLesson = this.#snapshotIfModified();
     this.lessonProgress.leave();
-    this.#chosen.value = presetOf(lesson.preset) ?? this.#chosen.peek();
-    this.begin(initialScenarioOf(lesson));
+    this.#chosen.value = findPreset(lesson.preset) ?? this.#chosen.peek();
+    this.startRun(initialScenarioOf(lesson));
     this.session.selected.value = 0;
     this.lessonProgress.begin(lesson);
     replaceHash(hashOf({ kind: "lesson", id }));
@@ -173,7 +173,7 @@ export class Page {
       this.violationSearch.reset();
       // If the run is already shown, as after the browser's Back button, keep its state.
       if (text === (await encodeRun(this.session.run.peek()))) return;
-      const problems = this.session.replace(run);
+      const problems = this.session.replaceRun(run);
       if (problems.length > 0) showToast(labels.brokenLink(problems[0]?.message ?? ""));
       this.restoreDraft();
     } catch (error) {
@@ -231,6 +231,6 @@ export function scenarioOf({ engine, machine, generals, acceptors }: Preset): Sc
 }
 
 /** The preset with exactly this source. */
-export function presetOfTexts({ engine, machine }: Texts): Preset | undefined {
+export function findPresetBySource({ engine, machine }: Texts): Preset | undefined {
   return presets.find((preset) => preset.engine === engine && preset.machine === machine);
 }

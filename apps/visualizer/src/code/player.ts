@@ -107,7 +107,7 @@ export class Player {
     const playing = this.playing.peek();
     const session = this.#session;
     if (playing.kind === "nothing") return false;
-    if (playing.kind === "branch") return session.move(1);
+    if (playing.kind === "branch") return session.moveCursor(1);
     const world = session.world.peek();
     const action: Action | undefined =
       playing.kind === "general"

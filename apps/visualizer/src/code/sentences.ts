@@ -7,7 +7,7 @@ import { labels } from "./labels.ts";
  * The text beside a message's title: a sentence with the value near its start for CASPaxos messages, or the raw fields
  * for other messages.
  */
-export function messageSentence(message: Message): string {
+export function describeMessage(message: Message): string {
   const fields = fieldsOf(message.body);
   const description = message.kind === "request" ? describeRequest(message, fields) : describeResponse(message, fields);
   return description ?? listFields(message, fields);

@@ -15,11 +15,11 @@ describe("code page Session", () => {
     const session = newSession();
     session.perform({ kind: "start", general: 0 });
     session.perform({ kind: "step", general: 0 });
-    session.move(-1);
+    session.moveCursor(-1);
     session.perform({ kind: "start", general: 1 });
     expect(session.run.value.moments).toHaveLength(4);
     expect(session.branch.value).toEqual([0, 1, 3]);
-    session.jump(2);
+    session.jumpToStep(2);
     expect(session.branch.value).toEqual([0, 1, 2]);
     expect(session.world.value.generals[1]?.phase).toBe("idle");
   });
@@ -63,13 +63,13 @@ describe("code page Session", () => {
     const typed = { ...scenario.texts, engine: "function (" };
     session.drafts.value = typed;
     session.applyDrafts();
-    session.begin({ ...scenario, acceptors: 5 });
+    session.startRun({ ...scenario, acceptors: 5 });
     expect(session.run.value.scenario.acceptors).toBe(5);
     expect(session.drafts.value).toEqual(typed);
     expect(session.problems.value).toHaveLength(1);
     const [, other] = presets;
     if (other === undefined) throw new Error("no other preset");
-    session.begin(scenarioOf(other));
+    session.startRun(scenarioOf(other));
     expect(session.drafts.value.engine).toBe(other.engine);
     expect(session.problems.value).toEqual([]);
     session.undoEdit();
@@ -83,7 +83,7 @@ describe("code page Session", () => {
     session.perform({ kind: "start", general: 0 });
     const earlier = session.run.value;
     const linked = appendAction(newRun(session.run.value.scenario), { kind: "start", general: 1 });
-    session.replace(linked);
+    session.replaceRun(linked);
     expect(session.run.value).toEqual(linked);
     session.undoEdit();
     expect(session.run.value).toBe(earlier);
@@ -93,10 +93,10 @@ describe("code page Session", () => {
     const session = newSession();
     const start = newRun(session.run.value.scenario);
     const broken = appendAction(appendAction(start, { kind: "start", general: 0 }), { kind: "deliver", message: 99 });
-    expect(session.open(broken)).toEqual([]);
+    expect(session.openRun(broken)).toEqual([]);
     expect(session.run.value.cursor).toBe(1);
     expect(session.world.value.generals[0]?.phase).toBe("ready");
-    expect(session.move(1)).toBe(false);
+    expect(session.moveCursor(1)).toBe(false);
   });
 
   it("maps the new proposer id of a restarted client to that client", () => {

@@ -148,7 +148,7 @@ export class Session {
     this.loaded.value = { compiled, replayCache, run };
   }
 
-  jump(id: number): void {
+  jumpToStep(id: number): void {
     const { run, replayCache, compiled } = this.loaded.peek();
     const next = withCursorAt(run, id);
     try {
@@ -163,12 +163,12 @@ export class Session {
   }
 
   /** Moves the cursor `by` steps along the branch. Returns false if it cannot move. */
-  move(by: number): boolean {
+  moveCursor(by: number): boolean {
     const branchIds = this.branch.peek();
     const at = this.path.peek().length - 1;
     const id = branchIds[Math.min(branchIds.length - 1, Math.max(0, at + by))];
     if (id === undefined || id === this.run.peek().cursor) return false;
-    this.jump(id);
+    this.jumpToStep(id);
     return this.run.peek().cursor === id;
   }
 
@@ -181,7 +181,7 @@ export class Session {
    * Shows a run, which may come from a link, up to its first impossible action. Edits are kept if the running source is
    * unchanged. Returns the errors in the source.
    */
-  open(run: Run): readonly Problem[] {
+  openRun(run: Run): readonly Problem[] {
     const result = compileScenario(run.scenario);
     if (result.kind === "problems") return result.problems;
     const { compiled } = result;
@@ -199,14 +199,14 @@ export class Session {
   }
 
   /** Replaces the current run with a new run of a scenario, as `replace` does. */
-  begin(scenario: Scenario): readonly Problem[] {
-    return this.replace(newRun(scenario));
+  startRun(scenario: Scenario): readonly Problem[] {
+    return this.replaceRun(newRun(scenario));
   }
 
   /** Opens a run. The current one is kept for Undo if it has any actions, or edits that would be lost. */
-  replace(run: Run): readonly Problem[] {
+  replaceRun(run: Run): readonly Problem[] {
     const snapshot = this.snapshot();
-    const problems = this.open(run);
+    const problems = this.openRun(run);
     const isLost = snapshot.run.moments.length > 1 || !areSourcesEqual(snapshot.drafts, this.drafts.peek());
     if (problems.length === 0 && isLost) this.#pushUndo(snapshot);
     return problems;
@@ -226,7 +226,7 @@ export class Session {
     const snapshot = this.loaded.peek();
     const { scenario, moments } = snapshot.run;
     const texts = this.drafts.peek();
-    this.problems.value = areSourcesEqual(texts, scenario.texts) ? [] : this.open(newRun({ ...scenario, texts }));
+    this.problems.value = areSourcesEqual(texts, scenario.texts) ? [] : this.openRun(newRun({ ...scenario, texts }));
     if (this.loaded.peek() === snapshot || moments.length === 1) return;
     this.#pushUndo({ ...snapshot, drafts: scenario.texts });
     showToast(labels.restarted);
@@ -237,7 +237,7 @@ export class Session {
     const last = this.earlier.peek().at(-1);
     if (last === undefined) return;
     this.earlier.value = this.earlier.peek().slice(0, -1);
-    this.#show(last);
+    this.#applySnapshot(last);
   }
 
   /** Restores a replaced run. The current one is kept for Undo if it has any actions. */
@@ -245,10 +245,10 @@ export class Session {
     const snapshot = this.snapshot();
     this.earlier.value = this.earlier.peek().filter(({ run }) => run !== earlier.run);
     if (snapshot.run.moments.length > 1) this.#pushUndo(snapshot);
-    this.#show(earlier);
+    this.#applySnapshot(earlier);
   }
 
-  #show({ run, compiled, replayCache, drafts }: SessionSnapshot): void {
+  #applySnapshot({ run, compiled, replayCache, drafts }: SessionSnapshot): void {
     batch(() => {
       this.loaded.value = { run, compiled, replayCache };
       this.drafts.value = drafts;

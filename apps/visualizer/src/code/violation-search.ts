@@ -103,7 +103,7 @@ export class ViolationSearch {
     const isPlayed = found.kind === "violation" && isAnimationAllowed();
     this.#player.stop();
     batch(() => {
-      this.#session.replace(withCursorAt(run, 0));
+      this.#session.replaceRun(withCursorAt(run, 0));
       if (found.kind === "violation")
         this.#finishSearch(labels.found(length, states, isPlayed), true, found.words, wrongAt);
       else this.#finishSearch(labels.foundFailure(found.message), false);

@@ -269,7 +269,7 @@ describe("cloned interpreter threads", () => {
     expect(runWithResults(sent, [])).toMatchObject({ list: [1, 9] });
   });
 
-  it("have different state keys if one holds a constant and the other an equal copy", () => {
+  it("have different state fingerprints if one holds a top-level constant and the other an equal copy", () => {
     const program = compileProgram(
       `const nobody = { signed: [] };
        const next = make(); function make() { let n = 0; return () => (n += 1); }
@@ -287,7 +287,7 @@ describe("cloned interpreter threads", () => {
     expect(threadKey(cloneThread(thread))).toBe(threadKey(thread));
   });
 
-  it("have the same state key as the original at each step, and a new key after each step", () => {
+  it("have the same state fingerprint as the original at each step, and a new one after each step", () => {
     const thread = startThread();
     const keys = new Set<string>();
     for (let count = 0; count < 40; count += 1) {
@@ -299,7 +299,7 @@ describe("cloned interpreter threads", () => {
     expect(keys.size).toBe(40);
   });
 
-  it("have equal state keys if only out-of-scope variables differ", () => {
+  it("have equal state fingerprints if only out-of-scope variables differ", () => {
     const program = compileProgram(
       "function run(given) { { const gone = given; } for (const x of [given]) x; given = 0; return 1; }",
     );

@@ -25,7 +25,7 @@ describe("interpreter values", () => {
     expect(() => copyValue(shared.map(() => shared))).toThrow("more than 50000 values");
   });
 
-  it("have equal keys only if they are structurally equal", () => {
+  it("have equal fingerprints only if they are structurally equal", () => {
     const values: readonly Value[] = [
       undefined,
       null,

@@ -1,4 +1,12 @@
-import { completePhase, next, deliver, drop, pressPage, pressButtons, deliverRejections } from "./instructions.ts";
+import {
+  completePhase,
+  next,
+  deliver,
+  drop,
+  pressPageButton,
+  pressButtons,
+  deliverRejections,
+} from "./instructions.ts";
 import type { Lesson, LessonView } from "./types.ts";
 import { completedOperations, hasSentRequests, countOutcomes, hasEnded, countDelivered } from "./views.ts";
 
@@ -43,13 +51,13 @@ const noComparison: Lesson = {
     {
       words:
         "An engine published in 2016 had one comparison in its code that the printed listing omitted. Without it, acceptors promise any ballot, even one lower than their last promise. The omission looks harmless. Search for a run in which it loses data.",
-      instructions: pressPage("Find a violation"),
+      instructions: pressPageButton("Find a violation"),
       isDone: ({ isFound }) => isFound,
     },
     {
       words:
         "The search found a counterexample. Replay it with the controls below the diagram, and watch for a promised ballot that decreases. Then go to the end of the run.",
-      instructions: pressPage("To the end"),
+      instructions: pressPageButton("To the end"),
       isDone: isViolated,
     },
   ],

@@ -18,6 +18,6 @@ export const witnessLesson = {
 } as const;
 
 /** The lesson with this id, or undefined. */
-export function lessonOf(id: string): Lesson | undefined {
+export function findLesson(id: string): Lesson | undefined {
   return lessons.find((lesson) => lesson.id === id);
 }

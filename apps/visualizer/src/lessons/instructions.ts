@@ -77,11 +77,11 @@ export function drop(...titles: readonly string[]): readonly Instruction[] {
 }
 
 /** Presses a button of an acceptor. */
-export function pressAcceptor(name: string, button: string): readonly Instruction[] {
+export function pressAcceptorButton(name: string, button: string): readonly Instruction[] {
   return [{ kind: "acceptor", acceptor: name, press: button }];
 }
 
 /** Presses a button of the page. */
-export function pressPage(button: string): readonly Instruction[] {
+export function pressPageButton(button: string): readonly Instruction[] {
   return [{ kind: "page", press: button }];
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Instruction, lessonOf, lessons } from "./index.ts";
-import { pressAcceptor } from "./instructions.ts";
+import { type Instruction, findLesson, lessons } from "./index.ts";
+import { pressAcceptorButton } from "./instructions.ts";
 import { LessonRunner } from "./perform.test-support.ts";
 
 describe("lessons", () => {
@@ -42,7 +42,7 @@ describe("lessons", () => {
 
 describe("lesson goal", () => {
   const followLesson = (id: string, change: (instructions: readonly Instruction[]) => readonly Instruction[]) => {
-    const lesson = lessonOf(id) ?? expect.unreachable();
+    const lesson = findLesson(id) ?? expect.unreachable();
     const learner = new LessonRunner(lesson);
     for (const instruction of change(lesson.steps.flatMap(({ instructions }) => instructions))) {
       learner.perform(instruction);
@@ -57,7 +57,7 @@ describe("lesson goal", () => {
     const restart: Instruction = { kind: "general", general: "Lee", press: "Restart" };
     expect(followLesson("lost-accept", (all) => all).isReached).toBe(true);
     expect(followLesson("lost-accept", (all) => [...all, restart]).isReached).toBe(false);
-    const again = [...pressAcceptor("A2", "Restart with its disk"), ...pressAcceptor("A2", "Crash")];
+    const again = [...pressAcceptorButton("A2", "Restart with its disk"), ...pressAcceptorButton("A2", "Crash")];
     expect(followLesson("minority", (all) => [...all.slice(0, 3), ...again, ...all.slice(3)]).isReached).toBe(false);
   });
 

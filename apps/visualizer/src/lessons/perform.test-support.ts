@@ -1,5 +1,5 @@
 import { checkLinearizability, type Verdict } from "../search/verdict.ts";
-import { presetOf } from "../texts/presets.ts";
+import { findPreset } from "../texts/presets.ts";
 import { type Action, messageTitle } from "../world/index.ts";
 import { actionsUntilOperationReturns } from "../code/next-actions.ts";
 import { type Instruction, instructionLabel } from "./instructions.ts";
@@ -11,7 +11,7 @@ export class LessonRunner {
   readonly #run: TestRun;
 
   constructor({ preset, generals }: Lesson) {
-    this.#run = new TestRun(compileWith({}, generals ?? presetOf(preset)?.generals, preset));
+    this.#run = new TestRun(compileWith({}, generals ?? findPreset(preset)?.generals, preset));
   }
 
   get verdict(): Verdict {

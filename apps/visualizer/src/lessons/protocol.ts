@@ -1,7 +1,7 @@
 import {
   completePhase,
   next,
-  pressAcceptor,
+  pressAcceptorButton,
   deliver,
   deliverRoundTrip,
   drop,
@@ -235,7 +235,7 @@ const minority: Lesson = {
   steps: [
     {
       words: "A2 crashes. The two remaining acceptors are still a majority.",
-      instructions: [...pressAcceptor("A2", "Crash"), ...pressButtons("Lee", "Start", next)],
+      instructions: [...pressAcceptorButton("A2", "Crash"), ...pressButtons("Lee", "Start", next)],
       isDone: (view) => view.world.acceptors[2]?.isUp === false && hasSentRequests(view, "Lee", "promise"),
     },
     {
@@ -250,7 +250,7 @@ const minority: Lesson = {
       words:
         "Now A1 crashes too. A0 refuses Ross's prepare, because it promised ballot 200 when it accepted Lee's value. One refusal is not decisive, since the other two acceptors could still promise. Ross cannot tell a crashed acceptor from a slow one, so he waits.",
       instructions: [
-        ...pressAcceptor("A1", "Crash"),
+        ...pressAcceptorButton("A1", "Crash"),
         ...pressButtons("Ross", "Start", next),
         ...deliverRejections("prepare 101", "Ross", "A0"),
       ],
@@ -261,7 +261,7 @@ const minority: Lesson = {
       words:
         "Before Ross times out, A1 restarts. Its promise and its accepted value are still on disk, so it also refuses. Ross now knows that he needs a higher ballot.",
       instructions: [
-        ...pressAcceptor("A1", "Restart with its disk"),
+        ...pressAcceptorButton("A1", "Restart with its disk"),
         ...deliverRejections("prepare 101", "Ross", "A1"),
       ],
       isDone: (view) => countOutcomes(view, "Ross", "promise", "refused") > 0,

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Panel } from "../ui/controls.tsx";
-import { formatElapsed, timeOfDay } from "./format.ts";
+import { formatElapsed, formatTimeOfDay } from "./format.ts";
 import { type AutopilotStatus, fetchAutopilot } from "./node-api.ts";
 import { labels } from "./labels.ts";
 import { usePolling } from "./use-polled.ts";
@@ -55,7 +55,7 @@ function Details({ status: { state, explanation, settings, history } }: DetailsP
               .toReversed()
               .map(({ startedMs, outcome, add, remove, error }, index) => (
                 <li key={index}>
-                  <time>{timeOfDay(startedMs)}</time>
+                  <time>{formatTimeOfDay(startedMs)}</time>
                   <span>{outcome}</span>
                   <span>
                     {text.action(add, remove)}

@@ -1,9 +1,9 @@
 import type { JSX } from "preact";
 import { Panel } from "../ui/controls.tsx";
-import { timeOfDay } from "./format.ts";
+import { formatTimeOfDay } from "./format.ts";
 import type { ChangeProgress } from "./node-api.ts";
 import type { LiveState } from "./state.ts";
-import { describeKeysCopied, phaseRows, describeObservedConfiguration } from "./views.ts";
+import { describeKeysCopied, buildPhaseRows, describeObservedConfiguration } from "./views.ts";
 import { labels } from "./labels.ts";
 
 const text = labels.change;
@@ -21,7 +21,7 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
           <ol class="live-seen" reversed>
             {seen.map((each) => (
               <li key={`${each.epoch} ${each.atMs}`}>
-                <time>{timeOfDay(each.atMs)}</time>
+                <time>{formatTimeOfDay(each.atMs)}</time>
                 <span>{labels.members.epoch(each.epoch, each.joint)}</span>
                 <span>{describeObservedConfiguration(each)}</span>
               </li>
@@ -39,7 +39,7 @@ function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element 
     <>
       <p>{text.target(change.target.join(", "))}</p>
       <ol class="live-phases">
-        {phaseRows(change).map(({ phase, text: name, state }) => (
+        {buildPhaseRows(change).map(({ phase, text: name, state }) => (
           <li key={phase} class={`live-phase-${state}`} aria-current={state === "now" ? "step" : undefined}>
             {name}
             {state !== "to-come" && <span class="visually-hidden">, {text[state]}</span>}

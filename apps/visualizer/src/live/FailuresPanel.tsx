@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { Button, Panel, Select } from "../ui/controls.tsx";
-import { relativeTime } from "./format.ts";
-import { Pager, Problem, Table, filterText } from "./list-controls.tsx";
+import { formatRelativeTime } from "./format.ts";
+import { Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
-import { usePolled } from "./use-polled.ts";
+import { usePolledRequest } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 import { describeFailedCall } from "./work-text.ts";
 
@@ -27,7 +27,7 @@ export function FailuresPanel({ base, machines }: FailuresPanelProps): JSX.Eleme
   const outcomeLine = useRef<HTMLParagraphElement>(null);
   const query = { ...filter, limit, after: cursors.at(-1) };
   const queryKey = JSON.stringify([base, query]);
-  const { value: page, problem, refresh } = usePolled(queryKey, (signal) => fetchFailures(base, query, signal));
+  const { value: page, problem, refresh } = usePolledRequest(queryKey, (signal) => fetchFailures(base, query, signal));
   const updateFilter = (changes: Partial<typeof filter>): void => {
     setFilter({ ...filter, ...changes });
     setCursors([]);
@@ -53,14 +53,14 @@ export function FailuresPanel({ base, machines }: FailuresPanelProps): JSX.Eleme
           label={labels.instances.machine}
           value={machine}
           values={[...new Set(["", ...machines, machine])]}
-          textOf={filterText}
+          textOf={formatFilterValue}
           onValue={(value) => updateFilter({ machine: value })}
         />
         <Select
           label={text.kind}
           value={kind}
           values={kinds}
-          textOf={filterText}
+          textOf={formatFilterValue}
           onValue={(value) => updateFilter({ kind: value })}
         />
       </form>
@@ -120,7 +120,7 @@ function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
       </td>
       <td role="cell" data-name={text.failed}>
         <time title={new Date(failedAtMs).toLocaleString()}>
-          {relativeTime(Math.min(0, failedAtMs - browserHost.now()))}
+          {formatRelativeTime(Math.min(0, failedAtMs - browserHost.now()))}
         </time>
         {count > 1 && <small>{text.times(count)}</small>}
       </td>

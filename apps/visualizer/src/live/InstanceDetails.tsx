@@ -1,9 +1,9 @@
 import type { JSX } from "preact";
-import { jsonText } from "./format.ts";
+import { formatJson } from "./format.ts";
 import { Problem } from "./list-controls.tsx";
 import { type Instance, fetchPendingWork } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
-import { usePolled } from "./use-polled.ts";
+import { usePolledRequest } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 import { type WorkLine, describePendingWork } from "./work-text.ts";
 
@@ -28,7 +28,7 @@ export function InstanceDetails(subject: Subject): JSX.Element {
         <h3>{text.state}</h3>
         {/* Focusable, so that the keyboard can scroll it. */}
         <pre class="mono" tabIndex={0} role="group" aria-label={text.stateOf(id)}>
-          {jsonText(state, stateLengthMax, "block")}
+          {formatJson(state, stateLengthMax, "block")}
         </pre>
       </div>
       <div>{isAddressable ? <PendingLists {...subject} /> : <Problem problem={text.notAddressable} />}</div>
@@ -37,7 +37,7 @@ export function InstanceDetails(subject: Subject): JSX.Element {
 }
 
 function PendingLists({ base, machine, instance: { id } }: Subject): JSX.Element {
-  const { value, problem } = usePolled(JSON.stringify([base, machine, id]), (signal) =>
+  const { value, problem } = usePolledRequest(JSON.stringify([base, machine, id]), (signal) =>
     fetchPendingWork(base, machine, id, signal),
   );
   const lines = value && describePendingWork(value, browserHost.now());

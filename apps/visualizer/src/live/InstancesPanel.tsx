@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Panel, Select } from "../ui/controls.tsx";
-import { jsonText } from "./format.ts";
+import { formatJson } from "./format.ts";
 import { InstanceDetails } from "./InstanceDetails.tsx";
 import { Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type Instance, fetchInstances } from "./machine-api.ts";
-import { usePolled } from "./use-polled.ts";
+import { usePolledRequest } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 
 const text = labels.instances;
@@ -23,7 +23,7 @@ export function InstancesPanel({ base, machines }: InstancesPanelProps): JSX.Ele
   const [cursors, setCursors] = useState<readonly string[]>([]);
   const [openId, setOpenId] = useState<string>();
   const query = { ...filter, after: cursors.at(-1) };
-  const { value: page, problem } = usePolled(JSON.stringify([base, query]), (signal) =>
+  const { value: page, problem } = usePolledRequest(JSON.stringify([base, query]), (signal) =>
     fetchInstances(base, query, signal),
   );
   const updateFilter = (changes: Partial<typeof filter>): void => {
@@ -97,7 +97,7 @@ function InstanceRows({
           </button>
         </th>
         <td role="cell" data-name={text.state} class="mono live-long">
-          {jsonText(state, summaryLengthMax)}
+          {formatJson(state, summaryLengthMax)}
         </td>
         <td role="cell" data-name={text.pending}>
           {text.counts(pending)}

@@ -1,17 +1,17 @@
 import type { JSX } from "preact";
 import { Panel } from "../ui/controls.tsx";
-import { shortId } from "./format.ts";
+import { shortenId } from "./format.ts";
 import { RingsDrawing } from "./RingsDrawing.tsx";
 import type { LiveState } from "./state.ts";
-import { describeConfiguration, memberRows, roleText, standbyRows } from "./views.ts";
+import { describeConfiguration, buildMemberRows, formatRole, buildStandbyRows } from "./views.ts";
 import { labels } from "./labels.ts";
 import { Table } from "./list-controls.tsx";
 
 /** Shows the members and standbys, their reachability from this node, and the quorum sets. */
 export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Element {
   const { membership } = state;
-  const rows = memberRows(state);
-  const all = [...rows, ...standbyRows(state)];
+  const rows = buildMemberRows(state);
+  const all = [...rows, ...buildStandbyRows(state)];
   const hasZones = all.some(({ zone }) => zone !== undefined);
   const { members: text } = labels;
   const columns = [text.node, text.part, ...(hasZones ? [text.zone] : []), text.reach, text.data, text.url, text.store];
@@ -30,7 +30,7 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
                   {member.name}
                 </th>
                 <td role="cell" data-name={text.part}>
-                  {roleText(member)}
+                  {formatRole(member)}
                 </td>
                 {hasZones && (
                   <td role="cell" data-name={text.zone}>
@@ -47,7 +47,7 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
                   {member.peerUrl}
                 </td>
                 <td role="cell" data-name={text.store} title={member.storeId}>
-                  <span class="mono">{shortId(member.storeId)}</span>
+                  <span class="mono">{shortenId(member.storeId)}</span>
                 </td>
               </tr>
             ))}

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
-import { timeOfDay } from "./format.ts";
+import { formatTimeOfDay } from "./format.ts";
 import { type PlotSpec, columnsOf, summaryOf } from "./plots.ts";
 import type { DataPoint } from "./readings.ts";
 import { labels } from "./labels.ts";
@@ -45,7 +45,7 @@ export function Plot({ spec, dataPoints }: PlotProps): JSX.Element {
     <figure class="live-plot">
       <figcaption>
         <strong>{spec.title}</strong>
-        <time>{pointed === undefined || shown === undefined ? labels.plots.now : timeOfDay(shown.atMs)}</time>
+        <time>{pointed === undefined || shown === undefined ? labels.plots.now : formatTimeOfDay(shown.atMs)}</time>
       </figcaption>
       <div class="live-canvas" ref={container} role="img" aria-label={summaryOf(spec, dataPoints)} />
       <p class="live-legend" aria-hidden="true">
@@ -78,7 +78,7 @@ function optionsOf(spec: PlotSpec, width: number, onPoint: (index: number | unde
     cursor: { y: false, drag: { x: false, y: false }, points: { show: false } },
     scales: { y: { range: (_, __, highest) => [0, highest > 0 ? highest * 1.1 : 1] } },
     axes: [
-      { ...axis, font, space: 70, values: (_, values) => values.map((seconds) => timeOfDay(seconds * 1_000)) },
+      { ...axis, font, space: 70, values: (_, values) => values.map((seconds) => formatTimeOfDay(seconds * 1_000)) },
       { ...axis, font, size: 56, values: (_, values) => values.map(spec.format) },
     ],
     series: [

@@ -9,7 +9,7 @@ import {
   type RegistersQuery,
   fetchRegisters,
 } from "./node-api.ts";
-import { type RegisterRow, registerRow } from "./views.ts";
+import { type RegisterRow, buildRegisterRow } from "./views.ts";
 import { labels } from "./labels.ts";
 import { usePolling } from "./use-polled.ts";
 
@@ -41,7 +41,7 @@ export function RegistersPanel({ base, status }: { readonly base: string; readon
         <p>{query.prefix === "" ? text.none : text.noneWith(query.prefix)}</p>
       )}
       {page !== undefined && page.registers.length > 0 && (
-        <RegisterTable rows={page.registers.map((register) => registerRow(register, status))} />
+        <RegisterTable rows={page.registers.map((register) => buildRegisterRow(register, status))} />
       )}
       <div class="live-pages">
         <span>{text.page(query.after)}</span>

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { Panel } from "../ui/controls.tsx";
-import { formatQuantity, shortId, timeOfDay } from "./format.ts";
+import { formatQuantity, shortenId, formatTimeOfDay } from "./format.ts";
 import type { NodeStatus } from "./node-api.ts";
 import { labels } from "./labels.ts";
 
@@ -27,10 +27,10 @@ export function StatusPanel({ status, answeredAtMs }: StatusPanelProps): JSX.Ele
     [labels.facts.deleted, formatQuantity(collection.waiting)],
     [labels.facts.collected, formatQuantity(collection.collected)],
     [labels.facts.machines, machines.length === 0 ? labels.facts.none : machines.join(", ")],
-    [labels.facts.cluster, clusterId === null ? labels.facts.none : shortId(clusterId), clusterId ?? ""],
-    [labels.facts.store, shortId(storeId), storeId],
+    [labels.facts.cluster, clusterId === null ? labels.facts.none : shortenId(clusterId), clusterId ?? ""],
+    [labels.facts.store, shortenId(storeId), storeId],
     [labels.facts.version, version],
-    [labels.facts.answered, answeredAtMs === undefined ? labels.facts.none : timeOfDay(answeredAtMs)],
+    [labels.facts.answered, answeredAtMs === undefined ? labels.facts.none : formatTimeOfDay(answeredAtMs)],
   ];
   return (
     <Panel label={labels.facts.title} class="live-panel">

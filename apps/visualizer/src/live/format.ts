@@ -23,7 +23,7 @@ export function formatBytes(bytes: number): string {
 }
 
 /** The time of day, in this machine's time zone. */
-export function timeOfDay(atMs: number): string {
+export function formatTimeOfDay(atMs: number): string {
   return new Date(atMs).toTimeString().slice(0, 8);
 }
 
@@ -34,7 +34,7 @@ export function formatElapsed(ms: number): string {
 }
 
 /** A time relative to now, such as "in 5 min" or "3 h ago". */
-export function relativeTime(inMs: number): string {
+export function formatRelativeTime(inMs: number): string {
   const ms = Math.abs(inMs);
   const hours = Math.floor(ms / 3_600_000);
   const text = hours < 2 ? formatElapsed(ms) : hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
@@ -42,7 +42,7 @@ export function relativeTime(inMs: number): string {
 }
 
 /** A value as JSON, truncated to `lengthMax` characters. Undefined becomes the empty string. */
-export function jsonText(value: unknown, lengthMax: number, layout: "line" | "block" = "line"): string {
+export function formatJson(value: unknown, lengthMax: number, layout: "line" | "block" = "line"): string {
   const block = JSON.stringify(value, undefined, 2) ?? "";
   // The spaces let a line wrap between fields.
   const text = layout === "block" ? block : block.replaceAll(/\n */g, " ");
@@ -50,12 +50,12 @@ export function jsonText(value: unknown, lengthMax: number, layout: "line" | "bl
 }
 
 /** A prefix of a long id. */
-export function shortId(id: string): string {
+export function shortenId(id: string): string {
   return id.length <= 10 ? id : `${id.slice(0, 8)}…`;
 }
 
 /** Shortens a formatted ballot to its epoch, counter and a prefix of the proposer id. */
-export function shortBallot(ballot: string): string {
+export function shortenBallot(ballot: string): string {
   const [epoch = "", counter = "", ...proposer] = ballot.split(".");
   return `${epoch}.${counter} ${proposer.join(".").slice(0, 4)}`.trim();
 }

@@ -1,4 +1,4 @@
-import { formatElapsed, timeOfDay } from "./format.ts";
+import { formatElapsed, formatTimeOfDay } from "./format.ts";
 import type { FailureAction, Instance, WorkFailure } from "./machine-api.ts";
 import type { MemberInSets } from "./state.ts";
 
@@ -10,7 +10,7 @@ export const labels = {
   viewpoint: "This page shows the cluster as seen by this node.",
   otherNodes: "Every node serves this page at /ui/ on its --listen-http-url.",
   silent: (sinceMs: number, nowMs: number): string =>
-    `No response from this node since ${timeOfDay(sinceMs)} (${formatElapsed(nowMs - sinceMs)}).`,
+    `No response from this node since ${formatTimeOfDay(sinceMs)} (${formatElapsed(nowMs - sinceMs)}).`,
   silentBefore: "The data below is from its last response.",
   stranger: "This page is not served by a quorate node.",
   strangerHelp: "Start a node and open the page that it serves: http://127.0.0.1:4280/ui/#live",

@@ -80,7 +80,7 @@ export function Table({ label, class: name, columns, children }: TableProps): JS
 }
 
 /** The text of a filter value. The empty string stands for all values. */
-export function filterText(value: string): string {
+export function formatFilterValue(value: string): string {
   return value === "" ? text.all : value;
 }
 

@@ -1,5 +1,5 @@
 import type { Fields } from "./decode.ts";
-import { type ApiResponse, sendRequest, optionalText, fetchJson } from "./node-api.ts";
+import { type ApiResponse, sendRequest, readOptionalText, fetchJson } from "./node-api.ts";
 
 /** A page of a list, and the cursor of the next page. */
 export interface ListPage<Item> {
@@ -130,7 +130,7 @@ function toSearchParams(query: Readonly<Record<string, string | number | undefin
 }
 
 function decodePage<Item>(fields: Fields, name: string, decodeItem: (item: Fields) => Item): ListPage<Item> {
-  return { items: fields.list(name).map(decodeItem), next: optionalText(fields, "next") };
+  return { items: fields.list(name).map(decodeItem), next: readOptionalText(fields, "next") };
 }
 
 function decodeInstance(fields: Fields): Instance {
@@ -167,8 +167,8 @@ function decodePendingWork(fields: Fields): PendingWork {
       attempt: effect.number("attempt"),
       attempts: effect.number("attempts"),
       atMs: Date.parse(effect.text("at")),
-      queue: optionalText(effect, "queue"),
-      error: optionalText(effect, "error"),
+      queue: readOptionalText(effect, "queue"),
+      error: readOptionalText(effect, "error"),
       input: effect.json("input"),
     })),
   };
@@ -181,14 +181,14 @@ function decodeFailure(fields: Fields): WorkFailure {
     kind: fields.text("kind"),
     machine: fields.text("machine"),
     id: fields.text("id"),
-    reason: optionalText(fields, "code") ?? fields.text("reason"),
+    reason: readOptionalText(fields, "code") ?? fields.text("reason"),
     message: fields.text("message"),
     failedAtMs: Date.parse(fields.text("failedAt")),
     count: fields.number("count"),
-    name: optionalText(fields, "name"),
-    transition: optionalText(fields, "transition"),
+    name: readOptionalText(fields, "name"),
+    transition: readOptionalText(fields, "transition"),
     to: to && { machine: to.text("machine"), id: to.text("id") },
-    type: optionalText(fields, "type"),
+    type: readOptionalText(fields, "type"),
     input: fields.json("input"),
   };
 }

@@ -44,23 +44,23 @@ describe("Prometheus metrics parsing", () => {
 
 describe("quantileBetween", () => {
   const bounds = [1, 2, 4, Infinity];
-  const buckets = (...counts: readonly number[]): Buckets => ({ bounds, counts });
+  const createBuckets = (...counts: readonly number[]): Buckets => ({ bounds, counts });
 
   it("uses only the observations between the two histogram snapshots", () => {
     // A hundred earlier fast observations, then four between 2 and 4.
-    expect(quantileBetween(buckets(100, 100, 100, 100), buckets(100, 100, 104, 104), 0.5)).toBeCloseTo(3);
-    expect(quantileBetween(undefined, buckets(100, 100, 104, 104), 0.5)).toBeCloseTo(0.52);
+    expect(quantileBetween(createBuckets(100, 100, 100, 100), createBuckets(100, 100, 104, 104), 0.5)).toBeCloseTo(3);
+    expect(quantileBetween(undefined, createBuckets(100, 100, 104, 104), 0.5)).toBeCloseTo(0.52);
   });
 
   it("interpolates within the bucket", () => {
-    expect(quantileBetween(undefined, buckets(10, 10, 10, 10), 0.5)).toBeCloseTo(0.5);
-    expect(quantileBetween(undefined, buckets(0, 10, 10, 10), 0.99)).toBeCloseTo(1.99);
-    expect(quantileBetween(undefined, buckets(5, 10, 10, 10), 0.5)).toBeCloseTo(1);
+    expect(quantileBetween(undefined, createBuckets(10, 10, 10, 10), 0.5)).toBeCloseTo(0.5);
+    expect(quantileBetween(undefined, createBuckets(0, 10, 10, 10), 0.99)).toBeCloseTo(1.99);
+    expect(quantileBetween(undefined, createBuckets(5, 10, 10, 10), 0.5)).toBeCloseTo(1);
   });
 
   it("returns the last finite bound for larger values, and null without observations", () => {
-    expect(quantileBetween(undefined, buckets(0, 0, 0, 3), 0.5)).toBe(4);
-    expect(quantileBetween(buckets(1, 1, 1, 1), buckets(1, 1, 1, 1), 0.5)).toBeNull();
+    expect(quantileBetween(undefined, createBuckets(0, 0, 0, 3), 0.5)).toBe(4);
+    expect(quantileBetween(createBuckets(1, 1, 1, 1), createBuckets(1, 1, 1, 1), 0.5)).toBeNull();
     expect(quantileBetween(undefined, { bounds: [], counts: [] }, 0.5)).toBeNull();
   });
 });

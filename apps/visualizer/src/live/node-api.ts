@@ -197,8 +197,8 @@ export function decodeStatus(fields: Fields): NodeStatus {
     clusterId: fields.textOrNull("clusterId"),
     storeId: fields.text("storeId"),
     stage: fields.text("stage"),
-    role: optionalText(fields, "role"),
-    zone: optionalText(fields, "zone"),
+    role: readOptionalText(fields, "role"),
+    zone: readOptionalText(fields, "zone"),
     failuresTolerated: fields.has("failuresTolerated") ? fields.number("failuresTolerated") : undefined,
     epoch: fields.number("epoch"),
     joint: fields.flag("joint"),
@@ -245,7 +245,7 @@ function decodeMember(fields: Fields): Member {
     storeId: fields.text("storeId"),
     peerUrl: fields.text("peerUrl"),
     role: fields.text("role"),
-    zone: optionalText(fields, "zone"),
+    zone: readOptionalText(fields, "zone"),
   };
 }
 
@@ -258,15 +258,15 @@ function decodeAutopilot(fields: Fields): AutopilotStatus {
     history: fields.list("history").map((attempt) => ({
       startedMs: attempt.number("startedMs"),
       outcome: attempt.text("outcome"),
-      add: optionalText(attempt.fields("action"), "add"),
-      remove: optionalText(attempt.fields("action"), "remove"),
-      error: optionalText(attempt, "error"),
+      add: readOptionalText(attempt.fields("action"), "add"),
+      remove: readOptionalText(attempt.fields("action"), "remove"),
+      error: readOptionalText(attempt, "error"),
     })),
   };
 }
 
 /** A string field that may be absent or null. */
-export function optionalText(fields: Fields, name: string): string | undefined {
+export function readOptionalText(fields: Fields, name: string): string | undefined {
   return fields.has(name) ? fields.text(name) : undefined;
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatDuration, formatQuantity, shortBallot, shortId, formatBytes, formatElapsed } from "./format.ts";
+import { formatDuration, formatQuantity, shortenBallot, shortenId, formatBytes, formatElapsed } from "./format.ts";
 import { columnsOf, plots, summaryOf } from "./plots.ts";
 import type { DataPoint } from "./readings.ts";
 
@@ -57,7 +57,7 @@ describe("number formatting", () => {
   it("abbreviates sizes, elapsed times, ids and ballots", () => {
     expect([512, 2_048, 3 * 1024 * 1024].map(formatBytes)).toEqual(["512 B", "2 KiB", "3 MiB"]);
     expect([-5, 61_000, 600_000].map(formatElapsed)).toEqual(["0 s", "61 s", "10 min"]);
-    expect([shortId("abc"), shortId("0123456789abcdef")]).toEqual(["abc", "01234567…"]);
-    expect([shortBallot("3.7.abcdefgh"), shortBallot("0.0.")]).toEqual(["3.7 abcd", "0.0"]);
+    expect([shortenId("abc"), shortenId("0123456789abcdef")]).toEqual(["abc", "01234567…"]);
+    expect([shortenBallot("3.7.abcdefgh"), shortenBallot("0.0.")]).toEqual(["3.7 abcd", "0.0"]);
   });
 });

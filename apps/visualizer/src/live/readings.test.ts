@@ -7,7 +7,7 @@ import {
   appendReading,
   gapMs,
   historyMs,
-  readingOf,
+  extractReading,
 } from "./readings.ts";
 
 interface Counts {
@@ -29,7 +29,7 @@ function createReading(atMs: number, { changes = 0, reads = 0, syncs = 0, slow =
     `${seconds}{le="1",op="change"} ${changes}`,
     `${seconds}{le="+Inf",op="change"} ${changes}`,
   ];
-  return readingOf(parseMetrics(text.join("\n")), atMs);
+  return extractReading(parseMetrics(text.join("\n")), atMs);
 }
 
 function historyOf(...readings: readonly ReturnType<typeof createReading>[]): MetricsHistory {

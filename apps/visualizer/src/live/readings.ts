@@ -44,7 +44,7 @@ export interface MetricsHistory {
 export const emptyHistory: MetricsHistory = { readings: [], dataPoints: [] };
 
 /** Extracts the plotted values from a node's metrics. */
-export function readingOf(metrics: Metrics, atMs: number): Reading {
+export function extractReading(metrics: Metrics, atMs: number): Reading {
   const requestCount = (labels: Readonly<Record<string, string>>) =>
     sumSamples(metrics, "quorate_proposer_requests_total", labels);
   const durationOf = (op: string) => bucketsOf(metrics, "quorate_proposer_request_duration_seconds", { op });

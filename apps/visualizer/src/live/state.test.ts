@@ -7,11 +7,11 @@ import {
   describeConfiguration,
   describeKeysCopied,
   lostMajorityWarnings,
-  memberRows,
-  phaseRows,
-  registerRow,
+  buildMemberRows,
+  buildPhaseRows,
+  buildRegisterRow,
   quorumSetsOf,
-  roleText,
+  formatRole,
   describeObservedConfiguration,
   suspendedVoterWarning,
 } from "./views.ts";
@@ -65,14 +65,14 @@ const statusText = {
 const status: NodeStatus = decodeStatus(fieldsOf(statusText));
 const metrics = 'quorate_network_peer_up{peer="http://n2:1"} 1\nquorate_network_peer_up{peer="http://n3:1"} 0';
 
-const pollResult = (parts: Partial<PollResult> = {}): PollResult => ({
+const createPollResult = (parts: Partial<PollResult> = {}): PollResult => ({
   status: okResponse(status),
   membership: okResponse(stableMembership(1, "n1", "n2", "n3", "n4")),
   metrics: okResponse(metrics),
   ...parts,
 });
 const applyPoll = (state: LiveState, atMs: number, parts: Partial<PollResult> = {}) =>
-  reduceLiveState(state, { kind: "looked", look: pollResult(parts), atMs });
+  reduceLiveState(state, { kind: "looked", look: createPollResult(parts), atMs });
 const applyFailure = (state: LiveState, atMs: number, error: unknown = new TypeError("no connection")) =>
   reduceLiveState(state, { kind: "failed", error, atMs });
 
@@ -107,8 +107,8 @@ describe("live view of a cluster with a witness", () => {
 
   it("shows a returning voter as suspended until the change is committed", () => {
     const members = membersWithRoles("voter", "suspended", "witness");
-    const rows = memberRows(createState({ epoch: 5, joint: true, members, joining: healthy.members }, 1, 1));
-    expect(rows.map((row) => `${roleText(row)}: ${row.data}`)).toEqual([
+    const rows = buildMemberRows(createState({ epoch: 5, joint: true, members, joining: healthy.members }, 1, 1));
+    expect(rows.map((row) => `${formatRole(row)}: ${row.data}`)).toEqual([
       "voter, staying: up to date",
       "suspended, staying: stale",
       "witness, staying: none",
@@ -179,18 +179,18 @@ describe("live page state", () => {
 
 describe("live members table", () => {
   it("shows whether each member is reachable from this node", () => {
-    const rows = memberRows(applyPoll(initialState, 1_000));
+    const rows = buildMemberRows(applyPoll(initialState, 1_000));
     expect(rows.map(({ name, part, reach }) => [name, part, reach])).toEqual([
       ["n1", "member", "self"],
       ["n2", "member", "up"],
       ["n3", "member", "down"],
       ["n4", "member", "unknown"],
     ]);
-    expect(memberRows(initialState)).toEqual([]);
+    expect(buildMemberRows(initialState)).toEqual([]);
   });
 
   it("shows the replication lag of each member", () => {
-    expect(memberRows(applyPoll(initialState, 1_000)).map(({ name, data }) => [name, data])).toEqual([
+    expect(buildMemberRows(applyPoll(initialState, 1_000)).map(({ name, data }) => [name, data])).toEqual([
       ["n1", "up to date"],
       ["n2", "catching up, 12 registers missing"],
       ["n3", "unknown"],
@@ -224,14 +224,14 @@ describe("membership change progress", () => {
   const change = { epoch: 2, keysDone: 30, keysTotal: 40, target: ["n1"] };
 
   it("marks each phase as done, current or pending", () => {
-    expect(phaseRows({ ...change, phase: "CATCH_UP" }).map(({ phase, state }) => [phase, state])).toEqual([
+    expect(buildPhaseRows({ ...change, phase: "CATCH_UP" }).map(({ phase, state }) => [phase, state])).toEqual([
       ["PROBING", "done"],
       ["JOINT", "done"],
       ["CATCH_UP", "now"],
       ["COMMITTING", "to-come"],
       ["ADOPTING", "to-come"],
     ]);
-    const unknown = phaseRows({ ...change, phase: "SOMETHING_NEW" });
+    const unknown = buildPhaseRows({ ...change, phase: "SOMETHING_NEW" });
     expect(unknown.every(({ state }) => state === "to-come")).toBe(true);
   });
 
@@ -242,7 +242,7 @@ describe("membership change progress", () => {
   });
 });
 
-describe("registerRow", () => {
+describe("buildRegisterRow", () => {
   const register = {
     key: "kv/a",
     kind: "value",
@@ -255,7 +255,7 @@ describe("registerRow", () => {
   };
 
   it("abbreviates ballots and keeps the full ballot as a tooltip", () => {
-    expect(registerRow(register, status)).toEqual({
+    expect(buildRegisterRow(register, status)).toEqual({
       key: "kv/a",
       kind: "value",
       note: undefined,
@@ -268,11 +268,15 @@ describe("registerRow", () => {
 
   it("shows the collection state of a tombstone, and no size for a register with only a promise", () => {
     const deleted = { ...register, kind: "deleted", version: null, revision: null, collection: "waiting" };
-    expect(registerRow(deleted, status)).toMatchObject({ kind: "deleted", note: "waiting for n3", version: "–" });
-    expect(registerRow(deleted, undefined).note).toBe("queued for collection");
-    expect(registerRow({ ...deleted, collection: "trying" }, status).note).toBe("being collected");
+    expect(buildRegisterRow(deleted, status)).toMatchObject({ kind: "deleted", note: "waiting for n3", version: "–" });
+    expect(buildRegisterRow(deleted, undefined).note).toBe("queued for collection");
+    expect(buildRegisterRow({ ...deleted, collection: "trying" }, status).note).toBe("being collected");
     const promise = { ...register, kind: "promise", accepted: null, version: null, revision: null };
-    expect(registerRow(promise, status)).toMatchObject({ kind: "promise only", accepted: { text: "–" }, size: "–" });
+    expect(buildRegisterRow(promise, status)).toMatchObject({
+      kind: "promise only",
+      accepted: { text: "–" },
+      size: "–",
+    });
   });
 });
 

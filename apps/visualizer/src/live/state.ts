@@ -2,7 +2,7 @@ import { messageOf } from "@quorate/primitives";
 import { StrangeAnswer } from "./decode.ts";
 import { type Metrics, parseMetrics } from "./metrics.ts";
 import type { PollResult, Member, Membership, NodeStatus } from "./node-api.ts";
-import { type MetricsHistory, emptyHistory, appendReading, readingOf } from "./readings.ts";
+import { type MetricsHistory, emptyHistory, appendReading, extractReading } from "./readings.ts";
 
 /** The displayed state of a node, as of its last response. */
 export interface LiveState {
@@ -81,7 +81,7 @@ function applyMetrics({ track }: LiveState, metrics: Metrics, atMs: number): Par
   return {
     peers: new Map(peers.map(({ labels, value }) => [labels["peer"] ?? "", value === 1])),
     runsAutopilot: (metrics.get("quorate_autopilot_state") ?? []).length > 0,
-    track: appendReading(track, readingOf(metrics, atMs)),
+    track: appendReading(track, extractReading(metrics, atMs)),
   };
 }
 
@@ -101,12 +101,12 @@ export function allMembersOf({ members, joining, joint }: Membership): readonly 
   const inOld = new Set(members.map(({ storeId }) => storeId));
   const inNew = new Set(joining.map(({ storeId }) => storeId));
   // A returning voter stays suspended until the change is committed.
-  const roleBefore = ({ storeId }: Member) => members.find((member) => member.storeId === storeId)?.role;
+  const previousRoleOf = ({ storeId }: Member) => members.find((member) => member.storeId === storeId)?.role;
   return [
     ...members.filter(({ storeId }) => !inNew.has(storeId)).map((member) => ({ ...member, part: "leaving" as const })),
     ...joining
       .filter(({ storeId }) => inOld.has(storeId))
-      .map((member) => ({ ...member, role: roleBefore(member), part: "staying" as const })),
+      .map((member) => ({ ...member, role: previousRoleOf(member), part: "staying" as const })),
     ...joining.filter(({ storeId }) => !inOld.has(storeId)).map((member) => ({ ...member, part: "joining" as const })),
   ];
 }

@@ -33,7 +33,7 @@ export interface Polled<Value> {
 }
 
 /** Polls a request that needs a quorum. `key` identifies the request; a new key starts over. */
-export function usePolled<Value>(
+export function usePolledRequest<Value>(
   key: string,
   request: (signal: AbortSignal) => Promise<ApiResponse<Value>>,
 ): Polled<Value> {

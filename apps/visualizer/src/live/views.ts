@@ -1,4 +1,4 @@
-import { shortBallot, formatBytes } from "./format.ts";
+import { shortenBallot, formatBytes } from "./format.ts";
 import type { ChangeProgress, Member, Membership, NodeStatus, Register, ReplicationStatus } from "./node-api.ts";
 import { type LiveState, type MemberInSets, type SeenConfiguration, allMembersOf } from "./state.ts";
 import { labels } from "./labels.ts";
@@ -12,7 +12,7 @@ export interface MemberRow extends MemberInSets {
 }
 
 /** Returns the rows of the members table, in the same order as in the drawing. */
-export function memberRows({ membership, status, peers }: LiveState): readonly MemberRow[] {
+export function buildMemberRows({ membership, status, peers }: LiveState): readonly MemberRow[] {
   if (membership === undefined) return [];
   return allMembersOf(membership).map((member) => {
     const up = peers.get(member.peerUrl);
@@ -28,7 +28,7 @@ export function memberRows({ membership, status, peers }: LiveState): readonly M
 }
 
 /** The rows of the standbys. Members keep no peer connection to them, so their reachability is unknown. */
-export function standbyRows({ membership, status }: LiveState): readonly MemberRow[] {
+export function buildStandbyRows({ membership, status }: LiveState): readonly MemberRow[] {
   return (membership?.standbys ?? []).map((standby) => ({
     ...standby,
     part: "member",
@@ -38,7 +38,7 @@ export function standbyRows({ membership, status }: LiveState): readonly MemberR
 }
 
 /** Formats a member's role and, during a membership change, whether it is leaving, staying or joining. */
-export function roleText({ role = "voter", part }: MemberInSets): string {
+export function formatRole({ role = "voter", part }: MemberInSets): string {
   return part === "member" ? role : `${role}, ${labels.members.parts[part]}`;
 }
 
@@ -97,7 +97,7 @@ function majorityOf(count: number): number {
 export function lostMajorityWarnings(state: LiveState): readonly string[] {
   const { membership } = state;
   if (membership === undefined) return [];
-  const rows = memberRows(state);
+  const rows = buildMemberRows(state);
   const sets = canFailOver(membership) ? [{ name: "", set: membership.members }] : voterSetsOf(membership);
   return sets.flatMap(({ name, set }) => {
     const reaches = set.map(({ storeId }) => rows.find((row) => row.storeId === storeId)?.reach);
@@ -110,7 +110,7 @@ export function lostMajorityWarnings(state: LiveState): readonly string[] {
 
 /** A warning that names the lagging members; undefined if all are up to date. */
 export function laggingMembersWarning(state: LiveState): string | undefined {
-  const names = memberRows(state)
+  const names = buildMemberRows(state)
     .filter(({ storeId }) =>
       state.status?.standings.some((each) => each.storeId === storeId && each.state === "catching up"),
     )
@@ -129,9 +129,9 @@ export function describeConfiguration(membership: Membership): string {
 
 /** Briefly describes an observed configuration. */
 export function describeObservedConfiguration({ joint, members, joining }: SeenConfiguration): string {
-  const names = (set: Membership["members"]): string =>
+  const formatNames = (set: Membership["members"]): string =>
     set.map(({ name, role = "voter" }) => (role === "voter" ? name : `${name} (${role})`)).join(", ");
-  return joint ? labels.change.jointOf(names(members), names(joining)) : names(members);
+  return joint ? labels.change.jointOf(formatNames(members), formatNames(joining)) : formatNames(members);
 }
 
 /** One phase of a membership change. Phases are listed in execution order. */
@@ -142,7 +142,7 @@ export interface PhaseRow {
 }
 
 /** The phases of a change. None is marked if the page does not recognize the current phase. */
-export function phaseRows({ phase }: ChangeProgress): readonly PhaseRow[] {
+export function buildPhaseRows({ phase }: ChangeProgress): readonly PhaseRow[] {
   const phases = Object.keys(changePhases);
   const current = phases.indexOf(phase);
   return phases.map((each, index) => ({
@@ -177,7 +177,7 @@ export interface DisplayedBallot {
 }
 
 /** A register as the table shows it. */
-export function registerRow(register: Register, status: NodeStatus | undefined): RegisterRow {
+export function buildRegisterRow(register: Register, status: NodeStatus | undefined): RegisterRow {
   const { key, kind, promised, accepted, version, bytes, collection } = register;
   return {
     key,
@@ -196,5 +196,5 @@ function describeCollectionState(collection: string, blockedBy: readonly string[
 }
 
 function abbreviateBallot(ballot: string): DisplayedBallot {
-  return { text: shortBallot(ballot), title: ballot };
+  return { text: shortenBallot(ballot), title: ballot };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { jsonText } from "./format.ts";
+import { formatJson } from "./format.ts";
 import type { PendingWork } from "./machine-api.ts";
 import { describePendingWork } from "./work-text.ts";
 
@@ -33,7 +33,7 @@ it("an effect is displayed as queued while an earlier effect in its queue is pen
   expect(statuses).toEqual([waiting, waiting, "queued behind e0"]);
 });
 
-it("jsonText formats JSON on one line without changing its strings, and does not truncate inside a character", () => {
-  expect(jsonText({ a: ["x\n  y"] }, 100)).toBe('{ "a": [ "x\\n  y" ] }');
-  expect(jsonText("a😀b", 3)).toBe('"a…');
+it("formatJson formats JSON on one line without changing its strings, and does not truncate inside a character", () => {
+  expect(formatJson({ a: ["x\n  y"] }, 100)).toBe('{ "a": [ "x\\n  y" ] }');
+  expect(formatJson("a😀b", 3)).toBe('"a…');
 });

@@ -1,4 +1,4 @@
-import { jsonText, relativeTime } from "./format.ts";
+import { formatJson, formatRelativeTime } from "./format.ts";
 import type { PendingWork, WorkFailure } from "./machine-api.ts";
 
 const inputLengthMax = 160;
@@ -16,18 +16,18 @@ export function describePendingWork(
 ): Readonly<Record<keyof PendingWork, readonly WorkLine[]>> {
   return {
     alarms: alarms.map(({ name, transition, input, atMs }) => ({
-      call: `${name}: ${callText(transition, input)}`,
-      status: `due ${relativeTime(atMs - nowMs)}`,
+      call: `${name}: ${formatCall(transition, input)}`,
+      status: `due ${formatRelativeTime(atMs - nowMs)}`,
     })),
     messages: messages.map(({ machine, id, transition, input, sentAtMs }) => ({
-      call: `${machine}/${id}: ${callText(transition, input)}`,
-      status: `sent ${relativeTime(Math.min(0, sentAtMs - nowMs))}`,
+      call: `${machine}/${id}: ${formatCall(transition, input)}`,
+      status: `sent ${formatRelativeTime(Math.min(0, sentAtMs - nowMs))}`,
     })),
     effects: effects.map((effect) => {
       const first = effect.queue === undefined ? effect : effects.find(({ queue }) => queue === effect.queue);
-      const status = first === effect ? effectStatus(effect, nowMs) : `queued behind ${first?.name}`;
+      const status = first === effect ? describeEffectStatus(effect, nowMs) : `queued behind ${first?.name}`;
       return {
-        call: `${effect.name}: ${callText(effect.type, effect.input)}`,
+        call: `${effect.name}: ${formatCall(effect.type, effect.input)}`,
         status: effect.error === undefined ? status : `${status}; last error: ${effect.error}`,
       };
     }),
@@ -37,20 +37,23 @@ export function describePendingWork(
 /** Describes the work that failed, in the form of {@link WorkLine.call}. */
 export function describeFailedCall({ name, to, type, transition, input }: WorkFailure): string {
   const subject = to === undefined ? name : `${to.machine}/${to.id}`;
-  const call = callText(transition ?? type ?? "", input);
+  const call = formatCall(transition ?? type ?? "", input);
   return subject === undefined ? call : `${subject}: ${call}`;
 }
 
-function effectStatus({ isRunning, attempt, attempts, atMs }: PendingWork["effects"][number], nowMs: number): string {
-  if (isRunning) return `running attempt ${attempt} of ${attempts}, timeout ${relativeTime(atMs - nowMs)}`;
+function describeEffectStatus(
+  { isRunning, attempt, attempts, atMs }: PendingWork["effects"][number],
+  nowMs: number,
+): string {
+  if (isRunning) return `running attempt ${attempt} of ${attempts}, timeout ${formatRelativeTime(atMs - nowMs)}`;
   // The outcome of the last attempt may not be recorded yet, for example because the instance has no free space.
   if (attempt >= attempts) return `attempt ${attempt} of ${attempts} has ended`;
   const next = `attempt ${attempt + 1} of ${attempts}`;
   return attempt > 0 && atMs > nowMs
-    ? `${next} starts ${relativeTime(atMs - nowMs)}`
+    ? `${next} starts ${formatRelativeTime(atMs - nowMs)}`
     : `${next} is waiting for a worker`;
 }
 
-function callText(name: string, input: unknown): string {
-  return `${name}(${jsonText(input, inputLengthMax)})`;
+function formatCall(name: string, input: unknown): string {
+  return `${name}(${formatJson(input, inputLengthMax)})`;
 }

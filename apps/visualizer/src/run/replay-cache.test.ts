@@ -3,7 +3,7 @@ import type * as worldModule from "../world/index.ts";
 import { type Action, type CompiledScenario, type World, apply, initialWorld } from "../world/index.ts";
 import { ImpossibleMomentError } from "./errors.ts";
 import { ReplayCache } from "./replay-cache.ts";
-import { randomRun, compilePreset } from "./runs.test-support.ts";
+import { generateRandomRun, compilePreset } from "./runs.test-support.ts";
 import { appendAction, appendActions, withCursorAt, newRun, pathTo } from "./tree.ts";
 import type { Run } from "./types.ts";
 
@@ -37,10 +37,10 @@ describe("ReplayCache", () => {
   const compiled = compilePreset("launch");
 
   it("returns the same states as an uncached replay, for any branch and in any order", () => {
-    const { run } = randomRun(compiled, 1, 400);
+    const { run } = generateRandomRun(compiled, 1, 400);
     let again = run;
     for (let count = 0; count < 5; count++)
-      again = randomRun(compiled, 2 + count, 60, withCursorAt(again, 50 * count)).run;
+      again = generateRandomRun(compiled, 2 + count, 60, withCursorAt(again, 50 * count)).run;
     const replayCache = new ReplayCache(compiled);
     const last = again.moments.length - 1;
     for (const id of [last, 0, 7, last >> 1, 8, last - 1, 6, 120, 119, 118]) {
@@ -53,7 +53,7 @@ describe("ReplayCache", () => {
     const replayCache = new ReplayCache(compiled);
     expect(replayCache.eventsAt(run, 0)).toEqual([]);
     expect(replayCache.eventsAt(run, 1)).toEqual([{ kind: "started", general: 1 }]);
-    const { run: long } = randomRun(compiled, 3, 600, run);
+    const { run: long } = generateRandomRun(compiled, 3, 600, run);
     replayCache.worldAt(long, long.moments.length - 1);
     expect(replayCache.eventsAt(long, 1)).toEqual([{ kind: "started", general: 1 }]);
   });
@@ -81,7 +81,7 @@ describe("ReplayCache", () => {
   });
 
   it("replays few actions when the cursor moves back and forth through a long run", () => {
-    const { run } = randomRun(compiled, 4, 5_000);
+    const { run } = generateRandomRun(compiled, 4, 5_000);
     const replayCache = new ReplayCache(compiled);
     const countReplayedActions = (lookUp: () => void): number => {
       counter.steps = 0;

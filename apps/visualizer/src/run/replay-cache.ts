@@ -1,7 +1,7 @@
 import { BoundedMap } from "@quorate/primitives";
 import { type WorldEvent, type CompiledScenario, type World, apply, initialWorld } from "../world/index.ts";
 import { ImpossibleMomentError } from "./errors.ts";
-import { momentOf } from "./tree.ts";
+import { getTreeNode } from "./tree.ts";
 import type { Moment, Run } from "./types.ts";
 
 /** The number of actions between two checkpoints, which are states cached for the lifetime of the run. */
@@ -33,7 +33,7 @@ export class ReplayCache {
   worldAt(run: Pick<Run, "moments">, id: number): World {
     const missing: Moment[] = [];
     let world = this.#start;
-    for (let moment = momentOf(run, id); moment.parent !== undefined; moment = momentOf(run, moment.parent)) {
+    for (let moment = getTreeNode(run, id); moment.parent !== undefined; moment = getTreeNode(run, moment.parent)) {
       const cached = this.#lookUp(moment);
       if (cached !== undefined) {
         world = cached;
@@ -50,7 +50,7 @@ export class ReplayCache {
    * does.
    */
   eventsAt(run: Pick<Run, "moments">, id: number): readonly WorldEvent[] {
-    const moment = momentOf(run, id);
+    const moment = getTreeNode(run, id);
     if (moment.parent === undefined) return [];
     const cached = this.#events.get(moment);
     if (cached !== undefined) return cached;

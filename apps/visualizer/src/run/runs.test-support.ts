@@ -1,4 +1,4 @@
-import { type Preset, presetOf } from "../texts/presets.ts";
+import { type Preset, findPreset } from "../texts/presets.ts";
 import { type Action, type WorldEvent, type Scenario, type CompiledScenario, possibleActions } from "../world/index.ts";
 import { ReplayCache } from "./replay-cache.ts";
 import { appendAction, newRun } from "./tree.ts";
@@ -8,7 +8,7 @@ import { compileOrThrow } from "../world/stage.test-support.ts";
 
 /** The scenario of a preset. */
 export function scenarioFor(id: string, overrides: Partial<Scenario> = {}): Scenario {
-  const preset: Preset | undefined = presetOf(id);
+  const preset: Preset | undefined = findPreset(id);
   if (preset === undefined) throw new Error(`there is no preset ${id}`);
   const { engine, machine, generals, acceptors } = preset;
   return { texts: { engine, machine }, generals, acceptors, ...overrides };
@@ -20,7 +20,7 @@ export function compilePreset(id: string, overrides: Partial<Scenario> = {}): Co
 }
 
 /** A seeded random run, biased towards actions that let the proposers make progress. */
-export function randomRun(
+export function generateRandomRun(
   compiled: CompiledScenario,
   seed: number,
   count: number,

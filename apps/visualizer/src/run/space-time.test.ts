@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { layoutOf, rowCountOf } from "../ui/space-time/model.ts";
 import { ReplayCache } from "./replay-cache.ts";
-import { RunBuilder, randomRun, compilePreset } from "./runs.test-support.ts";
-import { type RunDiagram, rowAt, spaceTimeOf } from "./space-time.ts";
+import { RunBuilder, generateRandomRun, compilePreset } from "./runs.test-support.ts";
+import { type RunDiagram, rowAt, buildDiagram } from "./space-time.ts";
 import { currentBranch, appendAction, withCursorAt } from "./tree.ts";
 import type { Run } from "./types.ts";
 
 const compiled = compilePreset("launch");
 
 function diagramOf(run: Run): RunDiagram {
-  return spaceTimeOf(run, new ReplayCache(compiled), currentBranch(run));
+  return buildDiagram(run, new ReplayCache(compiled), currentBranch(run));
 }
 
-function marksOf(run: Run): readonly string[] {
+function markerLabelsOf(run: Run): readonly string[] {
   return diagramOf(run).diagram.marks.map(({ process, kind, label }) => `${process} ${kind}: ${label}`);
 }
 
@@ -27,7 +27,7 @@ describe("the space-time diagram of a run", () => {
   it("marks the call, disk writes, quorums and result of a complete round", () => {
     const player = new RunBuilder(compiled).start(0).deliverRoundTrip("Lee", ["A0", "A2"]);
     player.deliver("Lee", "A1").deliverRoundTrip("Lee", ["A0", "A2"]);
-    expect(marksOf(player.run)).toEqual([
+    expect(markerLabelsOf(player.run)).toEqual([
       "Lee started: starts",
       'Lee called: calls sign("Lee") on launch',
       "A0 wrote: writes launch: promised 100, nothing accepted",
@@ -102,7 +102,7 @@ describe("the space-time diagram of a run", () => {
     player.perform({ kind: "restart-general", general: 0 });
     player.perform({ kind: "crash-acceptor", acceptor: 1 });
     player.perform({ kind: "restart-acceptor", acceptor: 1, disk: "wiped" });
-    expect(marksOf(player.run).slice(-4)).toEqual([
+    expect(markerLabelsOf(player.run).slice(-4)).toEqual([
       "Lee crashed: crashes",
       "Lee restarted: restarts",
       "A1 crashed: crashes",
@@ -123,8 +123,8 @@ describe("the space-time diagram of a run", () => {
   });
 
   it("shows only the current branch, with marks sorted by row", () => {
-    const { run } = randomRun(compiled, 11, 300);
-    const other = randomRun(compiled, 12, 200, withCursorAt(run, 150)).run;
+    const { run } = generateRandomRun(compiled, 11, 300);
+    const other = generateRandomRun(compiled, 12, 200, withCursorAt(run, 150)).run;
     for (const shown of [other, withCursorAt(other, 300)]) {
       const { diagram, moments } = diagramOf(shown);
       expect(moments.every((moment) => currentBranch(shown).includes(moment))).toBe(true);

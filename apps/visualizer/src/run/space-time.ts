@@ -18,7 +18,7 @@ export interface RunDiagram {
 }
 
 /** The diagram of one branch of a run. `branch` holds the ids of its actions from the start. */
-export function spaceTimeOf(run: Run, replayCache: ReplayCache, branch: readonly number[]): RunDiagram {
+export function buildDiagram(run: Run, replayCache: ReplayCache, branch: readonly number[]): RunDiagram {
   const moments: number[] = [0];
   const rows: number[] = [];
   const events: (readonly WorldEvent[])[] = [[]];
@@ -98,13 +98,13 @@ class Drawing {
         return;
       }
       case "wrote":
-        return this.#markProcess(event, at, labels.wrote(event.key, event.slot));
+        return this.#addProcessMarker(event, at, labels.wrote(event.key, event.slot));
       case "crashed":
-        return this.#markProcess(event, at, labels.crashed);
+        return this.#addProcessMarker(event, at, labels.crashed);
       case "restarted":
-        return this.#markProcess(event, at, labels.restarted[event.disk ?? "process"]);
+        return this.#addProcessMarker(event, at, labels.restarted[event.disk ?? "process"]);
       case "failed":
-        return this.#markProcess(event, at, labels.failed(event.message));
+        return this.#addProcessMarker(event, at, labels.failed(event.message));
       case "started":
       case "ended":
         return this.#markGeneral(event, at, labels[event.kind]);
@@ -113,7 +113,7 @@ class Drawing {
     }
   }
 
-  #markProcess({ kind, process }: Pick<Mark, "kind" | "process">, at: number, label: string): void {
+  #addProcessMarker({ kind, process }: Pick<Mark, "kind" | "process">, at: number, label: string): void {
     this.#marks.push({ process, at, kind, label });
   }
 

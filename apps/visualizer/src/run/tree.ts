@@ -57,12 +57,12 @@ export function withCursorAt(run: Run, id: number): Run {
 /** The ids from the root to a node, both included. Throws a RangeError if there is no such node. */
 export function pathTo(run: Pick<Run, "moments">, id: number): readonly number[] {
   const path: number[] = [];
-  for (let at: number | undefined = id; at !== undefined; at = momentOf(run, at).parent) path.push(at);
+  for (let at: number | undefined = id; at !== undefined; at = getTreeNode(run, at).parent) path.push(at);
   return path.toReversed();
 }
 
 /** The node with this id. Throws a RangeError if there is none. */
-export function momentOf({ moments }: Pick<Run, "moments">, id: number): Moment {
+export function getTreeNode({ moments }: Pick<Run, "moments">, id: number): Moment {
   const moment = moments[id];
   if (moment === undefined) throw new RangeError(`event ${id} does not exist; the last event is ${moments.length - 1}`);
   return moment;

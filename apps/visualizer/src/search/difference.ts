@@ -30,7 +30,7 @@ export function findFirstDifference(
     const same =
       action.kind === "step"
         ? stepUntilEffect(other, theirs, action, outcome.effects)
-        : observeEquivalent(other, theirs, action, mine);
+        : applyEquivalentAction(other, theirs, action, mine);
     if (same?.effects !== outcome.effects) return index;
     mine = outcome.world;
     theirs = same.world;
@@ -62,7 +62,12 @@ function stepUntilEffect(other: CompiledScenario, world: World, step: Action, wa
   return undefined;
 }
 
-function observeEquivalent(other: CompiledScenario, world: World, action: Action, mine: World): Outcome | undefined {
+function applyEquivalentAction(
+  other: CompiledScenario,
+  world: World,
+  action: Action,
+  mine: World,
+): Outcome | undefined {
   let translated = action;
   if ("message" in action) {
     const wanted = mine.network.find(({ id }) => id === action.message);

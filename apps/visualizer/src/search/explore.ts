@@ -3,7 +3,7 @@ import type { CompiledScenario } from "../world/index.ts";
 import type { SearchOptions } from "./bounds.ts";
 import { type Counterexample, searchByRandomWalks } from "./random-walk.ts";
 import { resolveOptions } from "./options.ts";
-import { actionsOf, shrinkChoices, shrinkSteps } from "./replay.ts";
+import { expandChoices, shrinkChoices, shrinkSteps } from "./replay.ts";
 import type { SearchPorts, SearchResult } from "./result.ts";
 import { reasons, SearchSystem } from "./system/system.ts";
 import { DeadlineError, ProgressTracker } from "./progress-tracker.ts";
@@ -29,8 +29,8 @@ export function searchForViolation(
   const options = resolveOptions(given);
   const { deadlineMs } = options;
   const tracker = new ProgressTracker(ports);
-  const [smallest, ...larger] = scopesOf(options);
-  let last = searchScope(compiled, { ...smallest, deadlineMs: deadlineMs * timeFractions.smallest }, tracker);
+  const [smallest, ...larger] = increasingBoundsOf(options);
+  let last = searchWithinBounds(compiled, { ...smallest, deadlineMs: deadlineMs * timeFractions.smallest }, tracker);
   if (last.kind !== "none") return last;
   const found = searchRandomly(compiled, { ...options, deadlineMs: deadlineMs * timeFractions.walks }, tracker);
   if (found !== undefined) return found;
@@ -38,7 +38,7 @@ export function searchForViolation(
   let finished = last.ended === "fixpoint" ? last.scope : undefined;
   for (const scope of larger) {
     if (last.ended !== "fixpoint") break;
-    const next = searchScope(compiled, scope, tracker);
+    const next = searchWithinBounds(compiled, scope, tracker);
     if (next.kind !== "none") return next;
     last = next;
     undecided ??= next.undecided;
@@ -48,7 +48,7 @@ export function searchForViolation(
 }
 
 /** The search bounds to try in increasing order, ending with those that the options specify. */
-function scopesOf(options: SearchOptions): readonly [SearchOptions, ...SearchOptions[]] {
+function increasingBoundsOf(options: SearchOptions): readonly [SearchOptions, ...SearchOptions[]] {
   const counterMax = Math.min(options.counterMax, 2);
   const smallest = { ...options, counterMax, giveUps: 0 };
   const larger: SearchOptions[] = [];
@@ -57,7 +57,11 @@ function scopesOf(options: SearchOptions): readonly [SearchOptions, ...SearchOpt
   return [smallest, ...larger];
 }
 
-function searchScope(compiled: CompiledScenario, options: SearchOptions, tracker: ProgressTracker): SearchResult {
+function searchWithinBounds(
+  compiled: CompiledScenario,
+  options: SearchOptions,
+  tracker: ProgressTracker,
+): SearchResult {
   const { statesMax, depthMax, deadlineMs } = options;
   const system = new SearchSystem(compiled, options);
   const noViolationResult = (ended: NoViolation["ended"]): NoViolation => {
@@ -70,7 +74,7 @@ function searchScope(compiled: CompiledScenario, options: SearchOptions, tracker
     const { ended, violation } = explore(tracker.instrument(system, deadlineMs), { statesMax, depthMax, onDepth });
     if (ended !== "violation") return noViolationResult(ended);
     const { reason = "", steps = [] } = violation ?? {};
-    return resultOf(compiled, { reason, choices: steps.map((label) => system.choiceOf(label)) }, tracker);
+    return resultOf(compiled, { reason, choices: steps.map((label) => system.decodeChoice(label)) }, tracker);
   } catch (error) {
     if (error instanceof DeadlineError) return noViolationResult("time");
     throw error;
@@ -98,7 +102,7 @@ function resultOf(
   { reason, choices }: Counterexample,
   tracker: ProgressTracker,
 ): SearchResult {
-  const actions = actionsOf(compiled, choices);
+  const actions = expandChoices(compiled, choices);
   const progress = tracker.progress();
   if (reason.startsWith(reasons.failure)) {
     return { kind: "failed", actions, message: reason.slice(reasons.failure.length), progress };

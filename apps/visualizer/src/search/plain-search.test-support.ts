@@ -3,13 +3,13 @@ import { type Action, type General, type CompiledScenario, type World, apply, in
 import { keyOfWorld } from "../world/key.test-support.ts";
 import type { SearchOptions } from "./bounds.ts";
 import { resolveOptions } from "./options.ts";
-import { actionsOf } from "./replay.ts";
+import { expandChoices } from "./replay.ts";
 import type { Choice } from "./system/choice.ts";
 import { SearchSystem } from "./system/system.ts";
 import { TestRun } from "../world/stage.test-support.ts";
 
 /** The clients' memory and results, if all of them are waiting or have ended. */
-function observationOf(generals: readonly General[]): string | undefined {
+function describeClientStates(generals: readonly General[]): string | undefined {
   if (generals.some(({ phase }) => phase === "ready")) return undefined;
   return generals
     .map(({ name, phase, memory, result }) => `${name} ${phase} ${valueKey(memory)} ${valueKey(result)}`)
@@ -24,8 +24,8 @@ export function observeWithReductions(compiled: CompiledScenario, given: Partial
   const seen = new Set<string>();
   const system = new SearchSystem(compiled, resolveOptions(given));
   const recordObservation = (path: readonly Choice[]): void => {
-    const { world } = new TestRun(compiled).perform(...actionsOf(compiled, path));
-    const found = observationOf(world.generals);
+    const { world } = new TestRun(compiled).perform(...expandChoices(compiled, path));
+    const found = describeClientStates(world.generals);
     if (found !== undefined) seen.add(found);
   };
   recordObservation([]);
@@ -36,7 +36,7 @@ export function observeWithReductions(compiled: CompiledScenario, given: Partial
     const path = paths.get(state.join()) ?? [];
     system.expand(state, (after, label) => {
       if (paths.has(after.join())) return;
-      const longer = [...path, system.choiceOf(typeof label === "string" ? label : label())];
+      const longer = [...path, system.decodeChoice(typeof label === "string" ? label : label())];
       paths.set(after.join(), longer);
       next.push(after);
       const generals = after.slice(0, compiled.scenario.generals).join();
@@ -63,7 +63,7 @@ export function observeWithoutReductions(
     const key = `${timeoutsLeft.join()} ${keyOfWorld(world)}`;
     if (known.has(key)) continue;
     known.add(key);
-    const found = observationOf(world.generals);
+    const found = describeClientStates(world.generals);
     if (found !== undefined) seen.add(found);
     const enqueue = (action: Action, left = timeoutsLeft): void => {
       const after = runUntilBlocked(compiled, applyOrThrow(compiled, world, action));

@@ -23,7 +23,7 @@ export function searchByRandomWalks(system: SearchSystem, isOver: () => boolean)
       const next: { readonly state: SearchState; readonly label: string | (() => string); readonly broken?: string }[] =
         [];
       system.expand(state, (after, label, broken) => next.push({ state: after, label, ...(broken && { broken }) }));
-      const withResponse = next.filter((each) => !system.isSilent(each.state));
+      const withResponse = next.filter((each) => !system.followsSilentStep(each.state));
       const candidates = withResponse.length > 0 && random(8) > 0 ? withResponse : next;
       const taken = candidates[random(candidates.length)];
       if (taken === undefined) break;
@@ -31,7 +31,10 @@ export function searchByRandomWalks(system: SearchSystem, isOver: () => boolean)
       state = taken.state;
       reason = taken.broken ?? system.invariant(state);
       if (reason === undefined) continue;
-      return { reason, choices: labels.map((label) => system.choiceOf(typeof label === "string" ? label : label())) };
+      return {
+        reason,
+        choices: labels.map((label) => system.decodeChoice(typeof label === "string" ? label : label())),
+      };
     }
   }
   return undefined;

@@ -7,8 +7,8 @@ import { checkLinearizability } from "./verdict.ts";
 import { labels } from "./labels.ts";
 
 /** Expands choices into the individual actions that a user would take. Throws an Error if one is not possible. */
-export function actionsOf(compiled: CompiledScenario, choices: readonly Choice[]): readonly Action[] {
-  const actions = possibleActionsOf(compiled, choices);
+export function expandChoices(compiled: CompiledScenario, choices: readonly Choice[]): readonly Action[] {
+  const actions = tryExpandChoices(compiled, choices);
   if (actions === undefined) throw new Error(labels.search.notReplayed);
   return actions;
 }
@@ -20,8 +20,8 @@ export function shrinkChoices(compiled: CompiledScenario, choices: readonly Choi
     isShorter = false;
     for (let index = kept.length - 1; index >= 0; index--) {
       const shorter = kept.toSpliced(index, 1);
-      const actions = possibleActionsOf(compiled, shorter);
-      if (actions === undefined || violationOf(compiled, actions) === undefined) continue;
+      const actions = tryExpandChoices(compiled, shorter);
+      if (actions === undefined || findViolationAfter(compiled, actions) === undefined) continue;
       kept = shorter;
       isShorter = true;
     }
@@ -37,26 +37,26 @@ export function shrinkSteps(
   compiled: CompiledScenario,
   actions: readonly Action[],
 ): { readonly kept: readonly Action[]; readonly verdict: string } {
-  let verdict = violationOf(compiled, actions);
+  let verdict = findViolationAfter(compiled, actions);
   if (verdict === undefined) throw new Error(labels.search.notReplayed);
   let kept = actions;
   for (let index = actions.length - 1; index >= 0; index--) {
     if (actions[index]?.kind !== "step") continue;
     const shorter = kept.toSpliced(index, 1);
-    const found = violationOf(compiled, shorter);
+    const found = findViolationAfter(compiled, shorter);
     if (found === undefined) continue;
     [kept, verdict] = [shorter, found];
   }
   return { kept, verdict };
 }
 
-function possibleActionsOf(compiled: CompiledScenario, choices: readonly Choice[]): readonly Action[] | undefined {
+function tryExpandChoices(compiled: CompiledScenario, choices: readonly Choice[]): readonly Action[] | undefined {
   const script = new Script(compiled);
   return choices.every((choice) => script.applyChoice(choice)) ? script.actions : undefined;
 }
 
 /** Describes the violation after these actions; undefined if there is none or an action is not possible. */
-function violationOf(compiled: CompiledScenario, actions: readonly Action[]): string | undefined {
+function findViolationAfter(compiled: CompiledScenario, actions: readonly Action[]): string | undefined {
   let world = initialWorld(compiled);
   for (const action of actions) {
     const applied = apply(compiled, world, action);

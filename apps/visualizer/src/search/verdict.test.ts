@@ -39,7 +39,7 @@ function stateSignedBy(...names: string[]): Value {
 }
 
 describe("linearizability verdict", () => {
-  it("reports too few operations until one returns a definite result", () => {
+  it("is too-few until an operation returns a definite result", () => {
     expect(checkCalls([])).toEqual({ kind: "too-few" });
     expect(checkCalls([{ by: 0, at: [1] }])).toEqual({ kind: "too-few" });
     expect(checkCalls([{ by: 0, at: [1, 2], told: "unknown" }])).toEqual({ kind: "too-few" });
@@ -91,7 +91,7 @@ describe("linearizability verdict", () => {
     }
   });
 
-  it("excludes operations that are consistent with both from the conflicting pair", () => {
+  it("reports only the conflicting pair, not the operations that are consistent with both of them", () => {
     const verdict = checkCalls([
       { by: 2, at: [1, 2], told: stateSignedBy("Grant") },
       { by: 0, at: [3, 4], told: stateSignedBy("Grant", "Lee") },
@@ -130,7 +130,7 @@ describe("linearizability verdict", () => {
     });
   });
 
-  it("is undecided if a transition function throws or loops, unless an order without it exists", () => {
+  it("is undecided if a transition function throws or never ends, unless the history is linearizable without that call", () => {
     const { texts } = compiled.scenario;
     const machine = `${texts.machine}
       function bad(state, name) { return state.signed.foo.bar; }

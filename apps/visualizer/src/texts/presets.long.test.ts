@@ -41,7 +41,7 @@ describe("example programs", () => {
     expect(engine).toBe(rightEngine);
   });
 
-  it("reject a source edit whose search text is not unique", () => {
+  it("cannot be derived with replaceOnce if the search text occurs more than once", () => {
     expect(() => replaceOnce("a b a", "a", "c")).toThrow('the text has 2 places "a", not one');
   });
 });

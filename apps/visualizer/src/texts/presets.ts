@@ -134,6 +134,6 @@ export const presets: readonly Preset[] = [
 ];
 
 /** The preset with this id, or undefined. */
-export function presetOf(id: string): Preset | undefined {
+export function findPreset(id: string): Preset | undefined {
   return presets.find((preset) => preset.id === id);
 }

@@ -8,7 +8,7 @@ const linkLengthMax = 8000;
  * Copies the URL with this hash to the clipboard and shows a confirmation with `note`. If copying is blocked, the URL
  * is in the address bar.
  */
-export async function share(hash: string, note = ""): Promise<void> {
+export async function copyShareLink(hash: string, note = ""): Promise<void> {
   history.replaceState(null, "", hash);
   const { href } = location;
   try {

@@ -13,7 +13,7 @@ function declarationsOf(selector: string): readonly string[] {
     .filter((line) => line !== "");
 }
 
-it("uses the same CSS for the explicit dark theme and the system's dark preference", () => {
+it("the stylesheet has the same declarations for the explicit dark theme and the system's dark preference", () => {
   const chosen = declarationsOf(':root[data-theme="dark"]');
   expect(chosen.length).toBeGreaterThan(20);
   expect(declarationsOf(':root:not([data-theme="light"])')).toStrictEqual(chosen);

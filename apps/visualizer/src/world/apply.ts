@@ -1,4 +1,4 @@
-import { withDraft } from "./draft.ts";
+import { updateClient } from "./draft.ts";
 import { crashGeneral, restartGeneral, startGeneral, stepGeneral } from "./generals.ts";
 import { crashAcceptor, deliver, duplicateMessage, dropMessage, moveMessage, restartAcceptor } from "./network.ts";
 import { timeOutRequest } from "./requests.ts";
@@ -8,15 +8,15 @@ import type { Action, ActionResult, CompiledScenario, World } from "./types.ts";
 export function apply(compiled: CompiledScenario, world: World, action: Action): ActionResult {
   switch (action.kind) {
     case "start":
-      return withDraft(compiled, world, action.general, startGeneral);
+      return updateClient(compiled, world, action.general, startGeneral);
     case "step":
-      return withDraft(compiled, world, action.general, stepGeneral);
+      return updateClient(compiled, world, action.general, stepGeneral);
     case "give-up":
-      return withDraft(compiled, world, action.general, timeOutRequest);
+      return updateClient(compiled, world, action.general, timeOutRequest);
     case "crash-general":
-      return withDraft(compiled, world, action.general, crashGeneral);
+      return updateClient(compiled, world, action.general, crashGeneral);
     case "restart-general":
-      return withDraft(compiled, world, action.general, restartGeneral);
+      return updateClient(compiled, world, action.general, restartGeneral);
     case "deliver":
       return deliver(compiled, world, action.message);
     case "lose":

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { replaceOnce, presetOf } from "../texts/presets.ts";
+import { replaceOnce, findPreset } from "../texts/presets.ts";
 import { findChosenValues } from "./chosen.ts";
 import { TestRun, compileWith } from "./stage.test-support.ts";
 
-const engine = presetOf("launch")?.engine ?? "";
+const engine = findPreset("launch")?.engine ?? "";
 
 describe("findChosenValues", () => {
   it("reports a value once a majority has accepted it, before its proposer knows", () => {

@@ -23,7 +23,7 @@ export function appliedResult(world: World, events: readonly WorldEvent[]): Acti
 }
 
 /** Runs `change` on a draft of the client process at an index. The action is impossible if there is no such process. */
-export function withDraft(
+export function updateClient(
   compiled: CompiledScenario,
   world: World,
   index: number,

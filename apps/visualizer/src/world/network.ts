@@ -1,6 +1,6 @@
 import { type CallResult, type Value, callFunction, copyValue, valueKey } from "../language/index.ts";
 import { type Data, tryCopyData } from "./data.ts";
-import { appliedResult, impossibleResult, withDraft } from "./draft.ts";
+import { appliedResult, impossibleResult, updateClient } from "./draft.ts";
 import { deliverResponse } from "./requests.ts";
 import { newAcceptor } from "./stage.ts";
 import type { Acceptor, ActionResult, Failure, WorldEvent, Message, CompiledScenario, World } from "./types.ts";
@@ -14,7 +14,7 @@ export function deliver(compiled: CompiledScenario, world: World, id: number): A
   if (acceptor >= 0) return serveRequest(compiled, rest, acceptor, message);
   const general = rest.generals.findIndex(({ name }) => name === message.to);
   if (rest.generals[general]?.phase === "crashed") return loseMessage(rest, message, "down");
-  return withDraft(compiled, rest, general, (draft) => deliverResponse(draft, message));
+  return updateClient(compiled, rest, general, (draft) => deliverResponse(draft, message));
 }
 
 function loseMessage(world: World, message: Message, why: "chosen" | "down"): ActionResult {
@@ -32,7 +32,7 @@ function serveRequest(compiled: CompiledScenario, world: World, index: number, m
   const written = tryCopyData(disk);
   const body = tryCopyData(ended.kind === "returned" ? ended.value : undefined);
   if (ended.kind === "failed" || written.kind === "problem" || body.kind === "problem") {
-    const failure = failureOf(message.handler, ended, written, body);
+    const failure = toHandlerFailure(message.handler, ended, written, body);
     events.push({ kind: "failed", process: acceptor.name, message: failure.message });
     return withAcceptor(world, index, { ...acceptor, ran, failure }, [], events);
   }
@@ -45,13 +45,13 @@ function serveRequest(compiled: CompiledScenario, world: World, index: number, m
     body: body.value,
     copyOf: undefined,
   };
-  events.push(...writesOf(acceptor, written.value), { kind: "sent", message: reply });
+  events.push(...diskWriteEventsOf(acceptor, written.value), { kind: "sent", message: reply });
   const served = { ...acceptor, disk: written.value, ran, failure: undefined };
   return withAcceptor(world, index, served, [reply], events);
 }
 
 /** Why a handler failed: it threw, or it stored or returned something other than plain data. */
-function failureOf(handler: string, ended: CallResult, written: Data, body: Data): Failure {
+function toHandlerFailure(handler: string, ended: CallResult, written: Data, body: Data): Failure {
   if (ended.kind === "failed") return { message: ended.message, position: ended.position };
   const [what, why] =
     written.kind === "problem" ? ["wrote an invalid value to disk", written] : ["returned an invalid response", body];
@@ -75,7 +75,7 @@ function withAcceptor(
 }
 
 /** The slots that a handler changed. */
-function writesOf({ name, disk: before }: Acceptor, after: Value): readonly WorldEvent[] {
+function diskWriteEventsOf({ name, disk: before }: Acceptor, after: Value): readonly WorldEvent[] {
   const slotsBefore = slotsOf(before);
   return Object.entries(slotsOf(after))
     .filter(([key, slot]) => !(key in slotsBefore) || valueKey(slotsBefore[key]) !== valueKey(slot))

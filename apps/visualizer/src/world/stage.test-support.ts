@@ -1,4 +1,4 @@
-import { presetOf } from "../texts/presets.ts";
+import { findPreset } from "../texts/presets.ts";
 import { responseNameOf } from "./message-names.ts";
 import {
   type Action,
@@ -15,7 +15,7 @@ import {
 
 /** Compiles the source of a preset, optionally with parts replaced. Throws if it does not compile. */
 export function compileWith(texts: Partial<Texts> = {}, generals = 2, preset = "launch"): CompiledScenario {
-  const found = presetOf(preset);
+  const found = findPreset(preset);
   if (found === undefined) throw new Error(`there is no preset ${preset}`);
   const { engine, machine, acceptors } = found;
   return compileOrThrow({ texts: { engine, machine, ...texts }, generals, acceptors });

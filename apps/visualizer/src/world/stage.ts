@@ -48,14 +48,14 @@ export function compileScenario(scenario: Scenario): CompileResult {
   const { program } = compilation;
   const missing = required
     .filter(({ name }) => !hasFunction(program, name))
-    .map(({ name, source, use }) => problemAt(source, `the function \`${name}\` must be defined: ${use}`));
+    .map(({ name, source, use }) => problemInSource(source, `the function \`${name}\` must be defined: ${use}`));
   const memory = tryCopyData(getConstant(program, "proposer"));
-  if (memory.kind === "problem") missing.push(problemAt(engineSource, `invalid \`proposer\`: ${memory.message}`));
+  if (memory.kind === "problem") missing.push(problemInSource(engineSource, `invalid \`proposer\`: ${memory.message}`));
   if (missing.length > 0) return { kind: "problems", problems: missing };
   return { kind: "stage", compiled: { scenario, program, acceptors: acceptorNamesOf(scenario) } };
 }
 
-function problemAt(source: string, message: string): Problem {
+function problemInSource(source: string, message: string): Problem {
   const position: Position = { source, line: 1, column: 1 };
   return { position, message };
 }

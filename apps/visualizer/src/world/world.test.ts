@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { replaceOnce, presetOf } from "../texts/presets.ts";
+import { replaceOnce, findPreset } from "../texts/presets.ts";
 import { possibleActions, compileScenario, initialWorld } from "./index.ts";
 import { keyOfWorld } from "./key.test-support.ts";
 import { TestRun, compileWith } from "./stage.test-support.ts";
 
-const engine = presetOf("launch")?.engine ?? "";
+const engine = findPreset("launch")?.engine ?? "";
 
 describe("simulated proposer", () => {
   it("sends requests to all acceptors, waits for a majority, and finishes with its program's result", () => {
@@ -167,7 +167,7 @@ describe("simulation state", () => {
     expect(JSON.stringify(initialWorld(compiled))).toBe(text);
   });
 
-  it("has the same key after reordering messages, and a different key after dropping one", () => {
+  it("has the same fingerprint after messages are reordered, and a different one after a message is dropped", () => {
     const play = new TestRun(compileWith()).start(0);
     const key = keyOfWorld(play.world);
     play.perform({ kind: "move", message: 3, before: 1 });

@@ -80,7 +80,7 @@ export async function putState(
     ...(expected && (expected.revision === undefined ? { absent: {} } : { revision: expected.revision })),
   };
   const method = services.Maintenance.PutState;
-  const { revision, version } = await runner.unary("putState", "write", method, request, options);
+  const { revision, version } = await runner.runUnary("putState", "write", method, request, options);
   return { revision, version: parseUint64(version) };
 }
 

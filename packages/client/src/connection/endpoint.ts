@@ -95,7 +95,7 @@ export class Endpoint {
   }
 
   /** Returns the open session if an operation may be sent without a liveness check first. */
-  readySession(kind: OperationKind, time: number): Session | undefined {
+  getReadySession(kind: OperationKind, time: number): Session | undefined {
     if (kind === "write" && !this.isRecentlyVerified(time)) return undefined;
     return this.session?.isOpen === true ? this.session : undefined;
   }

@@ -98,12 +98,12 @@ export class Http2Connection implements Connection {
     this.calls++;
     if (this.calls === 1) this.session.ref();
     this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();
-    const ended = (how: Ended): void => {
-      this.release();
+    const onEnded = (how: Ended): void => {
+      this.releaseCall();
       events.ended(how);
     };
     // A node sends neither header, so either one reveals a proxy.
-    const responded = ({ server, via }: IncomingHttpHeaders): void => {
+    const onHeaders = ({ server, via }: IncomingHttpHeaders): void => {
       this.isProxied ||= server !== undefined || via !== undefined;
     };
     const { token } = this.identity;
@@ -117,7 +117,7 @@ export class Http2Connection implements Connection {
       ...(timeoutMs === undefined ? {} : { "grpc-timeout": `${Math.min(timeoutMs, 99_999_999)}m` }),
       ...trace,
     };
-    return new Http2Call(this.session, headers, { ...events, responded, ended });
+    return new Http2Call(this.session, headers, { ...events, responded: onHeaders, ended: onEnded });
   }
 
   ping(onAlive: () => void): void {
@@ -133,7 +133,7 @@ export class Http2Connection implements Connection {
     if (this.calls === 0) this.session.destroy();
   }
 
-  private release(): void {
+  private releaseCall(): void {
     this.calls--;
     if (this.calls > 0) return;
     this.session.unref();

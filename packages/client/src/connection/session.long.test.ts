@@ -13,7 +13,7 @@ function settleAll(promises: readonly Promise<unknown>[]): Promise<unknown[]> {
   return Promise.all(promises.map((promise) => promise.catch((error: unknown) => error)));
 }
 
-function times<Result>(count: number, make: (index: number) => Result): Result[] {
+function buildArray<Result>(count: number, make: (index: number) => Result): Result[] {
   return Array.from({ length: count }, (_, index) => make(index));
 }
 
@@ -23,7 +23,9 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     const client = connectTo([node]);
     await client.put("first", "v");
     node.messages.length = 0;
-    await Promise.all(times(100, (index) => (index % 2 === 0 ? client.put(`k${index}`, "v") : client.get("first"))));
+    await Promise.all(
+      buildArray(100, (index) => (index % 2 === 0 ? client.put(`k${index}`, "v") : client.get("first"))),
+    );
     expect(node.messages.map(({ requests }) => requests)).toEqual([100]);
     expect(node.sessions.size).toBe(1);
   });
@@ -50,7 +52,7 @@ describe("a client session (one multiplexed gRPC stream)", () => {
       return { value: Buffer.from(key), revision: `r-${key}`, version: 1 };
     };
     await client.get("first");
-    const all = settleAll(times(6, (index) => client.get(`k${index}`)));
+    const all = settleAll(buildArray(6, (index) => client.get(`k${index}`)));
     await vi.waitFor(() => expect(waiting).toHaveLength(6));
     for (const go of waiting.toReversed()) go();
     const results = await all;
@@ -65,7 +67,7 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     await client.put("first", "v");
-    const results = await Promise.all(times(10_000, (index) => client.put(`k${index}`, "v")));
+    const results = await Promise.all(buildArray(10_000, (index) => client.put(`k${index}`, "v")));
     expect(results.every(({ created }) => created)).toBe(true);
     expect(node.values.size).toBe(10_001);
   });
@@ -76,8 +78,8 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     await client.put("k", "v");
     first.on["Put"] = neverRespond;
     first.on["Get"] = neverRespond;
-    const writes = settleAll(times(50, (index) => client.put(`k${index}`, "v")));
-    const reads = settleAll(times(50, () => client.get("k")));
+    const writes = settleAll(buildArray(50, (index) => client.put(`k${index}`, "v")));
+    const reads = settleAll(buildArray(50, () => client.get("k")));
     await vi.waitFor(() => expect(first.callCount("Get")).toBe(50));
     const brokenAt = performance.now();
     first.kill();
@@ -97,11 +99,11 @@ describe("a client session (one multiplexed gRPC stream)", () => {
       await gate;
       return { revision: "late", version: 2, created: false };
     };
-    const sent = Promise.all(times(20, (index) => client.put(`k${index}`, "v")));
+    const sent = Promise.all(buildArray(20, (index) => client.put(`k${index}`, "v")));
     await vi.waitFor(() => expect(first.callCount("Put")).toBe(21));
     first.announceDraining();
     await vi.waitFor(() => expect(first.sessions.size).toBe(0));
-    await Promise.all(times(20, (index) => client.put(`n${index}`, "v")));
+    await Promise.all(buildArray(20, (index) => client.put(`n${index}`, "v")));
     expect([first.callCount("Put"), second.callCount("Put")]).toEqual([21, 20]);
     respond();
     expect((await sent).every(({ revision }) => revision === "late")).toBe(true);
@@ -114,7 +116,7 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     const client = connectTo([first, second]);
     await client.put("k", "v");
     first.on["Put"] = neverRespond;
-    const writes = times(10, (index) => client.put(`k${index}`, "v"));
+    const writes = buildArray(10, (index) => client.put(`k${index}`, "v"));
     await vi.waitFor(() => expect(first.callCount("Put")).toBe(11));
     for (const session of first.sessions) session.end();
     expect((await Promise.all(writes)).every(({ created }) => created)).toBe(true);
@@ -134,7 +136,7 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     expect(await client.put("k", "w")).toMatchObject({ created: false });
   });
 
-  it("reports a write as unknown if its response is empty or of the wrong kind", async () => {
+  it("reports an unknown outcome for a write whose response is empty or of the wrong kind", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     node.on["Put"] = neverRespond;
@@ -191,12 +193,12 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     expect(node.messages.length).toBeGreaterThan(0);
   });
 
-  it("reports unsent operations as not-applied when the node stops reading", async () => {
+  it("reports unsent operations as not-applied when the node stops reading requests", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     await client.put("k", "v");
     for (const session of node.sessions) session.pause();
-    const writes = times(60, (index) => client.put(`k${index}`, new Uint8Array(1024 * 1024), { timeoutMs: 700 }));
+    const writes = buildArray(60, (index) => client.put(`k${index}`, new Uint8Array(1024 * 1024), { timeoutMs: 700 }));
     const outcomes = (await settleAll(writes)).map((error) => (error as { readonly outcome: unknown }).outcome);
     expect(new Set(outcomes)).toEqual(new Set(["unknown", "not-applied"]));
     for (const session of node.sessions) session.resume();
@@ -206,12 +208,12 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     expect(applied).toEqual([]);
   });
 
-  it("retries unsent writes on another node if it breaks", async () => {
+  it("retries unsent writes on another node if its stream breaks", async () => {
     const [first, second] = await startFakeNodes(2);
     const client = connectTo([first, second]);
     await client.put("k", "v");
     for (const session of first.sessions) session.pause();
-    const writes = settleAll(times(60, (index) => client.put(`k${index}`, new Uint8Array(1024 * 1024))));
+    const writes = settleAll(buildArray(60, (index) => client.put(`k${index}`, new Uint8Array(1024 * 1024))));
     // The stream fills its send buffer in the next turn of the event loop.
     for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
     first.kill();
@@ -260,8 +262,8 @@ describe("the operations of a client", () => {
     node.paused = true;
     const stop = new AbortController();
     // Cancelled operations no longer count towards the limit.
-    const some = settleAll(times(10, () => client.get("k", { signal: stop.signal })));
-    const rest = settleAll(times(operationsMax - 10, () => client.put("k", "v")));
+    const some = settleAll(buildArray(10, () => client.get("k", { signal: stop.signal })));
+    const rest = settleAll(buildArray(operationsMax - 10, () => client.put("k", "v")));
     expect(await rejectionOf(client.put("k", "v"))).toMatchObject({
       reason: "OVERLOADED",
       outcome: "not-applied",

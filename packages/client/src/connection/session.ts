@@ -94,7 +94,7 @@ export class Session {
       },
       ended: (how) => this.handleStreamEnd(how),
     });
-    this.scheduleSweep(this.usedAt + sessionIdleMs);
+    this.scheduleTimeoutCheck(this.usedAt + sessionIdleMs);
   }
 
   /** Whether the session accepts new calls. */
@@ -104,7 +104,7 @@ export class Session {
 
   /** Queues a call that times out after `limitMs`. The call never completes synchronously. */
   send(call: SessionCall, limitMs: number): void {
-    if (this.connection.isProxied && !this.reserveCapacity(call)) return this.moveToSuccessor(call, limitMs);
+    if (this.connection.isProxied && !this.reserveCapacity(call)) return this.moveToNextSession(call, limitMs);
     this.usedAt = this.platform.now();
     call.id = this.nextId++;
     call.beganAt = this.usedAt;
@@ -113,7 +113,7 @@ export class Session {
     this.queue.push(call);
     this.livenessTimer ??= this.scheduleLivenessCheck();
     const next = call.kind === "write" ? Math.min(limitMs, silenceMs) : limitMs;
-    if (this.usedAt + next < this.wakeAt) this.scheduleSweep(this.usedAt + next);
+    if (this.usedAt + next < this.wakeAt) this.scheduleTimeoutCheck(this.usedAt + next);
     if (this.scheduled || this.blocked) return;
     this.scheduled = true;
     this.platform.defer(() => {
@@ -170,7 +170,7 @@ export class Session {
     return true;
   }
 
-  private moveToSuccessor(call: SessionCall, limitMs: number): void {
+  private moveToNextSession(call: SessionCall, limitMs: number): void {
     this.close();
     const successor = this.events.successor();
     call.movedTo = successor;
@@ -296,14 +296,14 @@ export class Session {
       .unref();
   }
 
-  private scheduleSweep(at: number): void {
+  private scheduleTimeoutCheck(at: number): void {
     this.platform.clear(this.timer);
     this.wakeAt = at;
-    this.timer = this.platform.setTimeout(() => this.sweep(), Math.max(0, Math.ceil(at - this.platform.now())));
+    this.timer = this.platform.setTimeout(() => this.checkTimeouts(), Math.max(0, Math.ceil(at - this.platform.now())));
   }
 
   /** Runs on the timer that all calls share: expires calls, detects a silent node, and closes an idle session. */
-  private sweep(): void {
+  private checkTimeouts(): void {
     const time = this.platform.now();
     // Expired and cancelled calls must not accumulate while the stream is blocked.
     if (this.blocked) this.queue = this.queue.filter(({ isAbandoned }) => !isAbandoned);
@@ -323,7 +323,7 @@ export class Session {
     }
     if (isSilent) this.events.silent();
     if (this.calls.size === 0 && this.usedAt + sessionIdleMs <= time) this.close();
-    else if (this.state !== "ended") this.scheduleSweep(Math.max(next, time + sweepMs));
+    else if (this.state !== "ended") this.scheduleTimeoutCheck(Math.max(next, time + sweepMs));
   }
 }
 

@@ -142,8 +142,9 @@ export class EffectRun {
     const { id, effectId, claim } = this.effect;
     const name = "effect result";
     const request = { ...outcome, machine: settings.machine, version: settings.version, id, effectId, claim };
-    if (outcome.kind === "done") await runner.unary(name, "idempotent", services.Effect.Complete, request, { signal });
-    else await runner.unary(name, "idempotent", services.Effect.Fail, request, { signal });
+    if (outcome.kind === "done")
+      await runner.runUnary(name, "idempotent", services.Effect.Complete, request, { signal });
+    else await runner.runUnary(name, "idempotent", services.Effect.Fail, request, { signal });
   }
 
   #warn(error: unknown): void {

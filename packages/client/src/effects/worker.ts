@@ -117,7 +117,9 @@ export class PollingWorker implements Worker {
     // worker's lease expires.
     const release = { ...this.#buildPollRequest(0), running: [], waitMs: 0 };
     const options = { timeoutMs: closingMs };
-    await this.#runner.unary("worker shutdown", "read", services.Effect.Poll, release, options).catch(() => undefined);
+    await this.#runner
+      .runUnary("worker shutdown", "read", services.Effect.Poll, release, options)
+      .catch(() => undefined);
   }
 
   #end(why: string): void {

@@ -21,7 +21,7 @@ afterEach(() => {
   server.close();
 });
 
-it("shares one TLS probe between callers with the same credentials, and probes again for other credentials", async () => {
+it("diagnoseUrls shares one TLS probe between callers with the same credentials, and probes again for others", async () => {
   const [own, other] = [new ReloadingCredentials({ insecureSkipVerify: true }), new ReloadingCredentials({})];
   const seen = [diagnoseUrls([`https://${address}`], own), diagnoseUrls([`https://${address}`], own)];
   await expect.poll(() => accepted.length, { interval: 1 }).toBe(1);
@@ -35,7 +35,7 @@ it("shares one TLS probe between callers with the same credentials, and probes a
   expect(await seenByOther).toContain("TLS handshake");
 });
 
-it("shares one plaintext probe between all callers", async () => {
+it("diagnoseUrls shares one plaintext probe between all callers", async () => {
   const seen = [new ReloadingCredentials({ insecureSkipVerify: true }), new ReloadingCredentials({})].map(
     (encryption) => diagnoseUrls([`http://${address}`], encryption),
   );

@@ -61,7 +61,7 @@ export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}
   const sentAt = currentTimestamp(runner.platform);
   // The client chooses the ID, so that a retry refers to the same lease.
   const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
-  const granted = await runner.unary("lease", "read", services.Lease.Grant, request, options);
+  const granted = await runner.runUnary("lease", "read", services.Lease.Grant, request, options);
   return new RenewedLease(runner, granted.id, parseUint64(granted.ttlMs), sentAt);
 }
 
@@ -134,7 +134,7 @@ export class RenewedLease implements Lease {
     this.markLost("it was revoked by its holder");
     const options = isLost ? { timeoutMs: revokeLostTimeoutMs } : {};
     const method = services.Lease.Revoke;
-    const revoked = this.runner.unary("lease revocation", "idempotent", method, { id: this.id }, options);
+    const revoked = this.runner.runUnary("lease revocation", "idempotent", method, { id: this.id }, options);
     // A lost lease expires on its own, so the caller should neither wait long nor get an error.
     await (isLost ? revoked.catch(() => undefined) : revoked);
   }
@@ -150,7 +150,7 @@ export class RenewedLease implements Lease {
     const timeoutMs = Math.max(1, Math.floor(safeTtlFraction * this.ttlMs - this.ageMs));
     const options = { timeoutMs, signal: this.loss.signal };
     try {
-      await this.runner.unary("renewal", "read", services.Lease.KeepAlive, { id: this.id }, options);
+      await this.runner.runUnary("renewal", "read", services.Lease.KeepAlive, { id: this.id }, options);
       if (!this.isExpired) this.sentAt = sentAt;
     } catch (error) {
       // Only LEASE_NOT_FOUND ends the lease. After any other error, renewal is retried until the lease expires.

@@ -48,21 +48,23 @@ export function createLeasesApi(runner: Runner): Leases {
     async grant(ttlMs, options = {}) {
       requireOptions(options);
       const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
-      const { id, ...granted } = await runner.unary("grant", "idempotent", Grant, request, options);
+      const { id, ...granted } = await runner.runUnary("grant", "idempotent", Grant, request, options);
       return { id, ttlMs: parseUint64(granted.ttlMs) };
     },
     async keepAlive(id, options = {}) {
       requireOptions(options);
-      return parseUint64((await runner.unary("renewal", "idempotent", KeepAlive, toLeaseRequest(id), options)).ttlMs);
+      return parseUint64(
+        (await runner.runUnary("renewal", "idempotent", KeepAlive, toLeaseRequest(id), options)).ttlMs,
+      );
     },
     async revoke(id, options = {}) {
       requireOptions(options);
-      return (await runner.unary("revocation", "idempotent", Revoke, toLeaseRequest(id), options)).revoked;
+      return (await runner.runUnary("revocation", "idempotent", Revoke, toLeaseRequest(id), options)).revoked;
     },
     async status(id, options = {}) {
       requireOptions(options);
       const request = toLeaseRequest(id);
-      const { ttlMs, remainingMs, keys } = await runner.unary(
+      const { ttlMs, remainingMs, keys } = await runner.runUnary(
         "lease status request",
         "read",
         TimeToLive,
@@ -74,7 +76,7 @@ export function createLeasesApi(runner: Runner): Leases {
     async *list(options = {}) {
       requireOptionsWith([/^prefix$/], options);
       for (let after = ""; ; ) {
-        const { ids, next } = await runner.unary("leases", "read", List, { after }, options);
+        const { ids, next } = await runner.runUnary("leases", "read", List, { after }, options);
         yield* ids;
         if (next === "") return;
         after = next;

@@ -5,7 +5,7 @@ import { nodePlatform } from "../platform.ts";
 import { JoinLimiter } from "./lock-joins.ts";
 
 /** Starts one request to join a lock's queue for each lock name. Each stays in flight until the test finishes it. */
-function startJoins(names: readonly string[]) {
+function startJoinRequests(names: readonly string[]) {
   const limiter = new JoinLimiter(nodePlatform);
   const started: { readonly name: string; readonly finish: () => void }[] = [];
   const all = names.map((name) =>
@@ -23,7 +23,7 @@ function startJoins(names: readonly string[]) {
 
 describe("JoinLimiter", () => {
   it("limits the total number of concurrent requests to join the queues of different locks", async () => {
-    const { started, finishAll } = startJoins(Array.from({ length: 100 }, (_, index) => `lock/${index}`));
+    const { started, finishAll } = startJoinRequests(Array.from({ length: 100 }, (_, index) => `lock/${index}`));
     await nextTurn();
     expect(started).toHaveLength(40);
     await finishAll();
@@ -31,12 +31,12 @@ describe("JoinLimiter", () => {
   });
 
   it("does not delay a request for one lock behind the backlog of another lock", async () => {
-    const { started, finishAll } = startJoins([...Array.from({ length: 100 }, () => "busy"), "other"]);
+    const { started, finishAll } = startJoinRequests([...Array.from({ length: 100 }, () => "busy"), "other"]);
     await finishAll();
     expect(started.findIndex(({ name }) => name === "other")).toBe(32);
   });
 
-  it("runs 32 requests per lock at a time in arrival order, and starts a delayed one early on timeout, cancellation or outage", async () => {
+  it("runs 32 requests per lock at a time in arrival order, and stops delaying one on a timeout, cancellation or outage", async () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     const limiter = new JoinLimiter(nodePlatform);

@@ -27,9 +27,13 @@ let calls: Call[] = [];
 
 /** A runner that returns scripted results instead of using the network. */
 class ScriptedRunner extends Runner {
-  override async open(name: string, options: CallOptions, open: Parameters<Runner["open"]>[2]): Promise<never> {
+  override async runLongPoll(
+    name: string,
+    options: CallOptions,
+    open: Parameters<Runner["runLongPoll"]>[2],
+  ): Promise<never> {
     const unary = (_: unknown, request: object) =>
-      this.unary(name, "read", null, request, options).then(
+      this.runUnary(name, "read", null, request, options).then(
         (response: object) => ({ kind: "answered", response: { ...response, header: null } }),
         (error: unknown) => ({ kind: "refused", error }),
       );
@@ -39,7 +43,7 @@ class ScriptedRunner extends Runner {
     return answer.response as never;
   }
 
-  override async unary(
+  override async runUnary(
     name: string,
     _kind: string,
     _method: unknown,

@@ -91,13 +91,13 @@ export class Locks {
     // With a timeout of 0 the call does not wait for the lock, but its requests still get the default timeout.
     const remainingTimeoutMs = (): number =>
       timeoutMs === 0 ? callMs : Math.max(0, endsAt - platform.now()) + responseMarginMs;
-    const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, remainingTimeoutMs()), signal });
+    const callOptions = (): CallOptions => ({ timeoutMs: Math.min(callMs, remainingTimeoutMs()), signal });
     for (let outlastsOutage = waitsForCluster; ; ) {
       let entry: QueueEntry | undefined;
       try {
-        const leaseRef = await this.leases.borrow(ttlMs, call());
+        const leaseRef = await this.leases.borrow(ttlMs, callOptions());
         entry = new QueueEntry(this.runner, this.joins, name, leaseRef);
-        const fence = await waitUntilAcquired(platform, entry, name, { value, timeoutMs, endsAt, call });
+        const fence = await waitUntilAcquired(platform, entry, name, { value, timeoutMs, endsAt, call: callOptions });
         return createLockHandle(name, fence, leaseRef.lease, entry.leave.bind(entry, {}));
       } catch (error) {
         await entry?.leave({ timeoutMs: responseMarginMs }).catch(() => undefined);
@@ -198,7 +198,7 @@ export async function fetchHolder(
 ): Promise<Holder | undefined> {
   requireOptions(options);
   const request = { name: requireText("name", name) };
-  return decodeHolder(await runner.unary("holder", "read", services.Lock.Holder, request, options));
+  return decodeHolder(await runner.runUnary("holder", "read", services.Lock.Holder, request, options));
 }
 
 /** Yields the holder of a lock and then each change of holder. Yields undefined when the lock is free. */
@@ -214,7 +214,7 @@ export async function* watchHolder(
     const method = services.Lock.Holder;
     const response: Promise<{ readonly fence: string; readonly value: string }> =
       last === undefined
-        ? runner.unary("holder", "read", method, request, { signal })
+        ? runner.runUnary("holder", "read", method, request, { signal })
         : longPoll(runner, { name: "holder", method, request: { ...request, otherThan: last } }, { signal });
     // After the first response, keep retrying through outages.
     const holder = await ignoreTransientError(response, () => last !== undefined);

@@ -39,7 +39,7 @@ export async function longPoll<Request, Response extends { readonly header: Resp
   wait: LongPoll<Request, Response>,
   options: CallOptions,
 ): Promise<Response> {
-  const { response } = await runner.open(wait.name, options, async (endpoint, limitMs, stop) => {
+  const { response } = await runner.runLongPoll(wait.name, options, async (endpoint, limitMs, stop) => {
     wait.until?.throwIfAborted();
     const result = await pollOnce(runner, wait, endpoint, limitMs, stop);
     if (result.kind !== "answered" && result.kind !== "unsent") wait.onAbandoned?.();

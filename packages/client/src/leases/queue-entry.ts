@@ -85,7 +85,7 @@ export class QueueEntry {
     const sentAt = this.runner.platform.now();
     let isAnswered = false;
     try {
-      const response = await this.runner.unary("lock", "read", services.Lock.Acquire, request, options);
+      const response = await this.runner.runUnary("lock", "read", services.Lock.Acquire, request, options);
       isAnswered = this.runner.platform.now() - sentAt < readAttemptMs;
       this.fence = response.fence;
       return response;
@@ -119,7 +119,7 @@ export class QueueEntry {
     // The end of a lease removes all of its queue entries.
     if (signal.aborted) return;
     try {
-      await this.runner.unary("release", "idempotent", services.Lock.Release, this.request, { ...options, signal });
+      await this.runner.runUnary("release", "idempotent", services.Lock.Release, this.request, { ...options, signal });
     } catch (error) {
       if (!signal.aborted) throw error;
     }

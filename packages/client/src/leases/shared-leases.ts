@@ -95,13 +95,13 @@ export class SharedLeases {
   /** Schedules the revocation of the lease if it has no references left. */
   private revokeWhenIdle(ttlMs: number, shared: SharedLease): void {
     if (shared.users > 0) return;
-    const end = (): void => {
+    const revokeLease = (): void => {
       this.retire(ttlMs, shared);
       whenGranted(shared, (lease) => lease.end());
     };
-    if (this.all.get(ttlMs) !== shared) return end();
+    if (this.all.get(ttlMs) !== shared) return revokeLease();
     // An unused lease must not keep the process alive. If the process exits, the lease expires.
-    shared.revokeTimer = this.runner.platform.setTimeout(end, ttlMs).unref();
+    shared.revokeTimer = this.runner.platform.setTimeout(revokeLease, ttlMs).unref();
     whenGranted(shared, async (lease) => lease.setKeepsProcessAlive(shared.users > 0));
   }
 }

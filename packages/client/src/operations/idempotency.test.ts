@@ -60,7 +60,7 @@ describe("R16: the outcome of a write with an idempotency key", () => {
       "unknown",
     ],
     ["a NO_QUORUM error, then an unrecorded rejection", declined, createRejection(rejected), rejected, "not-applied"],
-  ])("accounts for both attempts after %s", async (_, first, second, reason, outcome) => {
+  ])("is derived from both attempts after %s", async (_, first, second, reason, outcome) => {
     const [node] = await startFakeNodes(1);
     node.on["TxnOnce"] = () => Promise.reject(node.callCount("TxnOnce") === 1 ? first : second);
     const error = await rejectionOf(connectTo([node]).machine("m", "1").execute("t", undefined, once));

@@ -179,7 +179,7 @@ describe("a write", () => {
     expect(error).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
   });
 
-  it("fails with the node's message and URL, without the operation's name", async () => {
+  it("fails with an error message that has the node's message and URL, but not the operation's name", async () => {
     const [node] = await startFakeNodes(1);
     node.on["Put"] = () => {
       throw new NodeRejection(status.ALREADY_EXISTS, "KEY_EXISTS", "not-applied");

@@ -35,7 +35,7 @@ async function putMany(client: Client): Promise<void> {
   for (let puts = 0; puts < 60; puts++) await client.put("k", "v");
 }
 
-describe("a node's hint that another member owns the keys", () => {
+describe("a node's hint that another member is the preferred proposer (owner) of the keys", () => {
   it("redirects writes to the owner, but not reads", async () => {
     const { home: preferred, owner, client } = await startCluster();
     await putUntilRoutedTo(client, owner);

@@ -50,7 +50,7 @@ export class OwnerRoute {
   private getUsableOwner(time: number): Endpoint | undefined {
     const { owner } = this;
     if (owner === undefined || time >= this.followUntil || owner.avoidUntil > time) return undefined;
-    return owner.readySession("write", time) === undefined ? undefined : owner;
+    return owner.getReadySession("write", time) === undefined ? undefined : owner;
   }
 
   /** Connects to the owner and routes writes to it if it passes a liveness check. Never rejects. */

@@ -164,7 +164,7 @@ export class Runner implements DirectCallOwner, Operator {
     this.admitOperation(operation);
     const time = this.platform.now();
     const endpoint = this.route?.endpointFor(operation, time) ?? this.pool.getHealthyPreferred(time);
-    const session = endpoint?.sessionSupports(operation) === true ? endpoint.readySession(kind, time) : undefined;
+    const session = endpoint?.sessionSupports(operation) === true ? endpoint.getReadySession(kind, time) : undefined;
     if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true) {
       return this.runWithRetries(operation, kind, resolved) as Promise<ResponseTo<Operation>>;
     }
@@ -239,7 +239,7 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /** Runs a unary RPC, with failover. */
-  unary<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
+  runUnary<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
     name: string,
     kind: CallKind,
     method: Method<Request, Response>,
@@ -295,7 +295,7 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /** Runs a read with failover, using the caller's function for each attempt. Long polls use this. */
-  open<Opened extends { readonly header: SessionHeader | null }>(
+  runLongPoll<Opened extends { readonly header: SessionHeader | null }>(
     name: string,
     options: CallOptions,
     attempt: Attempt<Opened>,
@@ -311,7 +311,7 @@ export class Runner implements DirectCallOwner, Operator {
   ): Promise<Stream> {
     let opened: Stream | undefined;
     try {
-      return await this.open(name, options, async (endpoint, limitMs, stop) => {
+      return await this.runLongPoll(name, options, async (endpoint, limitMs, stop) => {
         const result = await attempt(endpoint, limitMs, stop);
         if (result.kind === "answered") opened = result.response;
         return result;

@@ -80,16 +80,16 @@ export function createAuthApi(runner: Runner): Auth {
   return {
     async isEnabled(options = {}) {
       requireOptions(options);
-      return (await runner.unary("isEnabled", "read", Status, {}, options)).enabled;
+      return (await runner.runUnary("isEnabled", "read", Status, {}, options)).enabled;
     },
     async whoAmI(options = {}) {
       requireOptions(options);
-      const { enabled, user, roles, permissions } = await runner.unary("whoAmI", "read", WhoAmI, {}, options);
+      const { enabled, user, roles, permissions } = await runner.runUnary("whoAmI", "read", WhoAmI, {}, options);
       return { enabled, user: user === "" ? undefined : user, roles, permissions };
     },
     async list(options = {}) {
       requireOptions(options);
-      const response = await runner.unary("list", "read", List, {}, options);
+      const response = await runner.runUnary("list", "read", List, {}, options);
       const users = response.users.map(({ name, roles, tokens }) => {
         return { name, roles, tokens: tokens.map(({ id, createdMs }) => ({ id, createdMs: parseUint64(createdMs) })) };
       });
@@ -98,7 +98,7 @@ export function createAuthApi(runner: Runner): Auth {
     async change(change, options = {}) {
       requireOptions(options);
       const request = validateAuthChange(change);
-      const { token, tokenId, warning } = await runner.unary("change", "write", Change, request, options);
+      const { token, tokenId, warning } = await runner.runUnary("change", "write", Change, request, options);
       return { token: token || undefined, tokenId: tokenId || undefined, ...(warning && { warning }) };
     },
   };

@@ -42,7 +42,7 @@ describe("client.follow when its endpoint starts serving a different cluster", l
   });
 });
 
-describe("currentAt of a followed map", longTimeout, () => {
+describe("the currentAt timestamp of a map returned by client.follow", longTimeout, () => {
   it("advances while no key changes, but not while the node lacks a quorum", async () => {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
     onTestFinished(() => void vi.useRealTimers());

@@ -1,5 +1,5 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
-import { type QuorateError, createError, notify } from "../error.ts";
+import { type QuorateError, createError, invokeCallback } from "../error.ts";
 import type { Entry } from "../kv.ts";
 import type { ListedState } from "../lists.ts";
 import type { CallOptions } from "../operations/runner.ts";
@@ -135,7 +135,7 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
     const changes = group.filter((change) => change.type === "put" || this.delete(nameOf(change)));
     for (const change of changes) if (change.type === "put") this.set(nameOf(change), mapValueOf(change));
     for (const [index, change] of changes.entries()) {
-      for (const listener of this.listeners) notify(listener, withMoreFlag(change, index < changes.length - 1));
+      for (const listener of this.listeners) invokeCallback(listener, withMoreFlag(change, index < changes.length - 1));
     }
   }
 }

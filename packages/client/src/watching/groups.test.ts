@@ -25,7 +25,7 @@ function formatEvents(events: readonly DeliverableEvent[]): string {
 }
 
 describe("a group of watch events that must be applied together (R32)", () => {
-  it("ends even if its last event is a duplicate", () => {
+  it("is still terminated if its last event is dropped as a duplicate", () => {
     const deduplicator = new EventDeduplicator();
     deduplicator.process(parseEvents("a=1 b=1 SYNCED"));
     expect(formatEvents(deduplicator.process(parseEvents("a=2+ b=2+")))).toBe("a=2+");
@@ -48,7 +48,7 @@ describe("a group of watch events that must be applied together (R32)", () => {
     );
   });
 
-  it("is applied by follow before any listener is called, and so are the initial contents", async () => {
+  it("is applied in full by client.follow before any listener is called, as are the initial values", async () => {
     const source = { add: () => {}, remove: () => {}, trackProgress: () => {} };
     const options = { target: { prefix: "" }, timeoutMs: 60_000, signal: undefined, onEnd: () => {} };
     const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: toKeyEvent });

@@ -12,7 +12,7 @@ function createEvent(kind: Told["kind"], key = "", more = false): Told {
   return { kind, key, revision: "1", value: new Uint8Array(0), version: 1, position: "p", more };
 }
 
-it("a followed map does not advance currentAt while it has received only part of an atomic group of changes (R32)", async () => {
+it("a map from client.follow does not advance currentAt while an atomic group of changes is incomplete (R32)", async () => {
   const source = { add: () => {}, remove: () => {}, trackProgress: () => {} };
   const options = { target: { prefix: "" }, timeoutMs: 60_000, signal: undefined, onEnd: () => {} };
   const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: toKeyEvent });

@@ -58,7 +58,7 @@ export function buildSchedule<State, Input, Output>(
     callOrder: required
       .map((_, number) => number)
       .toSorted((a, b) => callTimeOf(required, a) - callTimeOf(required, b)),
-    optionalCount: countCalls(required, optional),
+    optionalCount: countOptionalCalls(required, optional),
     previousDuplicate: findPreviousDuplicates(optional),
   };
 }
@@ -72,7 +72,7 @@ function callTimeOf(entries: readonly { readonly call: number }[], number: numbe
   return entries[number]?.call ?? Number.NaN;
 }
 
-function countCalls<Input, Output>(
+function countOptionalCalls<Input, Output>(
   required: readonly Entry<Input, Output>[],
   optional: readonly Entry<Input, Output>[],
 ): number[] {

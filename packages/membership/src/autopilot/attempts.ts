@@ -28,8 +28,8 @@ export function attemptOutcomeOf(
 
 /** Returns how long a standby must wait after failed promotions. The backoff doubles with each consecutive failure (G6). */
 export function candidateBackoffMs({ attempts, settings }: AutopilotView, node: NodeId): number {
-  const own = attempts.filter(({ action }) => action.add?.node === node);
-  return remainingBackoffMs(own, Math.min(settings.replaceAfterMs, 10_000));
+  const nodeAttempts = attempts.filter(({ action }) => action.add?.node === node);
+  return remainingBackoffMs(nodeAttempts, Math.min(settings.replaceAfterMs, 10_000));
 }
 
 /**

@@ -56,8 +56,8 @@ function planNextAction(view: AutopilotView, members: readonly Member[]): Autopi
 
   const unhealthy = checkClusterHealth(view, members);
   if (unhealthy !== undefined) return unhealthy;
-  const [crowded] = rankVoters(view, members);
-  if (shrinks && crowded !== undefined) return { state: "ready", next: { cause: "shrink", remove: crowded } };
+  const [surplusVoter] = rankVoters(view, members);
+  if (shrinks && surplusVoter !== undefined) return { state: "ready", next: { cause: "shrink", remove: surplusVoter } };
   if (voters.length < target) return planGrowth(view, members, voters.length % 2 === 1 && voters.length + 1 < target);
 
   const swap = findZoneSpreadSwap(view, members);
@@ -96,8 +96,8 @@ function planRemoval(view: AutopilotView, remove: Member, shrinks: boolean): Aut
 }
 
 /**
- * Returns the reason to postpone an optional change, if any. Only a failure or a departure justifies a change while
- * some members cannot reach each other.
+ * Returns the reason to postpone an optional change, if any. While a member is unreachable, suspended or out of disk
+ * space, only the replacement of a dead or leaving voter justifies a change.
  */
 function checkClusterHealth(view: AutopilotView, members: readonly Member[]): AutopilotDecision | undefined {
   const states = members.map(({ store }) => nodeHealthOf(view, store).state);

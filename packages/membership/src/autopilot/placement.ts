@@ -38,8 +38,9 @@ export function findPromotionObstacle(
 }
 
 /**
- * Returns the standbys that can join the remaining members, best first: those in the zone with the fewest of them (G7).
- * A witness counts, because the cluster must not lose it together with a voter.
+ * Returns the standbys that can join the remaining members, sorted so that those in the zone with the fewest members
+ * come first (G7). A witness counts as a member of its zone, because the cluster must not lose it together with a
+ * voter.
  */
 export function rankCandidates(view: AutopilotView, remaining: readonly Member[]): readonly Candidate[] {
   // A standby without a zone could be in any zone, so it ranks behind a standby in a zone that has no members.
@@ -67,11 +68,11 @@ export function findZoneSpreadSwap(
   members: readonly Member[],
 ): { readonly add: Candidate; readonly remove: Member } | undefined {
   for (const remove of rankVoters(view, members)) {
-    const from = view.zones.get(remove.node);
+    const fromZone = view.zones.get(remove.node);
     const remaining = members.filter((member) => member !== remove);
     const add = rankCandidates(view, remaining).find(({ zone }) => zone !== undefined);
-    if (from === undefined || add === undefined) continue;
-    if (countMembersInZone(view, remaining, add.zone) < countMembersInZone(view, remaining, from))
+    if (fromZone === undefined || add === undefined) continue;
+    if (countMembersInZone(view, remaining, add.zone) < countMembersInZone(view, remaining, fromZone))
       return { add, remove };
   }
   return undefined;

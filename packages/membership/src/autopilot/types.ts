@@ -35,7 +35,7 @@ export interface AutopilotAction {
 /** A membership change that a voter started. */
 export interface AutopilotAttempt {
   readonly action: AutopilotAction;
-  /** The epoch in which the action was decided. */
+  /** The epoch of the configuration in which autopilot decided on the action. */
   readonly epoch: number;
   readonly outcome: "running" | "done" | "failed";
 }

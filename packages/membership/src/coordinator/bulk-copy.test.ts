@@ -179,7 +179,7 @@ describe("unacknowledged copy batches", () => {
     expect(recordBatchSendTimes(40_000)).toEqual(new Map([["0: a@s2", times]]));
   });
 
-  it("cause the next batch to start with a slightly shorter retry interval than theirs, but at least retryMs", () => {
+  it("pass their retry interval on to the next batch, slightly shortened but at least retryMs", () => {
     beginCatchUp("1", "1 2", noRateLimit);
     sendScanPage("1", "a", { values: true, end: "a" });
     recordBatchSendTimes(2_000);
@@ -356,7 +356,7 @@ describe("bulk copy with an unresponsive store", () => {
     expect(stepName(state)).toBe("reconfig-decide-stable");
   });
 
-  it("copies to an existing member instead to reach a majority if allowDegraded is set", () => {
+  it("reaches a majority by copying to an existing member instead of the joining one if allowDegraded is set", () => {
     beginCatchUp("1 2 3", "1 2 3 4", {}, true);
     sendScanPage("1", "a", { values: true });
     sendScanPage("2", "a");

@@ -73,7 +73,10 @@ export function advanceBulkCopy(state: ChangeState, stage: InJoint, task: BulkCo
   return { ...stage, task: { ...task, pages: new Map(), pagesSinceMs: state.nowMs } };
 }
 
-/** Returns the scans of old members, the copies to new members, and the identity rounds. */
+/**
+ * Returns the effects of a catch-up by copying: scans of old voters, copies to new voters, and Paxos rounds that
+ * rewrite the keys that cannot be copied.
+ */
 export function bulkCopyEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readonly Effect[] {
   const { epoch } = stage.link.configuration;
   const effects: Effect[] = [];
@@ -107,8 +110,8 @@ function handleScanned(stage: InJoint, task: BulkCopy, event: EventOf<"scanned">
 function handleCopyAck(task: BulkCopy, store: StoreId, number: number, refused: readonly string[]): BulkCopy {
   const batch = task.batches.find((each) => each.number === number);
   if (batch === undefined || batch.holders.has(store)) return task;
-  const known = refused.length === 0 ? undefined : new Set(batch.copies.keys);
-  const newKeys = refused.filter((key) => known?.has(key) === true && !task.rounds.has(key));
+  const batchKeys = refused.length === 0 ? undefined : new Set(batch.copies.keys);
+  const newKeys = refused.filter((key) => batchKeys?.has(key) === true && !task.rounds.has(key));
   const holders = new Set(batch.holders).add(store);
   const after = { ...batch, holders, refused: batch.refused + newKeys.length };
   const batches = task.batches.map((each) => (each === batch ? after : each));
@@ -155,9 +158,9 @@ function mergeScannedRange(state: ChangeState, stage: InJoint, task: BulkCopy): 
 }
 
 /**
- * Builds a batch. A store in both sets whose page already has all the copies counts as having acknowledged them (R6):
- * it adopted this epoch before replying (R5), replied after its last sync (R18), and never replaces a value with a
- * lower ballot's.
+ * Builds a batch of copies. A store among both the old and the new voters whose page already has all the copies counts
+ * as having acknowledged them (R6): it adopted this epoch before replying (R5), replied after its last sync (R18), and
+ * never overwrites a value with one accepted at a lower ballot.
  */
 function createBatch(
   { new: members }: Joint,
@@ -196,15 +199,16 @@ function copyRequestEffects(state: ChangeState, stage: InJoint, batch: CopyBatch
 
 /**
  * Returns the recipients of a batch: added members until they have it (R31), and responsive stores whose page was
- * missing part of it. Unscanned members of both sets are included only if they are needed for a majority.
+ * missing part of it. A voter that stays in the cluster but was not scanned is included only if it is needed for a
+ * majority.
  */
 function batchRecipients(state: ChangeState, stage: InJoint, batch: CopyBatch): readonly Member[] {
   const { nowMs, limits } = state;
   const members = votersIn(stage.link.configuration.new);
   const quorum = majorityOfVoters(members);
-  const kept = new Set(storesIn(votersIn(stage.link.configuration.old)));
+  const oldVoters = new Set(storesIn(votersIn(stage.link.configuration.old)));
   const ageMs = nowMs - batch.sinceMs;
-  const isUnscannedMember = (store: StoreId) => kept.has(store) && batch.lacking.get(store) === batch.copies;
+  const isUnscannedMember = (store: StoreId) => oldVoters.has(store) && batch.lacking.get(store) === batch.copies;
   const isAlive = (store: StoreId) => nowMs - lastResponseTimeMs(stage, store) < limits.graceMs;
   const required = new Set(storesIn(requiredCopyTargets(state, stage)));
   const selected = members.filter(({ store }) => batch.lacking.has(store) && !isUnscannedMember(store));
@@ -213,8 +217,8 @@ function batchRecipients(state: ChangeState, stage: InJoint, batch: CopyBatch): 
     const isWaitedFor = (store: StoreId) => required.has(store) || (ageMs < limits.reachMs && isAlive(store));
     return selected.filter(({ store }) => isWaitedFor(store));
   }
-  const isReachable = isQuorum(quorum, [...batch.holders, ...storesIn(responsive)]);
-  if (isReachable && ageMs < limits.retryMs) return selected;
+  const canReachQuorum = isQuorum(quorum, [...batch.holders, ...storesIn(responsive)]);
+  if (canReachQuorum && ageMs < limits.retryMs) return selected;
   return members.filter(({ store }) => batch.lacking.has(store));
 }
 

@@ -43,7 +43,7 @@ export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
   return { ...addProgress(stage, task.batch, 0), task: taskAfterBatch(state, task) };
 }
 
-/** Returns the page requests to the old voters, or the identity rounds for the listed keys. */
+/** Returns the page requests to the old voters, or the Paxos rounds that rewrite the listed keys. */
 export function catchUpEffects(
   configuration: Joint,
   task: Listing | Copying,
@@ -65,8 +65,8 @@ export function catchUpEffects(
 function mergeKeyPages({ cursor, pages }: Listing): JointTask {
   const ends = [...pages.values()].flatMap(({ keys, last }) => (last ? [] : keys.slice(-1)));
   const bound = ends.toSorted(compareByCodePoint)[0];
-  const named = new Set([...pages.values()].flatMap(({ keys }) => keys));
-  const keys = [...named].filter((key) => isAtOrBelowBound(key, bound));
+  const listedKeys = new Set([...pages.values()].flatMap(({ keys }) => keys));
+  const keys = [...listedKeys].filter((key) => isAtOrBelowBound(key, bound));
   return startNextBatch({
     kind: "copy",
     cursor,

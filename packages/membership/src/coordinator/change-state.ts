@@ -122,8 +122,8 @@ export interface Committing {
 }
 
 /**
- * The coordinator's current task in the joint configuration. `commit` is reached only after the last range has caught
- * up (R9).
+ * The coordinator's current task in the joint configuration. `commit` is reached only after the last key range has been
+ * copied to the new members (R9).
  */
 export type JointTask =
   | { readonly kind: "consult"; readonly abort: string | undefined }
@@ -218,7 +218,9 @@ export type UpgradeTask =
       /** The last error for each address that has not answered. */
       readonly silences: ReadonlyMap<string, string>;
     }
-  /** Each member records the level durably. Releases that do not support it can then no longer open the store. */
+  /**
+   * Each member records the level durably. Releases that do not support the level can then no longer open the store.
+   */
   | { readonly kind: "note"; readonly noted: ReadonlySet<StoreId> }
   | { readonly kind: "decide" }
   | {

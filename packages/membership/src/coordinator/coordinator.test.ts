@@ -333,23 +333,26 @@ describe("coordinator crash", () => {
       !name.endsWith("abort"),
   );
 
-  it.each(crashes)("another member finishes the change after a crash before the effects of %s", async (step) => {
-    const cluster = createCluster("1 2 3", "4");
-    const prose =
-      `n1 dies before it carries out anything of ${step}. n2 consults the register first; unless the\n` +
-      "successor was chosen, it catches up afresh (R9).";
-    const script = new Scenario(cluster, `Crash at ${step}`, prose).begin("2 3 4").run("reconfig-adopt-joint");
-    const joint = cluster.register;
-    script.run(step);
-    cluster.store("1").isUp = false;
-    script.resume(joint, "2").run().advanceTime(5_000);
-    expect(script.result?.kind).toBe("done");
-    expect(formatCurrentMembers(cluster)).toBe("s2 s3 s4");
-    await expectTranscript(script, `crash-at-${step}`);
-  });
+  it.each(crashes)(
+    "another member finishes the change if the coordinator crashes before it executes the step %s",
+    async (step) => {
+      const cluster = createCluster("1 2 3", "4");
+      const prose =
+        `n1 dies before it carries out anything of ${step}. n2 consults the register first; unless the\n` +
+        "successor was chosen, it catches up afresh (R9).";
+      const script = new Scenario(cluster, `Crash at ${step}`, prose).begin("2 3 4").run("reconfig-adopt-joint");
+      const joint = cluster.register;
+      script.run(step);
+      cluster.store("1").isUp = false;
+      script.resume(joint, "2").run().advanceTime(5_000);
+      expect(script.result?.kind).toBe("done");
+      expect(formatCurrentMembers(cluster)).toBe("s2 s3 s4");
+      await expectTranscript(script, `crash-at-${step}`);
+    },
+  );
 
   it.each(["reconfig-decide-abort", "reconfig-adopt-abort"])(
-    "another member aborts the change after a crash before the effects of %s",
+    "another member aborts the change if the coordinator crashes before it executes the step %s",
     async (step) => {
       const cluster = createCluster("1 2 3", "4");
       const prose = `n1 dies before it carries out anything of ${step}. n2 is asked to abort what it finds.`;

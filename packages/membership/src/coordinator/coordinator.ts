@@ -142,12 +142,12 @@ export function stepChange(state: ChangeState, event: ChangeEvent, now: number):
   if (state.stage.kind === "finished") return { state, effects: [] };
   assertInvariants(state, state);
   const nowMs = Math.max(state.nowMs, now);
-  const at: ChangeState = {
+  const current: ChangeState = {
     ...state,
     nowMs,
     stage: discountCoordinatorPause(state.stage, nowMs - state.nowMs, state.limits),
   };
-  const after = { ...at, stage: applyEvent(at, event) };
+  const after = { ...current, stage: applyEvent(current, event) };
   assertInvariants(state, after);
   return emitEffects(advance(after));
 }
@@ -219,11 +219,11 @@ function emitEffects(state: ChangeState): ChangeStep {
   if (reported !== state.reported) effects.push({ kind: "progress", progress });
   const asked = new Map<string, RetryState>();
   for (const effect of outstandingEffects(state)) {
-    const identity = effectKeyOf(state, effect);
-    const last = state.asked.get(identity);
+    const effectKey = effectKeyOf(state, effect);
+    const last = state.asked.get(effectKey);
     const isDue = last === undefined || nowMs - last.atMs >= last.pauseMs;
     if (isDue) effects.push(effect);
-    asked.set(identity, isDue ? { atMs: nowMs, pauseMs: retryIntervalMs(state, effect, last) } : last);
+    asked.set(effectKey, isDue ? { atMs: nowMs, pauseMs: retryIntervalMs(state, effect, last) } : last);
   }
   if (stage.kind === "finished") {
     if (stage.farewell !== undefined) effects.push(stage.farewell);
@@ -242,12 +242,12 @@ function retryIntervalMs(state: ChangeState, effect: Effect, last: RetryState | 
   if (effect.kind !== "fill") return retryMs;
   if (last !== undefined) return backoffMs(last.pauseMs, 1, Math.max(retryMs, reachMs));
   const pausesMs = inFlightBatchNumbers(state).map(
-    (batch) => state.asked.get(fillEffectKey(effect.member.store, batch))?.pauseMs,
+    (batch) => state.asked.get(copyBatchEffectKey(effect.member.store, batch))?.pauseMs,
   );
   return Math.max(retryMs, ...pausesMs.map((ms = 0) => nextRetryIntervalRatio * ms));
 }
 
-function fillEffectKey(store: StoreId, batch: number): string {
+function copyBatchEffectKey(store: StoreId, batch: number): string {
   return `fill ${store} ${batch}`;
 }
 
@@ -293,7 +293,7 @@ function effectKeyOf(state: ChangeState, effect: Effect): string {
     case "scan":
       return `scan ${effect.member.store} ${effect.values} ${effect.after ?? ""}`;
     case "fill":
-      return fillEffectKey(effect.member.store, effect.batch);
+      return copyBatchEffectKey(effect.member.store, effect.batch);
     case "note":
       return `note ${effect.member.store}`;
     case "wake":

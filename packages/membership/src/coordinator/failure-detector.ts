@@ -28,7 +28,10 @@ export function discountCoordinatorPause(
   return { ...stage, sinceMs: stage.sinceMs + pausedMs, heardMs };
 }
 
-/** Returns the members that the commit still waits for. None if a majority is sufficient (R31). */
+/**
+ * Returns the members that must still respond before the commit is proposed (R31). Empty during other tasks, and if
+ * `allowDegraded` is set.
+ */
 export function awaitedMembers(state: ChangeState, { link, task }: InJoint): readonly Member[] {
   if (task.kind !== "commit" || state.allowDegraded) return [];
   const hasTimedOut = state.nowMs - task.sinceMs >= state.limits.graceMs;
@@ -59,11 +62,11 @@ function detectStalledCopy(
 ): string | undefined {
   if (task.kind !== "fill") return undefined;
   const waitMs = stalledPeriods * limits.reachMs;
-  const late = task.batches.find(({ sinceMs }) => nowMs - sinceMs >= waitMs);
-  const without = required.filter(({ store }) => late?.holders.has(store) === false);
-  return without.length === 0
+  const overdueBatch = task.batches.find(({ sinceMs }) => nowMs - sinceMs >= waitMs);
+  const stalled = required.filter(({ store }) => overdueBatch?.holders.has(store) === false);
+  return stalled.length === 0
     ? undefined
-    : `because ${formatNodes(without)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
+    : `because ${formatNodes(stalled)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
 }
 
 /** Returns the reason to abort if members that the commit needs have not responded for `reachMs`. */

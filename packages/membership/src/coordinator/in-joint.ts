@@ -83,11 +83,11 @@ export function advanceJoint(state: ChangeState, stage: InJoint): InJoint {
 export function jointEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
   const progress = progressOf(state);
   const { link } = stage;
-  const calls = membersOf(link.configuration).map(
+  const memberEffects = membersOf(link.configuration).map(
     (member): Effect =>
       stage.adopted.has(member.store) ? { kind: "announce", member, progress } : { kind: "adopt", link, member },
   );
-  return [...taskEffects(state, stage), ...calls];
+  return [...taskEffects(state, stage), ...memberEffects];
 }
 
 function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {

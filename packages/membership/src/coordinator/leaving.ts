@@ -81,8 +81,8 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
       if (!isMajority(stores, stage.adopted)) return stage;
       if (!canServeData(stage)) return stage;
       if (stage.sinceMs === undefined) return { ...stage, sinceMs: state.nowMs };
-      const waited = stores.every((store) => stage.adopted.has(store)) || isGracePeriodOver(state, stage.sinceMs);
-      return waited ? { ...stage, step: "retire", sinceMs: state.nowMs } : stage;
+      const isWaitOver = stores.every((store) => stage.adopted.has(store)) || isGracePeriodOver(state, stage.sinceMs);
+      return isWaitOver ? { ...stage, step: "retire", sinceMs: state.nowMs } : stage;
     }
     case "retire": {
       const isNotified = otherLeavingMembers(state, stage).every(({ store }) => stage.adopted.has(store));
@@ -134,8 +134,8 @@ function canServeData({ link, adopted }: Leaving): boolean {
   return canFailOver(members) || isQuorum(majorityOfVoters(votersIn(members)), [...adopted]);
 }
 
-function isMajority(stores: readonly StoreId[], of: ReadonlySet<StoreId>): boolean {
-  return isQuorum(quorumOf(stores), [...of]);
+function isMajority(stores: readonly StoreId[], responded: ReadonlySet<StoreId>): boolean {
+  return isQuorum(quorumOf(stores), [...responded]);
 }
 
 function isGracePeriodOver({ nowMs, limits }: ChangeState, sinceMs: number): boolean {

@@ -56,7 +56,7 @@ describe("merging scan pages by highest ballot (R6)", () => {
 });
 
 describe("upper bound of a merged range (R5)", () => {
-  it("is the lowest page end, leaving later keys to the next range", () => {
+  it("is the lowest end key of the scan pages, leaving later keys to the next range", () => {
     const result = mergeAndDescribe({ s1: parsePage("a1 b1 c1", "c"), s2: parsePage("a1 b1", "b", digest) });
     expect(result).toMatchObject({ bound: "b", copies: "a1 b1" });
   });

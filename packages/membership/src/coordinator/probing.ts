@@ -104,7 +104,7 @@ function checkRequiredResponses(stage: Probing): ChangeRejection | undefined {
     return { reason: "MEMBER_UNREACHABLE", detail: `no answer from ${formatNodes(unresponsive, stage.silences)}` };
   const members = targetMembers(stage);
   const present = new Set<StoreId>(storesIn(old));
-  // A new member is alive if it answered the probe. A current member must answer as a voter.
+  // A new member is alive if it answered the probe. A current member must have answered a heartbeat.
   const alive = members.filter(({ store }) => stage.reached.has(store) || !present.has(store));
   const returning = joiningMembersOf({ old, new: members }).filter((member) => !alive.includes(member));
   if (returning.length > 0) {
@@ -126,9 +126,9 @@ function checkRequiredResponses(stage: Probing): ChangeRejection | undefined {
 function checkFaultTolerance(stage: Probing, hasTimedOut: boolean): ChangeRejection | undefined {
   const sets = { old: stage.current.configuration.members, new: targetMembers(stage) };
   const responded = new Set([...stage.reached, ...storesIn([...stage.joining.values()])]);
-  const missed = findMissingMembers(sets, { responded, hasTimedOut });
-  if (missed.length === 0) return checkWritableFaultTolerance(stage, sets, { responded, hasTimedOut });
-  const detail = `${noFaultToleranceMessage}: no answer from ${formatNodes(missed, stage.silences)}; remove or replace the unreachable members first`;
+  const missing = findMissingMembers(sets, { responded, hasTimedOut });
+  if (missing.length === 0) return checkWritableFaultTolerance(stage, sets, { responded, hasTimedOut });
+  const detail = `${noFaultToleranceMessage}: no answer from ${formatNodes(missing, stage.silences)}; remove or replace the unreachable members first`;
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 

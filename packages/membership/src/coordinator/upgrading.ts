@@ -149,13 +149,13 @@ function checkLevelSupport(
     const advice = role === "suspended" ? "; start this suspended voter, or remove or replace it first" : "";
     return `${node} at ${address} does not answer${lastError === undefined ? "" : ` (${lastError})`}${advice}`;
   });
-  const old = members.flatMap(({ node, store, address }) => {
-    const own = known.get(store) ?? level;
-    return own < level ? [`${node} at ${address} ${outdatedReleaseMessage(own, level)}`] : [];
+  const outdated = members.flatMap(({ node, store, address }) => {
+    const supported = known.get(store) ?? level;
+    return supported < level ? [`${node} at ${address} ${outdatedReleaseMessage(supported, level)}`] : [];
   });
-  if (missing.length + old.length === 0) return undefined;
-  const reason = old.length > 0 ? "MEMBER_OUTDATED" : "MEMBER_UNREACHABLE";
-  return { reason, detail: `nothing was changed: ${[...old, ...missing].join("; ")}` };
+  if (missing.length + outdated.length === 0) return undefined;
+  const reason = outdated.length > 0 ? "MEMBER_OUTDATED" : "MEMBER_UNREACHABLE";
+  return { reason, detail: `nothing was changed: ${[...outdated, ...missing].join("; ")}` };
 }
 
 function levelNotRecordedRejection({ current, next }: Upgrading, missing: readonly Member[]): ChangeRejection {

@@ -135,7 +135,7 @@ describe("R14: an acceptor that is asked to garbage-collect a tombstone", () => 
     expect(await sendEach(test, collect(2 * absurdJump))).toMatchObject([{ kind: "refused", why: "absurd-counter" }]);
   });
 
-  it("serves only the later of two concurrent collectors", async () => {
+  it("removes the tombstone only for the higher ballot if two nodes collect it concurrently", async () => {
     const test = await startMember();
     const responses = await sendEach(
       test,

@@ -41,7 +41,7 @@ describe("R18: the acceptor responds only after all earlier writes are durable",
     ["a rejection", prepare("key", 9, 7), "refused"],
   ];
 
-  it.each(responses)("delays %s in the same batch as a write", async (_, body, kind) => {
+  it.each(responses)("%s is withheld until a write in the same batch is durable", async (_, body, kind) => {
     const test = await startMember();
     const release = test.store.block("write");
     test.request(accept("key", 5), test.first);
@@ -54,7 +54,7 @@ describe("R18: the acceptor responds only after all earlier writes are durable",
     expect(response).toMatchObject([{ kind }]);
   });
 
-  it.each(responses)("delays %s in the batch after a write", async (_, body, kind) => {
+  it.each(responses)("%s is withheld until a write in the previous batch is durable", async (_, body, kind) => {
     const test = await startMember();
     const release = test.store.block("write");
     const accepted = test.request(accept("key", 5), test.first);
@@ -340,15 +340,15 @@ describe("AcceptorHost limits", () => {
     const recordSighting = (store: Member["store"], durable: number) =>
       test.host.recordSighting(store, { process, durable });
     recordSighting(b.store, 7);
-    expect(test.host.sightingsOf(b.store)).toEqual([]);
+    expect(test.host.seenBatchesOf(b.store)).toEqual([]);
     test.request({ kind: "adopt", links: [test.joint, test.last] });
     await test.clock.settle();
     for (const { store } of [b, nonMember]) recordSighting(store, 7);
     recordSighting(b.store, 6);
-    expect([b, nonMember].map(({ store }) => test.host.sightingsOf(store))).toEqual([[{ process, durable: 7 }], []]);
+    expect([b, nonMember].map(({ store }) => test.host.seenBatchesOf(store))).toEqual([[{ process, durable: 7 }], []]);
     const { joint, last } = buildChangeEntries(test.last, [test.self, memberOf("c")]);
     test.request({ kind: "adopt", links: [joint, last] });
     await test.clock.settle();
-    expect(test.host.sightingsOf(b.store)).toEqual([]);
+    expect(test.host.seenBatchesOf(b.store)).toEqual([]);
   });
 });

@@ -73,8 +73,8 @@ export interface AcceptorHostOptions extends Pick<BackupSnapshotsOptions, "mayBe
   ) => void;
 }
 
-/** The cache of listed key ranges may use 1/`rangesShare` of the register cache's memory. */
-const rangesShare = 4;
+/** The cache of listed key ranges may use the register cache's memory limit divided by this number. */
+const rangeCacheDivisor = 4;
 
 /**
  * Runs the acceptor of one store with group commit. It applies all queued requests in memory, writes them as one
@@ -123,7 +123,7 @@ export class AcceptorHost {
     const bytesMax = options.cachedRegistersBytesMax;
     this.#cache = new RegisterCache(bytesMax, options.packedRegistersBytesMax);
     // Memory used by the range cache is subtracted from the register cache.
-    this.#ranges = new RangeCache(bytesMax / rangesShare, (bytes) => this.#cache.setLimit(bytesMax - bytes));
+    this.#ranges = new RangeCache(bytesMax / rangeCacheDivisor, (bytes) => this.#cache.setLimit(bytesMax - bytes));
     this.#queue = new RequestQueue(options.waitingBytesMax);
     const epoch = () => adoptedConfiguration(this.#state)?.epoch ?? 0;
     const onFailure = (error: unknown) => this.#fail(error);
@@ -158,7 +158,7 @@ export class AcceptorHost {
     return this.#hasVoted && this.#checkedBy.has(peer as StoreId) ? this.#durable : 0;
   }
 
-  /** Records that a peer's frame revealed no rollback of this store. */
+  /** Records that a peer's message showed no rollback of this store's disk (R19). */
   checkedBy(peer: StoreId): void {
     this.#checkedBy.add(peer);
   }
@@ -215,8 +215,8 @@ export class AcceptorHost {
   }
 
   /** Returns the highest durable batch numbers that a peer's store has reported, by reporting process. */
-  sightingsOf(store: StoreId): readonly Sighting[] {
-    return this.#seen.sightingsOf(store);
+  seenBatchesOf(store: StoreId): readonly Sighting[] {
+    return this.#seen.batchesOf(store);
   }
 
   /**
@@ -226,12 +226,12 @@ export class AcceptorHost {
   recordSighting(store: StoreId, sighting: Sighting): void {
     const configuration = adoptedConfiguration(this.#state);
     this.#seen.record(store, sighting, configuration);
-    if (!this.#seen.needsOwnBatch(this.#state.identity.store, configuration) || this.isFull) return;
-    const persistSightings = (pending: PendingBatch) => pending.putMeta(this.#seen.takeRecord());
+    if (!this.#seen.needsImmediateWrite(this.#state.identity.store, configuration) || this.isFull) return;
+    const persistSeenBatches = (pending: PendingBatch) => pending.putMeta(this.#seen.takeRecord());
     this.#enqueue({
       kind: "local",
       keys: [],
-      step: persistSightings,
+      step: persistSeenBatches,
       bytes: 0,
       abandon: () => {},
       bypassesCache: false,
@@ -248,8 +248,8 @@ export class AcceptorHost {
     from: string,
     respond: (body: ResponseBody) => void,
   ): void {
-    const seen = this.#running || this.#stopped ? undefined : this.#tryReadFromCache(header, body);
-    if (seen !== undefined) return respond(seen);
+    const cachedResponse = this.#running || this.#stopped ? undefined : this.#tryReadFromCache(header, body);
+    if (cachedResponse !== undefined) return respond(cachedResponse);
     const bytes = estimateRequestBytes(body);
     if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes });
   }
@@ -371,8 +371,8 @@ export class AcceptorHost {
       return pending.runDurableCallbacks();
     }
     const startedAt = clock.now();
-    // Add the peers' batch numbers and this store's restart history if they are due. On a voter they are written only
-    // along with other changes, never in a batch of their own (R19).
+    // If they are due, add the record of the peers' batch numbers and the deletion of this store's restart history. On
+    // a voter they are written only along with other changes, never in a batch of their own (R19).
     for (const due of [this.#seen.takeRecordIfDue(), startHistory.takeDueDeletion()])
       if (due !== undefined) pending.putMeta(due);
     this.#registers += pending.growth;
@@ -455,7 +455,7 @@ export class AcceptorHost {
     for (const peer of this.#checkedBy) {
       if (findMember(link.configuration, peer) === undefined) this.#checkedBy.delete(peer);
     }
-    // Notify only once the adoption is durable.
+    // Take the backup snapshot, if any, and call `onAdopted` only once the adoption is durable.
     pending.whenDurable(() => {
       this.#backupSnapshots.takeSnapshot(state.identity.store, link.configuration, this.#keys);
       this.#options.onAdopted(link);

@@ -115,7 +115,7 @@ describe("R3: adopting chosen configurations", () => {
 });
 
 describe("R3: the batch that an adoption writes", () => {
-  it("contains the new entries, the identity, and the last configuration as the register's accepted value", () => {
+  it("contains the new history entries, the store's identity, and the last configuration as an accepted value", () => {
     const { meta, registers, state } = runAdoption(createState([first]), [joint, last]);
     const value = encodeConfiguration(last.configuration);
     expect(registers).toEqual([[configurationKey, { promised: last.ballot, accepted: last.ballot, value }]]);

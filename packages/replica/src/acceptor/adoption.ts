@@ -35,9 +35,9 @@ export interface AdoptionStep {
 }
 
 /**
- * Handles an `adopt` request (R3): validates the offered configurations and advances to the last one, or jumps across a
- * gap (T3). One batch writes the new entries, the identity and the configuration register, and deletes the entries that
- * are no longer retained (T4).
+ * Handles an `adopt` request (R3): validates the received configurations and advances to the last one, possibly
+ * skipping epochs (T3). One batch writes the new entries, the identity and the configuration register, and deletes the
+ * entries that are no longer retained (T4).
  *
  * Entries that are not valid successors, or have an implausible ballot (R20), are rejected and reported. Throws if two
  * configurations have the same epoch, which is fatal.
@@ -46,17 +46,17 @@ export function adopt(
   pending: PendingBatch,
   reporters: Reporters,
   state: DurableState,
-  offer: { readonly cluster: string; readonly entries: readonly ConfigurationEntry[] },
+  request: { readonly cluster: string; readonly entries: readonly ConfigurationEntry[] },
   retainedLinks: number = defaultRetainedEntries,
 ): AdoptionStep {
   const { identity } = state;
   const keepState = (answer: ResponseBody): AdoptionStep => ({ state, answer, link: undefined });
-  const start = state.history.length === 0 ? initialHistory(state, offer.entries) : state.history;
+  const start = state.history.length === 0 ? initialHistory(state, request.entries) : state.history;
   if (start === undefined) {
     const detail = `none of the received configurations includes store ${identity.store} and matches its bootstrap reservation`;
     return keepState({ kind: "refused", why: "not-voting", detail });
   }
-  const step = extendConfigurationHistory(start, offer.entries);
+  const step = extendConfigurationHistory(start, request.entries);
   if (step.kind === "forked") throw new Error(`two different configurations exist for epoch ${step.epoch} (rule R3)`);
   const epoch = adoptedConfiguration(state)?.epoch ?? 0;
   if (step.kind === "gap") return keepState({ kind: "refused", why: "behind", epoch });
@@ -68,11 +68,11 @@ export function adopt(
   const entry = added.at(-1);
   if (entry === undefined) return keepState(buildAdoptionResponse(state));
 
-  // A correct member never sends such an entry: all members record a level before it is used, and new members are
-  // checked for it (R26).
+  // A correct member never sends a format level that this release does not support: all members record a level before
+  // it is used, and new members are checked for it (R26).
   const level = levelOf(entry.configuration);
   if (level > newestLevel) {
-    const detail = `configuration ${entry.configuration.id} uses format level ${level}; ${knownLevels}`;
+    const detail = `configuration ${entry.configuration.id} uses format level ${level}; ${supportedLevelsMessage}`;
     return keepState({ kind: "refused", why: "not-voting", detail });
   }
   for (const { ballot } of added) {
@@ -83,9 +83,9 @@ export function adopt(
   replaceHistory(pending, state.history, retained);
   installConfiguration(pending, entry);
   const retired = computeRetirement(state, history);
-  const settled = { ...identity, cluster: offer.cluster, reservation: undefined, ...(retired && { retired }) };
-  pending.putMeta(encodeIdentityMeta(settled));
-  const after = raiseFormatLevel(pending, { ...state, identity: settled, history: retained }, level);
+  const newIdentity = { ...identity, cluster: request.cluster, reservation: undefined, ...(retired && { retired }) };
+  pending.putMeta(encodeIdentityMeta(newIdentity));
+  const after = raiseFormatLevel(pending, { ...state, identity: newIdentity, history: retained }, level);
   return { state: after, answer: buildAdoptionResponse(after), link: entry };
 }
 
@@ -99,8 +99,8 @@ function replaceHistory(pending: PendingBatch, stored: ConfigurationHistory, nex
 }
 
 /**
- * Returns the store's retirement after it adopts the given untruncated history, or undefined if it may still vote
- * (R12).
+ * Returns whether the store is retired from the cluster, and why, after it adopts the given untruncated history.
+ * Undefined if it may still vote (R12).
  */
 function computeRetirement(state: DurableState, history: ConfigurationHistory): Retirement | undefined {
   const { identity } = state;
@@ -117,7 +117,7 @@ function computeRetirement(state: DurableState, history: ConfigurationHistory): 
   return after.kind === "retired" ? { removed: wasMember || after.removed } : undefined;
 }
 
-const knownLevels = `this release supports levels up to ${newestLevel}`;
+const supportedLevelsMessage = `this release supports levels up to ${newestLevel}`;
 
 /**
  * Handles a request to record a format level durably (R26). Releases that do not support the recorded level can no
@@ -129,7 +129,7 @@ export function handleFormatLevel(
   level: number,
 ): { readonly state: DurableState; readonly answer: ResponseBody } {
   if (level > newestLevel) {
-    return { state, answer: { kind: "refused", why: "unknown-message", detail: knownLevels } };
+    return { state, answer: { kind: "refused", why: "unknown-message", detail: supportedLevelsMessage } };
   }
   const after = raiseFormatLevel(pending, state, level);
   return { state: after, answer: { kind: "noted", level: after.level } };
@@ -158,8 +158,9 @@ function buildAdoptionResponse(state: DurableState): ResponseBody {
 }
 
 /**
- * Returns the first history entry for a store without a configuration. One offered entry must include this store, and
- * the store that reserved it, if any (R3). Earlier entries are kept so that lagging stores can be updated.
+ * Returns the first history entry for a store without a configuration. One received entry must include this store, and
+ * the store that reserved it for a bootstrap, if any (R3). Earlier entries are kept so that lagging stores can be
+ * updated.
  */
 function initialHistory(
   { identity }: DurableState,

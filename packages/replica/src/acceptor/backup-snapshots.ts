@@ -90,7 +90,7 @@ export class BackupSnapshots {
         this.#releasedEpoch = Math.max(this.#releasedEpoch, body.epoch);
         this.#release(body.epoch);
         respond({ kind: "released" });
-      } else this.#readPage(body).then((readPage) => void (this.#isStopped || respond(readPage)), onFailure);
+      } else this.#readPage(body).then((page) => void (this.#isStopped || respond(page)), onFailure);
     };
   }
 
@@ -107,12 +107,12 @@ export class BackupSnapshots {
   /** Reads a page of the snapshot. The values are omitted if the requester has the same ones. */
   async #readPage({ epoch, after, end, entriesMax, sum }: SnapshotReadBody): Promise<ResponseBody> {
     const { clock, pageEntriesMax, pageBytesMax } = this.#options;
-    const kept = this.#kept.get(epoch);
-    if (kept === undefined) return snapshotMissingRejection(epoch);
-    kept.lastReadAtMs = clock.now();
+    const open = this.#kept.get(epoch);
+    if (open === undefined) return snapshotMissingRejection(epoch);
+    open.lastReadAtMs = clock.now();
     let isLost = false;
     const list: AcceptorStore["list"] = async (...range) => {
-      const page = await kept.snapshot.list(...range);
+      const page = await open.snapshot.list(...range);
       isLost = page === undefined;
       return page ?? emptyPage;
     };
@@ -120,7 +120,8 @@ export class BackupSnapshots {
       kind: "scan",
       after: skipReservedKeys(after),
       values: true,
-      // Raise the limit to at least 1, because the store treats a lower limit as a local bug and stops the process.
+      // Raise the limit to at least 1, because the store treats a lower limit as a programming error and stops the
+      // process.
       entriesMax: Math.max(1, entriesMax),
       ...(end === undefined ? {} : { end }),
       ...(sum === undefined ? {} : { sum }),
@@ -129,7 +130,7 @@ export class BackupSnapshots {
       store: { list },
       pageEntriesMax,
       pageBytesMax,
-      total: () => kept.registers,
+      total: () => open.registers,
     });
     return isLost ? snapshotMissingRejection(epoch) : { kind: "scanned", page };
   }

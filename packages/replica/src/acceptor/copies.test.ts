@@ -20,7 +20,11 @@ async function runClockAndAwait<Result>(result: Promise<Result>): Promise<Result
 }
 
 /** Offers a repair copy to the store and returns the outcome. */
-async function offerCopy(key: string, ballot: Ballot, value: Uint8Array): Promise<"taken" | "refused" | "left out"> {
+async function storeRepairCopy(
+  key: string,
+  ballot: Ballot,
+  value: Uint8Array,
+): Promise<"taken" | "refused" | "left out"> {
   const { epoch, id } = test.first.configuration;
   const header = { cluster, to: test.self.store, epoch, configuration: id };
   const result = await runClockAndAwait(
@@ -32,24 +36,24 @@ async function offerCopy(key: string, ballot: Ballot, value: Uint8Array): Promis
 
 describe("a value that repair copies from another member", () => {
   it("is stored only if the key is absent or has a lower ballot", async () => {
-    expect(await offerCopy("k", ballotOf(20), live)).toBe("taken");
-    expect(await offerCopy("k", ballotOf(19), live)).toBe("left out");
-    expect(await offerCopy("k", ballotOf(21), tombstone)).toBe("taken");
+    expect(await storeRepairCopy("k", ballotOf(20), live)).toBe("taken");
+    expect(await storeRepairCopy("k", ballotOf(19), live)).toBe("left out");
+    expect(await storeRepairCopy("k", ballotOf(21), tombstone)).toBe("taken");
   });
 
   it("is rejected if its ballot is below the key's promise or the minimum promise left by garbage collection, regardless of its epoch", async () => {
     test.request({ kind: "prepare", key: "k", ballot: ballotOf(30) }, test.first);
     await test.clock.settle();
-    expect(await offerCopy("k", ballotOf(29), live)).toBe("refused");
-    expect(await offerCopy("k", ballotOf(99, 0), live)).toBe("refused");
+    expect(await storeRepairCopy("k", ballotOf(29), live)).toBe("refused");
+    expect(await storeRepairCopy("k", ballotOf(99, 0), live)).toBe("refused");
     await runClockAndAwait(test.host.dropPromises(new Map([["k", ballotOf(30)]])));
-    expect(await offerCopy("k", ballotOf(30), live)).toBe("refused");
-    expect(await offerCopy("k", ballotOf(31), live)).toBe("taken");
+    expect(await storeRepairCopy("k", ballotOf(30), live)).toBe("refused");
+    expect(await storeRepairCopy("k", ballotOf(31), live)).toBe("taken");
   });
 
   it("is skipped if it is a tombstone for an absent key, has a reserved key, or is from a future epoch", async () => {
-    expect(await offerCopy("k", ballotOf(20), tombstone)).toBe("left out");
-    expect(await offerCopy(configurationKey, ballotOf(20), live)).toBe("left out");
-    expect(await offerCopy("k", ballotOf(20, 2), live)).toBe("left out");
+    expect(await storeRepairCopy("k", ballotOf(20), tombstone)).toBe("left out");
+    expect(await storeRepairCopy(configurationKey, ballotOf(20), live)).toBe("left out");
+    expect(await storeRepairCopy("k", ballotOf(20, 2), live)).toBe("left out");
   });
 });

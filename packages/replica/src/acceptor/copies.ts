@@ -63,8 +63,9 @@ export interface RepairResult {
  * older copy is what a prepare would find on the other member: it never counts as chosen, and all later ballots are
  * higher.
  *
- * Unlike a catch-up (R7), repair never bypasses a promise or the floor. A majority with higher promises may have chosen
- * a value without seeing the copy, and keys may be deleted and garbage-collected concurrently.
+ * Unlike the catch-up of a new member (R7), repair never bypasses a key's promise or the store-wide minimum promise. A
+ * majority with higher promises may have chosen a value without seeing the copy, and keys may be deleted and
+ * garbage-collected concurrently.
  */
 export function applyRepairCopies(
   pending: PendingBatch,

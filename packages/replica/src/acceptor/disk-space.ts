@@ -42,8 +42,8 @@ function addsData(body: FencedBody | ControlBody, registers: Pick<PendingBatch, 
 }
 
 /**
- * Whether the round with this ballot wrote a new value. Any other round deletes the value, or repeats one that a quorum
- * may already hold.
+ * Whether the round with this ballot wrote a new value. Any other round deletes the value, or rewrites one that a
+ * quorum may already hold.
  */
 function writesNewValue(value: Uint8Array, ballot: Ballot): boolean {
   try {

@@ -34,8 +34,8 @@ export class Fence {
   #role: { readonly configuration: Configuration; readonly role: Member["role"] } | undefined;
 
   /**
-   * Creates a fence. `state` returns the current durable state, and `mayVote` returns whether the store may vote yet.
-   * `declaredRole` is the role with which the node was started.
+   * Creates the check for incoming requests. `state` returns the current durable state, and `mayVote` returns whether
+   * the store may vote yet. `declaredRole` is the role with which the node was started.
    */
   constructor(state: () => DurableState, mayVote: (configuration: Configuration) => boolean, declaredRole?: "witness") {
     this.#declaredRole = declaredRole;
@@ -138,7 +138,10 @@ export class Fence {
   }
 }
 
-/** A request kind that is not listed here counts as a data request, so that a new kind is rejected by default. */
+/**
+ * Whether a request accesses data registers. Any kind that is not listed here counts as one, so that a witness or
+ * suspended voter rejects new kinds by default.
+ */
 function isDataRequest(body: FencedBody): boolean {
   if ("key" in body) return body.key !== configurationKey;
   return body.kind !== "install" && body.kind !== "announce" && body.kind !== "note" && body.kind !== "meet";

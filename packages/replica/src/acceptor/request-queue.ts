@@ -7,7 +7,8 @@ import type { PendingBatch } from "./pending-batch.ts";
 import { type Vote, requiredKeysOf } from "./vote.ts";
 
 /**
- * A request from a peer. It is processed in queue order, and the response is sent once every step up to it is durable.
+ * A request from a peer. It is processed in queue order, and the response is sent once its writes and those of all
+ * earlier requests are durable.
  */
 export interface QueuedPeerRequest {
   readonly kind: "asked";
@@ -96,8 +97,8 @@ export class RequestQueue {
 }
 
 /**
- * The registers read for a batch. Those in `uncached` only receive copies, and caching them would evict registers that
- * are in use.
+ * The registers read for a batch. Those in `uncached` are only overwritten with values copied from other members, and
+ * caching them would evict registers that are in use.
  */
 export interface LoadedRegisters {
   readonly loaded: ReadonlyMap<string, Register | undefined>;

@@ -1,16 +1,16 @@
 import { type Configuration, findMember } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { type MetaEntry, encodeSightingsMeta } from "../encoding/durable-state.ts";
+import { type MetaEntry, encodeSeenBatches } from "../encoding/durable-state.ts";
 import type { Sighting } from "../api/frame.ts";
-import { mayShareStart, startsMax } from "./start-history.ts";
+import { mayShareEntry, startsMax } from "./start-history.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** The minimum interval between writes of the peers' batch numbers, which are persisted along with another batch. */
 const persistMs = 1000;
 
 /**
- * The number of reported batch numbers kept per peer store: one for each process start that the store records, and one
- * for a process that it has no record of because that process's batches were lost. The highest are kept, because
+ * The number of reported batch numbers kept per peer store: one for each process start in that store's start history,
+ * and one for a process that is missing from the history because its batches were lost. The highest are kept, because
  * processes whose batches all survived reported lower numbers.
  */
 const sightingsMax = startsMax + 1;
@@ -32,15 +32,15 @@ export class SeenBatches {
     this.#persistedAt = clock.now();
   }
 
-  sightingsOf(store: StoreId): readonly Sighting[] {
+  batchesOf(store: StoreId): readonly Sighting[] {
     return this.#seen.get(store) ?? [];
   }
 
   /** Records the durable batch number that a peer's store reported. Only members vote, so other stores are ignored. */
   record(store: StoreId, sighting: Sighting, configuration: Configuration | undefined): void {
-    const known = this.sightingsOf(store);
+    const known = this.batchesOf(store);
     const { process, durable } = sighting;
-    const isSameStart = (each: Sighting) => mayShareStart(each.process, process);
+    const isSameStart = (each: Sighting) => mayShareEntry(each.process, process);
     if (known.some((each) => isSameStart(each) && each.durable >= durable)) return;
     if (configuration === undefined || findMember(configuration, store) === undefined) return;
     const others = known.filter((each) => !isSameStart(each));
@@ -54,11 +54,11 @@ export class SeenBatches {
   }
 
   /**
-   * Whether the record must be written now. A witness or suspended voter writes no data batches that could carry the
-   * record, and may be the only member that can detect a rollback of the surviving voter's disk (R19). Returns true at
-   * most once per interval.
+   * Whether the peers' batch numbers must be persisted now, in a batch of their own. A witness or suspended voter
+   * writes no data batches that could carry them, and may be the only member that can detect a rollback of the
+   * surviving voter's disk (R19). Returns true at most once per interval.
    */
-  needsOwnBatch(self: StoreId, configuration: Configuration | undefined): boolean {
+  needsImmediateWrite(self: StoreId, configuration: Configuration | undefined): boolean {
     if (!this.#isDirty || configuration === undefined || findMember(configuration, self)?.role === undefined)
       return false;
     const now = this.#clock.now();
@@ -86,6 +86,6 @@ export class SeenBatches {
   takeRecord(): MetaEntry {
     this.#persistedAt = this.#clock.now();
     this.#isDirty = false;
-    return encodeSightingsMeta(this.#seen);
+    return encodeSeenBatches(this.#seen);
   }
 }

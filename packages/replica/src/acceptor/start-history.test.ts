@@ -55,7 +55,7 @@ describe("R19: disk rollback detection in a store with no earlier process starts
     expect(detectsDataLoss(startHistory, startHistory.process, disk.sequence)).toBe(false);
   });
 
-  it("keeps the first start as the baseline for the next process, although the disk has more batches by then", () => {
+  it("keeps the batch number at the first start as the next process's baseline, although more batches were written since", () => {
     const disk = new Disk();
     disk.write(disk.open(), 20);
     const next = disk.open();
@@ -153,7 +153,7 @@ describe("R19: a store that restarts many times while a member is down", () => {
     expect(detectsDataLoss(startHistory, foreign, 11)).toBe(true);
   });
 
-  it("does not mistake a batch that one of its processes reported for data loss", () => {
+  it("reports no data loss for a batch number that one of its earlier processes sent to a peer", () => {
     for (let times = 1; times < 40; times++) {
       const disk = new Disk();
       const before = restartRepeatedly(disk, times);

@@ -3,7 +3,9 @@ import type { MetaEntry } from "../encoding/durable-state.ts";
 import type { MetaName, StoreHead } from "../api/ports.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 
-/** One start of the store: the process id or its prefix, and the last batch found on disk. */
+/**
+ * One start of a process on this store: the process id or its prefix, and the number of the last batch found on disk.
+ */
 interface Start {
   readonly name: string;
   readonly at: number;
@@ -21,14 +23,14 @@ export const startsMax = 8;
  * The length of the id prefix common to the processes that share the last entry of the history: 32 of their 96 random
  * bits.
  */
-const sharedLength = 8;
+const sharedPrefixLength = 8;
 
 /**
  * Whether two processes of a store may share one entry of its start history. If so, only the higher of their reported
  * batch numbers needs to be kept.
  */
-export function mayShareStart(one: ProposerId, other: ProposerId): boolean {
-  return one.slice(0, sharedLength) === other.slice(0, sharedLength);
+export function mayShareEntry(first: ProposerId, other: ProposerId): boolean {
+  return first.slice(0, sharedPrefixLength) === other.slice(0, sharedPrefixLength);
 }
 
 /**
@@ -55,9 +57,9 @@ export class StartHistory {
     const before = bytes === undefined ? [] : (JSON.parse(decodeText(bytes)) as readonly Start[]);
     const [oldest, ...later] = before;
     const shared = before[startsMax - 1];
-    this.process = (shared === undefined ? fresh : `${shared.name}${fresh.slice(sharedLength)}`) as ProposerId;
+    this.process = (shared === undefined ? fresh : `${shared.name}${fresh.slice(sharedPrefixLength)}`) as ProposerId;
     this.#at = sequence;
-    const name = before.length + 1 < startsMax ? fresh : fresh.slice(0, sharedLength);
+    const name = before.length + 1 < startsMax ? fresh : fresh.slice(0, sharedPrefixLength);
     const start: Start = { name, at: sequence };
     this.#starts = oldest === undefined ? [start] : [oldest, ...later, ...(shared === undefined ? [start] : [])];
     assert(this.#starts.length <= startsMax, `at most ${startsMax} process starts may be recorded`);

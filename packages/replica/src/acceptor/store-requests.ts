@@ -8,7 +8,7 @@ import { digestOf } from "../encoding/digest.ts";
 import { type StoreRanges, scanRange } from "../cache/ranges/range-scan.ts";
 import type { RegisterBody } from "./vote.ts";
 
-/** The requests that are served from the store, once all earlier steps are durable. */
+/** The requests that are served by reading the store, once the writes of all earlier requests are durable. */
 export type StoreBody = Exclude<FencedBody, RegisterBody | { readonly kind: "announce" | "note" | "follow" | "meet" }>;
 type CompareBody = Extract<StoreBody, { readonly kind: "compare" }>;
 type FetchBody = Extract<StoreBody, { readonly kind: "fetch" }>;
@@ -22,14 +22,14 @@ export interface StoreContext extends StoreRanges {
 }
 
 /**
- * The registers per read, and the maximum reads per request. This store may have more registers in the range than the
- * requester, whose digest counts only live ones.
+ * The number of registers per read, and the maximum number of reads per range comparison. This store may have more
+ * registers in the range than the requester, whose digest counts only live ones.
  */
 const pageEntries = 256;
 const pagesMax = 3;
 
 /** The number of keys in the first read of a fetch, which is used to estimate the size of the values. */
-const firstRead = 8;
+const firstReadKeys = 8;
 
 /** Serves a request from the store. */
 export async function serveFromStore(body: StoreBody, context: StoreContext): Promise<ResponseBody> {
@@ -39,7 +39,7 @@ export async function serveFromStore(body: StoreBody, context: StoreContext): Pr
       return { kind: "page", page: { keys: entries.map(([key]) => key), last, total: context.total() } };
     }
     case "scan": {
-      // A full copy visits each key once, so only listings benefit from the cache.
+      // Only listings use the range cache. Copying the whole store visits each key once, so it would gain nothing.
       if (body.entriesMax !== undefined && body.isPassing !== true) {
         return { kind: "scanned", page: await scanRange({ ...body, after: skipReservedKeys(body.after) }, context) };
       }
@@ -53,7 +53,9 @@ export async function serveFromStore(body: StoreBody, context: StoreContext): Pr
   }
 }
 
-/** Reads a page of the store. It reflects all earlier steps, and any later write belongs to the current epoch (R5). */
+/**
+ * Reads a page of the store. It reflects all earlier requests, and any later write belongs to the current epoch (R5).
+ */
 function listPage(
   after: string | undefined,
   { store, pageEntriesMax, pageBytesMax }: StoreContext,
@@ -87,11 +89,11 @@ async function readRange(
   bytesMax: number,
 ): Promise<{ readonly page: StorePage; readonly isComplete: boolean }> {
   const entries: StorePage["entries"][number][] = [];
-  for (let read = 0; ; ) {
+  for (let reads = 0; ; ) {
     const page = await store.list(entries.at(-1)?.[0] ?? after, pageEntries, bytesMax);
     entries.push(...page.entries);
     const isComplete = page.last || (end !== undefined && compareKeys(entries.at(-1)?.[0] ?? "", end) >= 0);
-    if (isComplete || ++read === pagesMax) return { page: { entries, last: page.last }, isComplete };
+    if (isComplete || ++reads === pagesMax) return { page: { entries, last: page.last }, isComplete };
   }
 }
 
@@ -107,16 +109,16 @@ async function fetchValues(
   let bytes = 0;
   for (let start = 0; start < keys.length && bytes < bytesMax; ) {
     // Values may be large, so estimate from the average size so far how many more fit.
-    const fitting = bytes === 0 ? firstRead : Math.ceil(((bytesMax - bytes) / bytes) * start);
-    const read = keys.slice(start, start + Math.min(fitting, pageEntries));
-    for (const [index, register] of (await store.get(read)).entries()) {
+    const fitting = bytes === 0 ? firstReadKeys : Math.ceil(((bytesMax - bytes) / bytes) * start);
+    const chunk = keys.slice(start, start + Math.min(fitting, pageEntries));
+    for (const [index, register] of (await store.get(chunk)).entries()) {
       if (register?.value === undefined || bytes >= bytesMax) continue;
-      copies.keys.push(read[index] as string);
+      copies.keys.push(chunk[index] as string);
       copies.ballots.push(register.accepted);
       copies.values.push(register.value);
-      bytes += register.value.length + (read[index] as string).length;
+      bytes += register.value.length + (chunk[index] as string).length;
     }
-    start += read.length;
+    start += chunk.length;
   }
   return { kind: "fetched", copies };
 }

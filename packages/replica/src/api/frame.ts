@@ -144,7 +144,7 @@ export type FencedBody =
   | { readonly kind: "fill"; readonly copies: Copies }
   /**
    * Compare the requester's digest with that of the live registers after `after`, up to and including `end`. An
-   * undefined bound is open. `standing` is the requester's own replication lag (R29).
+   * undefined bound means no limit. `standing` is the requester's own replication lag (R29).
    */
   | {
       readonly kind: "compare";
@@ -313,8 +313,8 @@ export type ResponseBody =
   | Rejection;
 
 /**
- * A notification for a `follow` subscription: the last ballot that the store accepted for each key in the range, in a
- * run of durable batches (R22). A gap between consecutive notifications means that the subscriber missed updates.
+ * A notification for a `follow` subscription: the last ballot that the store accepted for each key in the range, in
+ * consecutive durable batches (R22). A gap between consecutive notifications means that the subscriber missed updates.
  */
 export interface AcceptNotification {
   readonly kind: "told";

@@ -71,7 +71,7 @@ export interface ReplicaLimits {
   /** The rate of anti-entropy repair (R29). Default: 256 registers per second. */
   readonly repair?: RepairRate;
   /**
-   * The number of configurations that the store retains, from format level 4 on (T4). A member that lags further jumps
+   * The number of configurations that the store retains, from format level 4 on (T4). A member that lags further skips
    * to the latest configuration. Default: 256.
    */
   readonly retainedLinks?: number;
@@ -411,7 +411,10 @@ export interface Replica {
   timeAtMost?(): number | undefined;
   /** Returns the size of a key's value if it is cached on this node, and undefined otherwise. */
   sizeAtHand?(key: string): number | undefined;
-  /** Returns the member to which this node currently forwards most of its writes, if there is one and they are frequent. */
+  /**
+   * Returns the member to which this node currently forwards most of its writes. Undefined if there is none, or if it
+   * forwards few writes.
+   */
   dominantOwner?(): Member | undefined;
   /** Creates a single-member cluster and resolves with its id. Rejects unless the store is blank. */
   form(): Promise<string>;
@@ -441,8 +444,9 @@ export interface Replica {
    */
   reformat(): Promise<void>;
   /**
-   * Stops accepting operations, and resolves when the pending ones have finished or the deadline is reached. One of two
-   * voters with a witness then hands over to the other, so that writes do not pause when it stops (W8).
+   * Stops accepting operations, and resolves when the pending ones have finished or the deadline is reached. In a
+   * cluster of two voters and a witness, this voter then lets the other continue alone, so that writes do not pause
+   * when it stops (W8).
    */
   drain(deadline: number): Promise<void>;
   /** Stops the replica immediately. Pending operations reject with their outcome. */

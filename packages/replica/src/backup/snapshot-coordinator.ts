@@ -18,7 +18,7 @@ import type { Failpoint } from "../api/ports.ts";
 import { SnapshotQueue, SnapshotAttemptError, type ConfirmedSnapshot } from "./snapshot-queue.ts";
 import { type WriteBarrierOptions, adoptOnAllMembers } from "./write-barrier.ts";
 import { SnapshotReader } from "./snapshot-reader.ts";
-import { requestMembers } from "../membership/requests.ts";
+import { sendToMembers } from "../membership/requests.ts";
 
 export interface SnapshotCoordinatorOptions extends Omit<WriteBarrierOptions, "onFatal" | "phaseMs"> {
   /** Returns the approximate number of registers. */
@@ -33,7 +33,7 @@ export const snapshotFailpoints = ["cut-ask", "cut-decide", "cut-adopt", "cut-co
  * How many round timeouts an attempt waits for the snapshotting members to adopt the new epoch. `WriteBarrier` abandons
  * the snapshot well before that.
  */
-const gateRoundsMax = 10;
+const adoptionRoundsMax = 10;
 
 /**
  * The maximum number of failed snapshot proposals that are remembered for release. The stores free the snapshots of
@@ -97,7 +97,7 @@ export class SnapshotCoordinator {
     await failpoint("cut-adopt");
     await adoptOnAllMembers(this.#options, decided.link);
     if (!isChosen || currentConfiguration.configuration?.id !== next.id) throw preemptedError();
-    if ((await currentConfiguration.gate?.waitUntilOpen(clock.now() + gateRoundsMax * roundMs)) === false) {
+    if ((await currentConfiguration.gate?.waitUntilOpen(clock.now() + adoptionRoundsMax * roundMs)) === false) {
       throw new SnapshotAttemptError("MEMBER_UNREACHABLE", "a member did not answer");
     }
     await failpoint("cut-confirm");
@@ -161,17 +161,21 @@ export class SnapshotCoordinator {
   }
 
   /**
-   * Asks members whether they are in the current epoch. Resolves to false unless `isDone` is satisfied within a round.
+   * Asks members whether they are in the current epoch. Resolves to false unless `isDone` returns true within the round
+   * timeout.
    */
   async #pollMembers(
     members: readonly Member[],
     isDone: (store: StoreId, body: ResponseBody) => boolean,
   ): Promise<boolean> {
     const resultOf = (body: ResponseBody, store: StoreId) => (isDone(store, body) ? true : undefined);
-    return (await requestMembers(this.#options, members, { kind: "meet" }, this.#options.roundMs, resultOf)) ?? false;
+    return (await sendToMembers(this.#options, members, { kind: "meet" }, this.#options.roundMs, resultOf)) ?? false;
   }
 
-  /** Releases the abandoned proposals that were chosen. If another proposal won the epoch, its snapshots are in use. */
+  /**
+   * Releases the snapshots of failed attempts whose configuration was chosen anyway. If another proposal won the epoch,
+   * the snapshots belong to another backup and must stay open.
+   */
   #releaseAbandoned(): void {
     const { currentConfiguration } = this.#options;
     const { epoch } = currentConfiguration.context();

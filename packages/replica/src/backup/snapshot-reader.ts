@@ -6,7 +6,7 @@ import { notAppliedError } from "../api/error.ts";
 import type { ControlBody } from "../api/frame.ts";
 import { keyAfter } from "../encoding/ranges.ts";
 import { type SnapshotPage, mergeSnapshotPages } from "./merge-pages.ts";
-import { type Requester, requestMembers } from "../membership/requests.ts";
+import { type Requester, sendToMembers } from "../membership/requests.ts";
 
 export interface SnapshotReaderOptions extends Requester, Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
   readonly self: StoreId;
@@ -28,18 +28,18 @@ interface StartedPage {
 }
 
 /**
- * The registers per page, few enough not to affect client latency. If pages are slow anyway because the machine is
- * busy, fewer and larger pages cost less overall.
+ * The number of registers per page, few enough not to affect client latency. If pages are slow anyway because the
+ * machine is busy, fewer and larger pages cost less overall.
  */
 const pageEntries = 250;
 const largePageEntries = 1_000;
-const longMs = 30;
+const slowPageMs = 30;
 
 /** The number of pages in flight, each waiting for a disk or a member. */
-const aheadMax = 4;
+const prefetchMax = 4;
 
 /** The minimum interval between the starts of two pages, which leaves about half of the CPU time to clients. */
-const pageMs = 8;
+const pageIntervalMs = 8;
 
 /** The number of attempts for an unresponsive member. Each waits for one round timeout. */
 const attemptsMax = 10;
@@ -86,7 +86,7 @@ export class SnapshotReader implements BackupSnapshot {
   /** Starts prefetching pages, so that they are read while the caller processes the current one. */
   #startPrefetch(after: string | undefined): Promise<StartedPage | undefined>[] {
     const prefetched: Promise<StartedPage | undefined>[] = [suppressUnhandledRejection(this.#startPage(after))];
-    while (prefetched.length < aheadMax)
+    while (prefetched.length < prefetchMax)
       prefetched.push(this.#startPageAfter(prefetched.at(-1) as Promise<StartedPage | undefined>));
     return prefetched;
   }
@@ -100,15 +100,16 @@ export class SnapshotReader implements BackupSnapshot {
   }
 
   /**
-   * Reads a page of the local store's snapshot, and requests the same range from the other members if theirs differs.
+   * Reads a page of the local store's snapshot, and requests the same key range from the other members, which send
+   * their values only if they differ.
    */
   async #startPage(after: string | undefined): Promise<StartedPage> {
     const { snapshotMembers, self, clock } = this.#options;
-    const paused = sleep(clock, pageMs);
+    const paused = sleep(clock, pageIntervalMs);
     const request = { after, end: undefined, entriesMax: this.#pageEntries, sum: undefined };
-    const begunMs = clock.now();
+    const startMs = clock.now();
     const page = await this.#page(snapshotMembers.find(({ store }) => store === self) as Member, request);
-    this.#pageEntries = clock.now() - begunMs > longMs ? largePageEntries : pageEntries;
+    this.#pageEntries = clock.now() - startMs > slowPageMs ? largePageEntries : pageEntries;
     const others = snapshotMembers.filter(({ store }) => store !== self);
     const parts = Promise.all(others.map((member) => this.#fetchIfDifferent(member, after, page)));
     return { page, parts: suppressUnhandledRejection(parts), paused };
@@ -132,7 +133,7 @@ export class SnapshotReader implements BackupSnapshot {
     const { epoch, roundMs } = this.#options;
     const body = { kind: "cut", epoch, ...request } as const;
     for (let tries = 0; tries < attemptsMax && !this.#isClosed; tries++) {
-      const pending = requestMembers(this.#options, [member], body, roundMs, (response) => response);
+      const pending = sendToMembers(this.#options, [member], body, roundMs, (response) => response);
       this.#outstanding.add(pending);
       const response = await pending;
       this.#outstanding.delete(pending);

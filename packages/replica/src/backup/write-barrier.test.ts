@@ -11,7 +11,7 @@ const [a, b] = ["a", "b"].map((name) => ({ node: name as NodeId, store: name as 
   { readonly node: NodeId; readonly store: StoreId; readonly address: string },
 ];
 
-it("the write barrier bounds its outstanding requests while isolated after a snapshot, and cancels them on stop", async () => {
+it("the write barrier of a node partitioned after a snapshot limits its pending requests, and cancels them on stop", async () => {
   const clock = createManualClock();
   const first = initialConfiguration(a, "c1" as ConfigurationId);
   const configuration: Configuration = withSnapshot(

@@ -16,11 +16,11 @@ export interface WriteBarrierOptions
 const pollIntervalShare = 1 / 20;
 
 /**
- * The timeout for members to adopt a snapshot's epoch, as a fraction of the round timeout. It is extended to `phases`
- * Paxos phase latencies, up to `timeoutFactorMax` round timeouts.
+ * The timeout for members to adopt a snapshot's epoch, as a fraction of the round timeout. It is extended to
+ * `timeoutPhases` Paxos phase latencies, up to `timeoutFactorMax` round timeouts.
  */
 const timeoutShare = 1 / 2;
-const phases = 8;
+const timeoutPhases = 8;
 const timeoutFactorMax = 2;
 
 /** The maximum number of outstanding poll requests. Older ones are cancelled, because a member may be down for days. */
@@ -42,8 +42,8 @@ export class WriteBarrier {
 
   constructor(options: WriteBarrierOptions) {
     this.#options = options;
-    this.#unsubscribe = options.currentConfiguration.onAdopted(() => this.#startWaiting());
-    this.#startWaiting();
+    this.#unsubscribe = options.currentConfiguration.onAdopted(() => this.#startSnapshotWait());
+    this.#startSnapshotWait();
   }
 
   stop(): void {
@@ -59,7 +59,7 @@ export class WriteBarrier {
     this.#requests = [];
   }
 
-  #startWaiting(): void {
+  #startSnapshotWait(): void {
     const { currentConfiguration, self, clock, random, roundMs, phaseMs } = this.#options;
     this.#cancelPending();
     const { adopted } = currentConfiguration;
@@ -69,8 +69,8 @@ export class WriteBarrier {
     if (rank < 0) return;
     this.#pollVoters();
     // Stagger the timeouts by position in the voter list, so that usually only one member abandons the snapshot.
-    const usualMs = Math.min(timeoutFactorMax * roundMs, Math.max(timeoutShare * roundMs, phases * phaseMs()));
-    const timeoutMs = usualMs * (1 + rank / 4 + random.uint32() / 2 ** 34);
+    const baseMs = Math.min(timeoutFactorMax * roundMs, Math.max(timeoutShare * roundMs, timeoutPhases * phaseMs()));
+    const timeoutMs = baseMs * (1 + rank / 4 + random.uint32() / 2 ** 34);
     this.#cancelAbandonTimer = clock.after(timeoutMs, () => this.#abandonSnapshot(adopted));
   }
 

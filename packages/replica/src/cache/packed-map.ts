@@ -7,10 +7,13 @@ const segmentsMin = 8;
 const entryShare = 1 / 8;
 /** The maximum entry size in any map. */
 export const entryBytesMax: number = segmentBytesMax * entryShare;
-/** The fraction of live entries above which the map grows or evicts. A higher value moves entries more often. */
+/**
+ * The fraction of the space used by live entries above which the map grows or evicts. A higher value moves entries more
+ * often.
+ */
 const liveShare = 4 / 5;
 /** After this many consecutive full segments, the next one is emptied, which bounds the latency of an insert. */
-const fullMax = 16;
+const fullSegmentsMax = 16;
 /** Entry addresses have 32 bits. */
 const wordsMax = 2 ** 32;
 
@@ -119,10 +122,10 @@ export class PackedMap {
       const segment = this.#segments[this.#current];
       if (segment !== undefined && segment.end + length <= this.#segmentWords) return segment;
       const isTight = this.#liveWords >= this.#segments.length * this.#segmentWords * liveShare;
-      if (this.#segments.length < this.#segmentsMax && (isTight || full >= fullMax)) this.#addSegment();
+      if (this.#segments.length < this.#segmentsMax && (isTight || full >= fullSegmentsMax)) this.#addSegment();
       else {
         this.#current = (this.#current + 1) % this.#segments.length;
-        this.#recycleSegment(this.#segments[this.#current] as Segment, full < fullMax);
+        this.#recycleSegment(this.#segments[this.#current] as Segment, full < fullSegmentsMax);
       }
     }
   }

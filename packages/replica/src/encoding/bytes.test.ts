@@ -37,7 +37,7 @@ describe("strings in a binary record", () => {
   });
 });
 
-describe("ids in a binary record", () => {
+describe("id strings in a binary record", () => {
   it("are written in full once, and afterwards as a reference", () => {
     const writer = new ByteWriter();
     const ids = ["first", "second", "first", "second", "third", "first"];

@@ -4,12 +4,12 @@ import { decodeText, encodeText } from "./text.ts";
 import { readVarint, varintLength, writeVarint } from "./varint.ts";
 
 /** The maximum length of a string whose length prefix is one byte. If it is ASCII, it is written without an encoder. */
-const shortText = 0x7f;
+const shortTextMax = 0x7f;
 
 /** The most memory that a writer keeps for the next record. */
 const keptBytesMax = 64 * 1024;
 
-/** Space for the fields that follow a large payload, so that they do not double the buffer. */
+/** Extra capacity for the fields that follow a large payload, so that writing them does not double the buffer. */
 const spareBytes = 1024;
 
 /** A cache of the most recently decoded short ASCII strings, so that repeated ids are not decoded again. */
@@ -42,7 +42,7 @@ export class ByteWriter {
   }
 
   text(value: string): this {
-    if (value.length > shortText) return this.bytes(encodeText(value));
+    if (value.length > shortTextMax) return this.bytes(encodeText(value));
     // Ids are short and ASCII, so write them in place and avoid the encoder's copy.
     this.#ensureCapacity(1 + value.length);
     const start = this.#length;
@@ -141,7 +141,7 @@ export class ByteReader {
     // The same few ids are read repeatedly. Reusing a recent one avoids the decoder and a new string.
     for (const text of recentTexts) if (text.length === length && this.#matchesAt(text, start)) return text;
     const text = decodeText(this.#buffer.subarray(start, this.#offset));
-    if (text.length === length && length <= shortText) {
+    if (text.length === length && length <= shortTextMax) {
       recentTexts[nextRecent] = text;
       nextRecent = (nextRecent + 1) % recentTextsMax;
     }

@@ -45,7 +45,7 @@ function canonicalConfiguration(value: unknown): Configuration {
     members,
     cut,
     old,
-    new: joining,
+    new: newMembers,
   } = value as Record<string, unknown>;
   const common = {
     epoch,
@@ -58,7 +58,7 @@ function canonicalConfiguration(value: unknown): Configuration {
   return assertValidConfiguration(
     kind === "stable"
       ? { ...common, kind, members: parseMembers(members), ...parseSnapshotStores(cut) }
-      : { ...common, kind, old: parseMembers(old), new: parseMembers(joining) },
+      : { ...common, kind, old: parseMembers(old), new: parseMembers(newMembers) },
   );
 }
 

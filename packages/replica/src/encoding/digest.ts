@@ -3,8 +3,8 @@ import { isTombstone } from "./envelope.ts";
 import type { StorePage } from "../api/ports.ts";
 
 /**
- * Whether a register has a value that clients can see, and not just a promise or a tombstone. Garbage collection
- * handles those (R14).
+ * Whether a register has a value that clients can see, and not just a promise or a tombstone. Those two are left to
+ * garbage collection (R14).
  */
 export function isLive({ value }: Register): boolean {
   return value !== undefined && !isTombstone(value);

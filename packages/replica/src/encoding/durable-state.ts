@@ -83,7 +83,7 @@ export function historyEntryName({ configuration }: ConfigurationEntry): MetaNam
   return `${historyPrefix}${String(configuration.epoch).padStart(16, "0")}`;
 }
 
-export function encodeSightingsMeta(seen: ReadonlyMap<StoreId, readonly Sighting[]>): MetaEntry {
+export function encodeSeenBatches(seen: ReadonlyMap<StoreId, readonly Sighting[]>): MetaEntry {
   return [seenName, encodeText(JSON.stringify([...seen]))];
 }
 
@@ -154,8 +154,8 @@ export function adoptedConfiguration({ history }: DurableState): Configuration |
 }
 
 /**
- * The stage is cached per history, which is immutable. Every request checks the stage, nearly every batch creates a new
- * state, and each backup lengthens the history.
+ * Caches the membership stage per configuration history, which is immutable. Every request checks the stage, nearly
+ * every batch creates a new state, and each backup lengthens the history.
  */
 const stages = new WeakMap<ConfigurationHistory, { readonly identity: Identity; readonly stage: Stage }>();
 
@@ -175,8 +175,8 @@ function computeStage(identity: Identity, history: ConfigurationHistory): Stage 
   const includesStore = (link: ConfigurationEntry): boolean =>
     findMember(link.configuration, identity.store) !== undefined;
   // A store that was excluded once stays retired, even if a later configuration includes it again, because its data is
-  // out of date. Entries before the first one that includes the store are only history that it was given. Releases up
-  // to 0.2.0 do not store the retirement, but never delete an entry.
+  // out of date. Entries before the first one that includes the store predate its membership and do not count. Releases
+  // up to 0.2.0 do not store the retirement, but never delete a history entry.
   const joined = history.findIndex(includesStore);
   if (joined < 0 || !history.slice(joined).every(includesStore)) {
     // If the store skipped epochs, the old member set of a joint configuration may be the only record that it was a

@@ -22,7 +22,9 @@ import { copyForCaller } from "./slab.ts";
 export interface AppliedEntry {
   /** The process that submitted the operation. */
   readonly origin: ProposerId;
-  /** The highest operation number applied. The origin's lower-numbered operations were applied earlier or abandoned. */
+  /**
+   * The highest operation number applied. That process's lower-numbered operations were applied earlier or abandoned.
+   */
   readonly number: number;
   /** The ballot of the round that applied it. */
   readonly ballot: Ballot;
@@ -93,8 +95,8 @@ export const originsMax = 16;
 export const formatVersion = 2;
 
 /**
- * The flags that an envelope adds to {@link formatVersion} for its optional parts. Transaction state and tags require
- * the transactions format level, and stamps require level 4.
+ * The flags that an encoded register value adds to {@link formatVersion} for its optional parts. Transaction state and
+ * tags require format level 2, and the id of the last writing transaction requires level 4.
  */
 const transactionStateFlag = 1;
 const taggedFlag = 2;
@@ -112,8 +114,9 @@ export const emptyEnvelope: Envelope = {
 };
 
 /**
- * The envelope that a round of `epoch` starts from if its quorum found no register. `floor` is the quorum's highest
- * floor. The envelope is empty, and records up to which ballot garbage collection may have removed history (R14, R17).
+ * The register value that a round of `epoch` starts from if its quorum found no register. `floor` is the quorum's
+ * highest minimum promise for absent keys. The value is empty, and records up to which ballot garbage collection may
+ * have removed history (R14, R17).
  *
  * Suppose an operation was applied, and its register was deleted and collected. Two rounds of the same or consecutive
  * epochs share a store, regardless of membership changes. That store accepted the operation and now has no register, so
@@ -229,7 +232,7 @@ function hasFlag(format: number | undefined, flag: number): boolean {
 }
 
 /** Returns whether an encoded register value names the last transaction that wrote it (see {@link Stamp}). */
-export function hasStamp(bytes: Uint8Array): boolean {
+export function hasLastTransaction(bytes: Uint8Array): boolean {
   return hasFlag(bytes[0], stampedFlag);
 }
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareKeys } from "./keys.ts";
-import { keyAfter, textBefore, withPrefix } from "./ranges.ts";
+import { keyAfter, cursorBefore, withPrefix } from "./ranges.ts";
 
 /** Characters at the boundaries of the code point ranges that a key can contain. */
 const edges = ["\u0000", "\u0001", "a", "b", "\ud7ff", "\ue000", "\uffff", "\u{10000}", "\u{10ffff}"];
@@ -19,13 +19,13 @@ describe("key ranges", () => {
     );
   });
 
-  it("keyAfter returns the immediate successor of a key, and textBefore a well-formed lower string", () => {
+  it("keyAfter returns the immediate successor of a key, and cursorBefore a well-formed lower string", () => {
     fc.assert(
       fc.property(key, key, (one, other) => {
-        expect(compareKeys(textBefore(one), one)).toBeLessThan(0);
+        expect(compareKeys(cursorBefore(one), one)).toBeLessThan(0);
         expect(compareKeys(keyAfter(one), one)).toBeGreaterThan(0);
         expect(compareKeys(other, one) > 0 && compareKeys(other, keyAfter(one)) < 0).toBe(false);
-        expect(textBefore(one).isWellFormed() && (withPrefix(one).end ?? "").isWellFormed()).toBe(true);
+        expect(cursorBefore(one).isWellFormed() && (withPrefix(one).end ?? "").isWellFormed()).toBe(true);
       }),
       { numRuns: 2_000 },
     );

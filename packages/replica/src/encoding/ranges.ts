@@ -3,7 +3,7 @@ import { compareKeys } from "./keys.ts";
 
 /** The highest code point, and the surrogate range. */
 const codePointMax = 0x10ffff;
-const [surrogates, afterSurrogates] = [0xd800, 0xe000];
+const [firstSurrogate, afterSurrogates] = [0xd800, 0xe000];
 
 /** Returns the range of all keys that start with `prefix`. */
 export function withPrefix(prefix: string): KeyRange {
@@ -20,12 +20,12 @@ export function keyAfter(key: string): string {
 }
 
 /** Returns a string just below this key, so that a listing that starts after it includes the key. */
-export function textBefore(key: string): string {
+export function cursorBefore(key: string): string {
   const points = Array.from(key);
   const [point, before] = [points.at(-1)?.codePointAt(0), points.slice(0, -1).join("")];
   // No string sorts between `before` and `before` followed by NUL.
   if (point === undefined || point === 0) return before;
-  const lower = point === afterSurrogates ? surrogates - 1 : point - 1;
+  const lower = point === afterSurrogates ? firstSurrogate - 1 : point - 1;
   return `${before}${String.fromCodePoint(lower, codePointMax)}`;
 }
 
@@ -35,5 +35,5 @@ function prefixUpperBound(prefix: string): string | undefined {
   while (points.at(-1)?.codePointAt(0) === codePointMax) points.pop();
   const point = points.pop()?.codePointAt(0);
   if (point === undefined) return undefined;
-  return `${points.join("")}${String.fromCodePoint(point === surrogates - 1 ? afterSurrogates : point + 1)}`;
+  return `${points.join("")}${String.fromCodePoint(point === firstSurrogate - 1 ? afterSurrogates : point + 1)}`;
 }

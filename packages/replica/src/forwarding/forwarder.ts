@@ -39,13 +39,14 @@ interface OpenForward {
   readonly owner: Owner;
   readonly operations: readonly Operation[];
   readonly sentAtMs: number;
-  /** The attempts that the owner reported. Each duplicate of the batch can start another. */
+  /** The accept attempts that the receiving node reported. Each network duplicate of the batch can start another. */
   readonly attempts: { readonly ballot: Ballot; readonly results: readonly Applied<unknown>[] }[];
   readonly end: (end: ForwardResult) => void;
 }
 
 /**
- * The wait for a forwarded batch. It is separate from the batch, because a Set's old tables keep deleted entries alive.
+ * The timeout state of a forwarded batch. It is a separate object, because a Set's old hash tables keep deleted entries
+ * alive, and must not retain the batch's data.
  */
 interface Wait {
   readonly owner: StoreId;
@@ -76,7 +77,7 @@ export class Forwarder {
   readonly #sharing: SharedKeyDetector;
   /** All waits share one timer, because nearly all end long before their timeout. */
   readonly #waiting = new Set<Wait>();
-  /** For each owner, the total size of the commands that await its response. */
+  /** For each node to which operations were forwarded, the total size of the commands that await its response. */
   readonly #pendingBytes = new Map<StoreId, number>();
   readonly #timer: Timer;
   /** Whether the last timeout check was postponed to read the messages that arrived during a stall. */
@@ -94,11 +95,12 @@ export class Forwarder {
   selectOwner({ key, competingBallot, staysWithOwner }: KeyQueue): Owner | undefined {
     const { self, process, host, peers, currentConfiguration, isEnabled } = this.#options;
     if (!isEnabled) return undefined;
-    const known = host.cachedPromiseOf(key);
-    // Do not forward because of a competing ballot alone, which may be just a store's promise floor. If the register is
-    // absent and the operation's lower-bound ballot is below that floor, its outcome could not be determined.
-    if (known === undefined) return undefined;
-    const promised = competingBallot === undefined ? known : maxBallot(known, competingBallot);
+    const cachedPromise = host.cachedPromiseOf(key);
+    // Do not forward because of a competing ballot alone, which may be just a store's minimum promise for absent keys.
+    // If the register is absent and the operation's lower-bound ballot is below that minimum, its outcome could not be
+    // determined.
+    if (cachedPromise === undefined) return undefined;
+    const promised = competingBallot === undefined ? cachedPromise : maxBallot(cachedPromise, competingBallot);
     if (promised.proposer === process) return undefined;
     const { configuration } = currentConfiguration;
     if (promised.epoch !== configuration?.epoch) return undefined;
@@ -128,8 +130,8 @@ export class Forwarder {
   }
 
   /**
-   * Forwards operations that are already marked as in doubt, and waits for the result. Attempts that the owner reports
-   * later are still recorded, until `forget` is called.
+   * Forwards operations that are already marked as in doubt, and waits for the result. Attempts that the receiving node
+   * reports later are still recorded, until `forget` is called.
    */
   forward(
     owner: Owner,
@@ -256,10 +258,10 @@ export class Forwarder {
 
   #shouldForwardTo(owner: StoreId, configuration: Configuration): boolean {
     const { self, peers } = this.#options;
-    const distance = peers.distanceOf(owner);
+    const distance = peers.roundTripMsOf(owner);
     if (distance === undefined || isNear(distance)) return distance !== undefined;
     const distanceOf = (store: StoreId): number =>
-      store === self ? 0 : (peers.distanceOf(store) ?? Number.POSITIVE_INFINITY);
+      store === self ? 0 : (peers.roundTripMsOf(store) ?? Number.POSITIVE_INFINITY);
     const { groups } = dataQuorum(configuration);
     const others = votersOf(configuration).flatMap(({ store }) => (store === self ? [] : [distanceOf(store)]));
     const forwarded = peers.forwardLatencyOf(owner).leastMs;
@@ -267,7 +269,7 @@ export class Forwarder {
   }
 }
 
-/** Replaces the `end` callback of a finished wait, so that a Set's old tables do not keep the batch alive. */
+/** Replaces the `end` callback of a finished wait, so that a Set's old hash tables do not keep the batch alive. */
 function noop(): void {}
 
 /**
@@ -322,7 +324,7 @@ export interface ForwardedBatch {
 function selectForwardable(operations: readonly Operation[], promised: Ballot, bytesMax: number): ForwardedBatch {
   const [first] = operations;
   const startsInDoubt = first !== undefined && hasUnknownOutcome(first);
-  // The owner's next round has at least the ballot `promised`, so a lower bound just below it is low enough.
+  // The receiving node's next round has at least the ballot `promised`, so a lower bound just below it is low enough.
   const lowerBound = startsInDoubt ? sharedLowerBound(operations) : ballotBefore(promised);
   const taken: Operation[] = [];
   const commands: (Uint8Array | undefined)[] = [];

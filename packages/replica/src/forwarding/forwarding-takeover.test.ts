@@ -36,8 +36,8 @@ function appliedEntryOf({ frame }: Sent): Envelope["entries"][number] {
   return { origin: frame.from.process, number: 1, ballot: node.ballotOfB(20) };
 }
 
-describe("taking over a key from the node that operations are forwarded to", () => {
-  it("starts immediately if that node declines the operation, which is then applied exactly once", async () => {
+describe("taking over a key from its owner, the node that operations are forwarded to", () => {
+  it("starts immediately if the owner declines the operation, which is then applied exactly once", async () => {
     const change = node.startAppend("a");
     const sent = await node.takeForward();
     await node.reply(sent, { kind: "declined" });
@@ -50,7 +50,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     expect(change.result()).toMatchObject({ output: "xa" });
   });
 
-  it("starts after 30 ms if that node does not respond, and stops further forwarding to it", async () => {
+  it("starts after 30 ms if the owner does not respond, and stops further forwarding to it", async () => {
     node.startAppend("a");
     await node.takeForward();
     await node.clock.advance(29);
@@ -97,7 +97,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     expect(change.result()).toMatchObject({ output: "closed" });
   });
 
-  it("records the operation's number even if the register is absent", async () => {
+  it("records the operation's sequence number even if the register is absent", async () => {
     const close = { encode: () => new Uint8Array([1]), decode: () => "nothing" };
     const change = node.replica.change(
       "k",
@@ -141,7 +141,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     expect(change.result()).toMatchObject({ output: "late" });
   });
 
-  it("waits for the owner's result if a promise first shows that the operation was applied", async () => {
+  it("waits for the owner's result if a prepare response already shows that the operation was applied", async () => {
     const change = node.startAppend("a");
     const sent = await node.takeForward();
     await node.clock.advance(130);
@@ -204,7 +204,7 @@ describe("taking over a key from the node that operations are forwarded to", () 
     expect(read).toMatchObject({ payload: encodeText("x") });
   });
 
-  it("forwards the operation with the same number and lower bound after losing to a competing proposer", async () => {
+  it("forwards the operation again with the same sequence number and lower-bound ballot after losing to a competing proposer", async () => {
     const change = node.startAppend("a");
     const first = await node.takeForward();
     await node.reply(first, { kind: "declined" });

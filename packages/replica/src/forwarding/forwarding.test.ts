@@ -33,7 +33,7 @@ async function respondForNewKey(floor: Ballot): Promise<void> {
 }
 
 describe("operations on a key whose promise another node holds", () => {
-  it("are forwarded in one batch, with sequence numbers and a lower bound below that promise", async () => {
+  it("are forwarded in one batch, with sequence numbers and a lower-bound ballot below that promise", async () => {
     node.startAppend("a");
     node.startAppend("b");
     const sent = await node.take("prepare", "accept", "forward");
@@ -47,7 +47,7 @@ describe("operations on a key whose promise another node holds", () => {
     ]);
   });
 
-  it("resolve with the attempt's result only after its ballot is chosen", async () => {
+  it("resolve with the result that the other node reported only after its ballot is chosen", async () => {
     const change = node.startAppend("a");
     const sent = await node.takeForward();
     await node.reply(sent, attemptedReply(node.ballotOfB(20), "xa"));

@@ -14,7 +14,7 @@ async function sendUntilTimeout(roundTripMs?: number) {
   const peers = new Peers();
   const receiveFrame = () => peers.recordFrame(store, "process" as ProposerId, clock.now(), peerProtocol);
   receiveFrame();
-  vi.spyOn(peers, "distanceOf").mockReturnValue(roundTripMs);
+  vi.spyOn(peers, "roundTripMsOf").mockReturnValue(roundTripMs);
   const sender = new PeerChannelSender({
     clock,
     peers,

@@ -86,7 +86,7 @@ export class PeerChannelSender implements PeerChannel {
   }
 
   isNear(store: StoreId): boolean {
-    return isNear(this.#options.peers.distanceOf(store) ?? Number.POSITIVE_INFINITY);
+    return isNear(this.#options.peers.roundTripMsOf(store) ?? Number.POSITIVE_INFINITY);
   }
 
   coordinator(): StoreId | undefined {
@@ -169,12 +169,12 @@ export class PeerChannelSender implements PeerChannel {
 
   #checkTimeouts(nowMs: number): void {
     const { peers, exchange, currentConfiguration, roundMs } = this.#options;
-    const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
+    const [toProbe, failed] = [new Set<StoreId>(), new Set<StoreId>()];
     const classifySilence = (store: StoreId, sinceMs: number): void => {
       // Cap the round-trip time, because a sample that spans a process pause can be arbitrarily long.
-      const distanceMs = Math.min(peers.distanceOf(store) ?? 0, roundMs);
-      if (nowMs - sinceMs >= silentMs + 4 * Math.max(distanceMs, this.phaseMs)) silent.add(store);
-      else if (nowMs - sinceMs >= checkMs) quiet.add(store);
+      const distanceMs = Math.min(peers.roundTripMsOf(store) ?? 0, roundMs);
+      if (nowMs - sinceMs >= silentMs + 4 * Math.max(distanceMs, this.phaseMs)) failed.add(store);
+      else if (nowMs - sinceMs >= checkMs) toProbe.add(store);
     };
     for (const [store, sinceMs] of this.#silentSinceMs) {
       if (peers.silentSinceMs(store, sinceMs) > sinceMs) this.#silentSinceMs.delete(store);
@@ -184,16 +184,16 @@ export class PeerChannelSender implements PeerChannel {
     for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
       const silentSinceMs = peers.silentSinceMs(store, sentAtMs);
       classifySilence(store, silentSinceMs);
-      if (!silent.has(store) && nowMs < untilMs) continue;
+      if (!failed.has(store) && nowMs < untilMs) continue;
       if (!this.#silentSinceMs.has(store)) this.#silentSinceMs.set(store, silentSinceMs);
       end(undefined);
     }
-    for (const store of silent) {
+    for (const store of failed) {
       this.#silentSinceMs.delete(store);
       peers.markUnresponsive(store, exchange.lastAttempt);
     }
     // A healthy coordinator sends nothing while it processes a request, so probe it for liveness.
-    for (const store of quiet) {
+    for (const store of toProbe) {
       const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
       if (member !== undefined) exchange.notify(member, currentConfiguration.context(), { kind: "probe" });
     }
@@ -202,8 +202,9 @@ export class PeerChannelSender implements PeerChannel {
 }
 
 /**
- * How long to wait for a coordinator that is alive. Usually half of the time is left for a takeover. On a slow network
- * that would interrupt healthy requests and compete for their keys, so the coordinator gets all of it.
+ * Returns how long to wait for a coordinator that is alive. Usually half of the timeout is kept for running the
+ * transaction locally. On a slow network that would interrupt healthy requests and compete for their keys, so the
+ * coordinator gets the whole timeout.
  */
 function responseTimeoutMs(timeoutMs: number, phaseMs: number): number {
   const neededMs = Math.min(responsePhases * phaseMs, timeoutMs + reportPhases * phaseMs);

@@ -17,30 +17,36 @@ export interface Distances {
   readonly others: readonly number[];
 }
 
-/** The round-trip time up to which a node counts as near. Forwarding to it costs less than duelling with it. */
+/**
+ * The round-trip time up to which a node counts as near. Forwarding to it costs less than competing with it for
+ * ballots.
+ */
 const nearMs = 10;
 
-/** The minimum timeout for an unresponsive owner, and the maximum for a nearby one. */
+/** The minimum timeout for a node that does not answer forwarded operations, and the maximum if that node is nearby. */
 const timeoutMsMin = 30;
 const timeoutMsMax = 80;
 
-/** The factor by which the timeout grows for an owner that sends other messages, but no response to this request. */
+/**
+ * The factor by which the forwarding timeout grows for a node that sends other messages, but no response to this
+ * request.
+ */
 const aliveFactor = 4;
 
-/** The assumed rate at which an owner receives, replicates and syncs a large batch: 10 MB/s. */
+/** The assumed rate at which a node receives, replicates and syncs a large forwarded batch: 10 MB/s. */
 const bytesPerMs = 10_000;
 
 /** The maximum extra time allowed for transferring large batches. It also delays the takeover from a failed node. */
 const transferMsMax = 200;
 
-/** Whether an owner is near enough that forwarding is always worthwhile. */
-export function isNear(owner: number): boolean {
-  return owner <= nearMs;
+/** Whether a node with this round-trip time is near enough that forwarding to it is always worthwhile. */
+export function isNear(roundTripMs: number): boolean {
+  return roundTripMs <= nearMs;
 }
 
 /**
- * Whether forwarding to a distant owner is faster than the two round trips to the nearest quorum that a node without a
- * promise needs.
+ * Whether forwarding to a distant node that holds the key's promise is faster than the two round trips to the nearest
+ * quorum that a node without a promise needs.
  */
 export function isWorthForwarding({ owner, forwarded, own, others }: Distances): boolean {
   // The distance between the owner and another member is at least the difference of their distances from here.
@@ -61,16 +67,16 @@ export function quorumDistance<Store>(
 }
 
 export interface ForwardTimeouts {
-  /** The timeout for an owner that sends no messages at all. */
+  /** The timeout if the receiving node sends no messages at all. */
   readonly silentMs: number;
-  /** The timeout for any owner, even one that is known to be alive. */
+  /** The timeout that applies even if the receiving node is known to be alive. */
   readonly longestMs: number;
 }
 
 /**
- * Computes the timeouts for an owner from the recent (`typicalMs`) and minimum (`leastMs`) forwarding latency.
- * `pendingBytes` is the size of all unanswered batches at that owner. A takeover would transfer a large value several
- * more times, so an owner that is busy with one gets longer.
+ * Computes the timeouts for forwarding to a node from the recent (`typicalMs`) and minimum (`leastMs`) forwarding
+ * latency. `pendingBytes` is the size of all unanswered batches at that node. Taking over its keys would transfer a
+ * large value several more times, so a node that is busy with one gets longer.
  */
 export function computeForwardTimeouts(
   typicalMs: number | undefined,
@@ -78,21 +84,21 @@ export function computeForwardTimeouts(
   pendingBytes = 0,
 ): ForwardTimeouts {
   const typical = Math.max(leastMs, typicalMs ?? leastMs);
-  const most = Math.max(timeoutMsMax, 1.5 * leastMs + timeoutMsMin, 2 * typical);
+  const upperBoundMs = Math.max(timeoutMsMax, 1.5 * leastMs + timeoutMsMin, 2 * typical);
   const transferMs = Math.min(transferMsMax, Math.floor(pendingBytes / bytesPerMs));
-  const silentMs = Math.min(most, Math.max(timeoutMsMin, 1.5 * leastMs, 4 * typical)) + transferMs;
+  const silentMs = Math.min(upperBoundMs, Math.max(timeoutMsMin, 1.5 * leastMs, 4 * typical)) + transferMs;
   return { silentMs, longestMs: aliveFactor * silentMs };
 }
 
 /**
- * Computes the timeouts for an owner from its measured latencies. These are capped at the round timeout, because a
- * sample that spans a process pause can be arbitrarily long, and the key is blocked during the wait.
+ * Computes the timeouts for forwarding to a node from its measured latencies. These are capped at the round timeout,
+ * because a sample that spans a process pause can be arbitrarily long, and the key is blocked during the wait.
  */
 export function forwardTimeoutsFor(
   { peers, roundMs }: Pick<Dependencies, "peers" | "roundMs">,
   owner: StoreId,
   pendingBytes = 0,
 ): ForwardTimeouts {
-  const { leastMs = 2 * (peers.distanceOf(owner) ?? 0), typicalMs = leastMs } = peers.forwardLatencyOf(owner);
+  const { leastMs = 2 * (peers.roundTripMsOf(owner) ?? 0), typicalMs = leastMs } = peers.forwardLatencyOf(owner);
   return computeForwardTimeouts(Math.min(typicalMs, roundMs), Math.min(leastMs, roundMs), pendingBytes);
 }

@@ -24,7 +24,7 @@ beforeEach(() => {
  */
 function createWarmDetector(count: number, every: number, self = b): SharedKeyDetector {
   const peers = {
-    distanceOf: (store: StoreId) => distances.get(store),
+    roundTripMsOf: (store: StoreId) => distances.get(store),
     isUnresponsive: (store: StoreId) => gone.has(store),
   };
   const sharing = new SharedKeyDetector(self.store, peers, clock);
@@ -36,13 +36,13 @@ const preferredProposerOf = (sharing: SharedKeyDetector, owner: Member): string 
   sharing.preferredProposerFor(owner, configuration)?.node;
 
 describe("keys that several nodes write", () => {
-  it("count as shared if half of the changes follow another node's, but not if a fifth do", () => {
+  it("count as shared if half of the writes follow a write by another node, but not if a fifth do", () => {
     expect(createWarmDetector(300, 2).isShared).toBe(true);
     expect(createWarmDetector(300, 5).isShared).toBe(false);
     expect(createWarmDetector(10, 1).isShared).toBe(false);
   });
 
-  it("move to the nearby responsive node with the lowest store id", () => {
+  it("are assigned to the nearby responsive node with the lowest store id", () => {
     expect([
       preferredProposerOf(createWarmDetector(300, 2), c),
       preferredProposerOf(createWarmDetector(300, 2), a),

@@ -4,12 +4,15 @@ import type { Clock } from "../api/ports.ts";
 import type { Peers } from "../peers/peers.ts";
 
 /** The round-trip time up to which it makes no difference to clients which of two nodes applies their operations. */
-const closeMs = 2;
+const nearbyMs = 2;
 
 /** A node takes over a key after this many consecutive operations without another writer. */
 const streakMax = 3;
 
-/** If several nodes write the same keys, one of them rarely has this many consecutive operations by chance. */
+/**
+ * The number of consecutive operations after which a node takes over a key when several nodes write the same keys. One
+ * of them rarely reaches it by chance.
+ */
 const sharedStreakMax = 12;
 
 /** Keys count as shared if more than this fraction of the local changes follow a change by another node. */
@@ -18,16 +21,18 @@ const sharedFraction = 1 / 3;
  * The weight of one sample in the moving average of the contended fraction of changes, and the minimum number of
  * samples.
  */
-const weight = 1 / 256;
+const sampleWeight = 1 / 256;
 const samplesMin = 16;
 /** A node that makes less than this fraction of an equal share of the writes leaves shared keys to other nodes. */
 const fairShare = 2 / 3;
 
-/** A node that declines to take over keys `declinedMax` times in a row is not chosen as owner for `declinedMs`. */
+/**
+ * A node that declines to take over keys `declinedMax` times in a row is not chosen as their proposer for `declinedMs`.
+ */
 const declinedMax = 3;
 const declinedMs = 1_000;
-/** How long a node that timed out is not chosen as owner. */
-const lateMs = 10_000;
+/** How long a node that timed out is not chosen as the proposer for shared keys. */
+const timeoutPenaltyMs = 10_000;
 
 /**
  * Detects whether several nodes write the same keys. If so, one preferred proposer takes over these keys, and the
@@ -36,13 +41,13 @@ const lateMs = 10_000;
  */
 export class SharedKeyDetector {
   readonly #self: StoreId;
-  readonly #peers: Pick<Peers, "distanceOf" | "isUnresponsive">;
+  readonly #peers: Pick<Peers, "roundTripMsOf" | "isUnresponsive">;
   readonly #clock: Pick<Clock, "now">;
   #fraction = 0;
   #samples = 0;
   readonly #declined = new Map<StoreId, { times: number; untilMs: number }>();
 
-  constructor(self: StoreId, peers: Pick<Peers, "distanceOf" | "isUnresponsive">, clock: Pick<Clock, "now">) {
+  constructor(self: StoreId, peers: Pick<Peers, "roundTripMsOf" | "isUnresponsive">, clock: Pick<Clock, "now">) {
     this.#self = self;
     this.#peers = peers;
     this.#clock = clock;
@@ -52,7 +57,7 @@ export class SharedKeyDetector {
   recordChange(isAlone: boolean): void {
     // The first samples are weighted equally, so that the average starts near its true value instead of rising from
     // zero.
-    this.#fraction += ((isAlone ? 0 : 1) - this.#fraction) * Math.max(weight, 1 / ++this.#samples);
+    this.#fraction += ((isAlone ? 0 : 1) - this.#fraction) * Math.max(sampleWeight, 1 / ++this.#samples);
   }
 
   get isShared(): boolean {
@@ -60,16 +65,16 @@ export class SharedKeyDetector {
   }
 
   /**
-   * Whether this node may become the owner of shared keys. A node that rarely writes them sees nearly every write as
-   * contended, and the frequent writers would take the keys back.
+   * Whether this node may become the proposer for keys that several nodes write. A node that rarely writes them sees
+   * nearly every write as contended, and the frequent writers would take the keys back.
    */
   mayOwnSharedKeys(members: number): boolean {
     return this.isShared && this.#fraction < 1 - fairShare / members;
   }
 
   /**
-   * Returns the preferred proposer for a key shared with `owner`, which may be this node. Nodes that are close to each
-   * other all choose the same one. Returns undefined if the key should stay with its owner.
+   * Returns the preferred proposer, which may be this node, for a shared key whose promise `owner` holds. Nodes that
+   * are close to each other all choose the same one. Returns undefined if the key should stay with `owner`.
    */
   preferredProposerFor(owner: Member, configuration: Configuration): Member | undefined {
     if (!this.isShared || !this.#isNearby(owner.store)) return undefined;
@@ -86,7 +91,7 @@ export class SharedKeyDetector {
     return this.isShared && this.#isNearby(owner) ? sharedStreakMax : streakMax;
   }
 
-  /** Records whether a member agreed to become the owner of a key. */
+  /** Records whether a member agreed to become the proposer for a key. */
   recordTakeoverResponse(store: StoreId, agreed: boolean): void {
     if ((this.#declined.get(store)?.untilMs ?? 0) > this.#clock.now()) return;
     if (agreed) return void this.#declined.delete(store);
@@ -96,14 +101,15 @@ export class SharedKeyDetector {
   }
 
   /**
-   * Records that a member timed out. It is not chosen as an owner for a while, even if it responds to other requests.
+   * Records that a member timed out. It is not chosen as the proposer for shared keys for a while, even if it responds
+   * to other requests.
    */
   recordTimeout(store: StoreId): void {
-    this.#declined.set(store, { times: declinedMax, untilMs: this.#clock.now() + lateMs });
+    this.#declined.set(store, { times: declinedMax, untilMs: this.#clock.now() + timeoutPenaltyMs });
   }
 
   #isNearby(store: StoreId): boolean {
-    return (this.#peers.distanceOf(store) ?? Number.POSITIVE_INFINITY) <= closeMs;
+    return (this.#peers.roundTripMsOf(store) ?? Number.POSITIVE_INFINITY) <= nearbyMs;
   }
 
   #isEligible(store: StoreId, members: number): boolean {

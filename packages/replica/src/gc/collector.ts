@@ -37,9 +37,9 @@ interface Blockage {
 }
 
 /**
- * Collects the tombstones that are due (R14): gets all members to accept each at one ballot, waits for the settle time,
- * and asks them to remove it. An attempt is one round in the key's queue. While a member is unreachable, only one key
- * is tried at a time, with exponential backoff.
+ * Collects the tombstones that are due (R14): gets all members to accept each at one ballot, waits for `settleMs`, and
+ * asks them to remove it. An attempt is one round in the key's queue. While a member is unreachable, only one key is
+ * tried at a time, with exponential backoff.
  */
 export class TombstoneCollector {
   readonly #options: TombstoneCollectorOptions;
@@ -119,11 +119,11 @@ export class TombstoneCollector {
     if (this.#stopped) return;
     // If the configuration changed during the attempt, missing replies do not mean that members are down.
     const hasConfigurationChanged = currentConfiguration.context().configuration !== configuration;
-    const end: TombstoneOutcome =
+    const finalOutcome: TombstoneOutcome =
       hasConfigurationChanged && outcome?.kind === "blocked"
         ? { kind: "suspended" }
         : (outcome ?? { kind: "contested" });
-    this.#handleOutcome(tombstone, end, wasBlocked);
+    this.#handleOutcome(tombstone, finalOutcome, wasBlocked);
     this.#startDueWork();
   }
 
@@ -134,8 +134,8 @@ export class TombstoneCollector {
       case "settled":
         if (this.#blockage !== undefined) tombstones.restartWaits(nowMs);
         this.#blockage = undefined;
-        // Wait for the settle time again, so that in-doubt operations are resolved before the store's floor ballot
-        // rises above them (R17). Safety does not depend on this wait.
+        // Wait for `settleMs` again, so that in-doubt operations are resolved before the store's minimum promise for
+        // absent keys rises above their ballots (R17). Safety does not depend on this wait.
         this.#pendingRemovals.set(tombstone.key, { ...outcome, tombstone, removeAtMs: nowMs + settleMs });
         return;
       case "no-tombstone":
@@ -159,7 +159,8 @@ export class TombstoneCollector {
     // Concurrent attempts double the backoff only once.
     const before = this.#blockage?.probeMs ?? probeMsMin / 2;
     const probeMs = wasBlocked || this.#blockage === undefined ? Math.min(probeMsMax, 2 * before) : before;
-    // If a key were removed everywhere except on the unreachable member, all members would have to accept it again.
+    // Postpone the pending removals: if a key were removed everywhere except on the unreachable member, all members
+    // would have to accept its tombstone again.
     this.#requeuePendingRemovals(nowMs);
     this.#blockage = { by: new Map(by.map((member) => [member.store, member])), probeMs, probeAtMs: nowMs + probeMs };
   }

@@ -15,8 +15,8 @@ export interface PromiseSweepOptions {
 const batchMax = 1024;
 
 /**
- * Drops the registers that still hold only a promise after the settle time, so that absent keys use no space (R14). No
- * other store is involved, because the promise floor replaces the dropped promises.
+ * Drops the registers that still hold only a promise after `settleMs`, so that absent keys use no space (R14). No other
+ * store is involved, because the store's minimum promise for absent keys replaces the dropped promises.
  */
 export class PromiseSweep {
   readonly #options: PromiseSweepOptions;
@@ -69,26 +69,26 @@ export class PromiseSweep {
 
   async #dropExpiredPromises(): Promise<void> {
     for (
-      let findDue = this.#findExpiredPromises();
-      findDue.size > 0 && !this.#stopped;
-      findDue = this.#findExpiredPromises()
+      let expired = this.#findExpiredPromises();
+      expired.size > 0 && !this.#stopped;
+      expired = this.#findExpiredPromises()
     ) {
       // A failure means that the acceptor has stopped. It reports the reason itself, so the sweep just stops too.
-      await this.#options.drop(findDue).catch(() => this.stop());
+      await this.#options.drop(expired).catch(() => this.stop());
       // Promises that changed meanwhile were tracked again with a later time, so they stay.
-      for (const [key, promised] of findDue)
+      for (const [key, promised] of expired)
         if (this.#tracked.get(key)?.promised === promised) this.#tracked.delete(key);
     }
   }
 
   #findExpiredPromises(): ReadonlyMap<string, Ballot> {
     const { clock, settleMs, mayDrop } = this.#options;
-    const findDue = new Map<string, Ballot>();
-    if (!mayDrop()) return findDue;
+    const expired = new Map<string, Ballot>();
+    if (!mayDrop()) return expired;
     for (const [key, { promised, sinceMs }] of this.#tracked) {
-      if (sinceMs + settleMs > clock.now() || findDue.size >= batchMax) break;
-      findDue.set(key, promised);
+      if (sinceMs + settleMs > clock.now() || expired.size >= batchMax) break;
+      expired.set(key, promised);
     }
-    return findDue;
+    return expired;
   }
 }

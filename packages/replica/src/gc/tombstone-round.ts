@@ -25,24 +25,25 @@ export type TombstoneOutcome =
   | { readonly kind: "suspended" };
 
 /**
- * Step (a) of R14: all members promise, the value found is a tombstone, and all accept exactly that value at one
- * ballot. The accept asks for no next promise: a promise above the tombstone would keep it from being removed.
+ * The first step of garbage collection (R14, step a): all members promise, the value found is a tombstone, and all
+ * accept exactly that value at one ballot. The accept asks for no next promise: a promise above the tombstone would
+ * keep it from being removed.
  */
 export async function acceptTombstoneOnAll(
   { currentConfiguration, rounds, ballots }: Pick<Dependencies, "currentConfiguration" | "rounds" | "ballots">,
   key: string,
-  arrival: Promise<void>,
+  operationArrival: Promise<void>,
 ): Promise<TombstoneOutcome> {
   const quorumContext = currentConfiguration.unanimousQuorumContext();
   if (quorumContext === undefined) return { kind: "suspended" };
   const ballot = ballots.draw(quorumContext.context.epoch);
-  const promises = new PhaseTracker(arrival);
+  const promises = new PhaseTracker(operationArrival);
   const prepared = await rounds.prepare(quorumContext, key, ballot, promises);
   if (prepared.kind !== "won") return outcomeOfFailedPhase(prepared, promises, quorumContext.members);
   if (promises.isPreempted) return { kind: "contested" };
   const { value } = prepared.found;
   if (value === undefined || !isTombstone(value)) return { kind: "no-tombstone" };
-  const acceptances = new PhaseTracker(arrival);
+  const acceptances = new PhaseTracker(operationArrival);
   const accepted = await rounds.accept(quorumContext, key, { ballot, value, next: undefined }, acceptances);
   if (accepted.kind !== "won") return outcomeOfFailedPhase(accepted, acceptances, quorumContext.members);
   return { kind: "settled", ballot, quorumContext };
@@ -57,8 +58,8 @@ class PhaseTracker implements PhaseOptions {
   readonly stores = new Map<StoreId, boolean>();
   isPreempted = false;
 
-  constructor(arrival: Promise<void>) {
-    this.until = arrival.then(() => void (this.isPreempted = true));
+  constructor(operationArrival: Promise<void>) {
+    this.until = operationArrival.then(() => void (this.isPreempted = true));
   }
 
   readonly onResponse = (store: StoreId, counts: boolean): void => void this.stores.set(store, counts);

@@ -32,14 +32,14 @@ describe("tombstones that await garbage collection", () => {
     expect(taken).toContain("1/old");
   });
 
-  it("wait turnMs for each member that precedes this one, even if settleMs is shorter", () => {
+  it("wait turnMs for each member that precedes the local one in collection order, even if settleMs is shorter", () => {
     const tombstones = new Tombstones({ max: 10, settleMs, turnMs: 7 * settleMs });
     tombstones.rank((key) => Number(key[0]), 0);
     trackKeys(tombstones, 0, "1/a", "0/a");
     expect([100, 799, 800].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual(["0/a", undefined, "1/a"]);
   });
 
-  it("become due after settleMs plus turnMs for each member that precedes this one", () => {
+  it("become due after settleMs plus turnMs for each member that precedes the local one in collection order", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "2/a", "1/a", "0/a");
     expect([99, 100, 199, 200, 299, 300].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual([
@@ -52,14 +52,14 @@ describe("tombstones that await garbage collection", () => {
     ]);
   });
 
-  it("are taken first for the keys that this member should collect first, then oldest first", () => {
+  it("are dequeued by the local member's rank in each key's collection order, then oldest first", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "1/a", "0/a");
     trackKeys(tombstones, 5, "0/b", "1/b");
     expect([1, 2, 3, 4, 5].map(() => takeDueKey(tombstones, 1_000))).toEqual(["0/a", "0/b", "1/a", "1/b", undefined]);
   });
 
-  it("are left to the members that precede this one while those make progress", () => {
+  it("are left to members earlier in the collection order while those make progress", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "1/a", "1/b");
     tombstones.untrack("1/a", 190);
@@ -78,7 +78,7 @@ describe("tombstones that await garbage collection", () => {
     expect([100, 189, 190].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual(["0/a", undefined, "0/b"]);
   });
 
-  it("are taken by one attempt at a time, and requeued on release unless they left the store", () => {
+  it("are claimed by one collection attempt at a time, and requeued on release unless they were removed from the store", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "0/a", "0/b");
     const [a, b] = [tombstones.takeDue(100), tombstones.takeDue(100)];
@@ -91,7 +91,7 @@ describe("tombstones that await garbage collection", () => {
     expect(tombstones.size).toBe(1);
   });
 
-  it("are dropped when dismissed, unless the key has a newer tombstone", () => {
+  it("are no longer tracked once dismissed, unless the key has a newer tombstone", () => {
     const tombstones = createTombstones();
     trackKeys(tombstones, 0, "0/a", "0/b");
     const [a, b] = [tombstones.takeDue(100), tombstones.takeDue(100)];
@@ -102,7 +102,7 @@ describe("tombstones that await garbage collection", () => {
     expect(takeDueKey(tombstones, 300)).toBe("0/b");
   });
 
-  it("are limited in number, and tracking returns false at the limit", () => {
+  it("are limited in number, and track() returns false at the limit", () => {
     const tombstones = createTombstones(2);
     expect(trackKeys(tombstones, 0, "0/a", "0/b", "0/c")).toEqual([true, true, false]);
     expect(trackKeys(tombstones, 5, "0/a")).toEqual([true]);

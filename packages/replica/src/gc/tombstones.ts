@@ -40,9 +40,9 @@ class RankQueue {
 }
 
 /**
- * The tombstones in this node's store that await garbage collection, up to a limit. Each waits for the settle time,
- * plus `turnMs` for each member that ranks before this one for the key. The wait is extended while those members make
- * progress.
+ * The tombstones in this node's store that await garbage collection, up to a limit. Each waits for `settleMs`, plus
+ * `turnMs` for each member that is due to collect the key before this one. The wait is extended while those members
+ * make progress.
  */
 export class Tombstones {
   readonly #max: number;
@@ -128,13 +128,14 @@ export class Tombstones {
   }
 
   /**
-   * Restarts all waits after collection was blocked, so that members that rank before this one get their full turns.
+   * Restarts all waits after collection was blocked, so that members that are due to collect a key before this one get
+   * their full time.
    */
   restartWaits(nowMs: number): void {
     for (const queue of this.#queues) queue.progressAtMs = nowMs;
   }
 
-  /** Recomputes the ranks of all keys after a membership change. */
+  /** Recomputes this node's position in each key's order of collecting members, after a configuration change. */
   rank(rankOf: (key: string) => number, nowMs: number): void {
     this.#rankOf = rankOf;
     this.#queues = [];

@@ -4,7 +4,7 @@ import type { Current } from "../api/change.ts";
 import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
 import { currentOf } from "../encoding/envelope.ts";
 import { compareKeys } from "../encoding/keys.ts";
-import { textBefore } from "../encoding/ranges.ts";
+import { cursorBefore } from "../encoding/ranges.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { decodeOrThrow } from "../proposer/reader.ts";
 import { type PageRequestOptions, type PassRequest, requestQuorumPages } from "./page-requests.ts";
@@ -22,13 +22,13 @@ export interface ListerOptions extends PageRequestOptions {
  * The minimum number of registers that the first quorum scan requests, since some may be tombstones. Each further scan
  * requests twice as many.
  */
-const passEntriesMin = 100;
+const scanEntriesMin = 100;
 
 /**
  * The maximum number of registers per quorum scan, also used when an entire range is needed. Stores apply their own
  * limits too.
  */
-const passEntriesMax = 1_000;
+const scanEntriesMax = 1_000;
 
 /** The initial delay before a scan is retried because too many stores rejected it. It doubles with each retry. */
 const backoffMinMs = 10;
@@ -81,9 +81,9 @@ export class Lister {
     range: KeyRange,
     { page, deadline, partialResultAtMs, onKey }: PageContext,
   ): Promise<string | undefined> {
-    let least = passEntriesMin;
-    for (let after = textBefore(range.from); ; least = Math.min(2 * least, passEntriesMax)) {
-      const entriesMax = Math.max(least, page.remaining);
+    let entriesMin = scanEntriesMin;
+    for (let after = cursorBefore(range.from); ; entriesMin = Math.min(2 * entriesMin, scanEntriesMax)) {
+      const entriesMax = Math.max(entriesMin, page.remaining);
       const { found, upTo } = await this.scanQuorum(range, { after, entriesMax }, deadline);
       for (let index = 0; index < found.length; index += readsMax) {
         for (const keyState of await this.#resolveKeys(found.slice(index, index + readsMax), deadline)) {
@@ -92,7 +92,7 @@ export class Lister {
         }
       }
       if (upTo === undefined) return undefined;
-      // The next page determines whether anything follows a full page.
+      // Return a full page without checking whether more keys follow. The request for the next page finds that out.
       const isDone = page.remaining <= 0 || this.#options.clock.now() > partialResultAtMs;
       if (isDone && compareKeys(upTo, range.from) >= 0) return upTo;
       after = upTo;
@@ -107,7 +107,7 @@ export class Lister {
     const { page, partialResultAtMs, onKey } = pageContext;
     const { clock, estimateTailStart = async () => from } = this.#options;
     for (let before = end; ; ) {
-      const start = await estimateTailStart({ from, end: before }, Math.max(passEntriesMin, page.remaining));
+      const start = await estimateTailStart({ from, end: before }, Math.max(scanEntriesMin, page.remaining));
       const { reached, last } = await this.#readTail({ from: start, end: before }, pageContext);
       for (const keyState of last.toReversed()) {
         if (!page.add(keyState)) return page.lastKey;
@@ -119,19 +119,19 @@ export class Lister {
     }
   }
 
-  /** Returns as many of a range's last keys as fit, and the key from which they are complete. */
+  /** Returns as many of a range's last keys as fit in the page, and the key from which no entry is omitted. */
   async #readTail(
     range: KeyRange,
     { page, bytesMax, deadline }: PageContext,
   ): Promise<{ readonly reached: string; readonly last: readonly ListedKey[] }> {
     let [reached, last] = [range.from, [] as ListedKey[]];
-    for (let after = textBefore(range.from); ; ) {
-      const { found, upTo } = await this.scanQuorum(range, { after, entriesMax: passEntriesMax }, deadline);
+    for (let after = cursorBefore(range.from); ; ) {
+      const { found, upTo } = await this.scanQuorum(range, { after, entriesMax: scanEntriesMax }, deadline);
       for (let index = 0; index < found.length; index += readsMax) {
         last.push(...(await this.#resolveKeys(found.slice(index, index + readsMax), deadline)));
       }
       // Other stores may hold far more keys than the local one, so keep only the last ones.
-      const first = firstIndexThatFits(last, Math.max(passEntriesMin, page.remaining), bytesMax);
+      const first = firstIndexThatFits(last, Math.max(scanEntriesMin, page.remaining), bytesMax);
       if (first > 0) {
         last = last.slice(first);
         reached = last[0]?.key ?? reached;

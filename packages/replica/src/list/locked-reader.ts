@@ -18,8 +18,9 @@ export function createLockedReader({
   reader,
 }: LockedReaderOptions): (keys: readonly string[], deadline: number) => Promise<Contents | undefined> {
   return async (keys, deadline) => {
-    const [only, ...others] = keys;
-    if (only !== undefined && others.length === 0) return new Map([[only, await reader.read(only, deadline)]]);
+    const [firstKey, ...others] = keys;
+    if (firstKey !== undefined && others.length === 0)
+      return new Map([[firstKey, await reader.read(firstKey, deadline)]]);
     try {
       return await transactions.run(keys, (output) => ({ writes: new Map(), output }), deadline);
     } catch (error) {

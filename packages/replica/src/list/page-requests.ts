@@ -27,7 +27,7 @@ const localWaitShare = 1 / 8;
  * timeout or, if too many stores rejected the request, after `backoffMs`.
  *
  * The local store is read first, and the others return only a checksum if they match it. Each page still includes
- * everything that its store had accepted before the pass began.
+ * everything that its store had accepted before the scan began.
  */
 export function requestQuorumPages(
   { self, exchange, clock, roundMs }: PageRequestOptions,

@@ -18,7 +18,7 @@ export interface ScannedKey {
   /** The highest ballot at which any store accepted a value. */
   readonly ballot: Ballot;
   /**
-   * A value that was chosen at some moment during the pass. Undefined if the stores disagree or the value predates a
+   * A value that was chosen at some moment during the scan. Undefined if the stores disagree or the value predates a
    * membership change; the key must then be read individually.
    */
   readonly value: Uint8Array | undefined;
@@ -93,14 +93,14 @@ function mergeIdenticalPages(
   context: Context | undefined,
 ): Omit<PassResult, "stores"> {
   const found: ScannedKey[] = [];
-  const past = end === undefined ? keys.length : lowerBoundIndex(end, keys);
-  for (let index = lowerBoundIndex(from, keys); index < past; index++) {
+  const endIndex = end === undefined ? keys.length : lowerBoundIndex(end, keys);
+  for (let index = lowerBoundIndex(from, keys); index < endIndex; index++) {
     const ballot = ballots[index] as Ballot;
     const isChosen = context !== undefined && isFromCurrentMembers(ballot, context);
     found.push({ key: keys[index] as string, ballot, value: isChosen ? values?.[index] : undefined });
   }
-  const isPast = upTo !== undefined && end !== undefined && compareKeys(upTo, end) >= 0;
-  return { found, upTo: isPast ? undefined : upTo };
+  const coversRange = upTo !== undefined && end !== undefined && compareKeys(upTo, end) >= 0;
+  return { found, upTo: coversRange ? undefined : upTo };
 }
 
 /**

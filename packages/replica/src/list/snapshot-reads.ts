@@ -40,7 +40,7 @@ interface Scan {
 }
 
 /** The page size of the second scan, which only validates the first and keeps no values. */
-const comparedMax = 1_000;
+const secondPassEntriesMax = 1_000;
 
 /** The number of individual keys that are read concurrently. */
 const concurrentKeysMax = 16;
@@ -70,8 +70,8 @@ export class SnapshotReads {
     const partialResultAtMs = (clock.now() + deadline) / 2;
     for (let attempt = 1; ; attempt++) {
       const token = before === undefined ? this.#createToken() : this.#validateToken(parseSnapshotToken(before.mark));
-      const isSecond = token.seen !== undefined;
-      const first = isSecond
+      const isSecondPass = token.seen !== undefined;
+      const first = isSecondPass
         ? { entries: [], next: undefined, sum: token.sent }
         : await this.#listWithChecksum(
             before === undefined ? query : { ...query, ...remainingRange(query.reverse === true, before.next) },
@@ -80,7 +80,7 @@ export class SnapshotReads {
           );
       const { entries, next, sum: sent } = first;
       if (next !== undefined) return { entries, next, mark: formatSnapshotToken({ ...token, sent }) };
-      const from = isSecond && before !== undefined ? keyAfter(before.next) : range.from;
+      const from = isSecondPass && before !== undefined ? keyAfter(before.next) : range.from;
       const second = await this.#runSecondPass(
         { from, end: range.end },
         token.seen ?? emptySum,
@@ -120,9 +120,9 @@ export class SnapshotReads {
   }
 
   /**
-   * Reads the busy keys of a range in a read-only transaction. The transaction cannot lock keys that do not exist yet, so
-   * a scan before it and a scan after it must agree on all other keys. Resolves with undefined if they never do, or if
-   * the range needs more than one page.
+   * Reads the frequently written keys of a range in a read-only transaction. The transaction cannot lock keys that do
+   * not exist yet, so a scan before it and a scan after it must agree on all other keys. Resolves with undefined if
+   * they never do, or if the range needs more than one page.
    */
   async #listInTransaction(query: ListQuery, deadline: number): Promise<readonly ListedEntry[] | undefined> {
     const { readLocked, clock } = this.#options;
@@ -194,7 +194,13 @@ export class SnapshotReads {
   ): Promise<{ readonly sum: number; readonly next: string | undefined }> {
     let [cursor, sum] = [from, before];
     for (;;) {
-      const query = { from: cursor, end, entriesMax: comparedMax, bytesMax: Number.POSITIVE_INFINITY, keysOnly: true };
+      const query = {
+        from: cursor,
+        end,
+        entriesMax: secondPassEntriesMax,
+        bytesMax: Number.POSITIVE_INFINITY,
+        keysOnly: true,
+      };
       const page = await this.#listWithChecksum(query, sum, deadline);
       sum = page.sum;
       if (page.next === undefined || this.#options.clock.now() > partialResultAtMs) return { sum, next: page.next };
@@ -227,8 +233,8 @@ export class SnapshotReads {
 
   #hashListedKey({ key, current, tombstone }: ListedKey): number {
     const revision = current?.revision ?? (tombstone && revisionOf(tombstone));
-    // An individual read found the key absent, which hides any further deletion. Use a unique hash, to force another
-    // attempt.
+    // If an individual read found the key absent, its tombstone's revision is unknown, so a further deletion would go
+    // unnoticed. Use a unique hash, to force another attempt.
     return hashKeyAndRevision(key, revision ?? `unsure ${++this.#unknownRevisions}`);
   }
 }

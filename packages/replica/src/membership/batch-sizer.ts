@@ -8,7 +8,7 @@ import type { StoreId } from "@quorate/synod";
 const bytesMin = 64 * 1024;
 const bytesMax = 1024 * 1024;
 
-/** The size of the first page, which shows how large the values are. */
+/** The number of registers in the first page, which is used to estimate the size of the values. */
 const firstEntries = 4;
 
 /** The factors by which the batch size changes after a timely acknowledgement and after a late one. */

@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import type { TransactionStep } from "../operations/operation.ts";
-import { type Requester, requestMembers } from "./requests.ts";
+import { type Requester, sendToMembers } from "./requests.ts";
 
 /** The timeout of one round that rewrites a key's value unchanged. After it, the coordinator requests the key again. */
 const roundMs = 5_000;
@@ -21,9 +21,9 @@ export interface CopyRoundsOptions extends Requester {
 }
 
 /**
- * Runs the identity rounds of a catch-up: the value that a quorum holds, even a tombstone, is accepted again under the
- * current quorum. A round needs only a majority of the new set, so each new member is then asked whether it has the
- * value (R31). If not, the coordinator requests the key again.
+ * Brings new members up to date by rewriting keys in Paxos rounds: the value that a quorum holds, even a tombstone, is
+ * accepted again under the current quorum. A round needs only a majority of the new voters, so each new member is then
+ * asked whether it has the value (R31). If not, the coordinator requests the key again.
  */
 export class CopyRounds {
   readonly #options: CopyRoundsOptions;
@@ -59,7 +59,7 @@ export class CopyRounds {
       return missing.size === 0 ? true : undefined;
     };
     const confirmOnNewMembers = () =>
-      requestMembers(this.#options, holders, { kind: "read", key }, confirmTimeoutMs, resultOf);
+      sendToMembers(this.#options, holders, { kind: "read", key }, confirmTimeoutMs, resultOf);
     return holders.length === 0 || (await confirmOnNewMembers()) === true;
   }
 }

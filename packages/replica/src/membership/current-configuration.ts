@@ -112,9 +112,9 @@ export class CurrentConfiguration {
 
   /** Records a peer's epoch. Only a frame with a request proves which epoch its sender has adopted. */
   onFrame({ from: { store }, epoch, messages }: Frame): void {
-    const own = this.#adopted?.configuration.epoch ?? 0;
-    const isAhead = epoch > own;
-    if (!isAhead && (epoch < own || this.#gate?.isOpen !== false)) return;
+    const ownEpoch = this.#adopted?.configuration.epoch ?? 0;
+    const isAhead = epoch > ownEpoch;
+    if (!isAhead && (epoch < ownEpoch || this.#gate?.isOpen !== false)) return;
     if (!messages.some(({ kind }) => kind === "question")) return;
     if (isAhead) this.#ahead.set(store, epoch);
     else this.#gate?.recordAdoption(store);
@@ -145,9 +145,9 @@ export class CurrentConfiguration {
   async waitForEpoch(epoch: number): Promise<void> {
     if (this.context().epoch >= epoch) return;
     await new Promise<void>((resolve) => {
-      const end = this.onAdopted(({ configuration }) => {
+      const unsubscribe = this.onAdopted(({ configuration }) => {
         if (configuration.epoch < epoch) return;
-        end();
+        unsubscribe();
         resolve();
       });
     });
@@ -235,8 +235,8 @@ export class CurrentConfiguration {
   }
 
   /**
-   * Returns an entry, preceded by as many predecessors as fit in one message. Without truncation, members cannot
-   * skip epochs, so a new member needs this history to update a member that was down when it joined (R3).
+   * Returns a history entry, preceded by as many predecessors as fit in one message. Below format level 4, members
+   * cannot skip epochs, so a new member needs this history to update a member that was down when it joined (R3).
    */
   historyUpTo(entry: ConfigurationEntry): readonly ConfigurationEntry[] {
     const { epoch } = entry.configuration;
@@ -259,8 +259,8 @@ export class CurrentConfiguration {
 
   /** The member with this store, from the last retained configuration that names it. */
   memberOf(store: StoreId): Member | undefined {
-    const named = this.#options.host.state.history.findLast(({ configuration }) => findMember(configuration, store));
-    return named && findMember(named.configuration, store);
+    const entry = this.#options.host.state.history.findLast(({ configuration }) => findMember(configuration, store));
+    return entry && findMember(entry.configuration, store);
   }
 
   #requireConfiguration(): Configuration {

@@ -44,9 +44,10 @@ const outageDescriptions: Readonly<Record<Outage, string>> = {
 };
 
 /**
- * Sends heartbeats to the other members, and performs the failovers, aborts and returns that `stepFailover` decides on
- * (W8, W9). It is idle unless the configuration has a witness. The heartbeats also give the witness the voters' batch
- * numbers (R19), and give every member the others' wall clocks (R24).
+ * Sends heartbeats to the other members, and performs the actions that `stepFailover` decides on: suspending a failed
+ * voter, aborting a membership change, and restoring a suspended voter (W8, W9). It is idle unless the configuration
+ * has a witness. The heartbeats also give the witness the voters' batch numbers (R19), and give every member the
+ * others' wall clocks (R24).
  */
 export class FailoverMonitor {
   readonly #options: FailoverMonitorOptions;
@@ -73,7 +74,7 @@ export class FailoverMonitor {
     return this.#monitored && unreachableMembersOf(this.#state, this.#options.limits);
   }
 
-  /** Whether this node is shutting down, and asks the other voter in its frames to continue alone. */
+  /** Whether this node is shutting down, and its frames ask the other voter to continue alone. */
   get isLeaving(): boolean {
     return this.#shutdown === "announced";
   }
@@ -128,11 +129,11 @@ export class FailoverMonitor {
     if (configuration === undefined || this.#heartbeats.length === 0) this.#state = initialFailoverState(clock.now());
     this.#heartbeats = [];
     if (configuration === undefined) return;
-    const onResponse: Parameters<Exchange["open"]>[2] = (store, { kind }) => {
+    const onResponse: Parameters<Exchange["openAttempt"]>[2] = (store, { kind }) => {
       if (kind === "observed") this.#answered.add(store);
     };
     const others = membersOf(configuration).filter(({ store }) => store !== self);
-    this.#heartbeats = others.map((member) => exchange.open(member, currentConfiguration.context(), onResponse));
+    this.#heartbeats = others.map((member) => exchange.openAttempt(member, currentConfiguration.context(), onResponse));
     // Defer, so that the other listeners for this configuration change run first.
     this.#cancelTick = clock.after(0, () => this.#runHeartbeatTick(configuration));
   }

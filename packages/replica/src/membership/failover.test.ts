@@ -54,7 +54,7 @@ describe("failover in a cluster of two voters and a witness", () => {
     expect([await cluster.get(a, "k"), await cluster.get(a, "new")]).toEqual(["12", "x"]);
   });
 
-  it("does not cause a key to be rewritten on its first read", async () => {
+  it("does not cause a key to be rewritten on its first read afterwards", async () => {
     const cluster = await startWitnessCluster(3);
     const { a, b } = cluster;
     await cluster.put(b, "k", "1");

@@ -52,10 +52,11 @@ export class MembershipMonitor {
     const result = await register.readChosen();
     if (result.kind !== "chosen") return false;
     const { configuration } = currentConfiguration;
-    // This node may have entered a joint phase while the read was queued. Only a coordinator ends that phase, because a
-    // majority of the new members must store the commit before any store adopts it (R10).
+    // This node may have entered a joint configuration while the read was queued. Only a coordinator may leave it,
+    // because a majority of the new members must store the commit before any store adopts it (R10).
     if (configuration?.kind === "joint") return true;
-    // Do not leave a joint configuration pending if its coordinator failed before announcing it.
+    // Adopt a newer configuration, so that a joint one does not stay pending if its coordinator failed before
+    // announcing it.
     if (result.link.configuration.epoch > (configuration?.epoch ?? 0)) await currentConfiguration.adopt([result.link]);
     return true;
   }

@@ -19,8 +19,8 @@ interface Options extends ReconfigurationsOptions {
 }
 
 /**
- * Performs the coordinator's effects, for one change at a time and one event at a time. The coordinator in
- * `@quorate/membership` makes all decisions; this class only communicates with stores.
+ * Runs the membership changes that this node coordinates, one change at a time and one event at a time. The state
+ * machine in `@quorate/membership` makes all decisions; this class only sends the requests that it asks for.
  */
 export class Reconfigurations {
   readonly #options: Options;

@@ -56,9 +56,9 @@ export class ConfigurationRegister {
   }
 
   #enqueue<Result>(task: () => Promise<Result>): Promise<Result> {
-    const turn = this.#last.then(task, task);
-    this.#last = turn.catch(() => undefined);
-    return turn;
+    const result = this.#last.then(task, task);
+    this.#last = result.catch(() => undefined);
+    return result;
   }
 
   async #runRound(epoch: number, choose: (found: Configuration) => Configuration): Promise<RegisterResult> {
@@ -68,8 +68,8 @@ export class ConfigurationRegister {
     // chosen (R3).
     if (adopted !== undefined) return { kind: "chosen", link: adopted };
     const quorumContext = currentConfiguration.registerQuorumContext();
-    // The successor is no longer in the retained history. The caller gets the current configuration, and must not
-    // conclude from it that its own proposal lost (T4).
+    // If this node is in a later epoch, the successor is no longer in the retained history. The caller gets the current
+    // configuration, and must not conclude from it that its own proposal lost (T4).
     const current = quorumContext.context.epoch;
     const later = current > epoch ? currentConfiguration.entryAt(current) : undefined;
     if (later !== undefined) return { kind: "chosen", link: later };

@@ -7,7 +7,7 @@ import type { Exchange } from "../peers/exchange.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
 import type { Dependencies } from "./dependencies.ts";
 
-/** The components with which {@link requestMembers} sends a request. */
+/** The components with which {@link sendToMembers} sends a request. */
 export interface Requester {
   readonly exchange: Pick<Exchange, "request">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "context">;
@@ -18,7 +18,7 @@ export interface Requester {
  * Sends a request to members in the current configuration, and passes each response to `resultOf`. Resolves with its
  * first result that is not undefined, or with undefined after `timeoutMs`.
  */
-export function requestMembers<Result>(
+export function sendToMembers<Result>(
   { exchange, currentConfiguration, clock }: Requester,
   members: readonly Member[],
   body: FencedBody | ControlBody,
@@ -40,7 +40,7 @@ export function probeAddress(
   deadline: number,
 ): Promise<ProbeResponse | undefined> {
   return waitForCallback<ProbeResponse>(clock, deadline - clock.now(), (resolve) =>
-    exchange.requestAddress(address, { kind: "probe" }, (_, body) => {
+    exchange.sendToAddress(address, { kind: "probe" }, (_, body) => {
       if (body.kind !== "probed") return;
       // Both values come from the header of the frame that carried this response.
       const [process, isFull] = [peers.processOf(body.answer.store), peers.isFull(body.answer.store)];

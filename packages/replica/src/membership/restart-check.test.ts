@@ -96,7 +96,7 @@ describe("a member that has just restarted (R19)", () => {
     expect(await sendRead(last)).toMatchObject([{ kind: "observed" }]);
   });
 
-  it("waits for an added member even if the last old member responds while the adoption is being written", async () => {
+  it("waits for an added member even if the last old member responds while the new configuration is being written", async () => {
     const { joint, last } = buildChangeEntries(before.last, [reopened.self, before.b, memberOf("d")]);
     const [toB, toC] = await takeCheckRequests();
     reopened.respond(toB, observed);

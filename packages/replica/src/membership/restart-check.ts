@@ -23,20 +23,20 @@ const timeoutRounds = 2;
 export interface RestartCheckOptions extends Pick<Dependencies, "self" | "isNew" | "exchange" | "clock" | "roundMs"> {
   /** Returns the acceptor's current configuration, which may not be durable yet. */
   readonly currentConfiguration: () => Configuration | undefined;
-  /** Called once all other members, if there are any, have answered. Not called on a timeout. */
+  /** Called once all other members have responded. Not called on a timeout, or if there are no other members. */
   readonly onAllResponded: () => void;
 }
 
 /**
- * Keeps a restarted store from voting until the other members have answered (R19). Any of them may have seen batches
- * that the disk has since lost, and reports that in its frames. The wait is short, so that failed members do not block
- * the cluster; a late report is still acted on.
+ * Keeps a restarted store from voting until the other members have responded (R19). Any of them may have seen write
+ * batches that the disk has since lost, and reports that in its frames. The wait is short, so that failed members do
+ * not block the cluster; a late report is still acted on.
  *
  * The configuration on disk may be older than the last one that the store adopted. So a member in a later epoch counts
- * only after this store has caught up, and each adoption adds its new members to the wait until all have answered.
+ * only after this store has caught up, and each adoption adds its new members to the wait until all have responded.
  *
  * The sole voter of a cluster with a witness needs no other store for its reads and writes, so an old copy of its disk
- * could serve alone. It waits for a majority of the deciders, without a timeout.
+ * could serve alone. It waits for a quorum of the configuration register, without a timeout.
  */
 export class RestartCheck {
   readonly #options: RestartCheckOptions;
@@ -46,8 +46,8 @@ export class RestartCheck {
   /** Whether the check is complete: all other members have answered, or the store is new. */
   #isComplete: boolean;
   /** The last configuration in which the store was allowed to vote. */
-  #cleared: Configuration | undefined;
-  #attempts: (() => void)[] = [];
+  #votableConfiguration: Configuration | undefined;
+  #cancelRequests: (() => void)[] = [];
   #cancel: () => void = () => {};
 
   constructor(options: RestartCheckOptions) {
@@ -55,14 +55,17 @@ export class RestartCheck {
     this.#isComplete = options.isNew;
   }
 
-  /** Whether all other members of a configuration have answered or timed out. */
+  /**
+   * Whether the store may vote in a configuration: all other members have responded or timed out. A sole voter with a
+   * witness also needs responses from a quorum of the configuration register.
+   */
   mayVoteIn(configuration: Configuration): boolean {
     // Cached, because every request checks it and a finished wait stays finished.
-    if (this.#isComplete || configuration === this.#cleared) return true;
+    if (this.#isComplete || configuration === this.#votableConfiguration) return true;
     const now = this.#options.clock.now();
     if (!this.#pendingMembersOf(configuration).every(({ store }) => this.#hasTimedOut(store, now))) return false;
     if (this.#lacksConfigurationQuorum(configuration)) return false;
-    this.#cleared = configuration;
+    this.#votableConfiguration = configuration;
     return true;
   }
 
@@ -83,8 +86,8 @@ export class RestartCheck {
   /** Stops sending requests, and ignores further replies. */
   stop(): void {
     this.#cancel();
-    for (const cancel of this.#attempts) cancel();
-    this.#attempts = [];
+    for (const cancel of this.#cancelRequests) cancel();
+    this.#cancelRequests = [];
   }
 
   /**
@@ -100,7 +103,7 @@ export class RestartCheck {
       this.#responded.add(store);
       this.#completeIfAllResponded();
     });
-    if (this.#attempts.push(cancel) > attemptsMax) this.#attempts.shift()?.();
+    if (this.#cancelRequests.push(cancel) > attemptsMax) this.#cancelRequests.shift()?.();
     const now = clock.now();
     if (pending.every(({ store }) => this.#hasTimedOut(store, now)) && !this.#lacksConfigurationQuorum(configuration))
       return;

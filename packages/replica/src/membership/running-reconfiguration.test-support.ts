@@ -74,7 +74,7 @@ export async function startBulkCopy(limits: Partial<ChangeLimits>): Promise<Bulk
           listened.add(request);
           return () => listened.delete(request);
         },
-        requestAddress: () => () => {},
+        sendToAddress: () => () => {},
       },
       register: { consult: () => never, decide: () => never },
       proposer: {

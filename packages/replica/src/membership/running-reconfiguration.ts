@@ -33,7 +33,7 @@ export interface ReconfigurationsOptions
     CurrentConfiguration,
     "configuration" | "context" | "entryAt" | "historyUpTo" | "onAdopted"
   >;
-  readonly exchange: Pick<Exchange, "request" | "requestAddress">;
+  readonly exchange: Pick<Exchange, "request" | "sendToAddress">;
   readonly register: Pick<ConfigurationRegister, "consult" | "decide">;
   readonly proposer: IdentityRounds;
   /** Whether a store, which may be this one, last reported a full disk. */
@@ -42,8 +42,8 @@ export interface ReconfigurationsOptions
 }
 
 /**
- * Runs one change: passes events to the coordinator in order, and performs the effects of each step. It ends with the
- * coordinator's `finish`, or when it is stopped.
+ * Runs one membership change: passes events to the coordinator's state machine in order, and performs the effects of
+ * each step. It ends with the `finish` effect, or when it is stopped.
  */
 export class RunningReconfiguration {
   readonly #outcome = Promise.withResolvers<ChangeResult>();
@@ -133,7 +133,7 @@ export class RunningReconfiguration {
 
   #performEffect(effect: Effect): void {
     const { currentConfiguration, register } = this.#options;
-    // The effects of a catch-up are performed only while its epoch is the current one (R2).
+    // Effects that copy data are performed only while their epoch is the current one (R2).
     if ("epoch" in effect && effect.kind !== "consult" && currentConfiguration.context().epoch !== effect.epoch) return;
     switch (effect.kind) {
       case "probe":
@@ -193,7 +193,7 @@ export class RunningReconfiguration {
   }
 
   #probeNode(address: string): void {
-    const cancel = this.#options.exchange.requestAddress(address, { kind: "probe" }, (_, body) => {
+    const cancel = this.#options.exchange.sendToAddress(address, { kind: "probe" }, (_, body) => {
       if (body.kind === "probed")
         this.enqueueEvent({ kind: "probed", address, answer: this.#withDiskState(body.answer) });
       if (body.kind === "refused" && "detail" in body) {
@@ -209,9 +209,9 @@ export class RunningReconfiguration {
    */
   #adopt(link: ConfigurationEntry, member: Member): void {
     const { currentConfiguration } = this.#options;
-    const before = currentConfiguration.entryAt(link.configuration.epoch - 1);
-    const isKnown = before !== undefined && isCommitted(before.configuration, member.store);
-    const links = isKnown ? [before, link] : currentConfiguration.historyUpTo(link);
+    const parent = currentConfiguration.entryAt(link.configuration.epoch - 1);
+    const wasMember = parent !== undefined && isCommitted(parent.configuration, member.store);
+    const links = wasMember ? [parent, link] : currentConfiguration.historyUpTo(link);
     this.#sendRequest(member, { kind: "adopt", links }, (body) =>
       body.kind === "adopted" ? { kind: "adopted", store: member.store, epoch: body.epoch } : undefined,
     );
@@ -220,13 +220,13 @@ export class RunningReconfiguration {
   #sendRequest(
     member: Member,
     body: FencedBody | ControlBody,
-    toFilledEvent: (body: ResponseBody) => ChangeEvent | undefined,
+    toEvent: (body: ResponseBody) => ChangeEvent | undefined,
     batch?: number,
   ): void {
     const { exchange, currentConfiguration } = this.#options;
     const cancel = exchange.request([member], currentConfiguration.context(), body, (_, response) => {
-      const mapped = toFilledEvent(response);
-      if (mapped !== undefined) this.enqueueEvent(mapped);
+      const event = toEvent(response);
+      if (event !== undefined) this.enqueueEvent(event);
     });
     this.#requests.track(`${body.kind} ${member.store}`, cancel, batch);
   }
@@ -250,12 +250,12 @@ export class RunningReconfiguration {
     const { store } = member;
     const { clock } = this.#options;
     const sentAtMs = clock.now();
-    const toFilledEvent = (body: ResponseBody): ChangeEvent | undefined => {
+    const toEvent = (body: ResponseBody): ChangeEvent | undefined => {
       if (body.kind !== "filled") return undefined;
       this.#sizer.recordAcknowledgement(store, clock.now() - sentAtMs);
       return { kind: "filled", store, batch, refused: body.refused };
     };
-    this.#sendRequest(member, { kind: "fill", copies }, toFilledEvent, batch);
+    this.#sendRequest(member, { kind: "fill", copies }, toEvent, batch);
   }
 
   #runRegisterRound(name: string, round: () => Promise<RegisterResult>): void {
@@ -272,7 +272,7 @@ export class RunningReconfiguration {
     );
   }
 
-  /** Delays a copy while its source stores are busy; otherwise runs it immediately. */
+  /** Delays a page request while the source stores are busy, and drops it if the epoch changes meanwhile. */
   #runThrottled(epoch: number, task: () => void): void {
     const { pauseMs } = this.#throttle;
     if (pauseMs === 0) return task();

@@ -17,7 +17,7 @@ async function hasKey({ replica }: TestNode, key: string): Promise<boolean> {
 }
 
 describe("a store that adopts several epochs in one step", () => {
-  it.each([3, 4])("starts a repair if one of them changed the members (R29, level %i)", async (firstLevel) => {
+  it.each([3, 4])("starts a repair if one of them changed the members (R29, format level %i)", async (firstLevel) => {
     // The background comparison is too slow to copy the key within this test.
     const limits = { repair: { entriesMax: 100, everyMs: 1e9, hurryMs: 10 } };
     cluster = await startVirtualCluster(["a", "b", "c"], 1, { firstLevel, limits });
@@ -34,22 +34,25 @@ describe("a store that adopts several epochs in one step", () => {
     expect(epochOf(c)).toBe(epochOf(a));
   });
 
-  it.each([3, 4])("knows that it was removed if it missed the commit that added it (level %i)", async (firstLevel) => {
-    cluster = await startVirtualCluster(["a", "b"], 1, { firstLevel });
-    const [a, b] = cluster.nodes as [TestNode, TestNode];
-    const c = await cluster.add("c");
-    const joinEpoch = (epochOf(a) ?? 0) + 1;
-    // c receives nothing after the joint epoch that adds it, until its removal is committed.
-    cluster.network.filter(({ messages, epoch }, from, to) => {
-      if (from !== c.address && to !== c.address) return "deliver";
-      const offered = messages.flatMap(({ body }) => ("links" in body ? body.links : []));
-      const newest = Math.max(epoch, ...offered.map(({ configuration }) => configuration.epoch));
-      return newest <= joinEpoch || newest === joinEpoch + 3 ? "deliver" : "drop";
-    });
-    await reconfigure(a, [a, b, c]);
-    expect(c.replica.status().stage).toEqual({ kind: "joining" });
-    await reconfigure(a, [a, b]);
-    await cluster.until("c is retired", () => c.replica.status().stage.kind === "retired");
-    expect(c.replica.status().stage).toEqual({ kind: "retired", removed: true });
-  });
+  it.each([3, 4])(
+    "detects its removal even if it missed the commit that added it (format level %i)",
+    async (firstLevel) => {
+      cluster = await startVirtualCluster(["a", "b"], 1, { firstLevel });
+      const [a, b] = cluster.nodes as [TestNode, TestNode];
+      const c = await cluster.add("c");
+      const joinEpoch = (epochOf(a) ?? 0) + 1;
+      // c receives nothing after the joint epoch that adds it, until its removal is committed.
+      cluster.network.filter(({ messages, epoch }, from, to) => {
+        if (from !== c.address && to !== c.address) return "deliver";
+        const offered = messages.flatMap(({ body }) => ("links" in body ? body.links : []));
+        const newest = Math.max(epoch, ...offered.map(({ configuration }) => configuration.epoch));
+        return newest <= joinEpoch || newest === joinEpoch + 3 ? "deliver" : "drop";
+      });
+      await reconfigure(a, [a, b, c]);
+      expect(c.replica.status().stage).toEqual({ kind: "joining" });
+      await reconfigure(a, [a, b]);
+      await cluster.until("c is retired", () => c.replica.status().stage.kind === "retired");
+      expect(c.replica.status().stage).toEqual({ kind: "retired", removed: true });
+    },
+  );
 });

@@ -12,7 +12,7 @@ import {
   failoverMs,
   describeRoles,
   startWitnessCluster,
-  untilLayout,
+  waitForRoles,
   withRole,
 } from "../test-support/witness.test-support.ts";
 
@@ -59,10 +59,10 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
       ...(await writeDuring(cluster, b, changeMembersTo(a, [a, b, withRole(w, "witness")]))),
     ];
     a.crash();
-    await untilLayout(cluster, "a:suspended b w:witness", b);
+    await waitForRoles(cluster, "a:suspended b w:witness", b);
     expect(await readAll(cluster, b, keys)).toEqual(keys);
     await a.restart();
-    keys.push(...(await writeDuring(cluster, b, untilLayout(cluster, healthy, a, b, w))));
+    keys.push(...(await writeDuring(cluster, b, waitForRoles(cluster, healthy, a, b, w))));
     const d = await cluster.add("d");
     keys.push(...(await writeDuring(cluster, a, changeMembersTo(b, [a, b, d]))));
     b.crash();

@@ -4,8 +4,8 @@ import { type OperationError, notAppliedError } from "../api/error.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
 
 /**
- * The output of a change whose limits are enforced. A failure is also an output, so that it takes effect only if the
- * attempt that produced it is chosen.
+ * The output of a change function whose limits are enforced. A failure is also an output, so that it is reported only
+ * if the round that produced it is chosen.
  */
 export type Bounded<Output> =
   | { readonly kind: "output"; readonly output: Output }
@@ -31,9 +31,9 @@ export function valueLimitOf({ payloadBytesMax, payloadBytesMaxOf }: Bounds, key
 }
 
 /**
- * Wraps a caller's change. If it throws or exceeds the available space, the content is kept, so that other operations
- * on the key are unaffected. The caller gets a copy of the payload, because the next round may reuse the original bytes
- * (R15). The payload that it writes is copied into the envelope synchronously.
+ * Wraps a caller's change function. If it throws or exceeds a limit, the value stays unchanged, so that other
+ * operations on the key are unaffected. The caller gets a copy of the payload, because the next round may reuse the
+ * original bytes (R15). The payload that it writes is copied into the register's encoded value synchronously.
  */
 export function enforceLimits<Output>(
   change: Change<Output>,

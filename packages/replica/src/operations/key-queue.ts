@@ -34,7 +34,7 @@ export interface Operation {
   settled: boolean;
 }
 
-/** The maximum number of timed-out forwarded requests per key whose late replies are still accepted. */
+/** The maximum number of earlier forwarded requests per key whose late replies are still accepted. */
 const openForwardsMax = 4;
 
 /** The operations of one key, in the order they will be applied. */
@@ -59,7 +59,7 @@ export interface KeyQueue {
   isSlow: boolean;
   /** The competing ballot that preempted this node's last round. */
   competingBallot: Ballot | undefined;
-  /** The functions that stop listening for replies to earlier forwards, oldest first. */
+  /** The functions that stop listening for replies to earlier forwarded requests, oldest first. */
   openForwards: (() => void)[];
   /**
    * The ballot of another node's round whose results this queue has already waited for. It waits only once, because
@@ -69,7 +69,7 @@ export interface KeyQueue {
   /** The number of consecutive failed rounds. `losses` counts those that failed because of a conflict. */
   failures: number;
   losses: number;
-  /** Called when an operation or a batch arrives while a task or a round runs. */
+  /** Called when an operation or a forwarded batch is queued while a round or a `Proposer.runIfIdle` task runs. */
   onArrival: (() => void) | undefined;
 }
 
@@ -128,22 +128,25 @@ export function hasWork({ operations, batches }: KeyQueue): boolean {
 }
 
 /** Registers a forwarded request whose replies are awaited. Beyond `openForwardsMax`, the oldest is dropped. */
-export function addOpenForward(queue: KeyQueue, forget: () => void): void {
-  queue.openForwards.push(forget);
+export function addOpenForward(queue: KeyQueue, stopListening: () => void): void {
+  queue.openForwards.push(stopListening);
   if (queue.openForwards.length > openForwardsMax) queue.openForwards.shift()?.();
 }
 
 /** Stops listening for replies to all earlier forwarded requests. */
 export function closeOpenForwards(queue: KeyQueue): void {
-  for (const forget of queue.openForwards) forget();
+  for (const stopListening of queue.openForwards) stopListening();
   queue.openForwards = [];
 }
 
 /** Removes operations from a queue, so that no later round carries them. */
-export function removeOperations(queue: KeyQueue, isOver: (operation: Operation) => boolean): readonly Operation[] {
-  const withdrawn = queue.operations.filter(isOver);
-  if (withdrawn.length > 0) queue.operations = queue.operations.filter((operation) => !isOver(operation));
-  return withdrawn;
+export function removeOperations(
+  queue: KeyQueue,
+  shouldRemove: (operation: Operation) => boolean,
+): readonly Operation[] {
+  const removed = queue.operations.filter(shouldRemove);
+  if (removed.length > 0) queue.operations = queue.operations.filter((operation) => !shouldRemove(operation));
+  return removed;
 }
 
 /** Removes the operations of a round from the queue. They are nearly always at its front. */

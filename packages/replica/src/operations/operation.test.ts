@@ -20,7 +20,7 @@ const applyAtBallot = (
   lastNumber = 0,
 ) => applyOperations(operations, { envelope, floor: zeroBallot, ballot: ballot(counter), origin, lastNumber });
 const textOf = ({ payload }: Envelope) => new TextDecoder().decode(payload);
-const doubtOf = (step: { kind: string; doubt?: InDoubtState } | undefined): InDoubtState => step?.doubt;
+const inDoubtStateOf = (step: { kind: string; doubt?: InDoubtState } | undefined): InDoubtState => step?.doubt;
 
 describe("applyOperations", () => {
   it("applies each operation to the result of the previous one, with increasing revisions", () => {
@@ -41,7 +41,7 @@ describe("applyOperations", () => {
     };
     const { envelope, steps, changed, lastNumber } = applyAtBallot([keep], emptyEnvelope, 4);
     expect({ changed, lastNumber, envelope }).toEqual({ changed: false, lastNumber: 0, envelope: emptyEnvelope });
-    expect(doubtOf(steps[0])).toBeUndefined();
+    expect(inDoubtStateOf(steps[0])).toBeUndefined();
   });
 
   it("restarts the version at 1 after a delete", () => {
@@ -58,7 +58,7 @@ describe("R17: a retry never applies an operation twice", () => {
 
   it("returns the result of the attempt that was applied, without applying the operation again", () => {
     const again = applyAtBallot(
-      [retriedAppend(doubtOf(first.steps[0])), newAppend("b")],
+      [retriedAppend(inDoubtStateOf(first.steps[0])), newAppend("b")],
       first.envelope,
       9,
       first.lastNumber,
@@ -68,26 +68,34 @@ describe("R17: a retry never applies an operation twice", () => {
   });
 
   it("keeps the first attempt's lower-bound ballot, because an evicted entry may belong to that attempt", () => {
-    const [second] = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber).steps;
+    const [second] = applyAtBallot(
+      [retriedAppend(inDoubtStateOf(first.steps[0]))],
+      emptyEnvelope,
+      9,
+      first.lastNumber,
+    ).steps;
     const evicted: Envelope = { ...emptyEnvelope, payload: first.envelope.payload, forgotten: ballot(4) };
-    const [third] = applyAtBallot([retriedAppend(doubtOf(second))], evicted, 20, first.lastNumber).steps;
+    const [third] = applyAtBallot([retriedAppend(inDoubtStateOf(second))], evicted, 20, first.lastNumber).steps;
     expect(third).toEqual({ kind: "unknown" });
   });
 
   it("applies the operation under its original number if the value shows that it was not applied", () => {
-    const again = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber);
+    const again = applyAtBallot([retriedAppend(inDoubtStateOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber);
     expect(textOf(again.envelope)).toBe("a");
     expect(again.envelope.entries).toEqual([{ origin, number: 1, ballot: ballot(9) }]);
   });
 
   it("returns the original results if a retry that was itself in doubt turns out to be chosen", () => {
     const second = applyAtBallot(
-      [retriedAppend(doubtOf(first.steps[0])), newAppend("b")],
+      [retriedAppend(inDoubtStateOf(first.steps[0])), newAppend("b")],
       first.envelope,
       9,
       first.lastNumber,
     );
-    const operations = second.steps.map((step, index) => ({ change: append("ab"[index] ?? ""), doubt: doubtOf(step) }));
+    const operations = second.steps.map((step, index) => ({
+      change: append("ab"[index] ?? ""),
+      doubt: inDoubtStateOf(step),
+    }));
     const third = applyAtBallot(operations, second.envelope, 12, second.lastNumber);
     expect(textOf(third.envelope)).toBe("ab");
     expect(third.steps.map((step) => step.kind === "answer" && step.answer.output)).toEqual(["a", "ab"]);
@@ -95,9 +103,9 @@ describe("R17: a retry never applies an operation twice", () => {
 
   it("returns the result of the applied first attempt, even if a later attempt had another result", () => {
     const others: Envelope = { ...emptyEnvelope, payload: new TextEncoder().encode("x"), version: 1 };
-    const [second] = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], others, 9, first.lastNumber).steps;
+    const [second] = applyAtBallot([retriedAppend(inDoubtStateOf(first.steps[0]))], others, 9, first.lastNumber).steps;
     expect(second).toMatchObject({ kind: "answer", answer: { output: "xa" } });
-    const [third] = applyAtBallot([retriedAppend(doubtOf(second))], first.envelope, 12, first.lastNumber).steps;
+    const [third] = applyAtBallot([retriedAppend(inDoubtStateOf(second))], first.envelope, 12, first.lastNumber).steps;
     expect(third).toMatchObject({ kind: "answer", answer: { output: "a", revision: "1.4.origin-a.0" } });
   });
 
@@ -108,7 +116,7 @@ describe("R17: a retry never applies an operation twice", () => {
   });
 
   it("reports unknown and changes nothing if the register is absent two epochs later", () => {
-    const later = applyOperations([retriedAppend(doubtOf(first.steps[0]))], {
+    const later = applyOperations([retriedAppend(inDoubtStateOf(first.steps[0]))], {
       envelope: undefined,
       floor: zeroBallot,
       ballot: { epoch: 3, counter: 9, proposer: origin },
@@ -128,7 +136,7 @@ describe("R17: a retry never applies an operation twice", () => {
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
+    const again = applyAtBallot([retriedAppend(inDoubtStateOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
     expect(again).toMatchObject({ changed: false, steps: [{ kind: "unknown" }] });
   });
 
@@ -140,7 +148,7 @@ describe("R17: a retry never applies an operation twice", () => {
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = applyAtBallot([retriedAppend(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
+    const again = applyAtBallot([retriedAppend(inDoubtStateOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
     expect(textOf(again.envelope)).toBe("newa");
   });
 
@@ -155,7 +163,7 @@ describe("R17: a retry never applies an operation twice", () => {
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = applyOperations([retriedAppend(doubtOf(first.steps[0]))], {
+    const again = applyOperations([retriedAppend(inDoubtStateOf(first.steps[0]))], {
       envelope: created.envelope,
       floor: zeroBallot,
       ballot: { ...ballot(5), epoch },
@@ -174,13 +182,13 @@ describe("R17: a retry never applies an operation twice", () => {
     // The first attempt was lost, another node created the key, and the retry is a no-op.
     const other: Envelope = { ...emptyEnvelope, ballot: ballot(6), payload: new Uint8Array([2]), version: 1 };
     const kept = applyAtBallot(
-      [{ change: createIfAbsent, doubt: doubtOf(made.steps[0]) }, newAppend("b")],
+      [{ change: createIfAbsent, doubt: inDoubtStateOf(made.steps[0]) }, newAppend("b")],
       other,
       8,
       made.lastNumber,
     );
     const third = applyAtBallot(
-      [{ change: createIfAbsent, doubt: doubtOf(kept.steps[0]) }],
+      [{ change: createIfAbsent, doubt: inDoubtStateOf(kept.steps[0]) }],
       kept.envelope,
       11,
       kept.lastNumber,

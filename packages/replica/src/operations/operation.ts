@@ -86,7 +86,7 @@ export interface QueuedOperation {
   readonly doubt: InDoubtState;
 }
 
-/** The result of one operation, if its round is chosen. */
+/** The result of one operation, which is valid if its round is chosen. */
 export type Step =
   | { readonly kind: "answer"; readonly answer: Applied<unknown>; readonly doubt: InDoubtState }
   /**
@@ -103,7 +103,7 @@ export interface OperationsResult {
   readonly changed: boolean;
   /** The result of each operation, in order, up to the first pending change. */
   readonly steps: readonly Step[];
-  /** The placeholder of the first change that is still computing its result, if any. */
+  /** The pending decision of the first change that is still computing its result, if any. */
   readonly pending: PendingDecision | undefined;
   /** The highest operation number assigned. */
   readonly lastNumber: number;
@@ -151,8 +151,8 @@ export function applyOperations(operations: readonly QueuedOperation[], input: O
       // Record the number, or a delayed duplicate of the forwarded operation could still change the register.
       if (doubt?.wasForwarded === true) envelope = recordApplied(envelope, { origin, number: doubt.number, ballot });
       const answer = toApplied(envelope, decision.output);
-      // A no-op stays in doubt, because a later operation in this round may record a higher operation number, which
-      // would mark it as applied.
+      // A no-op that was in doubt stays in doubt, because a later operation in this round may record a higher operation
+      // number, which would mark it as applied.
       return { kind: "answer", answer, doubt: doubt && withAttempt(doubt, ballot, answer) };
     }
     const number = doubt?.number ?? ++lastNumber;

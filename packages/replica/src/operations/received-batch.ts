@@ -30,10 +30,10 @@ export interface BatchOperation {
   readonly change: Change<Bounded<Uint8Array>> | undefined;
 }
 
-/** The result of a batch, if its round is chosen. */
+/** The result of a forwarded batch, which is valid if its round is chosen. */
 export type BatchStep =
   | { readonly kind: "applied"; readonly batch: ReceivedBatch; readonly results: readonly ForwardedResult[] }
-  /** The entire batch was already applied at `ballot`. That attempt's results were sent to the origin (R17). */
+  /** The entire batch was already applied at `ballot`. That round's results were sent to the forwarding node (R17). */
   | { readonly kind: "covered"; readonly batch: ReceivedBatch; readonly ballot: Ballot }
   | { readonly kind: "declined"; readonly batch: ReceivedBatch };
 
@@ -75,8 +75,8 @@ export function applyReceivedBatches(batches: readonly ReceivedBatch[], input: B
   for (const batch of batches) {
     const step = apply(batch);
     if (step.kind === "unready") {
-      const behind = batches.slice(steps.length + 1).flatMap(({ operations }) => operations);
-      return { envelope, steps, pending: { change: step.change, following: [...step.following, ...behind] } };
+      const laterOperations = batches.slice(steps.length + 1).flatMap(({ operations }) => operations);
+      return { envelope, steps, pending: { change: step.change, following: [...step.following, ...laterOperations] } };
     }
     steps.push(step);
   }
@@ -88,15 +88,15 @@ export function applyReceivedBatches(batches: readonly ReceivedBatch[], input: B
  * but at least one batch.
  */
 export function selectBatches(ballot: Ballot, batches: readonly ReceivedBatch[]): readonly ReceivedBatch[] {
-  const taken: ReceivedBatch[] = [];
+  const selected: ReceivedBatch[] = [];
   let operations = 0;
   for (const batch of batches) {
     if (compareBallots(ballot, batch.lowerBound) <= 0) continue;
     operations += batch.operations.length;
-    if (taken.length > 0 && operations > batchMax) break;
-    taken.push(batch);
+    if (selected.length > 0 && operations > batchMax) break;
+    selected.push(batch);
   }
-  return taken;
+  return selected;
 }
 
 /**

@@ -1,14 +1,15 @@
 /**
- * After the first rejection, a phase waits 1/`rejectionShare` of the round timeout, or longer if that proved too short.
+ * After the first rejection, a phase waits 1/`rejectionDivisor` of the round timeout, or longer if that proved too
+ * short.
  */
-const rejectionShare = 10;
+const rejectionDivisor = 10;
 
 /**
- * After a conflict, a phase waits at least 1/`aliveShare` of the round timeout, or `aliveFactor` times the typical
- * phase latency.
+ * After a conflict, a phase waits 1/`conflictDivisor` of the round timeout, or `latencyFactor` times the typical phase
+ * latency if that is longer, but at most the initial wait after a rejection.
  */
-const aliveShare = 50;
-const aliveFactor = 4;
+const conflictDivisor = 50;
+const latencyFactor = 4;
 
 /** The longest phase timeout, as a multiple of the round timeout. */
 const timeoutFactorMax = 2;
@@ -16,7 +17,7 @@ const timeoutFactorMax = 2;
 /** The weight of a new sample in the moving average. */
 const weight = 0.1;
 
-/** The weight of a new sample in the latency average, whose samples do not overlap in time and are therefore fewer. */
+/** The weight of a new sample in `latencyMs`, whose samples do not overlap in time and are therefore fewer. */
 const latencyWeight = 0.3;
 
 /** Tracks the latency of this node's phases, and derives their timeouts from it. */
@@ -29,7 +30,7 @@ export class AdaptiveTimeout {
 
   constructor(roundMs: number) {
     this.roundMs = roundMs;
-    this.#rejectionWaitMs = roundMs / rejectionShare;
+    this.#rejectionWaitMs = roundMs / rejectionDivisor;
   }
 
   /**
@@ -37,10 +38,10 @@ export class AdaptiveTimeout {
    * would add load to an overloaded cluster.
    */
   get timeoutMs(): number {
-    return Math.min(timeoutFactorMax * this.roundMs, Math.max(this.roundMs, aliveFactor * this.#typicalMs));
+    return Math.min(timeoutFactorMax * this.roundMs, Math.max(this.roundMs, latencyFactor * this.#typicalMs));
   }
 
-  /** The moving average of the phase latency. */
+  /** The moving average of the phase latency, including phases that timed out. */
   get typicalMs(): number {
     return this.#typicalMs;
   }
@@ -60,8 +61,8 @@ export class AdaptiveTimeout {
 
   /** How long a phase waits after the first conflict: longer than a healthy store takes to reply. */
   get conflictMs(): number {
-    const shortest = this.roundMs / aliveShare;
-    return Math.min(this.roundMs / rejectionShare, Math.max(shortest, aliveFactor * this.#typicalMs));
+    const shortest = this.roundMs / conflictDivisor;
+    return Math.min(this.roundMs / rejectionDivisor, Math.max(shortest, latencyFactor * this.#typicalMs));
   }
 
   /**
@@ -76,7 +77,7 @@ export class AdaptiveTimeout {
     }
     this.#addSample(nowMs - startedAtMs);
     if (rejectedAtMs === undefined || (nowMs - rejectedAtMs) * 2 >= this.#rejectionWaitMs) return;
-    this.#rejectionWaitMs = Math.max(this.roundMs / rejectionShare, this.#rejectionWaitMs / 2);
+    this.#rejectionWaitMs = Math.max(this.roundMs / rejectionDivisor, this.#rejectionWaitMs / 2);
   }
 
   /** Records a phase that timed out without any negative reply. */

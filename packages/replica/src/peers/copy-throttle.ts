@@ -5,11 +5,11 @@ const entriesMin = 128;
 const entriesMax = 1_024;
 
 /**
- * A page is late if it exceeds its store's fastest page by `promptMs` plus `promptShare` of that time, which allows for
- * jitter on high-latency links.
+ * A page is late if its latency exceeds its store's lowest by more than `toleranceMs` plus `toleranceRatio` of that
+ * lowest latency, which allows for jitter on high-latency links.
  */
-const promptMs = 10;
-const promptShare = 1 / 4;
+const toleranceMs = 10;
+const toleranceRatio = 1 / 4;
 
 /** The factors by which the page size changes after a timely response and after a late one. */
 const growth = 1.25;
@@ -46,7 +46,7 @@ export class CopyThrottle {
   recordPage(store: StoreId, tookMs: number): void {
     const quickestMs = Math.min(tookMs, this.#quickestMs.get(store) ?? tookMs);
     this.#quickestMs.set(store, quickestMs);
-    const lateMs = Math.max(0, tookMs - quickestMs * (1 + promptShare) - promptMs);
+    const lateMs = Math.max(0, tookMs - quickestMs * (1 + toleranceRatio) - toleranceMs);
     this.#pauseMs = Math.min(this.#pauseMaxMs, lateMs);
     const entries = this.#entries * (lateMs > 0 ? shrinkage : growth);
     this.#entries = Math.min(entriesMax, Math.max(entriesMin, entries));

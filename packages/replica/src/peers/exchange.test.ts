@@ -138,7 +138,7 @@ describe("R12: matching responses to requests", () => {
 describe("a request to an address whose store id is unknown", () => {
   it("delivers the first response, from any store and cluster", () => {
     const responders: StoreId[] = [];
-    exchange.requestAddress("memory://x", { kind: "probe" }, (store) => responders.push(store));
+    exchange.sendToAddress("memory://x", { kind: "probe" }, (store) => responders.push(store));
     receive(b, 1, { cluster: "other", epoch: 9 });
     receive(c, 1);
     expect(responders).toEqual([b.store]);
@@ -235,18 +235,18 @@ describe("outgoing frames", () => {
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     const message = { kind: "answer", attempt: 1, process: mine, body: attemptedReply(ballot) } as const;
     let turns = 0;
-    const postAttempted = () => {
+    const postRepeatedly = () => {
       outbox.post(connectionTo(c.address), { ...context, to: c.store }, message);
-      if (++turns < 10) clock.defer(postAttempted);
+      if (++turns < 10) clock.defer(postRepeatedly);
     };
     exchange.request([b], context, read("x"), () => {});
-    postAttempted();
+    postRepeatedly();
     await clock.settle();
     expect(sent.length).toBe(11);
     expect(sent.findIndex(({ address }) => address === b.address)).toBe(1);
   });
 
-  it("reserve header space for the sequence numbers that the receiver has reported", async () => {
+  it("reserve header space for echoing the receiver's write sequence numbers", async () => {
     const value = new Uint8Array(4700);
     const ballot = { epoch: 3, counter: 1, proposer: mine };
     for (const key of ["1", "2"]) {

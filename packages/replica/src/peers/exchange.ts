@@ -38,7 +38,7 @@ export interface OpenAttempt {
 }
 
 /** The number of recent requests whose send time is kept for measuring latency. */
-const timedMax = 1024;
+const sendTimesMax = 1024;
 
 /** Bounds the map of connections by store. A cluster has far fewer stores. */
 const storesMax = 64;
@@ -71,7 +71,7 @@ export class Exchange {
   /** The connection on which each store's last frame arrived. */
   readonly #inboundConnections = new BoundedMap<StoreId, PeerConnection>(storesMax);
   readonly #pending = new ChurnMap<number, PendingRequest>();
-  readonly #sentAtMs = new Float64Array(timedMax);
+  readonly #sentAtMs = new Float64Array(sendTimesMax);
   #lastAttempt = 0;
   #lastContext: Context | undefined;
   /** The cached headers for `#lastContext`. */
@@ -132,7 +132,7 @@ export class Exchange {
    * called.
    */
   forward(member: Member, context: Context, body: ForwardBody | RelayBody, onResponse: OnResponse): () => void {
-    const { send, cancel } = this.open(member, context, onResponse);
+    const { send, cancel } = this.openAttempt(member, context, onResponse);
     send(body);
     return cancel;
   }
@@ -140,13 +140,14 @@ export class Exchange {
   /**
    * Opens an attempt that can be sent to one member, and receive responses, any number of times until it is cancelled.
    */
-  open(member: Member, context: Context, onResponse: OnResponse): OpenAttempt {
+  openAttempt(member: Member, context: Context, onResponse: OnResponse): OpenAttempt {
     const attempt = this.#registerAttempt(context, [member.store], onResponse, true);
     const header = { ...context, to: member.store };
     return {
       send: (body) => {
         // Measure the latency from the latest send.
-        if (attempt > this.#lastAttempt - timedMax) this.#sentAtMs[attempt % timedMax] = this.#options.clock.now();
+        if (attempt > this.#lastAttempt - sendTimesMax)
+          this.#sentAtMs[attempt % sendTimesMax] = this.#options.clock.now();
         if (member.store !== this.#options.self)
           this.#sendToMember(member, header, { kind: "question", attempt, body });
         else if (body.kind !== "forward" && body.kind !== "relay") this.#sendToSelf(attempt, header, body);
@@ -156,7 +157,7 @@ export class Exchange {
   }
 
   /** Sends a request to an address whose store id is unknown. Only `probe` and `reserve` requests may do this. */
-  requestAddress(address: string, body: ControlBody, onResponse: OnResponse): () => void {
+  sendToAddress(address: string, body: ControlBody, onResponse: OnResponse): () => void {
     const { outbox, transport } = this.#options;
     const attempt = this.#registerAttempt(anyCluster, [""], onResponse);
     outbox.post(transport.connect(address), { ...anyCluster, to: "" }, { kind: "question", attempt, body });
@@ -166,8 +167,12 @@ export class Exchange {
   /** Handles a reply that arrived in `frame`. */
   receive(frame: Frame, { attempt, process, body }: PeerResponse): void {
     if (process !== this.#options.process) return;
-    const isRecent = attempt > this.#lastAttempt - timedMax;
-    this.#options.onAnyResponse(frame.from.store, attempt, isRecent ? this.#sentAtMs[attempt % timedMax] : undefined);
+    const isRecent = attempt > this.#lastAttempt - sendTimesMax;
+    this.#options.onAnyResponse(
+      frame.from.store,
+      attempt,
+      isRecent ? this.#sentAtMs[attempt % sendTimesMax] : undefined,
+    );
     const pending = this.#pending.get(attempt);
     if (pending === undefined) return;
     const { context, waiting } = pending;
@@ -210,7 +215,7 @@ export class Exchange {
 
   #registerAttempt(context: Context, waiting: (StoreId | "")[], onResponse: OnResponse, isOpen = false): number {
     const attempt = ++this.#lastAttempt;
-    this.#sentAtMs[attempt % timedMax] = this.#options.clock.now();
+    this.#sentAtMs[attempt % sendTimesMax] = this.#options.clock.now();
     this.#pending.set(attempt, { context, waiting, onResponse, isOpen });
     return attempt;
   }

@@ -17,8 +17,10 @@ interface OpenFrame {
   reads: number;
 }
 
-/** A generous estimate of a frame header's encoded size in bytes, including its `seen` list. */
-const headerWeight = 1024;
+/**
+ * A generous estimate of a frame header's encoded size in bytes, including the sequence numbers seen from other stores.
+ */
+const headerBytes = 1024;
 
 /**
  * A frame with this many reads is sent immediately, so that both ends work in parallel. Writes wait for the end of the
@@ -32,8 +34,9 @@ const readKinds: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "confir
  * if its header changes, if it would exceed the size limit, or if it has enough reads. The order within a connection is
  * preserved.
  *
- * `attempted` replies are sent first, and all other messages one tick later. If this node stops in between, no store
- * then holds an attempt whose origin was not notified, which would leave the origin's clients with unknown outcomes.
+ * The tentative results of forwarded operations (`attempted` replies) are sent first, and all other messages one tick
+ * later. If this node stops in between, no store has then accepted a proposal that the forwarding node does not know
+ * of, which would leave that node's clients with unknown outcomes.
  */
 export class Outbox {
   readonly #options: OutboxOptions;
@@ -59,7 +62,7 @@ export class Outbox {
     const bytes = weightOf(message);
     const isRead = readKinds.has(message.body.kind);
     if (last === undefined || !sameHeader(last.header, header) || last.bytes + bytes > this.#options.bytesMax) {
-      frames.push({ header, messages: [message], bytes: headerWeight + bytes, reads: isRead ? 1 : 0 });
+      frames.push({ header, messages: [message], bytes: headerBytes + bytes, reads: isRead ? 1 : 0 });
       return;
     }
     last.messages.push(message);

@@ -13,7 +13,7 @@ function peersWithB(): Peers {
 }
 
 describe("Peers", () => {
-  it("maps a process to its store according to the store's last frame", () => {
+  it("maps a process id to its store according to the last frame from that store", () => {
     const peers = peersWithB();
     expect(peers.storeOf(process)).toBe(b);
     peers.recordFrame(b, "process-b-again" as ProposerId, 5);
@@ -38,7 +38,7 @@ describe("Peers", () => {
 
   it("reports the minimum round-trip time of the last two windows", () => {
     const peers = peersWithB();
-    expect(peers.distanceOf(b)).toBeUndefined();
+    expect(peers.roundTripMsOf(b)).toBeUndefined();
     const recordRoundTrip = (askedAtMs: number, atMs: number) => {
       peers.recordFrame(b, process, atMs);
       peers.recordResponse(b, 1, askedAtMs);
@@ -46,13 +46,13 @@ describe("Peers", () => {
     recordRoundTrip(0, 8);
     recordRoundTrip(10, 13);
     recordRoundTrip(20, 40);
-    expect(peers.distanceOf(b)).toBe(3);
+    expect(peers.roundTripMsOf(b)).toBe(3);
     recordRoundTrip(40_000, 40_009);
-    expect(peers.distanceOf(b)).toBe(3);
+    expect(peers.roundTripMsOf(b)).toBe(3);
     recordRoundTrip(80_000, 80_007);
-    expect(peers.distanceOf(b)).toBe(7);
+    expect(peers.roundTripMsOf(b)).toBe(7);
     peers.recordResponse(b, 1, undefined);
-    expect(peers.distanceOf(b)).toBe(7);
+    expect(peers.roundTripMsOf(b)).toBe(7);
   });
 
   it("keeps a peer marked unresponsive until it responds to a later request", () => {

@@ -40,7 +40,7 @@ interface Peer {
   typicalMs: number | undefined;
 }
 
-/** The length of a window. A minimum is retained for one to two windows. */
+/** The length of a window of `WindowedMinimum`. A minimum is retained for one to two windows. */
 const windowMs = 10_000;
 
 /** The maximum number of stores that are tracked. A cluster has far fewer. */
@@ -104,7 +104,7 @@ export class Peers {
     return this.#full.has(store) && (this.#peers.get(store)?.lastFrameAtMs ?? sinceMs) >= sinceMs;
   }
 
-  /** Records that the store responded to the request with id `attempt`. */
+  /** Records that the store responded to the request with id `attempt`, and samples its round-trip time. */
   recordResponse(store: StoreId, attempt: number, sentAtMs: number | undefined): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;
@@ -142,8 +142,8 @@ export class Peers {
    * stream. False until a frame has been received.
    */
   supports(store: StoreId, kind: Message["body"]["kind"]): boolean {
-    const spoken = store === this.#self ? peerProtocol : (this.#peers.get(store)?.protocol ?? 0);
-    return spoken >= protocolOf(kind);
+    const version = store === this.#self ? peerProtocol : (this.#peers.get(store)?.protocol ?? 0);
+    return version >= protocolOf(kind);
   }
 
   /** Returns the process of a store, according to its last frame. */
@@ -161,7 +161,7 @@ export class Peers {
   }
 
   /** Returns the minimum recent round-trip time to the store. */
-  distanceOf(store: StoreId): number | undefined {
+  roundTripMsOf(store: StoreId): number | undefined {
     return this.#peers.get(store)?.distance.value;
   }
 

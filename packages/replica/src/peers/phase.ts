@@ -50,7 +50,7 @@ export interface PhaseRule<Reply extends ResponseBody, Verdict extends { readonl
   readonly verdict: (quorumContext: QuorumContext, responses: readonly Answer<Reply | Refused>[]) => Verdict;
 }
 
-/** The positive replies, which do not shorten the phase's timeout. */
+/** The kinds of positive replies, which do not shorten the phase's timeout. */
 const positiveKinds: ReadonlySet<ResponseBody["kind"]> = new Set([
   "promised",
   "accepted",
@@ -76,10 +76,10 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
   readonly #startedAtMs: number;
   readonly #timeoutMs: number;
   /**
-   * Whether the phase serves clients. Only such phases lengthen the adaptive timeout when they time out, because other
-   * phases may wait for all members.
+   * Whether the phase uses the adaptive timeout. Only such phases lengthen it when they time out, because other phases
+   * may wait for all members.
    */
-  readonly #isMeasured: boolean;
+  readonly #isAdaptive: boolean;
   readonly #confirmed: PhaseOptions["confirmed"];
   readonly #onResponse: PhaseOptions["onResponse"];
   readonly #responses: Answer<Reply | Refused>[] = [];
@@ -95,10 +95,10 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
     { timeoutMs, until, confirmed, onResponse }: PhaseOptions,
     end: (phase: Phase<Reply, Verdict>, verdict: InTime<Verdict>) => void,
   ) {
-    const isMeasured = timeoutMs === undefined && until === undefined && onResponse === undefined;
+    const isAdaptive = timeoutMs === undefined && until === undefined && onResponse === undefined;
     this.quorumContext = quorumContext;
-    this.#isMeasured = isMeasured;
-    this.#timeoutMs = timeoutMs ?? (isMeasured ? timeouts.timeoutMs : timeouts.roundMs);
+    this.#isAdaptive = isAdaptive;
+    this.#timeoutMs = timeoutMs ?? (isAdaptive ? timeouts.timeoutMs : timeouts.roundMs);
     this.#startedAtMs = clock.now();
     this.dueMs = this.#startedAtMs + this.#timeoutMs;
     this.#rule = rule;
@@ -118,7 +118,7 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
     return this.#responses.map(({ from }) => from);
   }
 
-  /** Records a store's reply. Returns true if `dueMs` moved earlier. */
+  /** Records a store's reply. Returns true if it changed `dueMs`. */
   recordResponse(from: StoreId, response: ResponseBody): boolean {
     const body = response.kind === "confirmed" ? (this.#confirmed ?? response) : response;
     const counts = this.#rule.counts(body);
@@ -151,7 +151,7 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
     if (this.#firstRejection?.verdict !== undefined)
       return this.#finish(this.#firstRejection.verdict as InTime<Verdict>);
     if (this.#firstRejection !== undefined) this.#timeouts.extendRejectionWait();
-    else if (this.#isMeasured) this.#timeouts.recordTimeout(this.#timeoutMs);
+    else if (this.#isAdaptive) this.#timeouts.recordTimeout(this.#timeoutMs);
     this.end();
   }
 

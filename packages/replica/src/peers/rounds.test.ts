@@ -132,7 +132,7 @@ describe("a phase that one of the two peers rejects immediately", () => {
     expect(await timeWrite(rejection, 2)).toBeLessThan(10);
   });
 
-  it("still reaches a quorum if the other peer is slow, and remembers the longer wait", async () => {
+  it("still reaches a quorum if the other peer is slow, and waits long enough for that peer in the next write", async () => {
     const slowMs = testLimits.roundMs / 2;
     expect(await timeWrite(rejection, slowMs)).toBeLessThan(2_000);
     expect(await timeWrite(rejection, slowMs)).toBeLessThan(2 * slowMs + 20);
@@ -203,7 +203,7 @@ describe("R20: an implausibly high ballot counter", () => {
 });
 
 describe("R1: a ballot must have the epoch of its message", () => {
-  it.each([2, 4])("rejects a ballot of epoch %i in a message of epoch 3", async (epoch) => {
+  it.each([2, 4])("rejects a request with a ballot of epoch %i in a message of epoch 3", async (epoch) => {
     const prepare = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: rivalBallot(50, epoch) });
     const value = Uint8Array.of(1);
     const accept = node.request(node.b, node.last, {

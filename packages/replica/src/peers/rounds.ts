@@ -25,7 +25,7 @@ import { type QuorumContext, type Gate, type InTime, type PhaseRule, Phase, type
 import type { Clock } from "../api/ports.ts";
 import { Timer } from "./timer.ts";
 
-/** Whether every store has responded to a collect request. */
+/** Whether every store has responded to a request to remove a tombstone. */
 export interface CollectVerdict {
   readonly kind: "pending" | "answered";
 }
@@ -257,8 +257,8 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
       counts: prepare.counts,
       verdict: (quorumContext, responses) => {
         const verdict = prepare.verdict(quorumContext, responses);
-        const isOpen = verdict.kind === "won" && verdict.found.value === undefined;
-        return isOpen && responses.length < quorumContext.members.length ? { kind: "pending" } : verdict;
+        const needsMoreReplies = verdict.kind === "won" && verdict.found.value === undefined;
+        return needsMoreReplies && responses.length < quorumContext.members.length ? { kind: "pending" } : verdict;
       },
     },
     accept: {
@@ -270,8 +270,8 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
       counts: read.counts,
       verdict: (quorumContext, responses) => {
         const verdict = read.verdict(quorumContext, responses);
-        const isOpen = verdict.kind === "unsettled" && responses.length < quorumContext.members.length;
-        return isOpen ? { kind: "pending" } : verdict;
+        const needsMoreReplies = verdict.kind === "unsettled" && responses.length < quorumContext.members.length;
+        return needsMoreReplies ? { kind: "pending" } : verdict;
       },
     },
     collect: {

@@ -13,7 +13,7 @@ export class SnapshotGate implements Gate {
   readonly #adopters: Set<StoreId>;
   readonly #waiting = new Set<() => void>();
   #isOpen = false;
-  #isOver = false;
+  #isSuperseded = false;
 
   /** Starts blocking rounds in a backup configuration that `self` has already adopted. */
   constructor(configuration: Configuration, self: StoreId, clock: Pick<Clock, "now" | "after">) {
@@ -41,18 +41,18 @@ export class SnapshotGate implements Gate {
 
   /** Called when a later configuration is adopted. Waiting rounds must restart. */
   end(): void {
-    this.#isOver = true;
+    this.#isSuperseded = true;
     this.#wakeWaiters();
   }
 
   async waitUntilOpen(untilMs: number): Promise<boolean> {
-    if (!this.#isOpen && !this.#isOver) {
+    if (!this.#isOpen && !this.#isSuperseded) {
       await waitForCallback<void>(this.#clock, untilMs - this.#clock.now(), (wake) => {
         this.#waiting.add(wake);
         return () => this.#waiting.delete(wake);
       });
     }
-    return this.#isOpen && !this.#isOver;
+    return this.#isOpen && !this.#isSuperseded;
   }
 
   /** The snapshotting stores that have not confirmed the adoption. */
@@ -61,6 +61,6 @@ export class SnapshotGate implements Gate {
   }
 
   #wakeWaiters(): void {
-    for (const end of this.#waiting) end();
+    for (const wake of this.#waiting) wake();
   }
 }

@@ -69,7 +69,7 @@ it("the cluster time ignores members of an older release that never report their
   expect(clocks.time()).toBe(1_000_000);
 });
 
-it("the time is sent to each member once a second, and immediately after that member restarts", () => {
+it("a node sends its wall-clock time to each member once a second, and immediately after that member restarts", () => {
   const { state, clocks } = createClocks(5);
   const timeSentTo = (store: string) => clocks.timeFieldsFor(store as StoreId).wallMs;
   const receiveFromProcess = (process: string) => clocks.recordFrame("b" as StoreId, process as ProposerId, {});

@@ -18,15 +18,15 @@ export type TimeFields = Pick<Frame, "wallMs" | "agreedMs">;
 const noFields: TimeFields = {};
 
 /**
- * Tracks the members' wall clocks. A single clock may be an hour ahead, and trusting it would expire things early
- * (R24). Each reading advances with this node's monotonic clock, so an unresponsive member changes nothing. All times
- * here are offsets from that clock.
+ * Tracks the members' wall clocks. A single clock may be an hour ahead, and trusting it would fire alarms and timeouts
+ * early (R24). Each reading advances with this node's monotonic clock, so an unresponsive member changes nothing. All
+ * stored readings are offsets from that clock.
  */
 export class WallClocks {
   readonly #self: StoreId;
   readonly #clock: Clock;
   readonly #configuration: () => Configuration | undefined;
-  /** The clock of each store. Network latency makes the readings slightly late. */
+  /** The clock offset of each store. Network latency makes each clock appear slightly behind. */
   readonly #clocks = new BoundedMap<StoreId, number>(storesMax);
   /** The time reported by a node that knows the clocks of all members. */
   #agreed: number | undefined;

@@ -2,35 +2,35 @@ import type { Message } from "../api/frame.ts";
 import { estimateResultBytes } from "../operations/received-batch.ts";
 
 /** The fixed overhead of a message, excluding its strings and bytes. */
-const fixed = 256;
+const overheadBytes = 256;
 
 /** Returns a conservative estimate of a message's encoded size, in bytes. */
 export function weightOf({ body }: Message): number {
   // Frequent messages are estimated without traversing all their fields.
   switch (body.kind) {
     case "accept":
-      return fixed + 4 * body.key.length + body.value.length;
+      return overheadBytes + 4 * body.key.length + body.value.length;
     case "prepare":
     case "read":
     case "confirm":
-      return fixed + 4 * body.key.length;
+      return overheadBytes + 4 * body.key.length;
     case "promised":
     case "observed":
-      return fixed + (body.value?.length ?? 0);
+      return overheadBytes + (body.value?.length ?? 0);
     case "accepted":
     case "confirmed":
     case "conflict":
     case "chosen":
-      return fixed;
+      return overheadBytes;
     case "forward":
       return body.operations.reduce(
         (sum, { command }) => sum + 24 + (command?.length ?? 0),
-        fixed + 4 * body.key.length,
+        overheadBytes + 4 * body.key.length,
       );
     case "attempted":
-      return body.answers.reduce((sum, answer) => sum + estimateResultBytes(answer), fixed);
+      return body.answers.reduce((sum, answer) => sum + estimateResultBytes(answer), overheadBytes);
     default:
-      return fixed + estimatePartBytes(body);
+      return overheadBytes + estimatePartBytes(body);
   }
 }
 

@@ -14,11 +14,11 @@ export type BackoffLimits = Pick<ReplicaLimits, "backoffMinMs" | "backoffMaxMs">
 const skipMax = 1024;
 
 /** Returns the number of ballot counters to skip after this many consecutive conflicts. */
-export function countersToSkip(losses: number): number {
-  return losses < 2 ? 0 : Math.min(skipMax, 2 ** (losses + 3));
+export function countersToSkip(conflicts: number): number {
+  return conflicts < 2 ? 0 : Math.min(skipMax, 2 ** (conflicts + 3));
 }
 
-/** On a slow network, the backoff after a conflict grows to this many phases: a competitor's round, and a margin. */
+/** On a slow network, the maximum backoff grows to this many phase latencies: a competitor's round, and a margin. */
 const phasesMax = 4;
 
 /** Returns the backoff delay after this many consecutive failed rounds. */

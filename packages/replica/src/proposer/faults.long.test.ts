@@ -168,7 +168,7 @@ describe("concurrent membership changes", () => {
     await first;
   });
 
-  it("queues a change behind one that only waits for a dead member to adopt it", async () => {
+  it("queues a second change if the first is only waiting for a dead member to adopt its configuration", async () => {
     cluster = await startTestCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const d = await cluster.add("d");

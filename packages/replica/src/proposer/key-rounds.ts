@@ -97,8 +97,8 @@ export class KeyRounds {
    * Obtains a promise and the register's value, from the local store or by a prepare phase, then continues the round.
    */
   async #acquirePromise(queue: KeyQueue, quorumContext: QuorumContext): Promise<RoundEnd> {
-    const recalled = await this.#recoverPromise(queue, quorumContext);
-    if (recalled !== undefined) return this.#continueRound(queue, quorumContext, recalled);
+    const recovered = await this.#recoverPromise(queue, quorumContext);
+    if (recovered !== undefined) return this.#continueRound(queue, quorumContext, recovered);
     const arrived = new Set<Operation | ReceivedBatch>([...queue.operations, ...queue.batches]);
     const base = await this.#prepare(queue, quorumContext);
     return typeof base === "string"
@@ -120,13 +120,13 @@ export class KeyRounds {
     const round = this.#planBatch(base, waiting, batches);
     if (round.pending !== undefined) queue.isSlow = true;
     if (round.pending !== undefined && (isBlocked(round) || batches.length > 0)) {
-      // Batches run on the content that the local operations produce. Keep the same operations for the next try: new
-      // ones would change that content each time, and the batches would never become ready.
+      // Forwarded batches run on the content that the local operations produce. Keep the same operations for the next
+      // try: new ones would change that content each time, and the batches would never become ready.
       const next = batches.length > 0 ? { operations: waiting, batches } : undefined;
       // After a long wait, restart the round. The register may have been garbage-collected, and an accept under the
       // stale promise would remain in doubt forever.
-      return this.#waitUntilReady(queue, round.pending).then((soon) =>
-        soon ? this.#continueRound(queue, quorumContext, base, { arrived, fixed: next }) : chosen,
+      return this.#waitUntilReady(queue, round.pending).then((isReadyInTime) =>
+        isReadyInTime ? this.#continueRound(queue, quorumContext, base, { arrived, fixed: next }) : chosen,
       );
     }
     const { operations } = round;
@@ -210,9 +210,9 @@ export class KeyRounds {
   /** Recovers an evicted promise from the local store. */
   async #recoverPromise({ key }: KeyQueue, { context }: QuorumContext): Promise<BaseState | undefined> {
     const { host, promises } = this.#options;
-    if (!promises.isSettled(key)) return undefined;
-    const recalled = promises.recover(key, await host.loadRegister(key), context.epoch);
-    return recalled && baseStateOf(recalled);
+    if (!promises.isRecoverable(key)) return undefined;
+    const recovered = promises.recover(key, await host.loadRegister(key), context.epoch);
+    return recovered && baseStateOf(recovered);
   }
 
   /** Runs the prepare phase, which also returns the register's value. */
@@ -243,8 +243,8 @@ export class KeyRounds {
       operation.doubt = step.doubt;
       operation.onProposed?.(step.answer.output);
     }
-    // Send the results of forwarded operations before the accepts, so that after a crash no store holds an attempt that
-    // their sender does not know of.
+    // Send the results of forwarded operations before the accepts, so that after a crash no store holds a proposal that
+    // the forwarding node does not know of.
     this.#reportAttempt(ballot, round);
     const next = ballots.draw(quorumContext.context.epoch);
     const proposal = { ballot, value: encodeEnvelope(round.envelope), next };
@@ -267,9 +267,9 @@ export class KeyRounds {
       const { next, value } = proposal;
       if (verdict.nextPromised) {
         const configuration = quorumContext.context.configuration as ConfigurationId;
-        const promisedHere = host.cachedPromiseOf(key);
-        const isHere = promisedHere !== undefined && sameBallot(promisedHere, next);
-        promises.put(key, { configuration, ballot: next, value }, isHere);
+        const localPromise = host.cachedPromiseOf(key);
+        const isPromisedLocally = localPromise !== undefined && sameBallot(localPromise, next);
+        promises.put(key, { configuration, ballot: next, value }, isPromisedLocally);
       } else promises.drop(key);
       this.#deliverResults(queue, base, round);
       return "chosen";
@@ -288,7 +288,10 @@ export class KeyRounds {
     return "conflict";
   }
 
-  /** Sends this attempt's results to the origins of forwarded batches. They are valid if its ballot is chosen (R17). */
+  /**
+   * Sends this round's tentative results to the nodes that forwarded batches. They are valid if its ballot is chosen
+   * (R17).
+   */
   #reportAttempt(ballot: Ballot, { batches }: Batch): void {
     for (const step of batches) {
       if (step.kind === "applied") step.batch.reply({ kind: "attempted", ballot, answers: step.results });
@@ -308,8 +311,8 @@ export class KeyRounds {
       forwarder.recordLocalRound(batches.length === 0 && isSoleLastWriter({ origin: ballots.proposer }, envelope));
     }
     if (batches.length === 0) return;
-    const carried = new Set(batches.map(({ batch }) => batch));
-    this.#options.settlement.removeBatches(queue, (batch) => carried.has(batch));
+    const applied = new Set(batches.map(({ batch }) => batch));
+    this.#options.settlement.removeBatches(queue, (batch) => applied.has(batch));
     const isOnly = operations.length === 0 && batches.length === 1;
     for (const step of batches) {
       const { batch } = step;
@@ -332,8 +335,8 @@ export class KeyRounds {
   }
 
   /**
-   * Declines the batches that may already have been applied (R17). Only their origin knows its attempts, and can tell
-   * which one took effect.
+   * Declines the forwarded batches that the round cannot apply, such as those that may already have been applied (R17).
+   * Only the forwarding node knows their earlier attempts, and can tell which one took effect.
    */
   #declineAmbiguous(queue: KeyQueue, { batches }: Batch): void {
     if (batches.length === 0) return;

@@ -15,8 +15,8 @@ export interface CachedPromise {
 const promiseBytes = 600;
 
 /**
- * For each this many bytes of cache, one key can be marked as having no recoverable promise. If more are marked, the
- * marks are cleared, and no earlier promise is recovered.
+ * The cache capacity, in bytes, per key that can be marked as having no recoverable promise. If more keys are marked,
+ * the marks are cleared, and no earlier promise is recovered.
  */
 const bytesPerUnsettled = 2048;
 /** The number of keys that even a small cache can mark as unrecoverable, if it has `bytesPerUnsettledMin` for each. */
@@ -35,12 +35,14 @@ export class PromiseCache {
   /** Undefined marks a promise that was taken. Its slot is kept for the key's next promise. */
   readonly #promises: ClockCache<CachedPromise | undefined>;
   /**
-   * The unsettled keys, each with the promise that settles it once the local store has it. The local write often
-   * finishes after the quorum, when the promise may already have been evicted.
+   * The keys whose promise cannot be recovered, each with the ballot that makes it recoverable once the local store has
+   * promised it. The local write often finishes after the quorum, when the promise may already have been evicted.
    */
   readonly #unsettled = new ChurnMap<string, Ballot | undefined>();
   readonly #unsettledMax: number;
-  /** Promises up to this counter are never recovered, because it is no longer known whether their keys were settled. */
+  /**
+   * Promises up to this ballot counter are never recovered, because the marks of unrecoverable keys have been cleared.
+   */
   #forgottenCounter = 0;
 
   constructor(bytesMax: number, ballots: Pick<Ballots, "counter" | "proposer">) {
@@ -66,21 +68,21 @@ export class PromiseCache {
   }
 
   /** Whether the promise for the key's next round can be recovered from the local store. */
-  isSettled(key: string): boolean {
+  isRecoverable(key: string): boolean {
     return !this.#unsettled.has(key);
   }
 
   /**
-   * Recovers the promise from a settled key's register. Its ballot was piggybacked on the accept that wrote the value,
-   * and promised by the quorum that chose it. Returns undefined after a competing proposer or an epoch change (R2). The
-   * key becomes unsettled, so that no promise is recovered twice (R15).
+   * Recovers an evicted promise from the key's local register. Its ballot was piggybacked on the accept that wrote the
+   * value, and promised by the quorum that chose it. Returns undefined after a competing proposer or an epoch change
+   * (R2). The key is marked unrecoverable, so that no promise is recovered twice (R15).
    */
   recover(
     key: string,
     register: Register | undefined,
     epoch: number,
   ): Pick<CachedPromise, "ballot" | "value"> | undefined {
-    if (register?.value === undefined || !this.isSettled(key)) return undefined;
+    if (register?.value === undefined || !this.isRecoverable(key)) return undefined;
     const { promised: promisedBallot, accepted, value } = register;
     const isOwn = promisedBallot.proposer === this.#self && accepted.proposer === this.#self;
     if (!isOwn || promisedBallot.epoch !== epoch || compareBallots(promisedBallot, accepted) <= 0) return undefined;
@@ -90,9 +92,9 @@ export class PromiseCache {
   }
 
   /**
-   * Drops the key's promise, and marks the key unsettled until a round of this process is chosen. Call it after
-   * generating the ballot that invalidates the promise: an overflow of the unsettled set rules out only earlier
-   * ballots.
+   * Drops the key's promise, and marks the key unrecoverable until a round of this process is chosen. Call it after
+   * generating the ballot that invalidates the promise: when the marks overflow and are cleared, only earlier ballots
+   * are ruled out.
    */
   drop(key: string): void {
     this.#promises.delete(key);

@@ -55,7 +55,7 @@ describe("a promise that was evicted from the cache", () => {
     expect(proposalOf(accepts[0])).toMatchObject({ ballot: first.next, text: "ab" });
   });
 
-  it("is recovered only once, so operations with a higher lower bound need a new prepare", async () => {
+  it("is recovered only once, so an operation whose lower-bound ballot is above it needs a new prepare", async () => {
     const other = await startForwardingNode({ cachedPromisesBytesMax: 0 });
     void other.startAppend("a", 10_000, "mine");
     await other.promise();
@@ -114,7 +114,7 @@ describe("PromiseCache.recover", () => {
     value: new Uint8Array([1]),
   });
 
-  it("recovers only later promises after the set of unrecoverable keys overflows", () => {
+  it("recovers only promises made after the set of unrecoverable keys overflowed", () => {
     const ballots = { proposer: self, counter: 20 };
     // The cache can track one unsettled key.
     const promises = new PromiseCache(128, ballots);

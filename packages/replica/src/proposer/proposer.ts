@@ -33,7 +33,7 @@ export interface ProposerOptions extends Dependencies {
   readonly forwarder: Forwarder;
   /** Whether the members' latest reports leave no quorum with disk space for new data. */
   readonly lacksSpace?: () => boolean;
-  /** Called when a round has lost its ballot to another proposer. */
+  /** Called when another proposer's higher ballot has preempted a round. */
   readonly onLostBallot?: (key: string) => void;
 }
 
@@ -163,8 +163,9 @@ export class Proposer {
   }
 
   /**
-   * Returns whether `size` forwarded operations may join the key's next round. They may not if this node is overloaded,
-   * or if it neither holds that round's promise nor takes over shared keys.
+   * Returns whether `size` forwarded operations may join the key's next round. They may not if this node is stopping or
+   * overloaded, or if the key's queue is forwarding or blocked. An idle key needs that round's promise on this node,
+   * unless the node takes over shared keys.
    */
   canAcceptBatch(key: string, size: number): boolean {
     const total = this.#settlement.all + size;
@@ -178,7 +179,9 @@ export class Proposer {
   /** Whether the promise for the key's next round is cached, or can be recovered from the local store. */
   #holdsPromise(key: string): boolean {
     const { promises, host, ballots } = this.#options;
-    return promises.has(key) || (promises.isSettled(key) && host.cachedPromiseOf(key)?.proposer === ballots.proposer);
+    return (
+      promises.has(key) || (promises.isRecoverable(key) && host.cachedPromiseOf(key)?.proposer === ballots.proposer)
+    );
   }
 
   /** Adds a forwarded batch to the key's next round. Returns false, and adds nothing, if the batch may not join. */
@@ -332,8 +335,8 @@ export class Proposer {
   }
 
   /**
-   * Forwards operations to the key's owner. Resolves with true if they are chosen; otherwise the caller retries them
-   * locally (R17).
+   * Forwards operations to the node that holds the key's promise, or to its preferred proposer. Resolves with true if
+   * they are chosen; otherwise the caller retries them (R17).
    */
   async #forward(queue: KeyQueue, { owner, forwardedBatch }: ForwardPlan): Promise<boolean> {
     const { forwarder, clock, observe, delays } = this.#options;
@@ -383,11 +386,11 @@ export class Proposer {
    * space.
    */
   #timeoutError(operation: Operation): OperationError {
-    const late = abandonedError(operation, "no quorum answered in time");
-    if (operation.kind === "read" || this.#options.lacksSpace?.() !== true) return late;
-    const detail = `the members' disks are completely full: ${late.message}`;
+    const error = abandonedError(operation, "no quorum answered in time");
+    if (operation.kind === "read" || this.#options.lacksSpace?.() !== true) return error;
+    const detail = `the members' disks are completely full: ${error.message}`;
     // NOSPACE implies not-applied, so use it only if that is certain.
-    return new OperationError(late.outcome === "not-applied" ? "NOSPACE" : late.reason, late.outcome, detail);
+    return new OperationError(error.outcome === "not-applied" ? "NOSPACE" : error.reason, error.outcome, detail);
   }
 
   /** Handles an undecodable register or a failed assertion: fails this key's operations, but keeps the node running. */

@@ -54,13 +54,13 @@ export class Settlement {
   }
 
   /** Removes batches from a queue, so that no later round carries them. */
-  removeBatches(queue: KeyQueue, isOver: (batch: ReceivedBatch) => boolean): readonly ReceivedBatch[] {
+  removeBatches(queue: KeyQueue, shouldRemove: (batch: ReceivedBatch) => boolean): readonly ReceivedBatch[] {
     if (queue.batches.length === 0) return queue.batches;
-    const released = queue.batches.filter(isOver);
-    if (released.length === 0) return released;
-    queue.batches = queue.batches.filter((batch) => !isOver(batch));
-    this.#forwarded -= released.reduce((sum, { operations }) => sum + operations.length, 0);
-    return released;
+    const removed = queue.batches.filter(shouldRemove);
+    if (removed.length === 0) return removed;
+    queue.batches = queue.batches.filter((batch) => !shouldRemove(batch));
+    this.#forwarded -= removed.reduce((sum, { operations }) => sum + operations.length, 0);
+    return removed;
   }
 
   /** Removes forwarded batches from a queue and notifies their senders, which then determine the outcome. */

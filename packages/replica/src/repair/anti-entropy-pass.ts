@@ -63,8 +63,8 @@ export function rangeOfPage(after: string | undefined, { entries, last }: StoreP
 }
 
 /** Compares a range with the other stores' replies. */
-export function compareRange(range: LocalRange, findings: ReadonlyMap<StoreId, PeerComparison>): RangeComparison {
-  const pages = [...findings].flatMap(([store, finding]) =>
+export function compareRange(range: LocalRange, comparisons: ReadonlyMap<StoreId, PeerComparison>): RangeComparison {
+  const pages = [...comparisons].flatMap(([store, finding]) =>
     typeof finding === "string" ? [] : ([[store, finding]] as const),
   );
   const end = pages.reduce((least, [, page]) => minUpperBound(least, page.end), range.end);
@@ -78,10 +78,10 @@ export function compareRange(range: LocalRange, findings: ReadonlyMap<StoreId, P
     }
   }
   const lacking = new Map<StoreId, MissingRegister[]>();
-  for (const { from, ...lack } of highest.values()) {
+  for (const { from, ...missing } of highest.values()) {
     const known = lacking.get(from);
-    if (known === undefined) lacking.set(from, [lack]);
-    else known.push(lack);
+    if (known === undefined) lacking.set(from, [missing]);
+    else known.push(missing);
   }
   return { lacking, ahead, rest: rangeAfter(range, end) };
 }

@@ -25,20 +25,20 @@ export interface Difference {
 export function diffRegisters(own: StorePage["entries"], page: ScanPage, end: string | undefined): Difference {
   const lacking: MissingRegister[] = [];
   const ahead: string[] = [];
-  let [here, there] = [0, 0];
+  let [ownIndex, pageIndex] = [0, 0];
   for (;;) {
-    const mine = own[here];
-    const theirs = page.keys[there];
+    const mine = own[ownIndex];
+    const theirs = page.keys[pageIndex];
     if (mine === undefined && theirs === undefined) return { lacking, ahead };
     const order = mine === undefined ? 1 : theirs === undefined ? -1 : compareKeys(mine[0], theirs);
     const key = (order <= 0 ? mine?.[0] : theirs) as string;
     if (!isAtOrBelow(key, end)) return { lacking, ahead };
     const register = order <= 0 ? mine?.[1] : undefined;
-    const ballot = (order >= 0 ? page.ballots[there] : undefined) ?? zeroBallot;
+    const ballot = (order >= 0 ? page.ballots[pageIndex] : undefined) ?? zeroBallot;
     const ballotOrder = compareBallots(ballot, register?.accepted ?? zeroBallot);
     if (ballotOrder > 0) lacking.push({ key, ballot });
     else if (ballotOrder < 0 && (isLive(register as Register) || !isZeroBallot(ballot))) ahead.push(key);
-    if (order <= 0) here++;
-    if (order >= 0) there++;
+    if (order <= 0) ownIndex++;
+    if (order >= 0) pageIndex++;
   }
 }

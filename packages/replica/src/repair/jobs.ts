@@ -26,7 +26,7 @@ const attemptsMax = 3;
 export class RepairJobs {
   readonly #options: RepairJobsOptions;
   readonly #running = new Set<Promise<void>>();
-  #open = 0;
+  #remaining = 0;
   #failed = 0;
   #copied = 0;
 
@@ -36,7 +36,7 @@ export class RepairJobs {
 
   /** The number of registers that this store is known to lack. */
   get missing(): number {
-    return this.#open + this.#failed;
+    return this.#remaining + this.#failed;
   }
 
   /** The number of missing registers that could not be copied. */
@@ -57,7 +57,7 @@ export class RepairJobs {
   /** Starts a job that copies registers from a member. */
   copy(member: Member, context: Context, missingRegisters: readonly MissingRegister[]): void {
     // Skip keys that were written locally since the range was read.
-    const keys = missingRegisters.filter((lack) => !this.#isUpToDate(lack)).map(({ key }) => key);
+    const keys = missingRegisters.filter((missing) => !this.#isUpToDate(missing)).map(({ key }) => key);
     if (keys.length > 0) this.#runJob(keys.length, (done) => this.#copy(member, context, keys, done));
   }
 
@@ -77,24 +77,24 @@ export class RepairJobs {
   }
 
   #isUpToDate({ key, ballot }: MissingRegister): boolean {
-    const held = this.#options.host.cachedRegisterOf(key);
-    return held !== undefined && compareBallots(held.accepted, ballot) >= 0;
+    const cached = this.#options.host.cachedRegisterOf(key);
+    return cached !== undefined && compareBallots(cached.accepted, ballot) >= 0;
   }
 
   /** Runs a job. Keys that it has not reported as done when it ends have failed. */
   #runJob(size: number, job: (done: (count: number) => void) => Promise<void>): void {
-    let open = size;
-    this.#open += size;
+    let remaining = size;
+    this.#remaining += size;
     const done = (count: number) => {
-      open -= count;
-      this.#open -= count;
+      remaining -= count;
+      this.#remaining -= count;
     };
     const running = job(done)
       .catch(() => undefined)
       .then(() => {
         this.#running.delete(running);
-        this.#failed += open;
-        done(open);
+        this.#failed += remaining;
+        done(remaining);
       });
     this.#running.add(running);
   }
@@ -116,8 +116,8 @@ export class RepairJobs {
   }
 
   /**
-   * If only one member has a value, a majority without it may respond first every time. So all attempts except the last
-   * wait for every member.
+   * Rewrites the keys with Paxos rounds that keep their values. If only one member has a value, a majority without it
+   * may respond first every time, so all attempts except the last wait for every member.
    */
   async #runIdentityRounds(keys: readonly string[], done: (count: number) => void): Promise<void> {
     const { proposer, clock } = this.#options;

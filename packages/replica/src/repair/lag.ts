@@ -22,8 +22,8 @@ export class LagTracker {
     this.#clock = clock;
   }
 
-  recordLag(store: StoreId, standing: ReplicationLag): void {
-    this.#reported.set(store, { standing, atMs: this.#clock.now() });
+  recordLag(store: StoreId, lag: ReplicationLag): void {
+    this.#reported.set(store, { standing: lag, atMs: this.#clock.now() });
   }
 
   /** Records that a frame arrived from this store and process. */

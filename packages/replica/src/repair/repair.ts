@@ -30,10 +30,10 @@ export interface RepairOptions extends Dependencies {
   readonly rate: RepairRate;
 }
 
-/** The failpoint that is reached before an immediate anti-entropy pass starts. */
+/** The failpoint that is reached before an urgent anti-entropy pass starts. */
 export const repairFailpoint = "repair-begin";
 
-/** The polling interval while the store may not vote yet. */
+/** The polling interval while the store may not vote yet, or a backup snapshot blocks rounds. */
 const notReadyPollMs = 50;
 
 /** The delay before a process compares its first range, in multiples of `hurryMs`: 1.5 s by default. */
@@ -65,7 +65,7 @@ export class Repair {
   readonly #requesters = new Map<StoreId, ProposerId>();
   readonly #ranges = new Set<Promise<void>>();
   #urgent: AntiEntropyPass | undefined;
-  /** The slow, continuous comparison of all keys. It is suspended while a fast catch-up comparison runs. */
+  /** The slow, continuous comparison of all keys. It is suspended while an urgent pass runs. */
   #background: AntiEntropyPass | undefined;
   #isBehind: boolean;
   #comparedAtMs: number | undefined;
@@ -222,7 +222,7 @@ export class Repair {
     // A copy could expose a value to clients that is in none of the backup's store snapshots (R25).
     if (quorumContext.gate?.isOpen === false) return notReadyPollMs;
     if (this.#urgent === undefined) for (const store of this.#recheck) this.#urgentStores.set(store, undefined);
-    // A fast catch-up comparison is pointless while the disk is full, because nothing could be copied.
+    // An urgent pass is pointless while the disk is full, because nothing could be copied.
     const isUrgent = this.#urgent === undefined && this.#urgentStores.size > 0 && !host.isFull;
     if (isUrgent && !(await this.#startUrgentPass(quorumContext))) return notReadyPollMs;
     this.#background ??= createBackgroundPass(storesIn(this.#otherVoters(quorumContext)));
@@ -241,7 +241,7 @@ export class Repair {
     return computePauseMs(rate, { isUrgent: pass.isUrgent && isDone, isBehind: this.#isBehind, lateMs: busyMs });
   }
 
-  /** Starts a fast catch-up comparison, unless this store may not vote yet and so could not store any copies. */
+  /** Starts an urgent pass, unless this store may not vote yet and so could not store any copies. */
   async #startUrgentPass(quorumContext: QuorumContext): Promise<boolean> {
     const { host, self, failpoint } = this.#options;
     await failpoint(repairFailpoint);
@@ -258,8 +258,8 @@ export class Repair {
 
   /**
    * Skips the members beyond a majority. A majority has every chosen value (R6), and each comparison takes CPU time
-   * from clients. The slow pass covers the skipped members later. Each member prefers those before it in the list,
-   * which spreads the load.
+   * from clients. The background pass covers the skipped members later. Each member prefers those before it in the
+   * list, which spreads the load.
    */
   #limitToMajority(quorumContext: QuorumContext): void {
     const { self, supportsDigests } = this.#options;
@@ -293,14 +293,14 @@ export class Repair {
     for (let range: LocalRange | undefined = fullRange; range !== undefined; ) {
       // The background pass includes unresponsive members, and so detects their return.
       const targets = this.#otherVoters(quorumContext).filter(({ store }) => !pass.isUrgent || pass.stores.has(store));
-      const findings = await this.#requestComparison(quorumContext, targets, range);
+      const comparisons = await this.#requestComparison(quorumContext, targets, range);
       if (this.#isObsolete(quorumContext)) return;
-      for (const [store, finding] of findings) if (finding === "silent") pass.stores.delete(store);
-      const { lacking, ahead, rest } = compareRange(range, findings);
+      for (const [store, finding] of comparisons) if (finding === "silent") pass.stores.delete(store);
+      const { lacking, ahead, rest } = compareRange(range, comparisons);
       await this.#jobs.waitForSlot();
       for (const member of targets) {
-        const lacks = lacking.get(member.store);
-        if (lacks !== undefined) this.#jobs.copy(member, quorumContext.context, lacks);
+        const missing = lacking.get(member.store);
+        if (missing !== undefined) this.#jobs.copy(member, quorumContext.context, missing);
         if (!this.#options.supportsDigests(member))
           this.#repairLegacyMember(quorumContext, member, ahead.get(member.store));
       }
@@ -323,18 +323,18 @@ export class Repair {
     const tookMs = clock.now() - sentAtMs;
     this.#fastestMs = Math.min(this.#fastestMs, tookMs);
     this.#excessLatencyMs = tookMs - this.#fastestMs;
-    const findings = new Map<StoreId, PeerComparison>();
+    const comparisons = new Map<StoreId, PeerComparison>();
     for (const [index, { finding, standing }] of responses.entries()) {
       const { store } = targets[index] as Member;
-      findings.set(store, finding);
+      comparisons.set(store, finding);
       if (standing !== undefined) this.#lagTracker.recordLag(store, standing);
-      const isBack = this.#lagTracker.recordResponsiveness(store, finding !== "silent");
+      const returnedProcess = this.#lagTracker.recordResponsiveness(store, finding !== "silent");
       // If the peer has restarted, it accepted nothing while it was down, and it runs its own comparison. Recheck it
       // only if needed.
       const isNeeded = this.#isBehind || !this.#options.supportsDigests(targets[index] as Member);
-      if (isBack === "same" || (isBack === "new" && isNeeded)) this.#recheck.add(store);
+      if (returnedProcess === "same" || (returnedProcess === "new" && isNeeded)) this.#recheck.add(store);
     }
-    return findings;
+    return comparisons;
   }
 
   #isObsolete({ context }: QuorumContext): boolean {

@@ -13,10 +13,12 @@ import type { PeerComparison, LocalRange } from "./anti-entropy-pass.ts";
  */
 const initialTimeoutFactor = 5;
 
-/** The most retries of a request to a member that sends other messages, and so is slow rather than down. */
+/**
+ * The maximum number of retries of a request to a member that sends other messages, and so is slow rather than down.
+ */
 const retriesMax = 5;
 
-/** The most concurrent reads from a member that does not support digests, because values may be large. */
+/** The maximum number of concurrent reads from a member that does not support digests, because values may be large. */
 const readsMax = 16;
 
 export interface RepairRequestsOptions {

@@ -7,9 +7,10 @@ import type { RepairRate } from "../api/replica.ts";
 export const defaultRepairRate: RepairRate = { entriesMax: 512, everyMs: 2_000, hurryMs: 22 };
 
 /**
- * The bounds of a pause, in multiples of `hurryMs`, and the factor applied to the observed delay. A store that is
- * missing data pauses only briefly, because one more failure could leave a single copy. After a membership change it is
- * probably missing nothing, so it yields to the clients' first rounds with the new members.
+ * The bounds of a pause (`restsMin`, `restsMax`), in multiples of `hurryMs`, and the factor applied to the observed
+ * delay (`delays`). A store that is missing data pauses only briefly, because one more failure could leave a single
+ * copy. After a membership change it is probably missing nothing, so it yields to the clients' first rounds with the
+ * new members.
  */
 const laggingPacing = { restsMin: 1, restsMax: 2, delays: 1 };
 const caughtUpPacing = { restsMin: 4, restsMax: 16, delays: 8 };

@@ -24,10 +24,10 @@ describe("restoreCluster", () => {
   it("leaves the store blank if it fails before the configuration is written", async () => {
     const disk = createMemoryDisk();
     const options = optionsFor(createMemoryStore(disk));
-    const beforeBirth = () => Promise.reject(new Error("crash"));
-    await expect(restoreCluster({ ...options, beforeBirth }, pagesOf([backupEntry("a", "1")]))).rejects.toThrow(
-      "crash",
-    );
+    const simulateCrash = () => Promise.reject(new Error("crash"));
+    await expect(
+      restoreCluster({ ...options, beforeBirth: simulateCrash }, pagesOf([backupEntry("a", "1")])),
+    ).rejects.toThrow("crash");
     expect(await createMemoryStore(disk).open()).toMatchObject({ registers: 0, meta: new Map() });
   });
 

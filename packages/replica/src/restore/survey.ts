@@ -27,7 +27,10 @@ export interface Survey<Store extends SurvivingStore> {
   readonly strangers: readonly Store[];
   /** The members that hold data and whose stores were not provided. */
   readonly missing: readonly Member[];
-  /** Whether the stores form a quorum of the voters, and therefore contain every acknowledged write. */
+  /**
+   * Whether the stores form a quorum of the voters and none has lost writes, so that they contain every acknowledged
+   * write.
+   */
   readonly isMajority: boolean;
 }
 

@@ -68,7 +68,7 @@ export class Ledger {
   readonly #found = new Map<string, number>();
   /** The keys that a delete with an unknown outcome may have removed. */
   readonly #lossy = new Set<string>();
-  readonly #recordDelete = new Set<string>();
+  readonly #deletedKeys = new Set<string>();
   readonly #newestRevision = new Map<string, string>();
   readonly #bases = new Map<string, string>();
   readonly #accepts = new Map<string, string>();
@@ -101,7 +101,7 @@ export class Ledger {
 
   /** Records that a delete is about to be sent, after which the key may be absent. */
   beginDelete(key: string): void {
-    this.#recordDelete.add(key);
+    this.#deletedKeys.add(key);
   }
 
   recordDelete(key: string, result: LedgerOutput | "unknown"): void {
@@ -111,7 +111,7 @@ export class Ledger {
 
   recordRead(key: string, current: Current | undefined, since: string | undefined): void {
     if (current !== undefined) this.#checkRevision(key, current.revision, since, "a read", false);
-    else if (since !== undefined && !this.#recordDelete.has(key)) this.problems.push(`${key}: a read found nothing`);
+    else if (since !== undefined && !this.#deletedKeys.has(key)) this.problems.push(`${key}: a read found nothing`);
   }
 
   /** Checks, for every accept in a frame, that its ballot never carries two different values (R15). */

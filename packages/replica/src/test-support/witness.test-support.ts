@@ -37,12 +37,12 @@ export async function startWitnessCluster(
     isolate: (node) => {
       for (const other of cluster.nodes) if (other !== node) cluster.network.cut(node.address, other.address);
     },
-    untilLayout: (layout, ...nodes) => untilLayout(cluster, layout, ...nodes),
+    untilLayout: (layout, ...nodes) => waitForRoles(cluster, layout, ...nodes),
   };
 }
 
 /** Waits until each of `nodes` reports these members and roles, such as "a b:suspended w:witness". */
-export function untilLayout(cluster: VirtualCluster, layout: string, ...nodes: readonly TestNode[]): Promise<void> {
+export function waitForRoles(cluster: VirtualCluster, layout: string, ...nodes: readonly TestNode[]): Promise<void> {
   return cluster.until(layout, () => nodes.every((node) => describeRoles(node) === layout));
 }
 

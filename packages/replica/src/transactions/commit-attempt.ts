@@ -30,8 +30,8 @@ const gatePhases = 4;
 const gateMsMin = 25;
 
 /**
- * The register operations of one group (R23): locks its keys, commits with one write to the primary key, and then
- * updates the other keys. Other nodes see it as one transaction. Each attempt has its own id, so that it cannot be
+ * The register operations of one group commit (R23): locks its keys, commits with one write to the primary key, and
+ * then updates the other keys. Other nodes see it as one transaction. Each attempt has its own id, so that it cannot be
  * confused with the leftover locks of an earlier one.
  */
 export class CommitAttempt {
@@ -108,9 +108,9 @@ export class CommitAttempt {
         return output === "decided";
       },
       async (error: unknown) => {
-        const isDecided = await this.#resolveInDoubtCommit(isWriting, error);
-        if (isDecided) onKey(primaryKey, undefined);
-        return isDecided;
+        const isCommitted = await this.#resolveInDoubtCommit(isWriting, error);
+        if (isCommitted) onKey(primaryKey, undefined);
+        return isCommitted;
       },
     );
   }
@@ -159,9 +159,9 @@ export class CommitAttempt {
   async #releaseLocks(): Promise<void> {
     const { proposer, clock } = this.#options;
     const deadline = clock.now() + cleanupTimeoutMs;
-    const free = unlockStep(this.#ownLock.transaction, undefined);
+    const unlock = unlockStep(this.#ownLock.transaction, undefined);
     const keys = [...this.#secondaryKeysOf(this.locked), ...this.#secondaryKeysOf(this.#inDoubt)];
-    await Promise.all(keys.map((key) => proposer.runStep(key, free, deadline)));
+    await Promise.all(keys.map((key) => proposer.runStep(key, unlock, deadline)));
   }
 
   /**
@@ -172,12 +172,12 @@ export class CommitAttempt {
     const { turns } = this.#options;
     const isPrimary = key === this.#ownLock.primaryKey;
     // Wait behind competing transactions. For the primary key, the caller has already done so.
-    if (!isPrimary) await turns.wait(key, isPrimary, [], deadline);
+    if (!isPrimary) await turns.waitForTurn(key, isPrimary, [], deadline);
     for (;;) {
       const result = await this.#requestLock(key, deadline);
       if (result.kind === "held") return result;
       await turns.waitForBlocker(key, result, deadline);
-      await turns.wait(key, isPrimary, [key], deadline);
+      await turns.waitForTurn(key, isPrimary, [key], deadline);
     }
   }
 

@@ -7,8 +7,8 @@ import type { Locked } from "./steps.ts";
 import { writeBytesOf } from "./resolution.ts";
 
 /**
- * The contents of a group's locked keys, as the group's transactions change them one after another in memory (R23).
- * Pure.
+ * The contents of a group commit's locked keys, as its transactions change them one after another in memory (R23). It
+ * performs no I/O.
  *
  * The n-th write to a key gets the revision n positions after the key's lock, in the round that took the lock. If the
  * group commits, the key stayed locked for the rest of that round, so no other write has that revision, and every later

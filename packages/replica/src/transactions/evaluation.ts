@@ -41,7 +41,7 @@ export const evaluationMs = 40;
 /** Runs the transforms of a group in order, each on the contents that the earlier ones left (R23). */
 export class Evaluation {
   readonly draft: Draft;
-  /** The transactions that the group will decide. The others have ended or will be queued again. */
+  /** The results of the transactions that the group will commit. The others have ended or will be queued again. */
   readonly results: EvaluationResult[] = [];
   readonly #options: EvaluationOptions;
   readonly #group: EvaluationInput;
@@ -136,7 +136,7 @@ export class Evaluation {
     }
   }
 
-  /** A transform may take as long as it needs if it delays no other transaction of this node. */
+  /** Whether the time limit has passed. A transform may exceed it if it delays no other transaction of this node. */
   #isOverdue(): boolean {
     const { transactions, isAwaited } = this.#group;
     return this.#options.clock.now() >= this.#endMs && (transactions.length > 1 || isAwaited());

@@ -27,8 +27,8 @@ export const groupSizeLimit = 256;
 const keysBytesMax = 64 * 1024;
 
 /** The number of keys, and the size of their values, that a group can lock and commit within the shortest lock timeout. */
-const promptKeys = 32;
-const promptBytes = 512 * 1024;
+const keysPerTimeout = 32;
+const bytesPerTimeout = 512 * 1024;
 
 /**
  * After this many failed lock attempts, a transaction locks its keys one at a time and waits for each, which ensures
@@ -37,8 +37,8 @@ const promptBytes = 512 * 1024;
 const lockFailuresMax = 2;
 
 /**
- * Commits conflicting transactions of this node together (R23): locks the union of their keys, evaluates them in memory,
- * and decides all of them with one write. A transaction that the group cannot commit returns to the queue.
+ * Commits conflicting transactions of this node together (R23): locks the union of their keys, evaluates them in
+ * memory, and commits all of them with one write. A transaction that the group cannot commit returns to the queue.
  */
 export class Group implements ReadableGroup {
   isOpen = true;
@@ -93,7 +93,7 @@ export class Group implements ReadableGroup {
     return this.#attempt?.locked.get(key);
   }
 
-  /** Stops competing for the keys that only transactions which have ended needed. */
+  /** Cancels the lock requests for keys that no remaining transaction needs. */
   dropUnusedKeys(): void {
     const used = new Set(this.#transactions.flatMap((transaction) => (transaction.isDone() ? [] : transaction.keys)));
     if (used.size > 0) used.add(this.#primaryKey);
@@ -101,11 +101,11 @@ export class Group implements ReadableGroup {
   }
 
   /**
-   * Runs the group to completion, and never rejects. `isArrival` is true if its first transaction has just arrived, so
-   * that others may follow in the same tick.
+   * Runs the group to completion, and never rejects. `isNewArrival` is true if its first transaction has just arrived,
+   * so that others may follow in the same tick.
    */
-  async run(isArrival: boolean): Promise<void> {
-    const cleanUp = await this.#commit(isArrival).catch((error: unknown) => {
+  async run(isNewArrival: boolean): Promise<void> {
+    const cleanUp = await this.#commit(isNewArrival).catch((error: unknown) => {
       // A transaction that wrote nothing has no effect even if the group has committed.
       for (const transaction of this.#transactions)
         transaction.reject(transaction.stage === "committing" ? error : asNotApplied(error));
@@ -119,9 +119,9 @@ export class Group implements ReadableGroup {
   }
 
   /** Completes or requeues every transaction, and returns the remaining cleanup. */
-  async #commit(isArrival: boolean): Promise<() => Promise<void>> {
+  async #commit(isNewArrival: boolean): Promise<() => Promise<void>> {
     const { turns, clock } = this.#options;
-    if (isArrival) {
+    if (isNewArrival) {
       await new Promise<void>((resolve) => clock.defer(resolve));
       this.#admitWaiting();
     }
@@ -129,7 +129,7 @@ export class Group implements ReadableGroup {
     // too.
     for (let awaited: string | undefined; awaited !== this.#primaryKey; this.#admitWaiting()) {
       awaited = this.#primaryKey;
-      const turn = turns.wait(awaited, true, this.#keys, this.#deadline());
+      const turn = turns.waitForTurn(awaited, true, this.#keys, this.#deadline());
       if (turn === undefined) break;
       await turn;
     }
@@ -237,7 +237,7 @@ export class Group implements ReadableGroup {
    */
   async #evaluate({ locked }: CommitAttempt): Promise<Evaluation | undefined> {
     const { queue, clock, expire } = this.#options;
-    const isAwaited = () => queue.isAwaited(this.#keys);
+    const isAwaited = () => queue.hasWaiters(this.#keys);
     while (this.#transactions.length > 0) {
       const [transactions, keysBytes, isChaining] = [this.#transactions, this.#keysBytes, this.#isChaining];
       const evaluation = new Evaluation(this.#options, { transactions, locked, keysBytes, isChaining, isAwaited });
@@ -247,8 +247,8 @@ export class Group implements ReadableGroup {
       for (const { transaction } of results) if (transaction.deadline <= nowMs) expire(transaction);
       this.#transactions = results.map(({ transaction }) => transaction).filter((transaction) => !transaction.isDone());
       // A transaction that has timed out was reported as not applied, so evaluate the others again without its writes.
-      const hasLostWriter = results.some(({ transaction, isWriting }) => isWriting && transaction.isDone());
-      if (this.#transactions.length === 0 || hasLostWriter) continue;
+      const hasExpiredWriter = results.some(({ transaction, isWriting }) => isWriting && transaction.isDone());
+      if (this.#transactions.length === 0 || hasExpiredWriter) continue;
       // From here on, the writes of these transactions may be sent, so they can no longer be reported as not applied.
       for (const { transaction, isWriting } of results) {
         if (!transaction.isDone()) transaction.stage = isWriting ? "committing" : "locking";
@@ -296,7 +296,9 @@ export class Group implements ReadableGroup {
     for (const transaction of transactions) if (!stays(transaction)) this.#options.requeue(transaction);
   }
 
-  /** Each transaction times out on its own, so the group's rounds continue for as long as any of them waits. */
+  /**
+   * Returns the latest deadline. Each transaction times out on its own, so the rounds continue while any of them waits.
+   */
   #deadline(): number {
     return Math.max(...this.#transactions.map(({ deadline }) => deadline));
   }
@@ -313,19 +315,21 @@ export class Group implements ReadableGroup {
 }
 
 /**
- * How often a transaction's lock timeout must double to suit its size. Reaching that through aborts alone could take
- * longer than its deadline, so that one reader of its keys would prevent it from ever committing.
+ * Returns how many times a transaction's lock timeout must double to suit its size. Reaching that through aborts alone
+ * could take longer than its deadline, so that one reader of its keys would prevent it from ever committing.
  */
 function lockTimeoutDoublings(keys: readonly string[], locked?: ReadonlyMap<string, Locked>): number {
   const bytes = locked && keys.reduce((sum, key) => sum + (locked.get(key)?.current?.payload.length ?? 0), 0);
-  return Math.ceil(Math.log2(Math.max(1, keys.length / promptKeys, (bytes ?? 0) / promptBytes)));
+  return Math.ceil(Math.log2(Math.max(1, keys.length / keysPerTimeout, (bytes ?? 0) / bytesPerTimeout)));
 }
 
-/** Returns a result to its caller. `isKnown` is true if the evaluation's revisions are the stored ones. */
-function deliverResult({ transaction, verdict, after }: EvaluationResult, isKnown: boolean): void {
+/**
+ * Returns a result to its caller. `hasFinalRevisions` is true if the revisions computed in memory are the stored ones.
+ */
+function deliverResult({ transaction, verdict, after }: EvaluationResult, hasFinalRevisions: boolean): void {
   if (transaction.isDone()) return;
   if (verdict.kind === "threw") return transaction.reject(verdict.error);
-  if (isKnown) transaction.keys.forEach((key, index) => notifyKey(transaction, key, after[index]));
+  if (hasFinalRevisions) transaction.keys.forEach((key, index) => notifyKey(transaction, key, after[index]));
   transaction.resolve(verdict.resolution.output);
 }
 

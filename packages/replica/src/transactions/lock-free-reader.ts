@@ -46,14 +46,14 @@ export interface LockFreeReaderOptions {
   readonly clock: Clock;
 }
 
-/** The number of times that keys are read again before they are considered too busy. */
+/** The number of times that keys are read again before the lock-free read gives up. */
 const rereadsMax = 3;
 
 /** A healthy group commit succeeds or fails within this many Paxos phase latencies. */
 const decisionPhases = 6;
 
 /** The maximum number of keys whose last revision is cached. */
-const knownMax = 4_096;
+const revisionsMax = 4_096;
 
 /** Reads several keys atomically without locking them (R23). */
 export class LockFreeReader {
@@ -73,14 +73,14 @@ export class LockFreeReader {
   ): Promise<Contents | undefined> {
     const groups = new Set(keys.flatMap((key) => this.#options.groupOf(key) ?? []));
     // A group's commit proves that it still held its locks, but only to a reader that arrived before it was sent.
-    const provers = [...groups].filter((group) => !group.isCommitSent);
+    const uncommitted = [...groups].filter((group) => !group.isCommitSent);
     // Check `isWanted` before waiting, so that a caller that will probably write can still join the running group
     // commits.
     const mayJoin = isWanted !== undefined && [...groups].every((group) => group.isOpen);
     if (mayJoin && !isWanted(await this.#estimateContents(keys))) return undefined;
     // The groups are about to overwrite the keys, so earlier values would be of little use.
     if (groups.size > 0) await this.#waitForDecisions([...groups], deadline);
-    const draft = provers.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
+    const draft = uncommitted.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
     if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimateContents(keys)))
       return undefined;
     const contents = draft === undefined ? await this.#readUntilStable(keys, deadline) : copyContents(draft, keys);
@@ -98,9 +98,9 @@ export class LockFreeReader {
    * checked, by reading it between two reads of the others.
    */
   async #readUntilStable(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
-    const remembered = keys.map((key) => this.#revisions.get(key));
+    const cachedRevisions = keys.map((key) => this.#revisions.get(key));
     let before = await this.#readEach(keys, deadline);
-    const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (remembered[index] ?? "");
+    const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (cachedRevisions[index] ?? "");
     if (keys.length === 1 || keys.every(isConfirmed)) return before;
     for (let rereads = 0; rereads < rereadsMax; rereads++) {
       const absent = keys.filter((key) => before.get(key) === undefined);
@@ -133,7 +133,7 @@ export class LockFreeReader {
     return group.committed?.has(key) === true ? { current: group.committed.currentOf(key) } : undefined;
   }
 
-  /** Waits for the groups to decide, but not for one that is blocked or slow. */
+  /** Waits for the groups to commit or fail, but not for one that is blocked or slow. */
   async #waitForDecisions(groups: readonly ReadableGroup[], deadline: number): Promise<void> {
     const { clock, phaseMs } = this.#options;
     const waitMs = Math.min(Math.max(evaluationMs, decisionPhases * phaseMs()), (deadline - clock.now()) / 2);
@@ -151,7 +151,7 @@ export class LockFreeReader {
   }
 
   #cacheRevision(key: string, current: Current | undefined): void {
-    if (this.#revisions.size >= knownMax) this.#revisions.clear();
+    if (this.#revisions.size >= revisionsMax) this.#revisions.clear();
     if (current !== undefined) this.#revisions.set(key, current.revision);
   }
 }

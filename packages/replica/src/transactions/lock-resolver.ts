@@ -34,7 +34,7 @@ const doublingsMax = 5;
 export const cleanupTimeoutMs = 5_000;
 
 /** The maximum number of transactions whose first conflict time is tracked. */
-const knownMax = 4_096;
+const trackedMax = 4_096;
 
 /** A lagging local store is checked again after 1/`lagShare` of the time since the first conflict. */
 const lagShare = 4;
@@ -52,7 +52,7 @@ export class LockResolver {
   readonly #options: LockResolverOptions;
   readonly #waiting = new MultiMap<string, Waiter>();
   /** When each transaction first blocked an operation. */
-  readonly #firstBlockedAtMs = new BoundedMap<string, number>(knownMax);
+  readonly #firstBlockedAtMs = new BoundedMap<string, number>(trackedMax);
   /** The running resolutions, by transaction and key. */
   readonly #resolutions = new Map<string, Promise<void>>();
   #isStopped = false;
@@ -143,7 +143,7 @@ export class LockResolver {
 
   /**
    * Updates the secondary keys of a committed transaction, then removes its commit record, which must be known to be
-   * chosen. `onUnlocked` is called as soon as the removal is queued, so that a lock that it requests on the primary key
+   * chosen. `onUnlocked` is called as soon as the removal is queued, so that the next lock request for the primary key
    * shares that round.
    */
   async applySecondaryUpdates(
@@ -190,8 +190,8 @@ export class LockResolver {
     const seen = cachedRegisterOf(key);
     // Either the lock has been released, or the local store lags and has not seen it yet. In the second case every
     // retry ends up here, so each waits longer than the last.
-    const isShownFree = seen !== undefined && isFree(storedTransactionState(seen));
-    const checkAtMs = isShownFree ? nowMs + (nowMs - sinceMs) / lagShare : untilMs;
+    const isFreeLocally = seen !== undefined && isFree(storedTransactionState(seen));
+    const checkAtMs = isFreeLocally ? nowMs + (nowMs - sinceMs) / lagShare : untilMs;
     if (checkAtMs <= nowMs) return Promise.resolve(true);
     return new Promise((resolve) => {
       const end = (isUnlocked: boolean): void => {

@@ -97,7 +97,7 @@ export class PendingTransaction {
     return this.stage === "done";
   }
 
-  /** Runs the transform, unless a late run had exactly this input (R15). */
+  /** Runs the transform, or reuses `lateRun` if that had exactly this input (R15). */
   run(input: Contents): TransformRun {
     const late = this.lateRun;
     this.lateRun = undefined;

@@ -15,8 +15,8 @@ interface KeyWaiters<Transaction, Group> {
 const candidatesMax = 512;
 
 /**
- * Assigns this node's transactions to groups. A key belongs to one group at a time, and a transaction never overtakes
- * an earlier one that waits for the same key, so none starves. Pure.
+ * Assigns this node's transactions to group commits. A key belongs to one group at a time, and a transaction never
+ * overtakes an earlier one that waits for the same key, so none starves. It performs no I/O.
  */
 export class TransactionQueue<Transaction extends Waiter, Group> {
   readonly #waiters = new Map<string, KeyWaiters<Transaction, Group>>();
@@ -89,12 +89,12 @@ export class TransactionQueue<Transaction extends Waiter, Group> {
   }
 
   /** Returns the transactions that wait for a key. */
-  waitingFor(key: string): readonly Transaction[] {
+  waitersOf(key: string): readonly Transaction[] {
     return this.#waiters.get(key)?.waiting ?? [];
   }
 
   /** Whether any transaction waits for one of these keys. */
-  isAwaited(keys: Iterable<string>): boolean {
+  hasWaiters(keys: Iterable<string>): boolean {
     for (const key of keys) if (this.#waiters.get(key)?.waiting[0] !== undefined) return true;
     return false;
   }

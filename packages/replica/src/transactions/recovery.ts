@@ -14,8 +14,9 @@ export interface TransactionRecoveryOptions {
 }
 
 /**
- * The age at which a lock or commit record is considered abandoned, and the random delay that each node adds. It is
- * generous because these block nothing, and a slow transaction would otherwise be aborted on every attempt.
+ * The age at which a lock or commit record is considered abandoned, and the random delay that each node adds. The age
+ * is generous, because a blocked operation resolves the lock itself, and a slow transaction would otherwise be aborted
+ * on every attempt.
  */
 const abandonedAfterMs = 5_000;
 const jitterMs = 1_000;

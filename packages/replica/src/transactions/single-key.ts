@@ -31,8 +31,8 @@ export function transformToChange<Output>(key: string, transform: Transform<Outp
     const decision = runTransform(key, transform, current);
     if (!(decision instanceof Promise)) return decision;
     running = new PendingDecision(
-      decision.then((made) => {
-        last = { input, decision: made };
+      decision.then((ready) => {
+        last = { input, decision: ready };
         running = undefined;
       }),
     );
@@ -57,9 +57,9 @@ function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 /** Returns the transform's output, or throws the error that it threw. */
-export function unwrapTransformed<Output>(made: Transformed<Output>): Output {
-  if (made.kind === "threw") throw made.error;
-  return made.output;
+export function unwrapTransformed<Output>(result: Transformed<Output>): Output {
+  if (result.kind === "threw") throw result.error;
+  return result.output;
 }
 
 function runTransform<Output>(

@@ -75,8 +75,8 @@ export function abortUnlessCommitted(transaction: string): TransactionStep<Trans
     if (isLockedBy(envelope, transaction)) {
       return { kind: "mark", transactionState: withoutLock(envelope), output: { kind: "aborted" } };
     }
-    const isDecided = commitRecord?.transaction === transaction;
-    return { kind: "keep", output: isDecided ? { kind: "decided", commitRecord } : { kind: "over" } };
+    const isCommitted = commitRecord?.transaction === transaction;
+    return { kind: "keep", output: isCommitted ? { kind: "decided", commitRecord } : { kind: "over" } };
   };
 }
 

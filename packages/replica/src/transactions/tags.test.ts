@@ -67,7 +67,7 @@ it("transact reports the revision that it wrote for each key, even if the key wa
   expect([b?.version, reported.get("b") === undefined, reported.get("b") === b?.revision]).toEqual([1, false, false]);
 });
 
-it("a write subscription receives each store's unlocked values of the selected keys, also after a restart", async () => {
+it("a subscriber to local writes receives the unlocked values of the keys with its prefix, also after a restart", async () => {
   const notifications: (readonly [string, string | undefined])[] = [];
   const stored = (key: string, current: Current | undefined) =>
     void notifications.push([key, current && decodeText(current.payload)]);

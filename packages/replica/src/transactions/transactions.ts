@@ -51,8 +51,8 @@ export class Transactions {
   readonly #groupOptions: GroupOptions;
   /** The running transactions, each with the function that cancels its timer. */
   readonly #running = new Map<PendingTransaction, (() => void) | undefined>();
-  #arrivals = 0;
-  #groups = 0;
+  #arrivalCounter = 0;
+  #groupCounter = 0;
   #blockedChanges = 0;
   #isStopped = false;
 
@@ -98,7 +98,7 @@ export class Transactions {
     return (this.#conflictAtMs.get(key) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
-  /** Called when a round of this node has lost its ballot to another proposer. */
+  /** Called when another proposer's higher ballot has preempted a round of this node. */
   onLostBallot(key: string): void {
     if (this.isInUse(key)) this.#recordConflict(key);
   }
@@ -109,7 +109,7 @@ export class Transactions {
   }
 
   /** Resolves when the group that is using a key has committed or failed. Undefined if there is no such group. */
-  decisionOn(key: string): Promise<void> | undefined {
+  pendingDecisionOf(key: string): Promise<void> | undefined {
     return this.isInUse(key) ? this.#queue.groupOf(key)?.decided : undefined;
   }
 
@@ -127,7 +127,7 @@ export class Transactions {
     const sorted = [primaryKey, ...others] as const;
     const output = new Promise((resolve, reject) => {
       const request = { keys: sorted, transform, deadline, onKey, shouldYield, resolve, reject };
-      const transaction = new PendingTransaction(request, ++this.#arrivals, this.#onDone);
+      const transaction = new PendingTransaction(request, ++this.#arrivalCounter, this.#onDone);
       this.#setTimer(transaction, deadline);
       this.#enqueue(transaction);
     });
@@ -183,10 +183,12 @@ export class Transactions {
       if (transaction.stage !== "committing") transaction.reject(stoppedError());
   }
 
-  /** Records a conflict with another node, and withdraws the transactions whose callers prefer to forward them. */
+  /**
+   * Records a conflict with another node, and rejects the waiting transactions whose callers prefer to forward them.
+   */
   #recordConflict(key: string): void {
     this.#conflictAtMs.set(key, this.#options.clock.now());
-    for (const transaction of [...this.#queue.waitingFor(key), ...(this.#queue.groupOf(key)?.transactions ?? [])]) {
+    for (const transaction of [...this.#queue.waitersOf(key), ...(this.#queue.groupOf(key)?.transactions ?? [])]) {
       const isWaiting = transaction.stage === "queued" || transaction.stage === "locking";
       if (isWaiting && transaction.shouldYield?.() === true) transaction.reject(contendedError(transaction.keys));
     }
@@ -217,17 +219,17 @@ export class Transactions {
   }
 
   /** Starts a group for each transaction that is first in line for one of these keys and can run. */
-  #startGroups(keys: Iterable<string>, isArrival = false): void {
+  #startGroups(keys: Iterable<string>, isNewArrival = false): void {
     if (this.#isStopped) return;
     const { currentConfiguration, process } = this.#options;
     for (const key of keys) {
       const first = this.#queue.nextReady(key);
       if (first === undefined) continue;
       const mayChain = supports(currentConfiguration.configuration, "groupCommit");
-      const id = `${process}.${++this.#groups}`;
+      const id = `${process}.${++this.#groupCounter}`;
       const group = new Group(this.#groupOptions, first, id, mayChain);
       this.#groupsById.set(id, group);
-      void group.run(isArrival).then(() => this.#groupsById.delete(id));
+      void group.run(isNewArrival).then(() => this.#groupsById.delete(id));
     }
   }
 

@@ -22,15 +22,15 @@ interface Contention {
   rival: { readonly transaction: string; readonly seenAtMs: number } | undefined;
   /** The number of transactions by other nodes since this node last locked the key. */
   passes: number;
-  /** When another node first ran a round on the key since this node last yielded it. */
+  /** When another node first ran a round on the key since this node last let the others lock it first. */
   wantedAtMs: number;
   /** When another node last ran a round on the key. */
   lastWantedAtMs: number;
 }
 
 /**
- * The length of a time slot, in which a node takes a free lock and the others observe it: a prepare, an accept and a
- * margin.
+ * The length of a time slot, in Paxos phase latencies. In one slot, a node takes a free lock and the others observe it:
+ * a prepare, an accept and a margin.
  */
 const slotPhases = 3;
 
@@ -47,19 +47,19 @@ const tenureSlots = 12;
 const waitingSlots = 4;
 
 /** The maximum number of keys whose contention is tracked. */
-const knownMax = 4_096;
+const trackedMax = 4_096;
 
 /**
- * Lets the coordinators of different nodes take turns on a key. Without it, the node that holds the Paxos promise would
- * lock the key again before any other could, and the waiting nodes would preempt each other's ballots. It affects only
- * timing, never safety.
+ * Lets the transaction coordinators of different nodes take turns locking a key. Without it, the node that holds the
+ * Paxos promise would lock the key again before any other could, and the waiting nodes would preempt each other's
+ * ballots. It affects only timing, never safety.
  *
  * A waiting node watches its local store instead of running rounds. When the lock is released, the node that has waited
  * longest requests it first, and the node that released it requests it last.
  */
 export class Turns {
   readonly #options: TurnsOptions;
-  readonly #contended = new BoundedMap<string, Contention>(knownMax);
+  readonly #contended = new BoundedMap<string, Contention>(trackedMax);
 
   constructor(options: TurnsOptions) {
     this.#options = options;
@@ -96,10 +96,10 @@ export class Turns {
    * it now. `keys` are all the keys that it is about to lock. The promise rejects if the key is still locked at the
    * deadline.
    */
-  wait(key: string, isPrimary: boolean, keys: Iterable<string>, deadline: number): Promise<void> | undefined {
+  waitForTurn(key: string, isPrimary: boolean, keys: Iterable<string>, deadline: number): Promise<void> | undefined {
     const delayMs = this.#delayMs(keys);
     const isFree = delayMs === 0 && this.blockerOf(key, isPrimary) === undefined && !this.#hasForeignPrepare(key);
-    return isFree ? undefined : this.#wait(key, isPrimary, delayMs, deadline);
+    return isFree ? undefined : this.#waitForTurn(key, isPrimary, delayMs, deadline);
   }
 
   /** Resolves when a blocking transaction may have ended, and aborts it if it takes too long. */
@@ -110,7 +110,7 @@ export class Turns {
     return lockResolver.waitForCommitRecordRemoval(key, blocker.commitRecord, deadline);
   }
 
-  async #wait(key: string, isPrimary: boolean, firstDelayMs: number, deadline: number): Promise<void> {
+  async #waitForTurn(key: string, isPrimary: boolean, firstDelayMs: number, deadline: number): Promise<void> {
     const { clock } = this.#options;
     const seen = new Set<string>();
     for (let delayMs = firstDelayMs; ; delayMs = this.#delayMs([key])) {
@@ -121,9 +121,9 @@ export class Turns {
       if (blocker === undefined) return;
       // If a process blocks the key twice, either it does not know that this node waits, or the local store is stale. A
       // round on the key fixes both.
-      const obstacle = `${blocker.kind} ${processOf(transactionOf(blocker))}`;
-      if (seen.has(obstacle)) return;
-      seen.add(obstacle);
+      const blockerId = `${blocker.kind} ${processOf(transactionOf(blocker))}`;
+      if (seen.has(blockerId)) return;
+      seen.add(blockerId);
       await this.waitForBlocker(key, blocker, deadline);
     }
   }
@@ -157,7 +157,7 @@ export class Turns {
     );
   }
 
-  /** Records that another node has run a round on a key, which `transaction` has locked. */
+  /** Records that another node has run a round on a key. `transaction` holds the key's lock, if there is one. */
   #recordForeignRound(key: string, transaction: string | undefined): void {
     const nowMs = this.#options.clock.now();
     let contention = this.#contended.get(key);

@@ -36,12 +36,12 @@ const subscribersMax = 64;
 /** Publishes this store's accepts, once they are durable, to the nodes that serve watches (R18, R22). */
 export class AcceptPublisher {
   readonly #clock: Clock;
-  /** The store's last durable batch. */
+  /** Returns the sequence number of the store's last durable write batch. */
   readonly #durable: () => number;
   readonly #subscribers = new Map<string, Subscriber>();
   /** The last published ballot of recently written keys. */
   readonly #published = new Map<string, Ballot>();
-  #isDue = false;
+  #isScheduled = false;
 
   constructor(options: { readonly clock: Clock; readonly durable: () => number }) {
     this.#clock = options.clock;
@@ -90,10 +90,10 @@ export class AcceptPublisher {
   }
 
   #scheduleNotifications(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
     this.#clock.defer(() => {
-      this.#isDue = false;
+      this.#isScheduled = false;
       const sinceMs = this.#clock.now() - timeoutMs;
       for (const [node, subscriber] of this.#subscribers) {
         if (subscriber.renewedAtMs < sinceMs) this.#subscribers.delete(node);

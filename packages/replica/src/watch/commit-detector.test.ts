@@ -123,7 +123,7 @@ describe("CommitDetector", () => {
     expect(finder.size).toBe(0);
   });
 
-  it("resolves a waiting caller once the key has been read", async () => {
+  it("resolves a waiting caller once the reported key has been read", async () => {
     const { finder, clock, asked } = createDetector({ held: 4, readCounter: () => 5 });
     finder.onAcceptReported(b, "k", ballotAt(5));
     let isSettled = false;
@@ -142,7 +142,7 @@ describe("CommitDetector", () => {
     expect(learned).toEqual([4]);
   });
 
-  it("ignores reports of ballots from a later epoch", () => {
+  it("ignores accept notifications with ballots from a later epoch", () => {
     const { finder, learned } = createDetector({ held: 5, heldEpoch: 2, readCounter: () => 5 });
     for (const store of [a, b]) finder.onAcceptReported(store, "k", { ...ballotAt(5), epoch: 2 });
     expect([learned, finder.size]).toEqual([[], 0]);
@@ -170,12 +170,12 @@ describe("CommitDetector", () => {
   });
 });
 
-describe("waiting for a key that fewer than a quorum have reported", () => {
+describe("waiting for a key whose accept fewer than a quorum of stores have reported", () => {
   it.each([
     { mayLackReports: false, expected: [] },
     { mayLackReports: true, expected: ["read", "settled"] },
   ])(
-    "reads the key immediately only if reports may have been lost: $mayLackReports",
+    "reads the key immediately only if accept notifications may have been lost: $mayLackReports",
     async ({ mayLackReports, expected }) => {
       const { finder, clock, asked } = createDetector({ held: 5, readCounter: () => 5 });
       finder.onAcceptReported(a, "k", ballotAt(5));

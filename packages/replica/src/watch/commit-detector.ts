@@ -52,7 +52,7 @@ interface Waiter {
 /** A key is read if no quorum has reported its ballot within this time. */
 const timeoutMs = 100;
 /** If the read does not return the reported ballot, a Paxos round resolves the key after this time. */
-const doubtMs = 1_000;
+const inDoubtMs = 1_000;
 const pollMs = 50;
 const readMs = 5_000;
 /** The pause after a failed read of a key. */
@@ -61,7 +61,7 @@ const pauseMs = 250;
 /** The maximum number of concurrent reads. */
 const readsMax = 64;
 
-/** The maximum number of quorum reads of a key that others keep writing. */
+/** The maximum number of inconclusive quorum reads of a key that others keep writing. Later reads use a Paxos round. */
 const quorumReadsMax = 4;
 
 /** Determines the chosen value of each key that members report, with at most one read per key at a time (R22). */
@@ -180,11 +180,11 @@ export class CommitDetector {
     const { since, quorum } = currentConfiguration.dataQuorumContext();
     // Reports from before a membership change prove nothing about a quorum of the current members.
     if (unresolved.ballot.epoch < since || !isQuorum(quorum, unresolved.stores)) return;
-    const held = host.cachedRegisterOf(key);
+    const cached = host.cachedRegisterOf(key);
     // The local store may be about to accept the reported value. If it does not, the key is read later.
-    if (held?.value === undefined || !sameBallot(held.accepted, unresolved.ballot)) return;
-    const content = tryDecodeContent(held.value);
-    if (!learn(key, { accepted: held.accepted, content }, position())) return;
+    if (cached?.value === undefined || !sameBallot(cached.accepted, unresolved.ballot)) return;
+    const content = tryDecodeContent(cached.value);
+    if (!learn(key, { accepted: cached.accepted, content }, position())) return;
     const lockOwner = lockOwnerOf(content);
     if (lockOwner === undefined) this.#resolveKey(key, unresolved);
     else this.#keepWhileLocked(unresolved, lockOwner);
@@ -244,7 +244,7 @@ export class CommitDetector {
       if (isConfirmed && !isLocked(chosen.content)) this.#resolveKey(key, unresolved);
       else {
         unresolved.isInDoubt = isLearned && isSame && !isLocked(chosen.content);
-        unresolved.dueMs = clock.now() + (isLearned ? (unresolved.isInDoubt ? doubtMs : timeoutMs) : pauseMs);
+        unresolved.dueMs = clock.now() + (isLearned ? (unresolved.isInDoubt ? inDoubtMs : timeoutMs) : pauseMs);
         this.#learnIfChosen(key, unresolved);
       }
     }
@@ -259,14 +259,14 @@ export class CommitDetector {
     const { proposer, waitForUnlock, clock } = this.#options;
     const deadline = clock.now() + readMs;
     if (isInDoubt) await proposer.read(key, deadline);
-    let first: string | undefined;
+    let firstLockOwner: string | undefined;
     for (let misses = 0; ; ) {
       const chosen = await (misses < quorumReadsMax
         ? this.#readFromQuorum(key, deadline)
         : this.#readInRound(key, deadline));
       const lock = chosen?.content?.transactionState?.lock;
-      first ??= lock?.transaction;
-      if (chosen !== undefined && (lock === undefined || lock.transaction !== first)) return chosen;
+      firstLockOwner ??= lock?.transaction;
+      if (chosen !== undefined && (lock === undefined || lock.transaction !== firstLockOwner)) return chosen;
       if (clock.now() >= deadline || this.#isStopped) return undefined;
       if (lock !== undefined) await waitForUnlock(key, lock, deadline);
       // A single disagreement usually means that a write is in progress.

@@ -6,7 +6,7 @@ type Batches = Pick<AcceptNotification, "after" | "upTo" | "number">;
 const reorderWindowMs = 200;
 
 /** The maximum number of notifications buffered after a gap. Beyond it, the missing ones are considered lost. */
-const aheadMax = 64;
+const bufferedMax = 64;
 
 /** Detects gaps in the sequence of durable batches that one store's notifications cover (R22). */
 export class GapDetector {
@@ -15,7 +15,7 @@ export class GapDetector {
   #number = 0;
   #run: number;
   /** The notifications received after a gap. */
-  #ahead: Batches[] = [];
+  #buffered: Batches[] = [];
   #gapSinceMs = 0;
 
   /** `nextRun` returns a unique id for each gap-free run of notifications. */
@@ -43,16 +43,16 @@ export class GapDetector {
       this.#extend(notification);
       this.#applyContiguous();
     } else {
-      if (this.#ahead.length === 0) this.#gapSinceMs = nowMs;
-      this.#ahead.push(notification);
-      if (this.#ahead.length > aheadMax) this.#skipGap();
+      if (this.#buffered.length === 0) this.#gapSinceMs = nowMs;
+      this.#buffered.push(notification);
+      if (this.#buffered.length > bufferedMax) this.#skipGap();
     }
     return this.#number !== number || this.#run !== run;
   }
 
   /** Skips a gap that has been open for too long. Returns true if there was one. */
   expireGap(nowMs: number): boolean {
-    if (this.#ahead.length === 0 || nowMs - this.#gapSinceMs < reorderWindowMs) return false;
+    if (this.#buffered.length === 0 || nowMs - this.#gapSinceMs < reorderWindowMs) return false;
     this.#skipGap();
     return true;
   }
@@ -63,7 +63,7 @@ export class GapDetector {
     this.#upTo = undefined;
     this.#number = 0;
     this.#run = this.#nextRun();
-    this.#ahead = [];
+    this.#buffered = [];
     return true;
   }
 
@@ -78,13 +78,13 @@ export class GapDetector {
   }
 
   #takeContiguous(): Batches | undefined {
-    const index = this.#ahead.findIndex(({ after }) => after <= (this.#upTo ?? 0));
-    return index < 0 ? undefined : this.#ahead.splice(index, 1)[0];
+    const index = this.#buffered.findIndex(({ after }) => after <= (this.#upTo ?? 0));
+    return index < 0 ? undefined : this.#buffered.splice(index, 1)[0];
   }
 
   /** Gives up on the missing notifications, and starts a new gap-free run after the last gap. */
   #skipGap(): void {
-    const last = this.#ahead.reduce((a, b) => (a.upTo > b.upTo ? a : b));
+    const last = this.#buffered.reduce((a, b) => (a.upTo > b.upTo ? a : b));
     this.restart();
     this.#extend(last);
   }

@@ -17,9 +17,9 @@ export interface StateTransition {
 type TransitionRef = readonly [steps: readonly StateTransition[], index: number];
 
 /**
- * Determines which steps cannot yet be published after barrier `ended`, because they could expose part of a transaction
- * (R32). Takes the steps of each key, oldest first. Returns, for each affected list, the index of the first step to
- * hold back. The function is pure.
+ * Determines which steps cannot yet be published after the barrier `endedBarrier`, because they could expose part of a
+ * transaction (R32). Takes the steps of each key, oldest first. Returns, for each affected list, the index of the first
+ * step to hold back. The function is pure.
  *
  * A transaction is complete, and all its writes are among the steps, if it committed before that barrier began. A step
  * is held back if it may include an incomplete transaction, follows a held step of its key, or may share a transaction
@@ -27,22 +27,22 @@ type TransitionRef = readonly [steps: readonly StateTransition[], index: number]
  */
 export function selectHeldBack(
   lists: Iterable<readonly StateTransition[]>,
-  ended: number,
+  endedBarrier: number,
 ): ReadonlyMap<readonly StateTransition[], number> {
   const refs = [...lists].flatMap((steps) => steps.map((_, index): TransitionRef => [steps, index]));
-  const exact = refs.filter((ref) => !stepAt(ref).isGap && stepAt(ref).transaction !== undefined);
-  const gaps = refs.filter((ref) => stepAt(ref).isGap);
-  const siblings = Map.groupBy(exact, (ref) => stepAt(ref).transaction);
-  const due = gaps.filter((ref) => stepAt(ref).to >= ended);
+  const exact = refs.filter((ref) => !transitionAt(ref).isGap && transitionAt(ref).transaction !== undefined);
+  const gaps = refs.filter((ref) => transitionAt(ref).isGap);
+  const siblings = Map.groupBy(exact, (ref) => transitionAt(ref).transaction);
+  const toHold = gaps.filter((ref) => transitionAt(ref).to >= endedBarrier);
   for (const all of siblings.values())
-    if (all.every((ref) => stepAt(ref).to >= ended)) due.push(all[0] as TransitionRef);
-  for (const sorted of [exact, gaps]) sorted.sort((a, b) => stepAt(a).to - stepAt(b).to);
+    if (all.every((ref) => transitionAt(ref).to >= endedBarrier)) toHold.push(all[0] as TransitionRef);
+  for (const sorted of [exact, gaps]) sorted.sort((a, b) => transitionAt(a).to - transitionAt(b).to);
   const holdBackSince = (sorted: TransitionRef[], barrier: number): void => {
-    while (sorted.length > 0 && stepAt(sorted.at(-1) as TransitionRef).to >= barrier)
-      due.push(sorted.pop() as TransitionRef);
+    while (sorted.length > 0 && transitionAt(sorted.at(-1) as TransitionRef).to >= barrier)
+      toHold.push(sorted.pop() as TransitionRef);
   };
   const held = new Map<readonly StateTransition[], number>();
-  for (let ref = due.pop(); ref !== undefined; ref = due.pop()) {
+  for (let ref = toHold.pop(); ref !== undefined; ref = toHold.pop()) {
     const [steps, index] = ref;
     const before = held.get(steps) ?? steps.length;
     if (index >= before) continue;
@@ -50,13 +50,13 @@ export function selectHeldBack(
     for (const { transaction, isGap, from } of steps.slice(index, before)) {
       if (isGap) holdBackSince(exact, from);
       if (isGap || transaction !== undefined) holdBackSince(gaps, from);
-      for (const sibling of siblings.get(transaction) ?? []) due.push(sibling);
+      for (const sibling of siblings.get(transaction) ?? []) toHold.push(sibling);
       siblings.delete(transaction);
     }
   }
   return held;
 }
 
-function stepAt([steps, index]: TransitionRef): StateTransition {
+function transitionAt([steps, index]: TransitionRef): StateTransition {
   return steps[index] as StateTransition;
 }

@@ -3,7 +3,7 @@ import { type Ballot, compareBallots } from "@quorate/synod";
 import { OperationError, notAppliedError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
-import { hasTransactionState, hasStamp } from "../encoding/envelope.ts";
+import { hasTransactionState, hasLastTransaction } from "../encoding/envelope.ts";
 import { tryDecodeContent } from "./contents.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
 import { PayloadCache } from "./payload-cache.ts";
@@ -106,7 +106,7 @@ export class Learner {
       keysOnly,
       after: after === undefined ? 0 : parsePosition(after, formatPosition, this.#position),
       formatPosition,
-      loadPayload: (known) => this.#loadPayload(watched.rangeLearner, known),
+      loadPayload: (state) => this.#loadPayload(watched.rangeLearner, state),
       onClose: (closed) => this.#onWatcherClosed(watched, closed),
     });
     watched.watchers.add(watcher);
@@ -116,7 +116,7 @@ export class Learner {
 
   /** Called for each value that the local store is asked to accept. */
   onProposed(key: string, ballot: Ballot, value: Uint8Array): void {
-    if (this.#coveringRange === undefined || !(hasStamp(value) || hasTransactionState(value))) return;
+    if (this.#coveringRange === undefined || !(hasLastTransaction(value) || hasTransactionState(value))) return;
     const rangeLearners = this.#index.valuesFor(key).filter(({ range }) => !isSingleKeyRange(range));
     const content = rangeLearners.length === 0 ? undefined : tryDecodeContent(value);
     if (content === undefined) return;
@@ -244,7 +244,7 @@ export class Learner {
 
   #isUnseen(key: string, ballot: Ballot): boolean {
     return this.#index.valuesFor(key).some(({ staging }) => {
-      const known = staging.latest(key);
+      const known = staging.latestStateOf(key);
       return known === undefined || compareBallots(known.accepted, ballot) < 0;
     });
   }
@@ -257,10 +257,10 @@ export class Learner {
   }
 
   /** Loads a payload from the local store if it has the same revision, and otherwise with a quorum read. */
-  async #loadPayload(rangeLearner: RangeLearner, known: KeyState): Promise<Uint8Array | undefined> {
-    const { key, at } = known;
-    for (let triedLocal = false; known.at === at && !rangeLearner.isStopped; triedLocal = true) {
-      if (known.content.payload !== undefined) return known.content.payload;
+  async #loadPayload(rangeLearner: RangeLearner, state: KeyState): Promise<Uint8Array | undefined> {
+    const { key, at } = state;
+    for (let triedLocal = false; state.at === at && !rangeLearner.isStopped; triedLocal = true) {
+      if (state.content.payload !== undefined) return state.content.payload;
       if (triedLocal) {
         this.#commitDetector.read(key);
         await this.#commitDetector.waitUntilLearned((each) => each === key);
@@ -270,7 +270,7 @@ export class Learner {
       }
       const register = await this.#options.host.loadRegister(key);
       const content = register?.value && tryDecodeContent(register.value);
-      if (content && known.at === at && isSameContent(content, known.content)) return content.payload;
+      if (content && state.at === at && isSameContent(content, state.content)) return content.payload;
     }
     return undefined;
   }

@@ -12,10 +12,10 @@ export function subscribeToLocalWrites(
   process: ProposerId,
 ): (key: string, register: Register | undefined) => void {
   if (subscription === undefined) return () => {};
-  const { prefix, key: one, taggedPrefix, selects } = subscription;
+  const { prefix, key: exactKey, taggedPrefix, selects } = subscription;
   const tagged = new Set<string>();
   const isSubscribed = (key: string, value: Uint8Array | undefined): boolean => {
-    if (key.startsWith(prefix) || key === one) return true;
+    if (key.startsWith(prefix) || key === exactKey) return true;
     const isTagged = value !== undefined && hasTag(value);
     if (taggedPrefix === undefined || !key.startsWith(taggedPrefix)) return selects?.(key, isTagged) === true;
     if (isTagged) tagged.add(key);

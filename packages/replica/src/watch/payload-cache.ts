@@ -20,7 +20,7 @@ export class PayloadCache {
     this.#bytesMax = bytesMax;
   }
 
-  /** Caches a payload, evicting the oldest ones if necessary. */
+  /** Accounts for a state's payload, and evicts the oldest payloads if the limit is exceeded. */
   add(known: Evictable): void {
     const { content } = known;
     if (content.payload === undefined) return;

@@ -70,7 +70,7 @@ describe("RangeLearner", () => {
     expect([a, b, c].map((store) => parts[0]?.among?.(store))).toEqual([true, true, false]);
   });
 
-  it("assumes that reports may be missing after a scan, but not after a subscription round trip", async () => {
+  it("assumes that accept notifications may be missing after a scan, but not after a subscription round trip", async () => {
     const {
       follower,
       clock,

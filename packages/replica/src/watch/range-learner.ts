@@ -3,7 +3,7 @@ import { type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
 import { compareKeys } from "../encoding/keys.ts";
-import { isInRange, textBefore } from "../encoding/ranges.ts";
+import { isInRange, cursorBefore } from "../encoding/ranges.ts";
 import type { Lister } from "../list/lister.ts";
 import type { PassResult } from "../list/pass.ts";
 import { Wakeup } from "./wakeup.ts";
@@ -70,13 +70,15 @@ export class RangeLearner {
   readonly #options: RangeLearnerOptions;
   readonly #wakeup: Wakeup;
   /**
-   * The cover: the quorum of stores whose pages the view was built from, each with the id of its gap-free run of
-   * notifications.
+   * The quorum of stores whose pages the view was built from, each with the id of its gap-free run of notifications.
    */
   #cover: ReadonlyMap<StoreId, number> | undefined;
   /** The progress requests that wait for the next barrier, the point at which all earlier writes have been learned. */
   #progressRequests: ProgressRequests = new Map();
-  /** The progress requests whose barrier has ended, and that wait for the states staged up to that barrier. */
+  /**
+   * The progress requests whose barrier has ended, and that wait until the states staged up to that barrier are
+   * published.
+   */
   #held: { readonly barrier: number; readonly progressRequests: ProgressRequests }[] = [];
   #isStopped = false;
 
@@ -137,7 +139,8 @@ export class RangeLearner {
       const isCovered = this.#isCovered;
       const isDone = isCovered ? await this.#waitForCoverAcknowledgement() : await this.#subscribeAndScan();
       if (isDone) {
-        // A slow barrier is likely to miss another write, which holds the staged transactions back again (R32).
+        // Without gap-free notifications, read the keys immediately: a slow barrier is likely to miss another write,
+        // which holds the staged transactions back again (R32).
         await commitDetector.waitUntilLearned((key) => isInRange(key, this.range), !isCovered);
         this.#finishBarrier(barrier, progressRequests);
       } else {
@@ -178,21 +181,21 @@ export class RangeLearner {
       }
       if (this.#isCovered) return;
       const isAwaited = this.#isAwaited || this.#options.streams.isSupported;
-      const restMs = endedAtMs + (isAwaited ? leastMs : pollMs) - clock.now();
-      if (restMs <= 0) return;
-      await this.#wakeup.wait(restMs);
+      const remainingMs = endedAtMs + (isAwaited ? leastMs : pollMs) - clock.now();
+      if (remainingMs <= 0) return;
+      await this.#wakeup.wait(remainingMs);
     }
   }
 
   /** Whether every value chosen since the last scan has been or will be reported. */
   get #isCovered(): boolean {
-    return this.#hasCoverAcknowledged(0);
+    return this.#hasScanQuorumAcked(0);
   }
 
   /**
    * Whether all stores that the last scan read have acknowledged this subscription request, without a notification gap.
    */
-  #hasCoverAcknowledged(number: number): boolean {
+  #hasScanQuorumAcked(number: number): boolean {
     if (this.#cover === undefined) return false;
     for (const [store, run] of this.#cover)
       if (!this.#options.streams.hasAcknowledged(store, run, number)) return false;
@@ -207,7 +210,7 @@ export class RangeLearner {
     const { streams } = this.#options;
     const number = streams.requestAcknowledgement();
     while (!this.#isStopped && this.#isCovered) {
-      if (this.#hasCoverAcknowledged(number)) return true;
+      if (this.#hasScanQuorumAcked(number)) return true;
       await this.#wakeup.wait();
     }
     return false;
@@ -231,45 +234,48 @@ export class RangeLearner {
     const among = runs && ((store: StoreId) => runs.has(store));
     const stores = new Set<StoreId>();
     const present = this.staging.keys().toSorted(compareKeys);
-    let [after, seen] = [textBefore(this.range.from), 0];
+    let [after, nextIndex] = [cursorBefore(this.range.from), 0];
     const first = isSingleKeyRange(this.range) ? singleEntries : firstEntries;
     for (let entriesMax = first; !this.#isStopped; entriesMax = laterEntries) {
       const requestedAt = position();
-      const passed = await lister
+      const page = await lister
         .scanQuorum(this.range, { after, entriesMax, among }, clock.now() + pageTimeoutMs)
         .catch(() => undefined);
-      if (passed === undefined) return false;
-      for (const store of passed.stores) stores.add(store);
-      seen = this.#learnScannedPage(passed, present, seen, requestedAt);
-      if (passed.upTo === undefined) {
+      if (page === undefined) return false;
+      for (const store of page.stores) stores.add(store);
+      nextIndex = this.#learnScannedPage(page, present, nextIndex, requestedAt);
+      if (page.upTo === undefined) {
         this.#cover = runs && new Map([...runs].filter(([store]) => stores.has(store)));
         return true;
       }
-      after = passed.upTo;
+      after = page.upTo;
       while (commitDetector.size > unresolvedMax && !this.#isStopped) await this.#wakeup.wait(pauseMs);
     }
     return false;
   }
 
-  /** Learns one page of a scan. The keys in `present` before index `seen` belonged to earlier pages. */
+  /**
+   * Learns one page of a scan, and returns the index in `present` at which the next page starts. The keys before
+   * `nextIndex` belonged to earlier pages.
+   */
   #learnScannedPage(
     { found, upTo }: PassResult,
     present: readonly string[],
-    seen: number,
+    nextIndex: number,
     requestedAt: number,
   ): number {
     const { commitDetector } = this.#options;
     const keys = new Set<string>();
     for (const { key, ballot, value } of found) {
       keys.add(key);
-      const known = this.staging.latest(key);
+      const known = this.staging.latestStateOf(key);
       // The key has not been written since the known value was chosen, in whichever epoch, even if some stores lack it.
       if (known !== undefined && compareBallots(known.accepted, ballot) >= 0) continue;
       const content = value && tryDecodeContent(value);
       if (value === undefined || isLocked(content)) commitDetector.read(key, ballot);
       else if (!this.learn(key, { accepted: ballot, content }, requestedAt)) commitDetector.read(key);
     }
-    let index = seen;
+    let index = nextIndex;
     for (; index < present.length; index++) {
       const key = present[index] as string;
       if (upTo !== undefined && compareKeys(key, upTo) > 0) break;

@@ -74,7 +74,7 @@ describe("holding back watch events until their transaction is complete (R32)", 
     }
   });
 
-  it("holds back a complete transaction that follows an incomplete one on a key", () => {
+  it("holds back a complete transaction that follows an incomplete one on the same key", () => {
     const { learn, barrier: runBarrier } = createStagedRange();
     learn("c", contentAt(3, "u", 1));
     expect(runBarrier(() => [learn("b", contentAt(2, "t", 1)), learn("b", contentAt(3, "u", 2))])).toBe("a1 b1 c1");
@@ -96,7 +96,7 @@ describe("holding back watch events until their transaction is complete (R32)", 
     expect(runBarrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a2 b3 c4");
   });
 
-  it("recovers missed states from the proposals to the local store", () => {
+  it("recovers skipped key versions from the accept requests that the local store received", () => {
     const { learn, barrier: runBarrier, proposals } = createStagedRange();
     proposals.add("b", contentAt(2, "t", 1));
     learn("a", contentAt(2, "t", 1));

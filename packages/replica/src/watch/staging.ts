@@ -55,7 +55,9 @@ export class Staging {
   /** The states of each key, oldest first. No list is empty. */
   readonly #staged = new Map<string, Staged[]>();
   readonly #deletions = new Map<string, Deletion>();
-  /** The numbers of the last barrier that began, and of the last one that ended. */
+  /**
+   * The numbers of the last barrier (a catch-up with all earlier writes) that began, and of the last one that ended.
+   */
   #begun = 0;
   #ended = 0;
   #waiting: (() => void)[] = [];
@@ -69,7 +71,7 @@ export class Staging {
   }
 
   /** Returns the last learned state of a key, published or not. */
-  latest(key: string): State | undefined {
+  latestStateOf(key: string): State | undefined {
     return this.#staged.get(key)?.at(-1) ?? this.#options.view.get(key);
   }
 
@@ -84,7 +86,7 @@ export class Staging {
    */
   onProposed(key: string, ballot: Ballot, content: Content): void {
     if (content.payload !== undefined || content.stamp === undefined) return;
-    const latest = this.latest(key)?.content ?? emptyEnvelope;
+    const latest = this.latestStateOf(key)?.content ?? emptyEnvelope;
     if (compareContents(content, latest) <= 0 || content.stamp.transaction === latest.stamp?.transaction) return;
     const known = this.#deletions.get(key);
     const first = known !== undefined && compareContents(known.first, content) < 0 ? known.first : content;
@@ -103,7 +105,7 @@ export class Staging {
       chosen.content && !isZeroBallot(chosen.content.ballot)
         ? this.#options.view.applyFilter(chosen.content)
         : undefined;
-    const latest = this.latest(key);
+    const latest = this.latestStateOf(key);
     if (latest !== undefined && content === undefined) {
       if (!isZeroBallot(accepted) && compareBallots(accepted, latest.accepted) < 0) return true;
       if (learnedAt(latest) > requestedAt && (latest.isPresent || this.#staged.has(key))) return false;
@@ -178,7 +180,7 @@ export class Staging {
 
   #stageState(key: string, chosen: Chosen, step: Pick<Staged, "transaction" | "mayLackStamp">): void {
     const { payloads, nextPosition } = this.#options;
-    const latest = this.latest(key);
+    const latest = this.latestStateOf(key);
     const states = this.#staged.get(key) ?? [];
     const state: Staged = {
       ...step,

@@ -17,7 +17,7 @@ function createStreams(unresponsive: Set<StoreId>) {
   const asked: RequestBody[] = [];
   const streams = new Streams({
     exchange: {
-      open: ({ store }: Member, _: unknown, respond: OnResponse) => ({
+      openAttempt: ({ store }: Member, _: unknown, respond: OnResponse) => ({
         send: (body) => {
           asked.push(body);
           if (unresponsive.has(store) || body.kind !== "follow") return;

@@ -10,7 +10,7 @@ import { GapDetector } from "./gap-detector.ts";
 import { Timer } from "../peers/timer.ts";
 
 export interface StreamsOptions {
-  readonly exchange: Pick<Exchange, "open">;
+  readonly exchange: Pick<Exchange, "openAttempt">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
   readonly peers: Pick<Peers, "supports">;
   readonly clock: Clock;
@@ -45,8 +45,8 @@ export class Streams {
   #range: KeyRange | undefined;
   /** The number of the last subscription request. Each new range and each acknowledgement request gets its own. */
   #number = 0;
-  #acknowledgedRuns = 0;
-  #isDue = false;
+  #lastRunId = 0;
+  #isScheduled = false;
   readonly #pollTimer: Timer;
 
   constructor(options: StreamsOptions) {
@@ -54,7 +54,7 @@ export class Streams {
     this.#pollTimer = new Timer(options.clock, () => this.#pollMembers(false));
   }
 
-  /** Subscribes to a range. Notifications start with each member's response to this request. */
+  /** Subscribes to a range, and returns the request's number. Notifications start with each member's response to it. */
   subscribe(range: KeyRange): number {
     this.#range = range;
     return this.requestAcknowledgement();
@@ -71,22 +71,24 @@ export class Streams {
    * Pass the result to {@link hasAcknowledged}.
    */
   requestAcknowledgement(): number {
-    if (this.#isDue) return this.#number;
+    if (this.#isScheduled) return this.#number;
     this.#number++;
-    this.#isDue = true;
+    this.#isScheduled = true;
     // Callers in the same tick share one request.
     this.#options.clock.defer(() => {
-      this.#isDue = false;
+      this.#isScheduled = false;
       this.#pollMembers(true);
     });
     return this.#number;
   }
 
-  /** Returns the current gap-free run of each member that has acknowledged request `number`. */
+  /**
+   * Returns the id of the current gap-free run of notifications of each member that has acknowledged request `number`.
+   */
   runs(number: number): ReadonlyMap<StoreId, number> {
-    const acknowledgedRuns = new Map<StoreId, number>();
-    for (const [store, { gaps }] of this.#streams) if (gaps.number >= number) acknowledgedRuns.set(store, gaps.run);
-    return acknowledgedRuns;
+    const lastRunId = new Map<StoreId, number>();
+    for (const [store, { gaps }] of this.#streams) if (gaps.number >= number) lastRunId.set(store, gaps.run);
+    return lastRunId;
   }
 
   /**
@@ -124,35 +126,35 @@ export class Streams {
   #pollMembers(requestsAll: boolean): void {
     const { clock, currentConfiguration, peers, onChange } = this.#options;
     // Skip this poll if a request to all members is already scheduled, because its range may still grow.
-    if (this.#range === undefined || (!requestsAll && this.#isDue)) return;
+    if (this.#range === undefined || (!requestsAll && this.#isScheduled)) return;
     const now = clock.now();
     const request = { kind: "follow", ...this.#range, number: this.#number } as const;
-    let isMissing = false;
+    let hasGap = false;
     for (const member of currentConfiguration.dataQuorumContext().members) {
       if (!peers.supports(member.store, "follow")) {
         // A member may be downgraded to a release that sends no notifications (R26).
-        isMissing = this.#streams.get(member.store)?.gaps.restart() === true || isMissing;
+        hasGap = this.#streams.get(member.store)?.gaps.restart() === true || hasGap;
         continue;
       }
       const stream = this.#streams.get(member.store) ?? this.#openStream(member);
-      if (now - stream.receivedAtMs > streamTimeoutMs) isMissing = stream.gaps.restart() || isMissing;
-      isMissing = stream.gaps.expireGap(now) || isMissing;
+      if (now - stream.receivedAtMs > streamTimeoutMs) hasGap = stream.gaps.restart() || hasGap;
+      hasGap = stream.gaps.expireGap(now) || hasGap;
       if (!requestsAll && stream.gaps.number === this.#number && now - stream.requestedAtMs < renewMs) continue;
       stream.requestedAtMs = now;
       stream.attempt.send(request);
     }
     this.#pollTimer.cancel();
     this.#pollTimer.start(pollMs);
-    if (isMissing) onChange();
+    if (hasGap) onChange();
   }
 
   #openStream(member: Member): Stream {
     const { exchange, currentConfiguration, clock } = this.#options;
     const { context } = currentConfiguration.dataQuorumContext();
-    const attempt = exchange.open(member, context, (store, body) => this.#onNotification(store, body));
+    const attempt = exchange.openAttempt(member, context, (store, body) => this.#onNotification(store, body));
     const stream = {
       attempt,
-      gaps: new GapDetector(() => ++this.#acknowledgedRuns),
+      gaps: new GapDetector(() => ++this.#lastRunId),
       requestedAtMs: 0,
       receivedAtMs: clock.now(),
     };

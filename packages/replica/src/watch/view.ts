@@ -42,7 +42,7 @@ const presenceChangesMax = 16;
 
 /** Whether a key existed at a position. May return a false positive for old positions. */
 export function wasPresentAt({ presenceChanges }: KeyState, position: number): boolean {
-  const next = presenceChanges.findIndex((turn) => turn > position);
+  const next = presenceChanges.findIndex((changedAt) => changedAt > position);
   return next < 0
     ? presenceChanges.length % 2 === 1
     : next % 2 === 1 || (next === 0 && presenceChanges.length >= presenceChangesMax);
@@ -50,7 +50,7 @@ export function wasPresentAt({ presenceChanges }: KeyState, position: number): b
 
 /** Whether a key was created or deleted after position `after`, and no later than `upTo`. */
 export function wasCreatedOrDeletedIn({ presenceChanges }: KeyState, after: number, upTo: number): boolean {
-  return presenceChanges.some((turn) => turn > after && turn <= upTo);
+  return presenceChanges.some((changedAt) => changedAt > after && changedAt <= upTo);
 }
 
 /** The number of deleted keys remembered. A watcher that missed a forgotten deletion is reset. */
@@ -232,7 +232,7 @@ export class View {
   }
 
   #firstIndexAfter(position: number): number {
-    return findFirstIndex(this.#log.length, (entry) => (this.#log[entry] as LogEntry).at > position);
+    return findFirstIndex(this.#log.length, (index) => (this.#log[index] as LogEntry).at > position);
   }
 }
 

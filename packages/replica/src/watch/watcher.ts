@@ -49,12 +49,10 @@ export class Watcher implements Watch {
    * follows.
    */
   #withheld: Change | undefined;
-  /**
-   * Whether a synced event is pending. Synced and progress events are delivered after all changes that precede them.
-   */
-  #isSynced = false;
-  #isProgress = false;
-  /** Whether a progress marker is pending, and whether another was requested since. */
+  /** Whether a synced or a progress event is ready to be sent. Each is delivered after all changes that precede it. */
+  #isSyncedDue = false;
+  #isProgressDue = false;
+  /** Whether a progress request is outstanding, and whether another was made since. */
   #isProgressPending = false;
   #isProgressRequestedAgain = false;
   /**
@@ -88,13 +86,13 @@ export class Watcher implements Watch {
 
   progress(): void {
     // A progress event that is already pending may not cover the writes that precede this request.
-    if (!this.#isProgressPending) this.#isProgress = false;
+    if (!this.#isProgressPending) this.#isProgressDue = false;
     if (this.#isProgressPending) this.#isProgressRequestedAgain = true;
     else this.#options.rangeLearner.requestProgress(this.#grantProgress, this.#isWatching);
     this.#isProgressPending = true;
   }
 
-  /** Schedules an unsolicited progress marker, unless the client requests one first. */
+  /** Schedules an unsolicited progress event, unless the client requests one first. */
   schedulePeriodicProgress(): void {
     if (!this.#isProgressPending && this.#isOpen)
       this.#options.rangeLearner.requestProgress(this.#grantPeriodicProgress, this.#isWatching);
@@ -121,12 +119,12 @@ export class Watcher implements Watch {
 
   readonly #grantSynced = (): void => {
     this.#isOpen = true;
-    this.#isSynced = true;
+    this.#isSyncedDue = true;
     this.wakeUp();
   };
 
   readonly #grantProgress = (): void => {
-    this.#isProgress = true;
+    this.#isProgressDue = true;
     this.wakeUp();
   };
 
@@ -156,7 +154,7 @@ export class Watcher implements Watch {
   }
 
   get #hasMore(): boolean {
-    const hasMarker = this.#isReset || this.#isSynced || this.#isProgress;
+    const hasMarker = this.#isReset || this.#isSyncedDue || this.#isProgressDue;
     return this.#isOpen && (hasMarker || this.#options.rangeLearner.view.last > this.#at);
   }
 
@@ -200,7 +198,7 @@ export class Watcher implements Watch {
     return this.#finishBatch(events, entries, upTo);
   }
 
-  /** Appends the pending synced and progress markers if the batch has caught up with the view. */
+  /** Appends the synced and progress events that are due, if the batch has caught up with the view. */
   #finishBatch(events: WatchEvent[], entries: readonly LogEntry[], upTo: number): readonly WatchEvent[] {
     const { view } = this.#options.rangeLearner;
     if (entries.length > 0 && this.#at < (entries.at(-1) as LogEntry).at) return events;
@@ -211,11 +209,11 @@ export class Watcher implements Watch {
     this.#isPartial = false;
     this.#caughtUpAt = upTo;
     this.#prunedAt = upTo;
-    if (!this.#isSynced && !this.#isProgress) return events;
+    if (!this.#isSyncedDue && !this.#isProgressDue) return events;
     const position = this.#options.formatPosition(upTo);
-    if (this.#isSynced) events.push({ kind: "synced", position });
-    this.#isSynced = false;
-    if (this.#isProgress) {
+    if (this.#isSyncedDue) events.push({ kind: "synced", position });
+    this.#isSyncedDue = false;
+    if (this.#isProgressDue) {
       events.push({ kind: "progress", position });
       this.#onProgressDelivered();
     }
@@ -234,7 +232,7 @@ export class Watcher implements Watch {
 
   #onProgressDelivered(): void {
     const isProgressRequestedAgain = this.#isProgressRequestedAgain;
-    this.#isProgress = false;
+    this.#isProgressDue = false;
     this.#isProgressPending = false;
     this.#isProgressRequestedAgain = false;
     if (isProgressRequestedAgain) this.progress();
@@ -249,8 +247,8 @@ export class Watcher implements Watch {
   }
 
   /**
-   * Adds the event for a position and returns the size of its payload. Skips a key that was both created and deleted,
-   * or that is changing again right now.
+   * Adds the event for a log entry and returns the size of its payload. Skips a key that was both created and deleted,
+   * or that has changed again since.
    */
   #addEvent(events: WatchEvent[], entry: LogEntry, before: number, payload: Uint8Array | undefined): number {
     const { formatPosition, keysOnly } = this.#options;

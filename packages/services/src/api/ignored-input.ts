@@ -1,14 +1,14 @@
 import type { Services } from "../assembly/services.ts";
 
-const logged = new WeakMap<object, Set<string>>();
+const loggedMessages = new WeakMap<object, Set<string>>();
 
 /**
  * Logs, once per node, that a harmless part of a request is ignored (R28). The message must not quote the request, so
  * that the set of distinct messages stays bounded.
  */
 export function warnAboutIgnoredInput({ log }: Pick<Services, "log">, message: string): void {
-  const messages = logged.get(log) ?? new Set();
+  const messages = loggedMessages.get(log) ?? new Set();
   if (messages.has(message)) return;
-  logged.set(log, messages.add(message));
+  loggedMessages.set(log, messages.add(message));
   log.warn(message);
 }

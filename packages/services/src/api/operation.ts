@@ -28,14 +28,14 @@ export interface Operation<Input, Output> extends AccessRule<Input> {
   readonly run: (context: RequestContext, input: Input, call: Call) => Promise<Output>;
 }
 
-/** What an adapter knows about a request besides its input. */
+/** What a transport adapter (gRPC, REST or session) knows about a request besides its input. */
 export interface Call extends Partial<TraceHeaders> {
   /** The method or route, for logs and traces. */
   readonly name: string;
-  /** A time on the node's clock. */
+  /** The deadline on the node's monotonic clock. */
   readonly deadline: number;
   readonly idempotencyKey?: string | undefined;
-  /** Which part of a peer's certificate TLS verified; undefined for a client. */
+  /** How TLS verified the certificate of a peer node: by its CA or by its name. Undefined for a client. */
   readonly peer?: "ca" | "name" | undefined;
   /** Aborted when the client stops waiting. Only set for operations that block. */
   readonly signal?: AbortSignal | undefined;

@@ -5,7 +5,7 @@ import { type Credentials, system } from "../auth/caller.ts";
 import { anyUser } from "../auth/required-permissions.ts";
 import { denialReasonFor } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
-import { graceMs, gracePhases, overdueError, phaseMsOf } from "../base/deadline.ts";
+import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../base/deadline.ts";
 import type { ServiceError } from "../base/error.ts";
 import { toClientError } from "./failure.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
@@ -54,7 +54,8 @@ export class Pipeline {
   /** Returns the request context for the caller. The credentials are read only if the operation needs them. */
   contextFor(rule: Pick<AccessRule<never>, "needsCaller">, source: { credentials(): Credentials }): RequestContext {
     const { access, role } = this.#services;
-    // A voter may learn before this node that authentication is enabled.
+    // A proxying node always reads the credentials, because the voter may learn before it that authentication is
+    // enabled.
     if (access.isOff && rule.needsCaller !== true && !role.relays) return this.#anonymous;
     return withCaller(this.#services, access.callerWith(source.credentials()));
   }
@@ -99,7 +100,7 @@ export class Pipeline {
 
   /** Fails the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
   abandon(matches: (call: Call) => boolean): void {
-    for (const call of this.#running.keys()) if (matches(call)) this.#failCall(call, overdueError());
+    for (const call of this.#running.keys()) if (matches(call)) this.#failCall(call, deadlineExceededError());
   }
 
   async #admitAndRun<Input, Output>(
@@ -156,7 +157,7 @@ export class Pipeline {
 
   /** Throws if the call was cancelled or timed out while it waited, so that it does not start. */
   #throwIfAbandoned(call: PendingCall<never>): void {
-    if (call.isClosed() || !this.#running.has(call)) throw overdueError();
+    if (call.isClosed() || !this.#running.has(call)) throw deadlineExceededError();
   }
 
   #failCall(call: PendingCall<never>, thrown: unknown): void {
@@ -171,13 +172,16 @@ export class Pipeline {
     return true;
   }
 
-  /** The replica enforces deadlines itself; this catches a handler that hangs. One timer serves all calls. */
+  /**
+   * Periodically fails overdue calls. The replica enforces deadlines itself; this catches a handler that hangs. One
+   * timer serves all calls.
+   */
   #scheduleSweep(): void {
     const { clock } = this.#services;
     this.#isSweeping = this.#running.size > 0;
     if (!this.#isSweeping) return;
     clock.after(sweepMs, () => {
-      const overdueBefore = clock.now() - graceMs - gracePhases * phaseMsOf(this.#services);
+      const overdueBefore = clock.now() - graceMs - gracePhases * phaseLatencyMs(this.#services);
       this.abandon(({ deadline }) => deadline <= overdueBefore);
       this.#scheduleSweep();
     });
@@ -211,7 +215,7 @@ export function authorize<Input>(
   ) {
     return access.refreshIfPossible(true)?.then(check);
   }
-  // A peer is served even without a quorum. If there is one, the refresh reveals whether the certificate belongs to a
+  // A peer is served even without a quorum. With a quorum, the refresh reveals whether its certificate belongs to a
   // user.
   const refresh =
     peer === "ca" || rule.isLocal?.(input) === true ? access.refreshIfPossible() : access.refreshIfStale();

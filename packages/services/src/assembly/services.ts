@@ -118,7 +118,10 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly tracing: Tracing | undefined;
   readonly host: HostDiagnostics;
   readonly health: Pick<HealthMonitor, "stop" | "stopped" | "isServing">;
-  /** Must be passed to `openReplica`: they execute forwarded commands and transactions, and follow the local store. */
+  /**
+   * Callbacks that must be passed to `openReplica`. They execute forwarded commands and transactions, and observe
+   * writes to the local store.
+   */
   readonly replicaOptions: {
     readonly commands: Commands;
     readonly attention: WriteSubscription;
@@ -186,7 +189,7 @@ export function createServices(options: ServicesOptions): Services {
     replicaOptions: {
       attention: createWriteSubscription({ ...followers, access, autopilot, directory }, locks, log),
       commands: createCommandHandler(machines, { ...base, machines, valueBytesMax }),
-      // An unknown protocol is rejected as a transaction in an unknown format.
+      // A request with an unknown protocol byte goes to the transaction handler, which rejects it as an unknown format.
       onRelay: (request, origin, deadline) =>
         (peerHandlers[request[0] ?? 0] ?? runForwardedTxn)(services, request, origin, deadline),
     },
@@ -344,7 +347,10 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
   };
 }
 
-/** Expires leases and keys, fires alarms, delivers messages and times out effects from now on, while this node is a member. */
+/**
+ * Starts the schedulers that expire leases and keys, fire alarms, deliver messages and time out effects while this node
+ * is a member.
+ */
 function startSchedulers(node: RequestContext): void {
   node.leaseExpiry.begin({
     rankOf: createExpiryRanker(node),

@@ -11,7 +11,7 @@ import { UserIndex } from "./user-index.ts";
 /** If its copy of the users is older than this, a node reads them from a quorum before it allows anything. */
 const staleMs = 10_000;
 /** The longest that a diagnostic request waits for a quorum read of the users, so that it works during an outage. */
-const localMsMax = 500;
+const refreshWaitMsMax = 500;
 
 export interface AccessOptions {
   readonly clock: Clock;
@@ -179,7 +179,7 @@ export class Access {
   /** Like {@link refreshIfStale}, for requests that need no quorum. After a short wait it falls back to the last known users. */
   refreshIfPossible(evenIfFresh = false): Promise<void> | undefined {
     const refresh = (evenIfFresh ? this.refresh() : this.refreshIfStale())?.catch(() => undefined);
-    return refresh && withTimeout(this.#options.clock, localMsMax, refresh);
+    return refresh && withTimeout(this.#options.clock, refreshWaitMsMax, refresh);
   }
 
   /** Throws UNAUTHENTICATED or PERMISSION_DENIED unless the caller has the required permission. */
@@ -212,7 +212,10 @@ export class Access {
     return reason === "UNAUTHENTICATED" ? unauthenticatedError(caller) : permissionDeniedError(caller, required);
   }
 
-  /** Whether the user with this id still has execute permission on the instance in which the user set an alarm. */
+  /**
+   * Whether the user with this id still has execute permission on the instance that an alarm, message or effect result
+   * of that user targets.
+   */
   async mayExecute(id: string, register: string): Promise<boolean> {
     await this.refreshIfStale();
     return !this.#userIndex.users.isEnabled || this.#userIndex.ofId(id)?.rights.allows("execute", register) === true;

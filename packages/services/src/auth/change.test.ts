@@ -8,7 +8,7 @@ const applyChanges = (...changes: readonly UsersChange[]): Users =>
 const addUser = (user: string): UsersChange => ({ kind: "addUser", user, id: user });
 const errorWithReason = (expected: string) => expect.objectContaining({ reason: expected });
 
-describe("user and role names", () => {
+describe("validation of user and role names", () => {
   it.each(["__proto__", "constructor", "Zoë Müller", "a/b", "*", "CN=x, O=y", "\u{1f511}"])(
     "accepts the name %s and rejects a duplicate of it",
     (name) => {

@@ -12,8 +12,8 @@ import {
 } from "./content.ts";
 import { type Grant, rightNames } from "./rights.ts";
 
-// One change to the users, roles and tokens. Pure. It runs inside the compare-and-set, so its checks see the current
-// value.
+// Applies one change to the users, roles and tokens, without side effects. It runs inside the compare-and-set, so its
+// checks see the current value.
 
 export type UsersChange =
   | { readonly kind: "enable" | "disable" }
@@ -41,13 +41,13 @@ export const operator = "operator";
 
 const nameBytesMax = 256;
 const tokensMax = 100;
-const deletedMax = 256;
+const deletedNamesMax = 256;
 /** The whole register is replicated on every change, so its size is limited. */
 const bytesMax = 512 * 1024;
 /**
  * The changes that the size limit applies to. A full register must not prevent a revocation or the joining of a node.
  */
-const growing: ReadonlySet<UsersChange["kind"]> = new Set(["addUser", "giveRole", "addToken", "addRole", "grant"]);
+const growingKinds: ReadonlySet<UsersChange["kind"]> = new Set(["addUser", "giveRole", "addToken", "addRole", "grant"]);
 
 /** Returns the users after the change. Throws a ServiceError if the change is not allowed. */
 export function changeUsers(before: Users, change: UsersChange, by: Author | typeof operator): Users {
@@ -57,11 +57,11 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
     throw new ServiceError("PERMISSION_DENIED", "only an administrator can change users, roles and tokens");
   }
   if (change.kind === "enable" && !isPrivileged) {
-    const how =
+    const hint =
       "create one with `quorate user add NAME --role admin --out FILE`, then enable authentication with --token-file FILE";
     throw new ServiceError(
       "NO_ADMINISTRATOR",
-      `enabling authentication requires the credentials of an administrator: ${how}`,
+      `enabling authentication requires the credentials of an administrator: ${hint}`,
     );
   }
   const after = applyUsersChange(before, change);
@@ -73,7 +73,7 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
       "this change would leave no administrator who can authenticate; first give another user the admin role and a token";
     throw new ServiceError("NO_ADMINISTRATOR", detail);
   }
-  if (growing.has(change.kind) && encodeUsers(after).length > bytesMax) {
+  if (growingKinds.has(change.kind) && encodeUsers(after).length > bytesMax) {
     const limit = String(bytesMax);
     throw new ServiceError(
       "VALUE_TOO_LARGE",
@@ -111,7 +111,7 @@ function applyUsersChange(before: Users, change: UsersChange): Users {
     }
     case "deleteUser": {
       const { name } = requireByName("user", before.users, change.user);
-      const deleted = [...new Set([name, ...(before.deleted ?? [])])].slice(0, deletedMax);
+      const deleted = [...new Set([name, ...(before.deleted ?? [])])].slice(0, deletedNamesMax);
       return { ...before, users: before.users.filter((user) => user.name !== name), deleted };
     }
     case "giveRole":
@@ -187,10 +187,11 @@ function requireCustomRole(before: Users, name: string): Role {
 /** Normalizes a name to NFC. Throws INVALID_ARGUMENT for a name that could be mistaken for another. */
 function validateName(what: string, given: string): string {
   const name = given.toWellFormed().normalize("NFC");
-  const isFine = name !== "" && name === name.trim() && !/\p{C}/u.test(name) && Buffer.byteLength(name) <= nameBytesMax;
-  if (isFine && given.isWellFormed()) return name;
-  const form = `${what} name must be 1 to ${nameBytesMax} bytes without control characters or surrounding spaces, got ${JSON.stringify(given.slice(0, 80))}`;
-  throw invalidArgument(what, form);
+  const isValid =
+    name !== "" && name === name.trim() && !/\p{C}/u.test(name) && Buffer.byteLength(name) <= nameBytesMax;
+  if (isValid && given.isWellFormed()) return name;
+  const message = `${what} name must be 1 to ${nameBytesMax} bytes without control characters or surrounding spaces, got ${JSON.stringify(given.slice(0, 80))}`;
+  throw invalidArgument(what, message);
 }
 
 function validateGrant({ right, on, isPrefix }: Grant): Grant {

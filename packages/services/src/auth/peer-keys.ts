@@ -3,15 +3,18 @@ import type { BackupEntry } from "@quorate/replica";
 import { hashOf } from "./caller.ts";
 import { type PeerKeys, type Users, accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 
-// The life cycle and the wire form of peer keys (R27). Pure.
+// The life cycle and the wire form of peer keys, the secrets with which members authenticate to each other (R27). Pure.
 
-/** A member can miss this many new keys and still recognize the others. */
+/**
+ * The maximum number of previous keys that are kept. A member can miss this many new keys and still recognize the other
+ * members.
+ */
 const previousMax = 64;
 
 /** The current key, which may be empty, then the previous ones, separated by commas. */
-const credentialForm = new RegExp(`^(?:[\\w-]{1,64})?(?:,[\\w-]{1,64}){0,${previousMax}}$`);
+const credentialPattern = new RegExp(`^(?:[\\w-]{1,64})?(?:,[\\w-]{1,64}){0,${previousMax}}$`);
 
-/** The cluster whose users are changed. */
+/** The id and format level of the cluster whose users are changed. */
 export interface ClusterFacts {
   readonly cluster: string;
   readonly level: number;
@@ -22,8 +25,9 @@ export function peerKeysOfCluster(keys: PeerKeys | undefined, cluster: string | 
 }
 
 /**
- * Makes the keys agree with `isEnabled`; returns `users` itself if they do. Enabling always starts a new key, because
- * anyone could read the register through the peer service while authentication was disabled.
+ * Creates or retires the current peer key to match `isEnabled`; returns `users` itself if it already matches. Enabling
+ * always starts a new key, because anyone could read the register through the peer service while authentication was
+ * disabled.
  */
 export function withPeerKeys(users: Users, { cluster, level }: ClusterFacts, freshKey: string): Users {
   const { current, previous = [] } = peerKeysOfCluster(users.peerKeys, cluster) ?? {};
@@ -57,7 +61,7 @@ export function presentsKey(credential: string | undefined, key: string): boolea
 
 /** The inverse of {@link encodePeerKeys}. Returns undefined if the credential is missing or malformed. */
 export function decodePeerKeys(credential: string | undefined, cluster: string): PeerKeys | undefined {
-  if (credential === undefined || credential === "" || !credentialForm.test(credential)) return undefined;
+  if (credential === undefined || credential === "" || !credentialPattern.test(credential)) return undefined;
   const [current = "", ...previous] = credential.split(",");
   return { cluster, ...(current !== "" && { current }), previous };
 }

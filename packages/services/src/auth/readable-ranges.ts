@@ -22,14 +22,14 @@ export interface MarkedListing extends Listing {
   readonly mark?: string | undefined;
 }
 
-/** The bounds on the number of registers per read. A smaller read would cost the same. */
+/** The bounds on the number of registers per read. A read below the minimum would cost the same. */
 const readLimitMin = 100;
 const readLimitMax = 1_000;
 
 /**
- * Lists one page of the registers that a caller may read. If the readable part has several spans, the whole range from
- * the first to the last is scanned, so thousands of spans cost no more than a few. Only readable entries determine the
- * content and the end of the page, so neither reveals other keys.
+ * Lists one page of the registers that a caller may read. If the readable part has several spans (keys or prefixes),
+ * the whole range from the first to the last is scanned, so thousands of spans cost no more than a few. Only readable
+ * entries determine the content and the end of the page, so neither reveals other keys.
  */
 export async function listReadable(
   caller: Caller,

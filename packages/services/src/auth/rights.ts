@@ -71,8 +71,8 @@ export class Rights {
   /** The sorted spans under a prefix on which the user has this permission. */
   within(right: Right, prefix: string): readonly Span[] {
     const spans = this.#spans[right];
-    const around = lastSpanAtOrBefore(spans, prefix);
-    if (around?.isPrefix === true && covers(around, prefix)) return [{ on: prefix, isPrefix: true }];
+    const preceding = lastSpanAtOrBefore(spans, prefix);
+    if (preceding?.isPrefix === true && covers(preceding, prefix)) return [{ on: prefix, isPrefix: true }];
     const first = findFirstIndex(spans.length, (index) => compareKeys(spanNameAt(spans, index), prefix) >= 0);
     const count = findFirstIndex(spans.length - first, (index) => !spanNameAt(spans, first + index).startsWith(prefix));
     return spans.slice(first, first + count);

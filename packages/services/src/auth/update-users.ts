@@ -4,7 +4,7 @@ import { type Author, type UsersChange, changeUsers, type operator } from "./cha
 import { accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 import type { BaseContext } from "../base/context.ts";
 import type { AuthContext } from "./context.ts";
-import { ServiceError, withRejection } from "../base/error.ts";
+import { ServiceError, withErrorAsOutput } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { withPeerKeys } from "./peer-keys.ts";
 
@@ -30,7 +30,7 @@ export async function updateUsers(
     if (after === before) return { kind: "keep", output: undefined };
     return { kind: "write", payload: encodeUsers(after), output: undefined };
   };
-  const { output } = await replica.change(accessRegister, withRejection(update), deadline);
+  const { output } = await replica.change(accessRegister, withErrorAsOutput(update), deadline);
   if (output !== undefined) throw output;
   // The change must be in effect on this node before it is acknowledged.
   await node.access.ask(deadline);

@@ -28,8 +28,8 @@ export class UserIndex {
   readonly #known = new Map<User, Identity>();
 
   /**
-   * `isNode` tells whether a token hash is this node's own, or belongs to the member with this store. `storeOfToken` looks
-   * it up in the directory.
+   * `isNode` returns whether a token hash is this node's own, or belongs to the member with this store. `storeOfToken`
+   * looks up a token hash in the node directory.
    */
   constructor(
     users: Users = emptyUsers,
@@ -49,8 +49,8 @@ export class UserIndex {
   ofToken(hash: string): Identity | undefined {
     const known = this.#identityOf(this.#byToken.get(hash));
     if (known !== undefined) return known;
-    const listed = this.#storeOfToken(hash);
-    if (listed !== undefined) return nodeIdentity(`node with store ${listed}`, listed);
+    const registeredStore = this.#storeOfToken(hash);
+    if (registeredStore !== undefined) return nodeIdentity(`node with store ${registeredStore}`, registeredStore);
     const store = this.users.nodes?.find((each) => each.hash === hash)?.store;
     if (!this.#isNode(hash, store)) return undefined;
     const id = store ?? "this node";

@@ -12,7 +12,7 @@ export function clusterTime({ replica, clock }: BaseContext): number {
 const checkMs = 10;
 
 /** Returns the cluster time and the random seed that the transitions of one operation see. */
-export async function sampleMoment({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
+export async function sampleTimeAndSeed({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
   const time = (): number | undefined => replica().timeAtMost?.();
   const willLearnTime = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
   while (time() === undefined && clock.wall !== undefined && clock.now() < deadline && willLearnTime()) {
@@ -27,12 +27,12 @@ export async function sampleMoment({ clock, replica, random }: BaseContext, dead
  * are suppressed.
  */
 const regressionMsMax = 1_000;
-const latest = new WeakMap<Clock, number>();
+const lastTimeByClock = new WeakMap<Clock, number>();
 
 function suppressSmallRegression(clock: Clock, now: number): number {
-  const last = latest.get(clock) ?? now;
+  const last = lastTimeByClock.get(clock) ?? now;
   // A larger backward step means that a clock was set back, and is not suppressed.
-  const steady = last > now && last - now < regressionMsMax ? last : now;
-  latest.set(clock, steady);
-  return steady;
+  const adjusted = last > now && last - now < regressionMsMax ? last : now;
+  lastTimeByClock.set(clock, adjusted);
+  return adjusted;
 }

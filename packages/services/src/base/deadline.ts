@@ -7,15 +7,15 @@ import { ServiceError } from "./error.ts";
  */
 const responseMarginMs = 50;
 /**
- * How long after its deadline a request fails without a result. The replica responds by the deadline, so a later
- * response means that something is broken.
+ * How long after its deadline a request that still has no result is failed. The replica responds by the deadline, so a
+ * later response means that something is broken.
  */
 export const graceMs = 1_000;
 /** On a slow network, resolving the outcome of a transaction that timed out takes up to this many phases more. */
 export const gracePhases = 12;
 
 /** The typical latency of a Paxos phase on this node; 0 until the store is open. */
-export function phaseMsOf({ replica }: Pick<BaseContext, "replica">): number {
+export function phaseLatencyMs({ replica }: Pick<BaseContext, "replica">): number {
   try {
     return replica().relay?.phaseMs ?? 0;
   } catch (error) {
@@ -41,6 +41,6 @@ export function timeoutOf(limitMs: number, callerMs: number): number {
 }
 
 /** The error for an operation that has no result well after its deadline. */
-export function overdueError(): ServiceError {
+export function deadlineExceededError(): ServiceError {
   return new ServiceError("OUTCOME_UNKNOWN", "the operation did not complete before its deadline", {}, "unknown");
 }

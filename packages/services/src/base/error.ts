@@ -153,7 +153,7 @@ export function toServiceError(
 }
 
 /** Wraps a change that may throw a ServiceError. It then writes nothing, and outputs that error. */
-export function withRejection<Output>(change: Change<Output>): Change<Output | ServiceError> {
+export function withErrorAsOutput<Output>(change: Change<Output>): Change<Output | ServiceError> {
   return (current) => {
     try {
       return change(current);

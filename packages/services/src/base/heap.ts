@@ -32,10 +32,10 @@ export class Heap<Item extends HeapItem> {
       const parent = this.#items[(index - 1) >> 1] as Item;
       if (parent.priority <= item.priority) break;
       const next = parent.index;
-      this.#place(parent, index);
+      this.#setAt(parent, index);
       index = next;
     }
-    this.#place(item, index);
+    this.#setAt(item, index);
   }
 
   #siftDown(item: Item, from: number): void {
@@ -46,13 +46,13 @@ export class Heap<Item extends HeapItem> {
       const child = left !== undefined && right !== undefined && right.priority < left.priority ? right : left;
       if (child === undefined || child.priority >= item.priority) break;
       const next = child.index;
-      this.#place(child, index);
+      this.#setAt(child, index);
       index = next;
     }
-    this.#place(item, index);
+    this.#setAt(item, index);
   }
 
-  #place(item: Item, index: number): void {
+  #setAt(item: Item, index: number): void {
     this.#items[index] = item;
     item.index = index;
   }

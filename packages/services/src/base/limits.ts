@@ -9,7 +9,10 @@ export const ttlMsMax: number = 24 * 60 * 60 * 1_000;
 /** The size that leases, locks, users and other internal registers may reach, however low the value limit is. */
 export const internalBytesMax: number = 1024 * 1024;
 
-/** The size limits of a replica, with which `valueBytesMax` restricts only the values of keys and the states of instances. */
+/**
+ * Returns the payload size limits for a replica. `valueBytesMax` restricts only the values of keys and the states of
+ * instances; internal registers may still reach `internalBytesMax`.
+ */
 export function payloadLimits(valueBytesMax: number): {
   readonly payloadBytesMax: number;
   readonly payloadBytesMaxOf?: (register: string) => number;

@@ -7,7 +7,7 @@ it("the scheduler runs each task once at its due time, after random rescheduling
   const [clock, random] = [new ManualClock(), streamOf(Number(process.env["SEED"] ?? 1))];
   const scheduler = new Scheduler(clock);
   const [expected, ran] = [new Map<string, number>(), [] as (readonly [string, number])[]];
-  scheduler.begin({ rankOf: () => 0, act: async (register) => void ran.push([register, clock.now()]) });
+  scheduler.start({ rankOf: () => 0, act: async (register) => void ran.push([register, clock.now()]) });
   for (let step = 0; step < 5_000; step++) {
     const [register, inMs] = [`r${random.below(1_000)}`, 200 * random.between(1, 500)];
     if (random.chance(0.3)) {
@@ -27,7 +27,7 @@ it("the scheduler sets one timer for any number of waiting tasks", async () => {
   const clock = new ManualClock();
   const after = vi.spyOn(clock, "after");
   const scheduler = new Scheduler(clock);
-  scheduler.begin({ rankOf: () => 0, act: async () => {} });
+  scheduler.start({ rankOf: () => 0, act: async () => {} });
   for (let index = 0; index < 20_000; index++) scheduler.set(`r${index}`, 60_000 + 1_000 * index, index);
   await clock.advance(59_000);
   expect(after).toHaveBeenCalledTimes(1);
@@ -36,20 +36,20 @@ it("the scheduler sets one timer for any number of waiting tasks", async () => {
 it("the scheduler processes a bounded number of due tasks in one turn of the event loop", async () => {
   const clock = new ManualClock();
   const perTimer: number[] = [];
-  const withCounter = (task: () => void) => () => {
+  const withNewTurnCounter = (task: () => void) => () => {
     perTimer.push(0);
     task();
   };
   const scheduler = new Scheduler({
     now: clock.now,
     defer: clock.defer,
-    after: (ms, task) => clock.after(ms, withCounter(task)),
+    after: (ms, task) => clock.after(ms, withNewTurnCounter(task)),
   });
   const rankOf = (): number => {
     perTimer.push(perTimer.pop()! + 1);
     return 1;
   };
-  scheduler.begin({ rankOf, act: async () => {} });
+  scheduler.start({ rankOf, act: async () => {} });
   for (let index = 0; index < 3_500; index++) scheduler.set(`r${index}`, 1_000, index);
   await clock.advance(1_000);
   expect(perTimer).toEqual([1_000, 1_000, 1_000, 500]);
@@ -63,7 +63,7 @@ it.each([
   const scheduler = new Scheduler(clock);
   const rankOf = vi.fn<SchedulerOptions["rankOf"]>(() => rank);
   const act = vi.fn<SchedulerOptions["act"]>(() => Promise.reject(new Error("no quorum")));
-  scheduler.begin({ rankOf, act });
+  scheduler.start({ rankOf, act });
   for (let index = 0; index < 10_000; index++) scheduler.set(`r${index}`, 0, index);
   await clock.advance(10_000);
   const { length } = (rank === undefined ? rankOf : act).mock.calls;

@@ -32,11 +32,13 @@ const stepsMax = 1_000;
 /** The default limit on concurrent tasks. Many can be due together after an outage. */
 const defaultConcurrency = 128;
 
-/** Due times are rounded up to this interval, so that their rounds share network frames and disk syncs. */
+/**
+ * Due times are rounded up to this interval, so that the Paxos rounds of the tasks share network frames and disk syncs.
+ */
 const tickMs = 200;
 /**
- * A task from `setPunctual` is rounded to the first of these intervals that is at most `latenessMax` of its delay. Each
- * interval divides the previous one.
+ * The due time of a task from `setPunctual` is rounded up to the first of these intervals that is at most the fraction
+ * `latenessMax` of its delay. Each interval divides the previous one.
  */
 const punctualTicksMs = [tickMs, 40, 8];
 const latenessMax = 0.005;
@@ -95,7 +97,7 @@ export class Scheduler {
     return this.#tasks.size;
   }
 
-  begin(options: SchedulerOptions): void {
+  start(options: SchedulerOptions): void {
     this.#options = options;
   }
 
@@ -115,7 +117,10 @@ export class Scheduler {
     this.#set(register, delayMs, order, tickMs);
   }
 
-  /** Like {@link set}, for a task that may schedule its successor, so that its lateness would accumulate. */
+  /**
+   * Like {@link set}, with finer rounding of the due time. For a task that may schedule its successor, whose lateness
+   * would otherwise accumulate.
+   */
   setPunctual(register: string, delayMs: number, order: number): void {
     this.#set(register, delayMs, order, punctualTicksMs.find((ms) => ms <= latenessMax * delayMs) ?? 1);
   }
@@ -163,7 +168,7 @@ export class Scheduler {
       this.#wakesAtMs = Number.POSITIVE_INFINITY;
       const now = this.#clock.now();
       this.#wakeAt(this.#rankDueTasks(now));
-      for (const [rank, queue] of this.#awaitingTakeover) this.#wakeAt(this.#takeOver(rank, queue, now));
+      for (const [rank, queue] of this.#awaitingTakeover) this.#wakeAt(this.#takeOverLateTasks(rank, queue, now));
       if (now < this.#pausedUntil) this.#wakeAt(this.#pausedUntil);
       this.#startReadyTasks();
     });
@@ -189,7 +194,7 @@ export class Scheduler {
   }
 
   /** Takes over the tasks that the `rank` members before this one have not completed in time. Returns when to continue. */
-  #takeOver(rank: number, queue: Queue, now: number): number {
+  #takeOverLateTasks(rank: number, queue: Queue, now: number): number {
     const waitMs = rank * (this.#rankMs + lagFactor * this.#currentLagMs());
     for (let steps = 0; ; steps++) {
       const task = queue.first;

@@ -20,11 +20,11 @@ export class UrlError extends Error {
   }
 }
 
-const shape = /^http(s?):\/\/(\[[0-9a-f:.]{2,45}\]|[a-z0-9._-]{1,253}):(\d{1,5})\/?$/i;
+const urlPattern = /^http(s?):\/\/(\[[0-9a-f:.]{2,45}\]|[a-z0-9._-]{1,253}):(\d{1,5})\/?$/i;
 
 /** Parses a listen URL, `http://HOST:PORT` or `https://HOST:PORT`; port 0 is allowed. Throws {@link UrlError}. */
 export function parseListenUrl(text: string): NodeUrl {
-  const [, secure, host, digits] = shape.exec(text.trim()) ?? [];
+  const [, secure, host, digits] = urlPattern.exec(text.trim()) ?? [];
   const port = Number(digits);
   if (host === undefined || port > 65_535) {
     throw new UrlError(`URL must have only a scheme, host and port, such as http://127.0.0.1:4270, got "${text}"`);

@@ -10,7 +10,7 @@ export type WorkKind = (typeof workKinds)[number];
  */
 export type EffectOutcome = "done" | "retried" | "timeout" | "failed";
 
-/** The numbers behind the metrics about messages, effects and failures. Their services update them in place. */
+/** The counters for the metrics about messages, effects and failures. Their services update them in place. */
 export class WorkCounters {
   /** The messages that this node has delivered. */
   messagesDelivered = 0;

@@ -55,7 +55,7 @@ describe("a member with a full disk", () => {
       });
       await checkReady(cluster.node("n1"), Infinity);
       cluster.host(name).room = "ample";
-      await cluster.until(async () => (await collectHealthReports(cluster)).autopilot === "idle healthy");
+      await cluster.waitUntil(async () => (await collectHealthReports(cluster)).autopilot === "idle healthy");
       expect(await collectHealthReports(cluster)).toMatchObject({ tolerated: 1, health: "healthy" });
     },
   );
@@ -73,7 +73,7 @@ describe("a member with a full disk", () => {
     await cluster.sleep(20_000);
     expect(isBehind()).toBe(true);
     cluster.host("n3").room = "ample";
-    await cluster.until(() => isBehind() === false);
+    await cluster.waitUntil(() => isBehind() === false);
   });
 
   it("leaves a cluster of five voters healthy and able to tolerate one more failure", async () => {
@@ -106,7 +106,7 @@ describe("a member with a full disk", () => {
       message: expect.stringContaining("the disk of n3 at n3 is full"),
     });
     await cluster.reconfigure("n1", ["n1", "n2", "s"]);
-    await cluster.until(async () => (await collectHealthReports(cluster)).autopilot === "idle healthy");
+    await cluster.waitUntil(async () => (await collectHealthReports(cluster)).autopilot === "idle healthy");
   });
 });
 
@@ -122,7 +122,7 @@ describe("a standby with a full disk", () => {
     const cluster = await setUp(["n1", "n2", "n3"], ["s1", "s2"]);
     cluster.host("s1").room = "low";
     await cluster.stop("n3");
-    await cluster.until(() => cluster.node("s2").role.current === "voter");
+    await cluster.waitUntil(() => cluster.node("s2").role.current === "voter");
     const { history, nodes } = await cluster.node("n1").autopilot.status(Infinity);
     expect(history.map(({ action }) => action.add)).toEqual(["s2"]);
     expect(nodes.at(-1)).toMatchObject({ name: "s1", note: "its disk is full" });

@@ -5,7 +5,7 @@ import { Caller } from "../auth/caller.ts";
 import type { Users } from "../auth/content.ts";
 import { UserIndex } from "../auth/user-index.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
-import { inspectStored } from "./inspect.ts";
+import { inspectLocalRegister } from "./inspect.ts";
 
 const ballot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "p1" as ProposerId });
 const storedRegister = (key: string, more: Partial<StoredRegister> = {}): StoredRegister => ({
@@ -19,22 +19,26 @@ const storedRegister = (key: string, more: Partial<StoredRegister> = {}): Stored
 });
 const emptySubject = { key: "", machine: "", id: "" };
 
-describe("inspectStored", () => {
+describe("inspectLocalRegister", () => {
   it("returns the ballots and lease of a register, and its value only on request", async () => {
     const replica = new MemoryReplica();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [storedRegister("kv/a", { tag: "l1" })], last: true });
-    const { members, stage, register } = await inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, false);
+    const { members, stage, register } = await inspectLocalRegister(
+      memoryNode(replica),
+      { ...emptySubject, key: "a" },
+      false,
+    );
     expect([members, stage]).toEqual([[expect.objectContaining({ name: "n1" })], "member"]);
     expect(register).toMatchObject({ accepted: "3.7.p1", promised: "3.8.p1", revision: "3.7.p1.0", lease: "l1" });
     expect(register).not.toHaveProperty("value");
-    const withValue = await inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, true);
+    const withValue = await inspectLocalRegister(memoryNode(replica), { ...emptySubject, key: "a" }, true);
     expect(withValue.register?.value).toEqual(Buffer.from("v"));
   });
 
   it("returns null if only a longer key with the same prefix exists", async () => {
     const replica = new MemoryReplica();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [storedRegister("kv/ab")], last: true });
-    expect((await inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, true)).register).toBeNull();
+    expect((await inspectLocalRegister(memoryNode(replica), { ...emptySubject, key: "a" }, true)).register).toBeNull();
   });
 
   it("reports transaction state, alarms without their input, and a register that has only a promise", async () => {
@@ -49,7 +53,7 @@ describe("inspectStored", () => {
       last: true,
     });
     const subject = { ...emptySubject, machine: "m", id: "1" };
-    const { register } = await inspectStored(memoryNode(replica), subject, false);
+    const { register } = await inspectLocalRegister(memoryNode(replica), subject, false);
     expect(register).toMatchObject({ heldBy: "t1", home: "kv/h", decided: "t0", unfinished: ["kv/x"] });
     expect(register).not.toHaveProperty("lease");
     expect(register?.alarms).toEqual([{ name: "due", atMs: 5, transition: "expire", inputJson: "" }]);
@@ -58,7 +62,7 @@ describe("inspectStored", () => {
       content: { kind: "promise" },
     });
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [promised], last: true });
-    expect((await inspectStored(memoryNode(replica), subject, true)).register).toMatchObject({
+    expect((await inspectLocalRegister(memoryNode(replica), subject, true)).register).toMatchObject({
       kind: "promise",
       accepted: "",
     });
@@ -78,7 +82,7 @@ describe("inspectStored", () => {
     const own = { ...node, caller: new Caller(() => userIndex, credentials) };
     const inspectWith = async (more: Partial<StoredRegister>) => {
       vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [storedRegister("kv/a", more)], last: true });
-      return (await inspectStored(own, { ...emptySubject, key: "a" }, false)).register;
+      return (await inspectLocalRegister(own, { ...emptySubject, key: "a" }, false)).register;
     };
     const seen = await inspectWith({
       tag: "l1",
@@ -103,13 +107,15 @@ describe("inspectStored", () => {
       { ...emptySubject, id: "1" },
       { key: "a", machine: "m", id: "1" },
     ]) {
-      await expect(inspectStored(memoryNode(replica), subject, false)).rejects.toMatchObject({
+      await expect(inspectLocalRegister(memoryNode(replica), subject, false)).rejects.toMatchObject({
         reason: "INVALID_ARGUMENT",
       });
     }
     replica.overrides.configuration = undefined;
-    await expect(inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, false)).rejects.toMatchObject({
-      reason: "NOT_READY",
-    });
+    await expect(inspectLocalRegister(memoryNode(replica), { ...emptySubject, key: "a" }, false)).rejects.toMatchObject(
+      {
+        reason: "NOT_READY",
+      },
+    );
   });
 });

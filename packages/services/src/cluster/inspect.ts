@@ -18,7 +18,7 @@ export interface Subject {
 }
 
 /** Looks up a register in the local store, without a quorum. Throws NOT_READY if the node has no cluster yet. */
-export async function inspectStored(
+export async function inspectLocalRegister(
   node: BaseContext & AuthContext,
   subject: Subject,
   withValue: boolean,

@@ -84,7 +84,8 @@ export function buildReconfigureRequest(
   const { dryRun, allowDegraded } = options;
   // A target derived from the current members is valid only for their epoch. An explicit target is valid for any.
   const expectedEpoch = options.expectedEpoch ?? (change.kind === "set" ? undefined : current.epoch);
-  // During a change the replica rejects the request with its target and progress, which is the most useful error.
+  // While another change is running, the replica rejects the request with that change's target and progress, which is
+  // the most useful error.
   const target = current.joint ? current.members : computeTargetMembers(change, current.members);
   const replace = change.kind === "replace" && !current.joint ? [change.newName as NodeId] : [];
   const request = { target, replace, expectedEpoch, dryRun, allowDegraded };

@@ -31,7 +31,7 @@ async function startClusterWithWitness(): Promise<VirtualCluster> {
 /** Isolates b, and resolves when a has failed over. */
 async function suspendB(cluster: VirtualCluster): Promise<void> {
   for (const other of ["a", "w"]) cluster.network.cut("b", other);
-  await cluster.until(() => buildNodeStatus(cluster.node("a")).degraded);
+  await cluster.waitUntil(() => buildNodeStatus(cluster.node("a")).degraded);
 }
 
 describe("a cluster with a witness", () => {
@@ -43,7 +43,7 @@ describe("a cluster with a witness", () => {
     await suspendB(cluster);
     expect(ranksOf("a")).toEqual(new Set([0]));
     cluster.network.heal();
-    await cluster.until(() => buildNodeStatus(cluster.node("b")).role === "suspended");
+    await cluster.waitUntil(() => buildNodeStatus(cluster.node("b")).role === "suspended");
     expect(ranksOf("b")).toEqual(new Set([undefined]));
   });
 
@@ -60,7 +60,7 @@ describe("a cluster with a witness", () => {
     await checkReady(a, deadlineOf(a));
     await expect(checkFullyHealthy(a, deadlineOf(a))).rejects.toThrow("degraded: b is suspended");
     cluster.network.heal();
-    await cluster.until(() =>
+    await cluster.waitUntil(() =>
       checkFullyHealthy(a, deadlineOf(a)).then(
         () => true,
         () => false,
@@ -72,7 +72,7 @@ describe("a cluster with a witness", () => {
   it("reports that it tolerates no failure while the witness is down", async () => {
     const cluster = await startClusterWithWitness();
     await cluster.stop("w");
-    await cluster.until(() => buildNodeStatus(cluster.node("a")).failuresTolerated === 0);
+    await cluster.waitUntil(() => buildNodeStatus(cluster.node("a")).failuresTolerated === 0);
     expect(buildNodeStatus(cluster.node("a")).degraded).toBe(false);
   });
 });
@@ -122,7 +122,7 @@ describe("a standby", () => {
       optionsOf: (name) => (name === "a" ? { zone: "z1" } : {}),
     });
     const [a, b] = [cluster.node("a"), cluster.node("b")];
-    await cluster.until(() => b.role.current === "voter");
+    await cluster.waitUntil(() => b.role.current === "voter");
     const { epoch, storeId } = buildNodeStatus(a);
     await a.directory.register({ name: "a", url: "a", store: storeId, zone: "z1" }, deadlineOf(a));
     await a.directory.register({ name: "s", url: "http://s:1", store: "store-s", zone: "z2" }, deadlineOf(a));

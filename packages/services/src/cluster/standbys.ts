@@ -18,8 +18,8 @@ export function listWireStandbys(directory: Pick<Directory, "standbys">): readon
 }
 
 /**
- * Throws if the change adds a standby that must not be promoted. The probe would fail too, but without this
- * explanation.
+ * Throws if the change adds a standby that must not be promoted. The replica's probe of the new member would fail too,
+ * but without this explanation.
  */
 export function rejectForbiddenPromotion(directory: Pick<Directory, "standbys">, change: MembershipChange): void {
   const added = change.kind === "set" ? change.members : "peerUrl" in change ? [change] : [];

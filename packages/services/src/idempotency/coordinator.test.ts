@@ -14,7 +14,7 @@ const counter = defineMachine({
 });
 
 /** Forwards a request with an idempotency key, and retries it with the keys of its input in another order. */
-async function retryReordered(firstLevel: number): Promise<unknown> {
+async function retryWithReorderedInput(firstLevel: number): Promise<unknown> {
   const { clock, nodes } = await startRoutedCluster({ machines: [counter], firstLevel });
   const [, sender] = nodes;
   vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
@@ -29,9 +29,9 @@ async function retryReordered(firstLevel: number): Promise<unknown> {
 }
 
 it("R16: from format level 5, a forwarded retry with reordered JSON keys returns the recorded result", async () => {
-  expect(await retryReordered(5)).toMatchObject({ results: [{ outputJson: "1" }] });
+  expect(await retryWithReorderedInput(5)).toMatchObject({ results: [{ outputJson: "1" }] });
 });
 
 it("R26: at format level 4, a forwarded retry with reordered JSON keys is rejected, as in release 0.3.0", async () => {
-  await expect(retryReordered(4)).rejects.toThrow("already used for a different request");
+  await expect(retryWithReorderedInput(4)).rejects.toThrow("already used for a different request");
 });

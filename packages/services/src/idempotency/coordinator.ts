@@ -11,15 +11,18 @@ import { type Slot, recordInSlot } from "../txn/forwarding-session.ts";
 import { type Recorder, runLocally, type TxnOutcome } from "../txn/txn.ts";
 import { isFinalError, withRecorder } from "./record.ts";
 
-/** A larger result is not sent. It belongs to a transaction that wrote nothing, which the sender can repeat. */
+/**
+ * The maximum size of a result that is sent back. A larger one belongs to a transaction that wrote nothing, which the
+ * sender can repeat.
+ */
 const resultBytesMax = 256 * 1024;
 
 /** The errors after which senders should choose another coordinator. */
-const unavailable: ReadonlySet<string> = new Set(["DRAINING", "NOT_READY", "NOT_A_MEMBER", "NO_QUORUM"]);
+const unavailableReasons: ReadonlySet<string> = new Set(["DRAINING", "NOT_READY", "NOT_A_MEMBER", "NO_QUORUM"]);
 
 /**
  * Runs a transaction that another node forwarded, and returns the encoded response. Rejects if the outcome is unknown;
- * the sender then resolves it through its session.
+ * the sender then resolves the outcome through its session register.
  */
 export async function runForwardedTxn(
   services: Omit<TxnContext, "caller">,
@@ -61,7 +64,7 @@ async function runAndEncode(
     if (isFinalError(error) && error.outcome === "not-applied") return encodeResult(toSessionFailure(error));
     const isKnown = error instanceof ServiceError || error instanceof OperationError;
     if (!isKnown || error.outcome !== "not-applied") throw error;
-    return unavailable.has(error.reason) ? forwardingStatus.unavailable : forwardingStatus.declined;
+    return unavailableReasons.has(error.reason) ? forwardingStatus.unavailable : forwardingStatus.declined;
   }
 }
 

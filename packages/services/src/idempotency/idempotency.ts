@@ -15,7 +15,7 @@ import { isFinalError, recordedError, withRecorder, digestOf } from "./record.ts
 
 const keyBytesMax = 255;
 
-/** Members and the programs that embed them share one scope of keys. No user has this id. */
+/** Members and the programs that embed them share this scope of idempotency keys. No user has this id. */
 const nodeScope = "~node";
 
 type ResultOfStep<Kind> = Extract<TxnStepAnswer, { readonly kind: Kind extends "expiringPut" ? "put" : Kind }>;

@@ -40,7 +40,10 @@ type Stored = Lease &
     readonly user?: string | undefined;
   };
 
-/** Replaces an expired shared record for one more retention period, if other users may have records of their own. */
+/**
+ * The key collision marker. It replaces an expired record in the shared register for one more retention period, if
+ * other users may have records of their own.
+ */
 type Marker = Lease;
 const marker: Marker = { ttlMs: recordTtlMs, registers: [] };
 
@@ -52,7 +55,10 @@ export interface RecordOptions {
   readonly checkLimit: () => void;
 }
 
-/** Aborts a transaction, which has changed nothing, so that it is rerun with the user's own register too. */
+/**
+ * Aborts a transaction whose idempotency key another user may have used. Nothing has changed, and it is rerun with the
+ * per-user register too.
+ */
 class KeyCollision extends Error {}
 
 /**
@@ -95,18 +101,18 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
 
   function recordWrites(contents: Contents, result: Result): ReadonlyMap<string, Uint8Array> {
     const record: Stored = { ttlMs: recordTtlMs, registers: [], request, ...result, user };
-    const taken = contents.get(shared);
-    const first = decodeRecord(taken);
-    if (taken === undefined || own === undefined || !isRecord(first)) {
+    const sharedContent = contents.get(shared);
+    const first = decodeRecord(sharedContent);
+    if (sharedContent === undefined || own === undefined || !isRecord(first)) {
       // A record that replaces the key collision marker must itself indicate that per-user records may exist.
       return new Map([[shared, encodeContent(first === undefined ? record : { ...record, successor: marker })]]);
     }
     const writes = new Map([[own, encodeContent(record)]]);
     // A 0.2.0 node would apply a retry again once the shared record has expired, so that record is renewed.
-    if (!isUpgraded) writes.set(shared, taken.payload);
+    if (!isUpgraded) writes.set(shared, sharedContent.payload);
     // The record is not renewed, because one user must not extend the retention of another user's record.
     else if (first.successor === undefined)
-      writes.set(shared, encodeWithoutRenewal(taken, { ...first, successor: marker }));
+      writes.set(shared, encodeWithoutRenewal(sharedContent, { ...first, successor: marker }));
     return writes;
   }
 
@@ -114,8 +120,8 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
     const first = decodeRecord(contents.get(shared));
     if (!hasCollided && mayHavePerUserRecord(first)) throw new KeyCollision();
     const records = own === undefined ? [first] : [decodeRecord(contents.get(own)), first];
-    const known = records.filter(isRecord).find(isVisible);
-    if (known !== undefined) return { writes: new Map(), output: replayRecord(known, name) };
+    const existing = records.filter(isRecord).find(isVisible);
+    if (existing !== undefined) return { writes: new Map(), output: replayRecord(existing, name) };
     try {
       checkLimit();
       const { writes, tags, output } = await transform(contents);

@@ -64,11 +64,11 @@ export async function readKeys(
     throw invalidArgument("keys", "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse` or `mark`");
   }
   for (const key of keys) checkText("key", key, keyBytesMax);
-  const wanted = [...new Set(keys)];
-  if (wanted.length > keysMax)
-    throw invalidArgument("keys", `at most ${keysMax} keys can be read at once, got ${wanted.length}`);
+  const uniqueKeys = [...new Set(keys)];
+  if (uniqueKeys.length > keysMax)
+    throw invalidArgument("keys", `at most ${keysMax} keys can be read at once, got ${uniqueKeys.length}`);
   return await withPageMemory(node, deadline, async () => {
-    const registers = wanted.map((key) => `${keyPrefix}${key}`);
+    const registers = uniqueKeys.map((key) => `${keyPrefix}${key}`);
     const entries = await node.replica().readTogether(registers, pageBytesMax, deadline);
     return { entries: entries.map((entry) => toListedKey(entry, keysOnly)), next: undefined };
   });

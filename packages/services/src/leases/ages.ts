@@ -18,7 +18,7 @@ export interface AgeLog {
   readonly replace: (lines: Iterable<string>) => Promise<void>;
 }
 
-/** An entry with only the register cancels the earlier ones. */
+/** A log entry. One that has only the register cancels the earlier entries for that register. */
 type Entry = readonly [register: string, renewal: string, atMs: number, ttlMs: number] | readonly [register: string];
 
 /** The interval between saves. A restart loses at most this much of a lease's elapsed TTL. */
@@ -27,7 +27,10 @@ const saveMs = 500;
 const entriesPerLine = 500;
 /** The log is rewritten when it has this many more entries than twice the number of leases. */
 const surplusMax = 5_000;
-/** The heap memory of one age and its scheduled task, without the name of the register, as measured on Node.js 24. */
+/**
+ * The heap memory of one tracked renewal and its scheduled task, without the name of the register, as measured on
+ * Node.js 24.
+ */
 const entryBytes = 340;
 
 /**
@@ -62,8 +65,9 @@ export class LeaseAges {
   }
 
   /**
-   * Takes over the ages in `saved`, the text or the lines of the previous log, and saves to `log` from now on. Only the first call counts.
-   * An age may be obsolete. That is harmless, because the deletion is conditional on its renewal.
+   * Loads the elapsed TTLs (ages) from `saved`, the text or the lines of the previous log, and saves to `log` from now
+   * on. Only the first call counts. An age may be obsolete. That is harmless, because the deletion is conditional on
+   * its renewal.
    */
   resume(saved: string | readonly string[], log: AgeLog): void {
     if (this.#log !== undefined || this.#isStopped) return;

@@ -49,10 +49,10 @@ export function resolveExpiry(node: LeaseContext, key: string, expiry: Expiry): 
 export function ttlForTag(node: LeaseContext, key: string, expiry: Expiry): number | undefined {
   if ("lease" in expiry) return undefined;
   checkTtl(expiry.ttlMs);
-  const isTagged = clusterSupports(node, "ttlTags");
-  const register = isTagged ? registerOfKey(key) : leasePrefix + leaseFor(key, expiry).id;
+  const supportsTtlTags = clusterSupports(node, "ttlTags");
+  const register = supportsTtlTags ? registerOfKey(key) : leasePrefix + leaseFor(key, expiry).id;
   if (!node.leaseExpiry.tracks(register)) checkCountdownLimit(node);
-  return isTagged ? expiry.ttlMs : undefined;
+  return supportsTtlTags ? expiry.ttlMs : undefined;
 }
 
 /**
@@ -131,21 +131,21 @@ export function leaseFullError(node: LeaseContext, id: string): ServiceError {
 }
 
 /**
- * If a lease has no space for the `wanted` keys, drops the keys that were deleted or overwritten since they were
- * attached.
+ * If a lease has no space for the keys that are about to be attached, drops the keys that were deleted or overwritten
+ * since they were attached.
  */
 export async function pruneLease(
   node: LeaseContext,
   id: string,
-  wanted: readonly string[],
+  newKeys: readonly string[],
   deadline: number,
 ): Promise<void> {
   const register = leasePrefix + id;
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return;
-  const wantedBytes = wanted.reduce((sum, each) => sum + keyEntryBytes(each), 0);
+  const newKeyBytes = newKeys.reduce((sum, each) => sum + keyEntryBytes(each), 0);
   const hasSpace = (payload: Uint8Array): boolean =>
-    fitsInLease(node, parseLease({ payload }).registers.length + wanted.length, payload.length + wantedBytes);
+    fitsInLease(node, parseLease({ payload }).registers.length + newKeys.length, payload.length + newKeyBytes);
   if (hasSpace(current.payload)) return;
   const { registers } = parseLease(current);
   const attached = new Set(await filterAttached(node, id, registers, deadline));

@@ -11,7 +11,7 @@ export const lockPrefix: string = `${timePrefix}lock/`;
 /** A keep-alive rewrites the payload unchanged. Every other write must go through {@link encodeWithoutRenewal}. */
 export interface Lease {
   readonly ttlMs: number;
-  /** The registers of the keys that were written with it. Some may have been deleted or overwritten since. */
+  /** The registers of the keys that were written with this lease. Some may have been deleted or overwritten since. */
   readonly registers: readonly string[];
   /** A random id that distinguishes this lease from earlier and later ones with the same lease id. */
   readonly grant?: string | undefined;
@@ -22,9 +22,12 @@ export interface Lease {
   readonly strict?: true | undefined;
   /** The id of the user who was granted the lease; absent if authentication was disabled. */
   readonly owner?: string | undefined;
-  /** The write permissions under which locks were acquired with this lease. */
+  /** The keys and prefixes of the write permissions under which locks were acquired with this lease. */
   readonly lockSpans?: readonly Span[] | undefined;
-  /** The write that produced `version` was not a renewal; the last renewal produced `revision`. */
+  /**
+   * Set by a write that was not a renewal: `version` is the version that this write produced, and `revision` is that of
+   * the last renewal.
+   */
   readonly renewal?: { readonly revision: string; readonly version: number };
   /**
    * Set once some of the lease's keys have been deleted because it expired or was revoked. It then accepts no renewals or
@@ -68,7 +71,10 @@ export interface Lock {
   readonly creation?: string | undefined;
   /** The parts of a long queue that are stored in registers of their own. Format level 4. */
   readonly pages?: readonly PageIndex[] | undefined;
-  /** Pages can be added only in the generation for which they were written. Default: 0. */
+  /**
+   * Advanced whenever pages are added or invalidated. A page can be added only in the generation for which it was
+   * written. Default: 0.
+   */
   readonly generation?: number | undefined;
 }
 

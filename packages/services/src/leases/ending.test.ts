@@ -62,9 +62,9 @@ describe("a lease at its size limits (R24)", () => {
       const groups = await watchDeletionGroups(node);
       if (how === "revoked") expect(await revokeLease(node, "l", deadlineOf(node))).toBe(true);
       else await cluster.sleep(7_000);
-      await cluster.until(async () => !(await isLocked()));
+      await cluster.waitUntil(async () => !(await isLocked()));
       expect(await hasKeys()).toBe(false);
-      await cluster.until(() => groups.length > 0);
+      await cluster.waitUntil(() => groups.length > 0);
       expect(groups).toEqual([shape.keys]);
     },
   );
@@ -114,7 +114,7 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     await expect(granting).rejects.toMatchObject({ reason: "OVERLOADED" });
     // The cluster completes the revocation before the TTL is over.
     const startedAt = cluster.now();
-    expect((await cluster.until(async () => !(await hasKeys()))) - startedAt).toBeLessThan(7_000);
+    expect((await cluster.waitUntil(async () => !(await hasKeys()))) - startedAt).toBeLessThan(7_000);
     expect(await isLocked()).toBe(false);
   });
 
@@ -122,7 +122,7 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     const { cluster, node } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte }, { level: 4 });
     const groups = await watchDeletionGroups(node);
     expect(await revokeLease(node, "l", deadlineOf(node))).toBe(true);
-    await cluster.until(() => groups.length > 0);
+    await cluster.waitUntil(() => groups.length > 0);
     expect(groups).toEqual([17]);
   });
 

@@ -36,7 +36,10 @@ interface Batch {
   readonly isPartial: boolean;
 }
 
-/** Ends a lease if it meets the condition, or has begun to end. Without a deadline, each step gets the request timeout. */
+/**
+ * Deletes a lease and its keys if it meets the condition, or if its deletion has already begun. Without a deadline,
+ * each step gets the request timeout.
+ */
 export async function endLeaseIf(
   node: LeaseContext,
   register: string,
@@ -45,8 +48,9 @@ export async function endLeaseIf(
 ): Promise<Ending> {
   const stepDeadline = (): number => deadline ?? requestDeadline(node);
   /** The lease of which this call has deleted some keys. Another node may finish it, and its id may be granted again. */
-  let begun: Lease | undefined;
-  const isSameGrant = (current: Current): boolean => begun === undefined || parseLease(current).grant === begun.grant;
+  let partlyDeleted: Lease | undefined;
+  const isSameGrant = (current: Current): boolean =>
+    partlyDeleted === undefined || parseLease(current).grant === partlyDeleted.grant;
   const isDue: Condition = (current) => isSameGrant(current) && holds(current);
   try {
     for (let batch: Batch = { registers: [], isPartial: false }; ; ) {
@@ -54,13 +58,15 @@ export async function endLeaseIf(
       const end = (contents: Contents): Resolution<Step> => resolveDeletionStep(register, isDue, isPartial, contents);
       const step: Step = await node.replica().transact([register, ...registers], end, stepDeadline());
       if (step.kind !== "more") {
-        return begun === undefined || (step.kind === "renewed" && isSameGrant(step.current)) ? step : { kind: "ended" };
+        return partlyDeleted === undefined || (step.kind === "renewed" && isSameGrant(step.current))
+          ? step
+          : { kind: "ended" };
       }
-      if (isPartial) begun = step.lease;
+      if (isPartial) partlyDeleted = step.lease;
       batch = await selectKeyBatch(node, step.lease.registers, stepDeadline, stepBytesMax(node, step.lease));
     }
   } catch (error) {
-    if (begun === undefined || !(error instanceof OperationError)) throw error;
+    if (partlyDeleted === undefined || !(error instanceof OperationError)) throw error;
     const detail = "the lease has been revoked, but its keys are still being deleted; revoke it again to wait for that";
     throw new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");
   }
@@ -88,11 +94,11 @@ export async function selectKeyBatch(
   const sizeOf = async (key: string) => ({
     bytes: replica.sizeAtHand?.(key) ?? (await replica.read(key, deadline()))?.payload.length ?? 0,
   });
-  let [total, inPart] = [0, 0];
+  let [total, batchLength] = [0, 0];
   for await (const { bytes } of readInBatches(registers, sizeOf)) {
     total += Math.min(bytes, valueBytesMax);
-    if (total > bytesMax) return { registers: registers.slice(0, inPart), isPartial: true };
-    if (total <= partBytesMax) inPart++;
+    if (total > bytesMax) return { registers: registers.slice(0, batchLength), isPartial: true };
+    if (total <= partBytesMax) batchLength++;
   }
   return { registers, isPartial: false };
 }

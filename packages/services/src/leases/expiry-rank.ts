@@ -13,12 +13,12 @@ const shards = 256;
  */
 export function createExpiryRanker(node: LeaseContext): (register: string) => number | undefined {
   const ranks = new Map<number, number | undefined>();
-  let rankedIn: Configuration | undefined;
+  let cachedConfiguration: Configuration | undefined;
   return (register) => {
     if (register.startsWith(leasePrefix)) return rankOf(node, register);
     const { configuration } = node.replica().status();
-    if (configuration !== rankedIn) ranks.clear();
-    rankedIn = configuration;
+    if (configuration !== cachedConfiguration) ranks.clear();
+    cachedConfiguration = configuration;
     const shard = crc32(register) % shards;
     const rank = ranks.get(shard) ?? rankOf(node, String(shard));
     ranks.set(shard, rank);

@@ -45,7 +45,7 @@ export class LeaseExpiry {
 
   /** Starts deleting expired leases and keys. */
   begin({ rankOf, end: expireRegister }: LeaseExpiryOptions): void {
-    this.#tasks.begin({ rankOf, act: (register) => this.#expireRegister(register, expireRegister) });
+    this.#tasks.start({ rankOf, act: (register) => this.#expireRegister(register, expireRegister) });
     // The elapsed TTLs that the previous process saved apply immediately, because the scan of a large store takes
     // minutes to reach all leases.
     for (const [register, seen] of this.ages.entries()) this.#scheduleExpiry(register, seen);

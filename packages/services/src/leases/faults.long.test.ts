@@ -206,12 +206,12 @@ const clockStalenessMs = 3_500;
 describe("R24: alarms under injected faults", () => {
   it.each(seeds)("fire exactly once, and not early because of one wrong clock (seed %i)", async (seed) => {
     const setAt = new Map<string, number>();
-    let seen = () => 0;
+    let virtualNowMs = () => 0;
     let accuse: ClientEnvironment["accuse"] = () => {};
     const bell = defineAlarmMachine(
-      (name) => setAt.has(name) || setAt.set(name, seen()),
+      (name) => setAt.has(name) || setAt.set(name, virtualNowMs()),
       (name) => {
-        const afterMs = seen() - (setAt.get(name) ?? 0);
+        const afterMs = virtualNowMs() - (setAt.get(name) ?? 0);
         if (afterMs < alarmMs - clockStalenessMs)
           accuse("no alarm comes early", "R24", `${name} rings after ${afterMs} ms`);
       },
@@ -220,7 +220,7 @@ describe("R24: alarms under injected faults", () => {
     let last = { sets: 0, fired: [] as readonly string[] };
     const violation = await runWithFaults(seed, { machines: new Map([[bell.name, bell]]) }, async (environment) => {
       const { now, sleep, stream, requestAnyNode } = environment;
-      seen = now;
+      virtualNowMs = now;
       ({ accuse } = environment);
       while (!environment.isCalm()) {
         await requestAnyNode((node, until) =>

@@ -51,7 +51,7 @@ async function expectExpiry(
   dueMs: number,
   lateMs = 1_000,
 ): Promise<void> {
-  const goneMs = await cluster.until(async () => (await read(cluster.node(via), key)) === undefined);
+  const goneMs = await cluster.waitUntil(async () => (await read(cluster.node(via), key)) === undefined);
   expect(goneMs - dueMs).toBeGreaterThanOrEqual(0);
   expect(goneMs - dueMs).toBeLessThanOrEqual(lateMs);
 }
@@ -161,7 +161,7 @@ describe("R24: a put with a TTL", () => {
     await expect(txn(node, [{ put: { key: "new", value: "v", ttlMs } }])).rejects.toMatchObject(rejected);
     await write(node, "plain");
     await write(node, "k", { expiry });
-    await cluster.until(() => node.leaseExpiry.ages.bytes === 0);
+    await cluster.waitUntil(() => node.leaseExpiry.ages.bytes === 0);
     expect(await write(node, "new", { expiry })).toMatchObject({ created: true });
   });
 

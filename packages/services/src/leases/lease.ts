@@ -54,11 +54,11 @@ export async function readLease(node: LeaseContext, id: string, deadline: number
 /** Restarts the TTL of a lease; resolves with the TTL. With `expected`, a later grant of the same id is not renewed. */
 export async function renewLease(node: LeaseContext, id: string, deadline: number, expected?: Lease): Promise<number> {
   const checked = isRestricted(node) ? await checkRenewal(node, id, deadline) : undefined;
-  const same = expected ?? checked;
+  const requiredLease = expected ?? checked;
   const renew: Change<number | undefined> = (current) => {
     if (current === undefined) return { kind: "keep", output: undefined };
     const lease = parseLease(current);
-    if (lease.isEnding === true || (same !== undefined && same.grant !== lease.grant))
+    if (lease.isEnding === true || (requiredLease !== undefined && requiredLease.grant !== lease.grant))
       return { kind: "keep", output: undefined };
     return { kind: "write", payload: current.payload, output: lease.ttlMs };
   };
@@ -165,8 +165,8 @@ export async function listLeases(
 /** Validates a lease id and returns its register. */
 export function registerOfLease(id: string): string {
   if (/^[A-Za-z0-9._-]{1,64}$/.test(id)) return leasePrefix + id;
-  const form = "lease id must be 1 to 64 letters, digits, dots, dashes or underscores";
-  throw invalidArgument("lease", `${form}, got ${JSON.stringify(id.slice(0, 80))}`);
+  const requirement = "lease id must be 1 to 64 letters, digits, dots, dashes or underscores";
+  throw invalidArgument("lease", `${requirement}, got ${JSON.stringify(id.slice(0, 80))}`);
 }
 
 export function leaseNotFoundError(id: string): ServiceError {
@@ -182,7 +182,8 @@ export function checkTtl(ttlMs: number): void {
 export function rankOf(node: LeaseContext, register: string): number | undefined {
   const { configuration, store, stage } = node.replica().status();
   if (configuration === undefined || stage.kind !== "member") return undefined;
-  // A returning voter runs no tasks until its return is committed, so no other voter waits for it.
+  // A suspended voter that is being restored runs no tasks until that change is committed, so no other voter waits for
+  // it.
   const voters = votersOf(configuration).filter((member) => roleIn(configuration, member.store) === "voter");
   if (!voters.some((member) => member.store === store)) return undefined;
   const rendezvousHash = (name: string): string => createHash("sha256").update(`${register} ${name}`).digest("hex");

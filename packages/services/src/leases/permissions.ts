@@ -25,7 +25,7 @@ export interface LeaseContext extends KvContext, AuthContext {
   ) => AsyncIterable<string>;
 }
 
-/** The owner of a lease that the caller is granted; undefined while authentication is disabled. */
+/** The user id to record as the owner of a lease granted to the caller; undefined while authentication is disabled. */
 export function ownerFor({ access, caller }: LeaseContext): string | undefined {
   return access.userIndex.users.isEnabled ? caller.known?.id : undefined;
 }
@@ -55,7 +55,11 @@ export function checkAttach(node: LeaseContext, call: string, id: string, lease:
  * The permission to record in a lease before it takes a lock; undefined if none is needed. Permissions are recorded instead of
  * lock names because one lease serves any number of locks, and a user has few permissions.
  */
-export function spanToRecord(node: LeaseContext, { owner, lockSpans = [] }: Lease, name: string): Span | undefined {
+export function permissionToRecord(
+  node: LeaseContext,
+  { owner, lockSpans = [] }: Lease,
+  name: string,
+): Span | undefined {
   const register = keyPrefix + name;
   const coversLock = (span: Span): boolean => covers(span, register);
   if (lockSpans.some(coversLock) || (owner === undefined && !isRestricted(node))) return undefined;

@@ -41,7 +41,7 @@ interface Stored {
 }
 
 /** The puts that wait for the running batch of their lease, by replica and lease id. */
-const waiting = new WeakMap<Replica, Map<string, PendingPut[]>>();
+const queuesByReplica = new WeakMap<Replica, Map<string, PendingPut[]>>();
 
 /** Writes a key that is deleted when its lease or TTL expires, unless it has been overwritten by then. */
 export function putWithLease(
@@ -61,8 +61,8 @@ export function putWithLease(
 /** Batches concurrent puts with the same lease. Each put also changes the lease, so they would otherwise run serially. */
 async function enqueuePut(node: LeaseContext, lease: LeaseTarget, put: PendingPut): Promise<void> {
   const replica = node.replica();
-  const queues = waiting.get(replica) ?? new Map<string, PendingPut[]>();
-  waiting.set(replica, queues);
+  const queues = queuesByReplica.get(replica) ?? new Map<string, PendingPut[]>();
+  queuesByReplica.set(replica, queues);
   const running = queues.get(lease.id);
   if (running !== undefined) {
     if (running.length >= waitingMax) throw overloadedError(lease);

@@ -11,20 +11,20 @@ import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "../
 // tokens, a fixed gap is added to them instead.
 
 /** The register of the token floor: the bound above which every new lock issues its fencing tokens. */
-const register = `${timePrefix}fence`;
+const floorRegister = `${timePrefix}fence`;
 
 /**
  * The gap that a restore adds to fencing tokens that are ahead of the clock. One lock needs months to issue this many
  * at 1,000 per second, yet the clock in microseconds catches up within hours.
  */
-const gap = 1e10;
+const restoreGap = 1e10;
 
 /**
  * A linearizable read of the lower bound for the fencing tokens of new locks. It is 0 until a lock is deleted or the
  * cluster is restored.
  */
 export async function readTokenFloor(replica: Replica, deadline: number): Promise<number> {
-  return decodeTokenFloor(await replica.read(register, deadline));
+  return decodeTokenFloor(await replica.read(floorRegister, deadline));
 }
 
 /** Raises the lower bound for the fencing tokens of new locks to at least `fence`, and resolves with the new bound. */
@@ -35,7 +35,7 @@ export async function raiseTokenFloor(replica: Replica, fence: number, deadline:
       ? { kind: "keep", output: least }
       : { kind: "write", payload: encodeJson({ least: fence }), output: fence };
   };
-  return (await replica.change(register, raise, deadline)).output;
+  return (await replica.change(floorRegister, raise, deadline)).output;
 }
 
 /** Assigns new fencing tokens to the locks of a restored cluster. Registers must be passed in key order. */
@@ -45,7 +45,7 @@ export class RestoredFences {
   #isClockBehind = false;
 
   constructor(wallMs: number) {
-    this.#least = Math.max(gap, Math.floor(wallMs) * 1_000);
+    this.#least = Math.max(restoreGap, Math.floor(wallMs) * 1_000);
   }
 
   /** Whether the clock was behind that of an earlier restore. */
@@ -57,16 +57,16 @@ export class RestoredFences {
    * Returns a backup entry as it is restored. Lock holders and waiters keep their position while their leases are
    * renewed, and get new fencing tokens.
    */
-  restoreRegister(kept: BackupEntry): BackupEntry {
-    if (kept.key === register) {
-      const least = this.#tokenAbove(decodeTokenFloor(kept));
+  restoreRegister(entry: BackupEntry): BackupEntry {
+    if (entry.key === floorRegister) {
+      const least = this.#tokenAbove(decodeTokenFloor(entry));
       this.#isClockBehind = least !== this.#least;
       this.#least = least;
       this.#isWritten = true;
-      return { ...kept, payload: encodeJson({ least }) };
+      return { ...entry, payload: encodeJson({ least }) };
     }
-    if (!kept.key.startsWith(lockPrefix)) return kept;
-    const { fence, places, pages, generation } = parseLock(kept);
+    if (!entry.key.startsWith(lockPrefix)) return entry;
+    const { fence, places, pages, generation } = parseLock(entry);
     const least = this.#tokenAbove(fence);
     // Pages store tokens relative to their base, so they stay valid if all tokens move by the same amount.
     const shift = least + 1 - (places[0]?.fence ?? fence + 1);
@@ -76,17 +76,17 @@ export class RestoredFences {
       pages: pages?.map((page) => ({ ...page, base: page.base + shift })),
       generation,
     };
-    return { ...kept, payload: encodeContent(lock) };
+    return { ...entry, payload: encodeContent(lock) };
   }
 
   /** Returns a token above all that the original cluster may have issued after the given one. */
   #tokenAbove(given: number): number {
-    return given < this.#least ? this.#least : given + gap;
+    return given < this.#least ? this.#least : given + restoreGap;
   }
 
   /** The registers to add after the last restored one. */
   additionalRegisters(): readonly BackupEntry[] {
-    return this.#isWritten ? [] : [{ key: register, payload: encodeJson({ least: this.#least }), version: 1 }];
+    return this.#isWritten ? [] : [{ key: floorRegister, payload: encodeJson({ least: this.#least }), version: 1 }];
   }
 }
 

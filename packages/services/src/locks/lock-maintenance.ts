@@ -24,12 +24,16 @@ const idleMs = 5_000;
 const takeoverMs = 5_000;
 
 /**
- * These tasks follow the clients' requests by `idleMs`, so they keep arriving at the old rate when a node slows down. With more
- * in flight, they would delay rounds beyond their timeouts, and the retries would keep the cluster overloaded.
+ * The maximum number of concurrent tasks. They follow the clients' requests by `idleMs`, so they keep arriving at the
+ * old rate when a node slows down. With more in flight, they would delay rounds beyond their timeouts, and the retries
+ * would keep the cluster overloaded.
  */
 const concurrency = 32;
 
-/** Release 0.2.0 never deleted a lock, so a store may contain more unused locks than fit in memory. */
+/**
+ * The default limit on scheduled tasks. Release 0.2.0 never deleted a lock, so a store may contain more unused locks
+ * than fit in memory.
+ */
 const tasksMaxDefault = 100_000;
 
 /**
@@ -69,11 +73,11 @@ export class LockMaintenance {
 
   begin(node: LeaseContext): void {
     this.#node = node;
-    this.#tasks.begin({
+    this.#tasks.start({
       concurrency,
       rankOf: (register) => rankOf(node, register),
       act: (register) =>
-        register.startsWith(pagePrefix) ? this.#collectPage(node, register) : this.#maintainLock(node, register),
+        register.startsWith(pagePrefix) ? this.#deleteUnusedPage(node, register) : this.#maintainLock(node, register),
     });
     this.#waitForFormatLevel();
   }
@@ -98,7 +102,7 @@ export class LockMaintenance {
     const isHeld = lease !== undefined && this.#hasLease(lease);
     this.#holders.set(register, isHeld ? lease : undefined);
     if (lock === undefined || isHeld) this.#cancelTask(register);
-    else this.#scheduleUnused(register);
+    else this.#scheduleDeletion(register);
   }
 
   /** Must be called when the local store writes a page. */
@@ -111,7 +115,7 @@ export class LockMaintenance {
   leaseEnded(id: string): void {
     for (const register of this.#holders.heldBy(id)) {
       this.#holders.set(register, undefined);
-      this.#scheduleUnused(register);
+      this.#scheduleDeletion(register);
     }
   }
 
@@ -119,7 +123,7 @@ export class LockMaintenance {
    * Schedules the deletion of an unused lock or page. At the task limit, it stays in the store until it is written
    * again or the scan after a restart finds it.
    */
-  #scheduleUnused(register: string): void {
+  #scheduleDeletion(register: string): void {
     this.#cancelTask(register);
     if (this.size < this.#tasksMax) this.#scheduleTask(register, idleMs);
   }
@@ -161,7 +165,8 @@ export class LockMaintenance {
     const isFree = lock.places.length === 0;
     if (isFree) await this.#deleteFreeLock(node, register, lock);
     else if (needsPaging(lock)) await moveToPages(node, register, lock);
-    // The local store may have missed writes, so the read decides the next task unless the store has reported since.
+    // The local store may have missed writes, so the result of the read determines the next task, unless the store has
+    // reported a write since.
     if (this.#unchangedSinceTaskStart.has(register)) this.lockStored(register, isFree ? undefined : lock);
   }
 
@@ -173,7 +178,7 @@ export class LockMaintenance {
     await applyLockStep(node, register, ["reclaim", fence]);
   }
 
-  async #collectPage(node: LeaseContext, register: string): Promise<void> {
+  async #deleteUnusedPage(node: LeaseContext, register: string): Promise<void> {
     if (await deletePageIfUnreferenced(node, register.slice(pagePrefix.length))) return;
     this.#scheduleTask(register, idleMs);
   }

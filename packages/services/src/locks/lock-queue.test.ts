@@ -97,7 +97,7 @@ describe("a lock with a long wait queue", () => {
     expect(storedLock().places.length).toBeLessThan(64);
   });
 
-  it("finds a waiter's entry in a page on a retry or a release", async () => {
+  it("finds a waiter that was moved to a queue page when it retries or releases", async () => {
     const { fill, page, join, release, holder } = await setUp();
     await fill(130);
     await page();
@@ -111,7 +111,7 @@ describe("a lock with a long wait queue", () => {
     expect(await holder()).toMatchObject({ waiting: 129 });
   });
 
-  it("skips expired waiters in its pages", async () => {
+  it("skips expired waiters in its queue pages", async () => {
     const { node, fill, page, holder } = await setUp();
     await fill(200, (index) => (index === 150 ? "b" : "a"));
     await page();
@@ -129,7 +129,7 @@ describe("a lock with a long wait queue", () => {
     await expect(join("new")).rejects.toMatchObject({ reason: "OVERLOADED" });
   });
 
-  it("does not revive a waiter that left while its page was written", async () => {
+  it("does not revive a waiter that left while its queue page was being written", async () => {
     const { fill, page, release, holder, delayChange } = await setUp();
     await fill(100);
     const store = delayChange();
@@ -153,7 +153,7 @@ describe("a lock with a long wait queue", () => {
     expect(await readFullQueue(replica, register, storedLock(), never)).toHaveLength(64);
   });
 
-  it("is paged in the background, and its pages are deleted once it is free", async () => {
+  it("is split into pages in the background, and its pages are deleted once it is free", async () => {
     const { node, replica, fill, keys: keysWithPrefix, lock: storedLock, maintain } = await setUp();
     await fill(130);
     await maintain(() => expect(storedLock().pages).toHaveLength(3));

@@ -14,7 +14,7 @@ import { type EnterRequest, type LockStep, type LockStepResult, type QueuePositi
  * The initial number of waiters whose leases are checked together. The batch doubles each time the next holder has
  * expired too.
  */
-const batchMax = 64;
+const initialBatchSize = 64;
 
 /** Applies a queue operation to a lock, and reads the queue pages that the operation needs. */
 export async function applyLockStep(node: LeaseContext, register: string, step: LockStep): Promise<LockStepResult> {
@@ -48,24 +48,26 @@ export async function readLock(node: LeaseContext, register: string): Promise<Lo
 
 /** Reads a lock after removing any holder whose lease has expired. */
 export async function readLiveLock(node: LeaseContext, register: string): Promise<Lock> {
-  for (let limit = batchMax; ; limit *= 2) {
+  for (let limit = initialBatchSize; ; limit *= 2) {
     const lock = await readLock(node, register);
     const [holder] = lock.places;
     if (holder === undefined || isLive(holder, await readLease(node, holder.lease, requestDeadline(node)))) return lock;
     // Hundreds of waiters may have crashed, together or one by one. A single crash does not justify reading the pages.
-    const places =
-      limit === batchMax ? lock.places : await readFullQueue(node.replica(), register, lock, requestDeadline(node));
-    await removeExpired(node, register, places, places.slice(0, limit));
+    const entries =
+      limit === initialBatchSize
+        ? lock.places
+        : await readFullQueue(node.replica(), register, lock, requestDeadline(node));
+    await removeExpired(node, register, entries, entries.slice(0, limit));
   }
 }
 
 /** Frees space in a full queue. Resolves with whether it found expired entries. */
 export async function removeSomeExpired(node: LeaseContext, register: string): Promise<boolean> {
-  const places = await readFullQueue(node.replica(), register, await readLock(node, register), requestDeadline(node));
+  const entries = await readFullQueue(node.replica(), register, await readLock(node, register), requestDeadline(node));
   // Each attempt checks other entries, because expired ones may be anywhere in the queue.
-  const from = Math.floor(node.clock.now()) % Math.max(1, places.length);
-  const sample = [...places.slice(from), ...places.slice(0, from)].slice(0, batchMax);
-  return await removeExpired(node, register, places, sample);
+  const from = Math.floor(node.clock.now()) % Math.max(1, entries.length);
+  const sample = [...entries.slice(from), ...entries.slice(0, from)].slice(0, initialBatchSize);
+  return await removeExpired(node, register, entries, sample);
 }
 
 /**
@@ -74,7 +76,7 @@ export async function removeSomeExpired(node: LeaseContext, register: string): P
 async function removeExpired(
   node: LeaseContext,
   register: string,
-  places: readonly QueueEntry[],
+  entries: readonly QueueEntry[],
   sample: readonly QueueEntry[],
 ): Promise<boolean> {
   const ids = [...new Set(sample.map(({ lease }) => lease))];
@@ -83,7 +85,7 @@ async function removeExpired(
   );
   // Entries are removed by token, because the lease id may be granted again and get a new entry before this step is
   // applied.
-  const fences = places
+  const fences = entries
     .filter((entry) => leases.has(entry.lease) && !isLive(entry, leases.get(entry.lease)))
     .map(({ fence }) => fence);
   return fences.length > 0 && (await applyLockStep(node, register, ["expire", ...fences])).hadPlace;

@@ -21,8 +21,9 @@ export interface Wait {
 }
 
 /**
- * The requests that wait for locks on this node. All requests for a lock share its reads, and a handover wakes only the new
- * holder and the observers. A write to the local store may not be chosen, so it only triggers a linearizable read.
+ * The requests that wait for locks on this node. All requests for a lock share its reads, and a change of holder wakes
+ * only the new holder and the requests that watch the holder. A write to the local store may not be chosen, so it only
+ * triggers a linearizable read.
  */
 export class LockWaiters {
   readonly #clock: Clock;
@@ -69,7 +70,10 @@ export class LockWaiters {
     for (const register of this.#holders.heldBy(id)) this.#locks.get(register)?.reread();
   }
 
-  /** Must be called when this node stops serving, for example without a quorum. It would miss the next handover. */
+  /**
+   * Fails the waits that can continue on another node. Must be called when this node stops serving, for example without
+   * a quorum, because it would miss the next change of holder.
+   */
   failOver(): void {
     if (this.#locks.size === 0) return;
     const error = new ServiceError("NO_QUORUM", "this node cannot serve requests; continue waiting on another node");
@@ -128,7 +132,7 @@ class AwaitedLock {
     const isDue = remainingMs <= 0 || signal?.aborted === true;
     const waiter: Waiter = { ...wait, after: this.#reads, isDue, resolve, reject };
     this.#waiters.add(waiter);
-    // The handover may have been stored before this call.
+    // The local store may have recorded the change of holder before this call.
     if (isDue || this.#latest === undefined || fence <= Math.max(this.#stored ?? 0, holderTokenOf(this.#latest.lock)))
       this.reread();
     if (isDue) return promise;

@@ -16,7 +16,7 @@ import {
 import { leaseNotFoundError, readLease, registerOfLease, renewLease, shortId } from "../leases/lease.ts";
 import { enterQueue, isLive, readLiveLock, removeSomeExpired, applyLockStep } from "./lock-register.ts";
 import type { LockWaiters, Wait } from "./lock-waiters.ts";
-import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "../leases/permissions.ts";
+import { checkAttach, checkOwner, isRestricted, permissionToRecord, type LeaseContext } from "../leases/permissions.ts";
 import { countEntriesAhead, fencingTokensOf, queueLength } from "./queue-pages.ts";
 import { type Party, type QueuePosition, waitersMax } from "./queue.ts";
 import { registerBytesMax } from "../leases/register-limit.ts";
@@ -28,7 +28,7 @@ export interface LockContext extends LeaseContext {
 
 const nameBytesMax = 512;
 const valueBytesMax = 4_096;
-const byBytesMax = 64;
+const callerIdBytesMax = 64;
 
 export interface LockRequest extends Party {
   readonly name: string;
@@ -48,7 +48,7 @@ export async function acquireLock(
   until: number,
   signal?: AbortSignal,
 ): Promise<QueuePosition> {
-  const claim = await validateClaim(node, acquisition);
+  const claim = await validateAcquisition(node, acquisition);
   try {
     let position = await joinQueue(node, claim, true);
     if (position.ahead > 0) position = await awaitTurn(node, claim, { fence: position.fence, until, signal });
@@ -60,14 +60,15 @@ export async function acquireLock(
     }
     return position;
   } finally {
-    // A retry through a node of release 0.2.0 leaves no record in the entry, and may hold the lock by now.
+    // A cancelled request withdraws only if the format level excludes release 0.2.0: a retry through such a node leaves
+    // no record in the entry, and may hold the lock by now.
     if (signal?.aborted === true && clusterSupports(node, "lockRecords")) await withdraw(node, claim, false);
   }
 }
 
 /**
- * Continues the wait of an entry whose fencing token an earlier call returned. It writes nothing: that call never withdraws
- * its claim, so the entry needs no other.
+ * Continues the wait of a queue entry whose fencing token an earlier call returned. It writes nothing: the earlier call
+ * never withdraws its claim on the entry, so no further claim is needed.
  */
 export async function resumeLock(
   node: LockContext,
@@ -75,7 +76,7 @@ export async function resumeLock(
   until: number,
   signal?: AbortSignal,
 ): Promise<QueuePosition> {
-  const claim = await validateClaim(node, acquisition);
+  const claim = await validateAcquisition(node, acquisition);
   const position = await awaitTurn(node, claim, { fence: acquisition.fence, until, signal, failsOver: true });
   requirePermission(node, "lock", keyPermission("write", claim.name));
   return position;
@@ -90,8 +91,8 @@ export interface Connection {
 }
 
 /**
- * Waits for a lock on behalf of a caller that cannot send keep-alives meanwhile: the open request stands in for them. Resolves
- * with the fencing token, or leaves the queue and throws.
+ * Waits for a lock on behalf of a caller that cannot send keep-alives meanwhile: the node renews the lease while the
+ * request is open. Resolves with the fencing token, or leaves the queue and throws.
  */
 export async function acquireOrLeave(
   node: LockContext,
@@ -101,24 +102,24 @@ export async function acquireOrLeave(
 ): Promise<number> {
   const { clock, lockWaiters } = node;
   const until = clock.now() + waitMs;
-  const claim = await validateClaim(node, acquisition);
+  const claim = await validateAcquisition(node, acquisition);
   try {
     let position = await joinQueue(node, claim, false);
     const isQueued = position.ahead > 0 && waitMs > 0;
-    const isGone = (): boolean => isClosed() || (isQueued && ended.aborted);
+    const isCallerGone = (): boolean => isClosed() || (isQueued && ended.aborted);
     // The first iteration does not wait for the lock, because the lease may be about to expire.
     for (let renewAt = clock.now(); ; renewAt = clock.now() + claim.granted.ttlMs / 3) {
       const wait = { fence: position.fence, until: Math.min(until, renewAt), signal: ended };
       if (position.ahead > 0) position = await awaitTurn(node, claim, wait);
       requirePermission(node, "lock", keyPermission("write", claim.name));
-      if (isGone()) break;
+      if (isCallerGone()) break;
       if (position.ahead > 0 && lockWaiters.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
       if (position.ahead > 0 && clock.now() >= until) break;
       // The lease is renewed after the last wait too, so that the holder starts with a full TTL.
       await renewLease(node, claim.lease, requestDeadline(node), claim.granted);
-      if (position.ahead === 0 && !isGone()) return position.fence;
+      if (position.ahead === 0 && !isCallerGone()) return position.fence;
     }
-    const why = isGone() ? "the client closed the connection" : `${position.ahead} ahead in the queue`;
+    const why = isCallerGone() ? "the client closed the connection" : `${position.ahead} ahead in the queue`;
     throw new ServiceError("LOCKED", `the lock was not acquired: ${why}`, { ahead: String(position.ahead) });
   } catch (error) {
     await withdraw(node, claim, !ended.aborted);
@@ -139,14 +140,14 @@ export function checkLock({ name, value }: Pick<Acquisition, "name" | "value">):
   checkSize("value", value, valueBytesMax);
 }
 
-async function validateClaim(node: LockContext, acquisition: Acquisition): Promise<Claim> {
+async function validateAcquisition(node: LockContext, acquisition: Acquisition): Promise<Claim> {
   const { name, lease, by, value } = acquisition;
   checkLock(acquisition);
-  checkSize("by", by, byBytesMax);
+  checkSize("by", by, callerIdBytesMax);
   const granted = await readLease(node, lease, requestDeadline(node));
   if (granted === undefined) throw leaseNotFoundError(lease);
   checkAttach(node, "lock", lease, granted, `kv/${name}`);
-  if (spanToRecord(node, granted, name) !== undefined) await recordLockPermission(node, lease, name);
+  if (permissionToRecord(node, granted, name) !== undefined) await recordLockPermission(node, lease, name);
   return { name, lease, by, value, register: registerOfLock(name), request: shortId(node), granted };
 }
 
@@ -154,7 +155,7 @@ async function validateClaim(node: LockContext, acquisition: Acquisition): Promi
 async function recordLockPermission(node: LockContext, id: string, name: string): Promise<void> {
   const record: Change<undefined> = (current) => {
     const lease = current && parseLease(current);
-    const span = lease && spanToRecord(node, lease, name);
+    const span = lease && permissionToRecord(node, lease, name);
     if (current === undefined || lease === undefined || span === undefined || lease.isEnding === true)
       return { kind: "keep", output: undefined };
     const payload = encodeWithoutRenewal(current, { ...lease, lockSpans: [...(lease.lockSpans ?? []), span] });

@@ -9,34 +9,39 @@ interface EncodedEntry {
   readonly bytes: number;
 }
 
-/** The replica passes each step a copy of the payload, so the last one is recognized by its bytes. */
-let last: { readonly payload: Buffer; readonly lock: Lock } | undefined;
-const entries = new WeakMap<QueueEntry, EncodedEntry>();
+/**
+ * The lock that was encoded last. The replica passes each queue operation a copy of the payload, so it is recognized by
+ * its bytes.
+ */
+let lastEncoded: { readonly payload: Buffer; readonly lock: Lock } | undefined;
+const encodedEntries = new WeakMap<QueueEntry, EncodedEntry>();
 
 /** Like {@link parseLock}, but reuses the last encoded lock if it has this payload. */
 export function decodeLock(current: Pick<Current, "payload"> | undefined): Lock {
-  return current !== undefined && last?.payload.equals(current.payload) === true ? last.lock : parseLock(current);
+  return current !== undefined && lastEncoded?.payload.equals(current.payload) === true
+    ? lastEncoded.lock
+    : parseLock(current);
 }
 
 export function encodeLock(lock: Lock): Uint8Array {
   const { places, ...rest } = lock;
   const payload = Buffer.from(
-    `{"places":[${places.map((place) => encodeEntry(place).json).join()}],${JSON.stringify(rest).slice(1)}`,
+    `{"places":[${places.map((queueEntry) => encodeEntry(queueEntry).json).join()}],${JSON.stringify(rest).slice(1)}`,
   );
-  last = { payload, lock };
+  lastEncoded = { payload, lock };
   return payload;
 }
 
 /** The encoded size of these entries. */
 export function encodedSizeOf(places: readonly QueueEntry[]): number {
-  return places.reduce((sum, place) => sum + encodeEntry(place).bytes, 0);
+  return places.reduce((sum, queueEntry) => sum + encodeEntry(queueEntry).bytes, 0);
 }
 
-function encodeEntry(place: QueueEntry): EncodedEntry {
-  const known = entries.get(place);
+function encodeEntry(queueEntry: QueueEntry): EncodedEntry {
+  const known = encodedEntries.get(queueEntry);
   if (known !== undefined) return known;
-  const json = JSON.stringify(place);
+  const json = JSON.stringify(queueEntry);
   const entry = { json, bytes: Buffer.byteLength(json) };
-  entries.set(place, entry);
+  encodedEntries.set(queueEntry, entry);
   return entry;
 }

@@ -33,8 +33,8 @@ export function countEntriesAhead(lock: Lock, fence: number): number {
 }
 
 /** The pages that may contain an entry of this holder or waiter. */
-export function pagesForWaiter({ pages = [] }: Lock, party: Pick<QueueEntry, "lease" | "by">): readonly string[] {
-  const hash = hashWaiter(party);
+export function pagesForWaiter({ pages = [] }: Lock, waiter: Pick<QueueEntry, "lease" | "by">): readonly string[] {
+  const hash = hashWaiter(waiter);
   const contains = ({ hashes }: PageIndex): boolean => {
     let at = hashes.indexOf(hash);
     while (at > 0 && at % hashLength !== 0) at = hashes.indexOf(hash, at + 1);
@@ -83,8 +83,9 @@ export function shiftTokens(places: readonly QueueEntry[], amount: number): read
 }
 
 /**
- * Replaces entries with the pages that were written for them, and ends the generation. Here the tokens in `written` are
- * absolute. A page is skipped if one of its entries has changed, left or become the holder since it was copied.
+ * Replaces entries with the pages that were written for them, and advances the lock's generation. Here the tokens in
+ * `written` are absolute. A page is skipped if one of its entries has changed, left or become the holder since it was
+ * copied.
  */
 export function withPagesStored(lock: Lock, generation: number, written: Pages): Lock {
   if (generation !== (lock.generation ?? 0) || lock.places.length === 0) return lock;

@@ -48,7 +48,7 @@ export interface Withdrawal extends Party {
   readonly isFinal: boolean;
 }
 
-/** Release 0.2.0 forwards and understands `leave` and `end` only. */
+/** An operation on the wait queue of a lock. Release 0.2.0 forwards and understands `leave` and `end` only. */
 export type LockStep =
   | readonly ["enter", entry: EnterRequest]
   | readonly ["withdraw", withdrawal: Withdrawal]
@@ -59,7 +59,7 @@ export type LockStep =
   | readonly ["reclaim", floor: number];
 
 export interface LockStepResult {
-  /** Undefined after a removal, and if the queue was full. */
+  /** The caller's position in the queue. Undefined after a removal, and if the queue was full. */
   readonly standing: QueuePosition | undefined;
   /** Whether the step found the entry that it refers to. */
   readonly hadPlace: boolean;
@@ -91,20 +91,21 @@ export function lockChange(step: LockStep, pages: Pages = {}): Change<LockStepRe
   return (current) => {
     if (current === undefined && step[0] === "enter") return createLock(step[1]);
     const stored = decodeLock(current);
-    const nothing = { standing: undefined, hadPlace: false };
+    const emptyResult = { standing: undefined, hadPlace: false };
     if (step[0] === "reclaim") {
       const isReclaimable = current !== undefined && stored.places.length === 0 && stored.fence <= step[1];
-      return { kind: isReclaimable ? "delete" : "keep", output: nothing };
+      return { kind: isReclaimable ? "delete" : "keep", output: emptyResult };
     }
     const affected = pagesAffected(stored, step);
     if (affected.some((id) => pages[id] === undefined))
-      return { kind: "keep", output: { ...nothing, needsPages: affected } };
+      return { kind: "keep", output: { ...emptyResult, needsPages: affected } };
     const before = withPagesLoaded(stored, affected, pages);
     const { lock, ...output } = applyStep(before, step);
     if (lock === before) return { kind: "keep", output };
     // The holder is never in a page, so that one read finds it.
     const next = pagesBeforeFirstEntry(lock, pages);
-    if (next.some((id) => pages[id] === undefined)) return { kind: "keep", output: { ...nothing, needsPages: next } };
+    if (next.some((id) => pages[id] === undefined))
+      return { kind: "keep", output: { ...emptyResult, needsPages: next } };
     return { kind: "write", payload: encodeLock(withPagesLoaded(lock, next, pages)), output };
   };
 }
@@ -181,12 +182,13 @@ function applyWithdrawal(lock: Lock, withdrawal: Withdrawal): Result {
     (each) => belongsToCaller(each, withdrawal) && (each.requests?.includes(request) ?? true),
   );
   // Any other request for the first entry may already have returned "acquired" (R24).
-  const endsEarlier = isFinal && place !== lock.places[0];
-  if (place === undefined || (place.requests === undefined && !endsEarlier)) return removeEntries(lock, () => false);
+  const withdrawsEarlierClaims = isFinal && place !== lock.places[0];
+  if (place === undefined || (place.requests === undefined && !withdrawsEarlierClaims))
+    return removeEntries(lock, () => false);
   const { requests = [] } = place;
   // While a later request keeps the entry, an earlier one may still acquire the lock, so it must keep its claim.
   const isLatest = requests.indexOf(request) === requests.length - 1;
-  const remaining = endsEarlier && isLatest ? [] : requests.filter((id) => id !== request);
+  const remaining = withdrawsEarlierClaims && isLatest ? [] : requests.filter((id) => id !== request);
   if (remaining.length === 0) return removeEntries(lock, (each) => each === place);
   return { lock: withRequests(lock, place, remaining), standing: undefined, hadPlace: true };
 }

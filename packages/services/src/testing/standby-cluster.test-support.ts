@@ -44,7 +44,7 @@ export class StandbyCluster {
         connect: (url) => ({ ready: Promise.resolve(testbed.#connect(name, url)), cancel: () => {} }),
       }),
     });
-    await testbed.cluster.until(() => voters.every((name) => testbed.node(name).role.isServing));
+    await testbed.cluster.waitUntil(() => voters.every((name) => testbed.node(name).role.isServing));
     return testbed;
   }
 
@@ -53,7 +53,7 @@ export class StandbyCluster {
   }
 
   /** Starts a standby, without waiting for its registration. */
-  async launchStandby(name: string, seed: string, url = `http://${name}:1`): Promise<RequestContext> {
+  async spawnStandby(name: string, seed: string, url = `http://${name}:1`): Promise<RequestContext> {
     await this.cluster.start(name);
     const node = this.node(name);
     node.access.pass = `the-own-token-of-${name}`;
@@ -63,8 +63,8 @@ export class StandbyCluster {
 
   /** Starts a standby, and resolves when it serves. */
   async startStandby(name: string, seed: string): Promise<RequestContext> {
-    const node = await this.launchStandby(name, seed);
-    await this.cluster.until(() => node.role.isServing);
+    const node = await this.spawnStandby(name, seed);
+    await this.cluster.waitUntil(() => node.role.isServing);
     return node;
   }
 
@@ -75,7 +75,7 @@ export class StandbyCluster {
   }
 
   /** A client's connection to a node. */
-  callee(name: string): Callee {
+  connectionTo(name: string): Callee {
     const node = this.node(name);
     return { clock: node.clock, connection: inProcessConnection(new RpcServer(node)), name };
   }
@@ -88,7 +88,7 @@ export class StandbyCluster {
     metadata: Metadata = {},
   ): Promise<Response> {
     const credentials = token === undefined ? {} : { authorization: `Bearer ${token}` };
-    return callUnary(this.callee(name), method, request, 5_000, { ...credentials, ...metadata }).response;
+    return callUnary(this.connectionTo(name), method, request, 5_000, { ...credentials, ...metadata }).response;
   }
 
   /** Adds the administrator `root` and the user `guest`, enables authentication, and returns the token of `guest`. */

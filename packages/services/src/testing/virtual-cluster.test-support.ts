@@ -121,11 +121,13 @@ export class VirtualCluster {
     const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, ...changes };
     const { replica, clock } = this.node(via);
     const { epoch } = (await replica().reconfigure(request, () => {}, clock.now() + 60_000)).configuration;
-    await this.until(() => names.every((name) => this.node(name).replica().status().configuration?.epoch === epoch));
+    await this.waitUntil(() =>
+      names.every((name) => this.node(name).replica().status().configuration?.epoch === epoch),
+    );
   }
 
   /** Resolves with the time at which the condition first held. Rejects after a virtual minute. */
-  async until(condition: () => boolean | Promise<boolean>): Promise<number> {
+  async waitUntil(condition: () => boolean | Promise<boolean>): Promise<number> {
     for (const endMs = this.now() + 60_000; this.now() < endMs; await this.sleep(50)) {
       if (await condition()) return this.now();
     }

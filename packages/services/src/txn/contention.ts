@@ -36,7 +36,7 @@ export class HotRegisters {
    * Records that the coordinator found some of these registers shared with other nodes. A cold one becomes hot only if
    * it is used again soon. Otherwise one hot register would spread until all transactions are forwarded.
    */
-  renew(registers: readonly string[], peers: Observations, nowMs: number): void {
+  recordShared(registers: readonly string[], peers: Observations, nowMs: number): void {
     for (const register of registers) {
       if (this.#candidates.delete(register) || this.#isHot(register, peers, nowMs))
         this.#sharedAtMs.set(register, nowMs);

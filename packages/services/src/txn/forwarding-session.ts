@@ -16,7 +16,9 @@ export const sessionTtlMs: number = 2 * 60_000;
 
 const tag = ttlTag(sessionTtlMs);
 
-/** The size limit of a stored result. Every transaction of a group rewrites the session, so it must stay small. */
+/**
+ * The size limit of a stored result. Every transaction of a group commit rewrites the session, so it must stay small.
+ */
 const resultBytesMax = 1024;
 
 /** The position of one forwarded transaction in a session. */
@@ -88,7 +90,7 @@ function slotResult([, ...slots]: Session, slot: Slot): string | null | undefine
   return slots.find(([number]) => number === slot.number)?.[1];
 }
 
-function encodeWithSlotResult([known, ...slots]: Session, slot: Slot, result: string | null): Uint8Array {
-  const floor = Math.max(known, slot.floor);
+function encodeWithSlotResult([storedFloor, ...slots]: Session, slot: Slot, result: string | null): Uint8Array {
+  const floor = Math.max(storedFloor, slot.floor);
   return encodeJson([floor, ...slots.filter(([number]) => number >= floor), [slot.number, result]] satisfies Session);
 }

@@ -1,7 +1,7 @@
 import { backoffMs } from "@quorate/primitives";
 
 // Detects that forwarded transactions are much slower than local ones, whatever the cause: a throttled or overloaded
-// coordinator, or a slow transaction that delays the others in its group. This is a hint only. Pure.
+// coordinator, or a slow transaction that delays the others in its group commit. This is a hint only. Pure.
 
 /**
  * The latency of forwarded transactions is averaged over this long, so that one garbage collection or slow sync does

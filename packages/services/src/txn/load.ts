@@ -24,7 +24,7 @@ const rememberMs = 1.5 * pauseMs;
 export class OwnLoad {
   readonly #startedAtMs = new Float64Array(transactionsMin).fill(Number.NEGATIVE_INFINITY);
   #oldest = 0;
-  #alone = 0;
+  #aloneResponses = 0;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
   /** Records a transaction, and returns whether the node is busy. */
@@ -37,13 +37,13 @@ export class OwnLoad {
 
   /** Records whether the coordinator that ran a transaction knew of no other busy node. */
   recordForwarded(isAlone: boolean, nowMs: number): void {
-    this.#alone = isAlone ? this.#alone + 1 : 0;
-    if (this.#alone >= aloneMax) this.pause(nowMs);
+    this.#aloneResponses = isAlone ? this.#aloneResponses + 1 : 0;
+    if (this.#aloneResponses >= aloneMax) this.pause(nowMs);
   }
 
   /** Keeps the uncontended transactions on this node for a while. */
   pause(nowMs: number): void {
-    this.#alone = 0;
+    this.#aloneResponses = 0;
     this.#pausedUntilMs = nowMs + pauseMs;
   }
 

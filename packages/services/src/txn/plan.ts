@@ -153,7 +153,7 @@ function compareRegister(node: TxnContext, { key, machine, id, result, target }:
       "a state machine instance cannot be compared by value; compare its revision or version",
     );
   }
-  const satisfiesOperator = relations[result];
+  const satisfiesOperator = operators[result];
   if (kind === "version")
     return { register, holds: (current) => satisfiesOperator((current?.version ?? 0) - target.version) };
   const value = validateAndCopyValue(node, target.value);
@@ -164,7 +164,7 @@ function compareRegister(node: TxnContext, { key, machine, id, result, target }:
 }
 
 /** The comparison operators. Each takes the difference between the current value and the target. */
-const relations = {
+const operators = {
   EQUAL: (difference: number) => difference === 0,
   NOT_EQUAL: (difference: number) => difference !== 0,
   GREATER: (difference: number) => difference > 0,
@@ -287,7 +287,7 @@ function planTransition(
 ): Operation {
   const change = machine.change(place.id, step, node);
   const moment = isPreview ? momentOf(step, place.id) : undefined;
-  const seen = moment === undefined ? {} : { moment: formatMoment(moment) };
+  const momentField = moment === undefined ? {} : { moment: formatMoment(moment) };
   return {
     register,
     mayChange: true,
@@ -299,7 +299,7 @@ function planTransition(
         kind: "execute",
         outputJson: output.output,
         ...revisionAndVersionOf(output.isAbsent === true ? undefined : current),
-        ...seen,
+        ...momentField,
       } as const;
       if (decision.kind === "keep") return { answer };
       return { answer, write: decision.kind === "write" ? decision : { payload: undefined } };

@@ -55,7 +55,10 @@ export class Reservations {
     return this.#byId.size;
   }
 
-  /** Runs an attempt after the older retries that it would invalidate. `hasConflicted` tells whether another will follow. */
+  /**
+   * Runs an attempt after the older retries that it would invalidate. `hasConflicted` returns whether another attempt
+   * will follow.
+   */
   async run<Result>(
     { compared, written }: Footprint,
     retry: Retry | undefined,
@@ -116,12 +119,12 @@ export class Reservations {
    * release wakes few waiters.
    */
   #findYoungestBlocker(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
-    let last: Reservation | undefined;
+    let youngest: Reservation | undefined;
     for (const register of registers) {
       const older = this.#byRegister.get(register)?.findLast((other) => other.beganAtMs < beganAtMs);
-      if (older !== undefined && (last === undefined || older.beganAtMs > last.beganAtMs)) last = older;
+      if (older !== undefined && (youngest === undefined || older.beganAtMs > youngest.beganAtMs)) youngest = older;
     }
-    return last;
+    return youngest;
   }
 
   /** Resolves with undefined if the reservation still exists at `untilMs`. */

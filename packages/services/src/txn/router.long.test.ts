@@ -83,38 +83,39 @@ describe("transaction routing", () => {
     const second = await runLoad(cluster, [...nodes, ...nodes], 100);
     expect(second.relayed).toBeGreaterThan(second.done / 2);
     expect(await countWrites(cluster, nodes[0])).toEqual([first.done + second.done, first.done + second.done]);
-    const sendSlowly = (node: RequestContext) => send(node).then(() => clock.sleep(100));
-    await runLoad(cluster, [nodes[1]], 2_500, sendSlowly);
-    expect((await runLoad(cluster, [nodes[1]], 300, sendSlowly)).relayed).toBe(0);
+    const sendAndPause = (node: RequestContext) => send(node).then(() => clock.sleep(100));
+    await runLoad(cluster, [nodes[1]], 2_500, sendAndPause);
+    expect((await runLoad(cluster, [nodes[1]], 300, sendAndPause)).relayed).toBe(0);
   });
 
   it("keeps transactions on different keys local", async () => {
     const cluster = await startRoutedCluster();
-    const sendDisjoint = (node: RequestContext) =>
+    const writeOwnKeys = (node: RequestContext) =>
       send(node, txnOf(["a", "b"].map((key) => ({ kind: "put", key: node.name + key, value }))));
-    expect((await runLoad(cluster, cluster.nodes, 100, sendDisjoint)).relayed).toBe(0);
+    expect((await runLoad(cluster, cluster.nodes, 100, writeOwnKeys)).relayed).toBe(0);
   });
 
   /** Writes the next two of 400 keys, so that concurrent transactions never conflict. */
-  const sendSpread = (node: RequestContext, count: number) =>
+  const writeNextKeys = (node: RequestContext, count: number) =>
     send(node, txnOf([0, 1].map((index) => ({ kind: "put", key: `k${(2 * count + index) % 400}`, value }))));
 
   it("sends transactions that do not conflict to one node while several nodes are busy with the same keys", async () => {
     const cluster = await startRoutedCluster();
     const { nodes, clock } = cluster;
-    await runLoad(cluster, [...nodes, ...nodes], 400, sendSpread);
-    const busy = await runLoad(cluster, [...nodes, ...nodes], 200, sendSpread);
+    await runLoad(cluster, [...nodes, ...nodes], 400, writeNextKeys);
+    const busy = await runLoad(cluster, [...nodes, ...nodes], 200, writeNextKeys);
     expect(busy.relayed).toBeGreaterThan(busy.done / 3);
     await clock.run(clock.sleep(2_000));
-    const sendSlowly = (node: RequestContext, count: number) => sendSpread(node, count).then(() => clock.sleep(100));
-    expect((await runLoad(cluster, nodes, 2_000, sendSlowly)).relayed).toBe(0);
+    const sendAndPause = (node: RequestContext, count: number) =>
+      writeNextKeys(node, count).then(() => clock.sleep(100));
+    expect((await runLoad(cluster, nodes, 2_000, sendAndPause)).relayed).toBe(0);
   });
 
   it("stops forwarding the transactions of the only busy node", async () => {
     const cluster = await startRoutedCluster();
     const [, sender, other] = cluster.nodes;
-    await runLoad(cluster, [other, other, other], 400, sendSpread);
-    const alone = await runLoad(cluster, [sender], 600, sendSpread);
+    await runLoad(cluster, [other, other, other], 400, writeNextKeys);
+    const alone = await runLoad(cluster, [sender], 600, writeNextKeys);
     expect(alone.relayed).toBe(32);
     expect(alone.done).toBeGreaterThan(100);
   });
@@ -147,7 +148,7 @@ describe("transaction routing", () => {
     expect(batches).toEqual({ relay: [32], relayed: [32] });
   });
 
-  it("serves more concurrent writes than one session holds", async () => {
+  it("serves more concurrent writes than fit in one forwarding session", async () => {
     const { cluster, clock, sender, ranLocally } = await startForwardingCluster();
     await clock.run(Promise.all(Array.from({ length: 300 }, () => send(sender))));
     expect(ranLocally).not.toHaveBeenCalled();

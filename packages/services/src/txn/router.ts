@@ -3,7 +3,7 @@ import type { PeerChannel } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { contentionWindowMs } from "../base/contention-window.ts";
 import type { BaseContext } from "../base/context.ts";
-import { phaseMsOf } from "../base/deadline.ts";
+import { phaseLatencyMs } from "../base/deadline.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { HotRegisters, RegisterUsers } from "./contention.ts";
@@ -39,7 +39,10 @@ interface OpenSession {
   next: number;
 }
 
-/** The maximum number of slots from a session's oldest pending one on. This bounds the register's size. */
+/**
+ * The maximum number of slots (forwarded transactions) in a session, counted from its oldest pending one. This bounds
+ * the size of the session's register.
+ */
 const windowMax = 128;
 
 /** A larger transaction runs locally, so that it does not delay the other messages to the coordinator. */
@@ -77,7 +80,7 @@ export class Router {
 
   /**
    * Returns the member that should run a transaction on these registers; undefined for this node. `gainsFromGroup` is
-   * true if the transaction is worth forwarding even without a conflict.
+   * true if the transaction benefits from group commit, so that it is worth forwarding even without a conflict.
    */
   coordinatorFor(
     node: BaseContext,
@@ -91,8 +94,8 @@ export class Router {
     if (relay === undefined) return undefined;
     const isBusy = gainsFromGroup && this.#load.recordStart(nowMs);
     const isHot = this.#hot.hasAny(registers, relay, nowMs);
-    // On a slow network each conflict costs too much to learn of hot registers one by one.
-    const expectsConflict = gainsFromGroup && phaseMsOf(node) > slowPhaseMs && this.#hot.wasAnyHot(relay, nowMs);
+    // On a slow network, conflicts cost too much to discover the contended registers one by one.
+    const expectsConflict = gainsFromGroup && phaseLatencyMs(node) > slowPhaseMs && this.#hot.wasAnyHot(relay, nowMs);
     if (!isBusy && !isHot && !expectsConflict) return undefined;
     const coordinator = relay.coordinator();
     if (coordinator === undefined && isBusy) this.busyNodes.ran("", nowMs);
@@ -150,14 +153,15 @@ export class Router {
     const relay = node.replica().relay as PeerChannel;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
-    // Without a conflict, shared registers must not become hot, or they would be forwarded even to a slow coordinator.
+    // Shared registers must not be marked as contended (hot) without a conflict, or they would be forwarded even to a
+    // slow coordinator.
     const isHot = this.#hot.hasAny(registers, relay, node.clock.now());
     const forwardedBefore = this.forwarded;
     const timeoutMs = deadline - node.clock.now();
     const response = await relay.send(coordinator, request, deadline);
     const status = response?.[0];
     // A timeout at the coordinator shows a fault only if it had enough time, and completed no other request either.
-    const isStalled = this.forwarded === forwardedBefore && timeoutMs >= transactionPhases * phaseMsOf(node);
+    const isStalled = this.forwarded === forwardedBefore && timeoutMs >= transactionPhases * phaseLatencyMs(node);
     if (status === forwardingStatus.unavailable && (node.clock.now() < deadline || isStalled)) relay.avoid(coordinator);
     // The coordinator would probably decline the next transactions too, for example because their results are large.
     if (status === forwardingStatus.declined) this.#load.pause(node.clock.now());
@@ -165,7 +169,7 @@ export class Router {
     if (response === undefined || !hasResult(status)) {
       return slot && (await this.#takeOver(node, slot, deadline));
     }
-    if (isHot && status === forwardingStatus.doneShared) this.#hot.renew(registers, relay, node.clock.now());
+    if (isHot && status === forwardingStatus.doneShared) this.#hot.recordShared(registers, relay, node.clock.now());
     this.#load.recordForwarded(status === forwardingStatus.doneAlone, node.clock.now());
     this.forwarded++;
     return parseResult(response.subarray(1));
@@ -174,7 +178,7 @@ export class Router {
   /** Resolves with the result if the coordinator applied the transaction. Otherwise ensures that it never will. */
   async #takeOver(node: BaseContext, slot: Slot, deadline: number): Promise<TxnResult | undefined> {
     // The deadline is extended if necessary, because a late but definite outcome is better than an unknown one.
-    const closeByMs = Math.max(deadline, node.clock.now() + transactionPhases * phaseMsOf(node));
+    const closeByMs = Math.max(deadline, node.clock.now() + transactionPhases * phaseLatencyMs(node));
     const closing = node.replica().change(slot.register, closeSlot(slot), closeByMs);
     // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
     const status = await closing.then(({ output }) => output).catch(() => "unknown" as const);

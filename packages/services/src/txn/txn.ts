@@ -2,7 +2,7 @@ import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer, SessionResult } from "@quo
 import { type Contents, type Current, OperationError, type Resolution, type Transform } from "@quorate/replica";
 import { type DueBy, runAfterDueAlarms, throwIfAlarmsDue } from "../actors/alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
-import { phaseMsOf } from "../base/deadline.ts";
+import { phaseLatencyMs } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
 import { visibleContent } from "../actors/transitions/tag.ts";
 import {
@@ -98,21 +98,21 @@ export async function runLocally(
   recorder: Recorder | undefined,
   deadline: number,
 ): Promise<TxnResult> {
-  const isReading = isReadOnly(plan, recorder);
-  const attempt = (dueBy: DueBy) => runAttempt(node, plan, isReading, deadline, dueBy, recorder);
+  const readsOnly = isReadOnly(plan, recorder);
+  const attempt = (dueBy: DueBy) => runAttempt(node, plan, readsOnly, deadline, dueBy, recorder);
   // Fire due alarms first, so that a transaction that may write, or its preview, sees their effects (R24).
   const runAfterAlarms = () =>
     hasWriteOperation(plan) ? runAfterDueAlarms(node, deadline, attempt) : attempt(() => undefined);
   const retry = plan.txn?.retry;
   if (retry === undefined && node.reservations.size === 0) return unwrapResult(await runAfterAlarms());
   const compared = plan.compare.map(({ register }) => register);
-  const changed = isReading ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
+  const changed = readsOnly ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
   const footprint = { compared, written: changed.map(({ register }) => register) };
   // A read-only request never reserves keys for its retry, so that read permission is not enough to delay writers.
   const hasConflicted = (outcome: TxnOutcome) =>
     changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
   return unwrapResult(
-    await node.reservations.run(footprint, retry, deadline, runAfterAlarms, hasConflicted, phaseMsOf(node)),
+    await node.reservations.run(footprint, retry, deadline, runAfterAlarms, hasConflicted, phaseLatencyMs(node)),
   );
 }
 
@@ -151,25 +151,31 @@ export function unwrapResult(outcome: TxnOutcome): TxnResult {
 async function runAttempt(
   node: TxnContext,
   plan: Plan,
-  isReading: boolean,
+  readsOnly: boolean,
   deadline: number,
   dueBy: DueBy,
   recorder?: Recorder,
 ): Promise<TxnOutcome> {
   const operations = operationsOf(plan);
-  const named = registersOf(plan);
-  const registers = [...named, ...new Set(operations.flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : [])))];
+  const namedRegisters = registersOf(plan);
+  const registers = [
+    ...namedRegisters,
+    ...new Set(operations.flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : []))),
+  ];
   if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
   const replica = node.replica();
-  const bytes = named.reduce((sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax), 0);
+  const bytes = namedRegisters.reduce(
+    (sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax),
+    0,
+  );
   const isLarge = bytes > smallBytes;
   if (isLarge) await node.answering.take(bytes, deadline);
   try {
-    const snapshot = await readWithoutLocks(node, plan, isReading, registers, deadline, recorder);
+    const snapshot = await readWithoutLocks(node, plan, readsOnly, registers, deadline, recorder);
     if (snapshot !== undefined) return (await evaluatePlan(plan, snapshot, dueBy)).output;
     const transform = async (contents: Contents): Promise<Resolution<TxnOutcome>> => {
       const resolution = await evaluatePlan(plan, contents, dueBy);
-      return isReading ? { writes: new Map(), output: resolution.output, prefersLatest: true } : resolution;
+      return readsOnly ? { writes: new Map(), output: resolution.output, prefersLatest: true } : resolution;
     };
     const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
     const recorded = recorder?.around(transform) ?? transform;
@@ -186,13 +192,13 @@ async function runAttempt(
 async function readWithoutLocks(
   node: TxnContext,
   { compare, failure }: Plan,
-  isReading: boolean,
+  readsOnly: boolean,
   registers: readonly string[],
   deadline: number,
   recorder: Recorder | undefined,
 ): Promise<Contents | undefined> {
   const replica = node.replica();
-  if (isReading) return await replica.readWithoutLocks?.(registers, deadline);
+  if (readsOnly) return await replica.readWithoutLocks?.(registers, deadline);
   const recordsFailure = recorder !== undefined && recorder.recordsOnlyWrites !== true;
   // An idempotency record stores a failed comparison too.
   if (compare.length === 0 || recordsFailure) return undefined;

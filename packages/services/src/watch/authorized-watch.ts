@@ -73,13 +73,15 @@ class AuthorizedWatch implements Subscription {
       // The events were selected under permissions that have since changed.
       if (inner !== this.#inner) continue;
       if (events === undefined) return undefined;
-      // The node that proxies a watch can lose its rights without a change of the users. Filtering would then skip
-      // changes.
+      // The node that proxies a watch can lose its rights without a change of the users. The watch must then fail,
+      // because filtering would silently skip changes.
       if (this.#node.caller.rights === undefined) this.#authorize();
-      const seen = this.#filterReadable(events);
+      const readableEvents = this.#filterReadable(events);
       const suffix = this.#suffix;
-      if (seen.length > 0)
-        return suffix === "" ? seen : seen.map((each) => ({ ...each, position: each.position + suffix }));
+      if (readableEvents.length > 0)
+        return suffix === ""
+          ? readableEvents
+          : readableEvents.map((each) => ({ ...each, position: each.position + suffix }));
     }
     return undefined;
   }

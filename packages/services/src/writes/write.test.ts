@@ -103,7 +103,7 @@ describe("a conditional put with an expiry", () => {
     }
   });
 
-  it("fails without affecting the other puts of its batch, and does not attach its key", async () => {
+  it("fails without affecting the other puts of its batch, and does not attach its key to the lease", async () => {
     const [lease, taken, free] = [await newLease(), uniqueName(), [uniqueName(), uniqueName()]];
     await put(n1, { key: taken, value: first }, soon());
     const puts = free

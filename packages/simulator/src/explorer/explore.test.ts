@@ -114,7 +114,7 @@ describe("explore", () => {
     expect(seen).toEqual([1, 3, 2, 6, 3, 8, 4, 9, 4, 9]);
   });
 
-  it("starts after a directed prefix, and lists the available steps if a prefix step does not exist", () => {
+  it("starts after a given sequence of steps, and lists the available steps if one of them does not exist", () => {
     expect(explore(directed(jugs, ["fill 5", "pour 5 into 3"]), bounds).violation?.steps).toHaveLength(4);
     expect(() => directed(jugs, ["fill 5", "drink"])).toThrow(
       'step "drink" is not available; available steps: fill 3; fill 5; empty 3',

@@ -101,7 +101,7 @@ function emitReadArrivals(scope: GroupReadScope, state: GroupReadState, emit: Em
 function emitReadSteps(scope: GroupReadScope, state: GroupReadState, reader: Reader, emit: Emit<GroupReadState>): void {
   const { groups, draft, isCommitted } = state;
   const keys = scope.read.split("");
-  const emitReader = (change: Partial<Reader>, label: string) =>
+  const emitReaderStep = (change: Partial<Reader>, label: string) =>
     emit({ ...state, reader: { ...reader, ...change } }, label);
   const finishRead = (texts: KeyValues, label: string): void => {
     const result = joinValues(scope, (key) => texts[key]);
@@ -121,14 +121,14 @@ function emitReadSteps(scope: GroupReadScope, state: GroupReadState, reader: Rea
     if (reader.met.includes(key)) {
       const locked = scope.flaw === "reads behind a sent commit" ? textOf(payload) : lockedValueOf(groups, key);
       const text = isCommitted && scope.flaw !== "reads behind a sent commit" ? draft[key] : locked;
-      if (text !== undefined) emitReader(withValueRead(text), `the group supplies ${key}`);
+      if (text !== undefined) emitReaderStep(withValueRead(text), `the group supplies ${key}`);
     } else if (transactionState?.lock === undefined)
-      emitReader(withValueRead(textOf(payload)), `the read finds ${key}`);
+      emitReaderStep(withValueRead(textOf(payload)), `the read finds ${key}`);
     else if (transactionState.lock.transaction === localCoordinatorOf(groups).name)
-      emitReader({ met: reader.met + key }, `the read meets a lock on ${key}`);
+      emitReaderStep({ met: reader.met + key }, `the read meets a lock on ${key}`);
   }
   if (unread.length > 0) return;
   const isConfirmed = scope.flaw === "reads once" || keys.every((key) => reader.before[key] === reader.after[key]);
   if (isConfirmed) finishRead(reader.after, "the read ends");
-  else emitReader({ before: reader.after, after: {} }, "the read starts again");
+  else emitReaderStep({ before: reader.after, after: {} }, "the read starts again");
 }

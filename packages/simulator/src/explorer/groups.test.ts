@@ -10,7 +10,7 @@ describe("group commit (R23)", () => {
     expect(found).toMatchObject({ ended: "fixpoint", violation: undefined });
   });
 
-  it("reports a wrong outcome if a member can be withdrawn after the commit was sent", () => {
+  it("finds a wrong outcome if a transaction can be withdrawn from its group after the commit was sent", () => {
     const system = groupSystem({ groups: { G: { "1": "ab" } }, writes: [], mayWithdrawLate: true });
     expect(explore(system, bounds).violation).toMatchObject({
       reason: "1 was reported as not applied but took effect",

@@ -20,7 +20,7 @@ describe("ClusterObserver: a value stored while its store adopts a joint configu
     return harness;
   }
 
-  it("counts as possibly completing a quorum if it shares a batch with the adoption", () => {
+  it("counts as possibly chosen if it would complete a quorum and is written in the same batch as the configuration", () => {
     const harness = harnessWithThreeMembers();
     harness.write("a", write);
     harness.write("b", write, [joint]);

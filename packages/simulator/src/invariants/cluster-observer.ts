@@ -82,7 +82,7 @@ export class ClusterObserver {
   /** The highest ballot of a tombstone that any store removed, by key. */
   readonly #collected = new Map<string, Ballot>();
   /** The stores that accepted each ballot, by key. */
-  readonly #recordAccept = new Map<string, Acceptances>();
+  readonly #acceptances = new Map<string, Acceptances>();
   /**
    * Writes that shared a batch with the adoption of a joint configuration, by key. Each may be a Paxos vote or a
    * catch-up copy.
@@ -180,7 +180,7 @@ export class ClusterObserver {
     for (const { ballot } of writes) {
       if (highest !== undefined && compareBallots(ballot, highest) <= 0) continue;
       const unsure = writes.filter((write) => sameBallot(write.ballot, ballot)).map(({ store }) => store);
-      const sure = this.#recordAccept.get(key)?.byBallot.get(formatBallot(ballot)) ?? [];
+      const sure = this.#acceptances.get(key)?.byBallot.get(formatBallot(ballot)) ?? [];
       if (this.#isQuorum(key, ballot, new Set([...sure, ...unsure]))) highest = ballot;
     }
     return highest;
@@ -188,7 +188,7 @@ export class ClusterObserver {
 
   /** Whether any store accepted this ballot of a key. */
   wasAccepted(key: string, ballot: Ballot): boolean {
-    return this.#recordAccept.get(key)?.byBallot.has(formatBallot(ballot)) === true;
+    return this.#acceptances.get(key)?.byBallot.has(formatBallot(ballot)) === true;
   }
 
   /** Whether a ballot was superseded by a tombstone that all members held, and that was then collected. */
@@ -199,8 +199,8 @@ export class ClusterObserver {
 
   /** Whether a store has accepted at least this ballot of a key, or has a promise floor that covers it. */
   holds({ image, floor }: StoreView, key: string, ballot: Ballot): boolean {
-    const recordAccept = image.registers.get(key)?.accepted ?? zeroBallot;
-    return compareBallots(recordAccept, ballot) >= 0 || compareBallots(floor, ballot) >= 0;
+    const accepted = image.registers.get(key)?.accepted ?? zeroBallot;
+    return compareBallots(accepted, ballot) >= 0 || compareBallots(floor, ballot) >= 0;
   }
 
   #recordProposal(value: Uint8Array, by: StoreId): void {
@@ -211,9 +211,9 @@ export class ClusterObserver {
   /** A failover chooses every value that the survivor has accepted since the last membership change (W5). */
   #recordFailover(store: StoreView): void {
     const since = lastMembershipChangeEpoch(store, store.configuration?.epoch ?? 0);
-    for (const [key, { accepted: recordAccept, value }] of store.image.registers) {
-      if (key === configurationKey || value === undefined || recordAccept.epoch < since) continue;
-      if (compareBallots(recordAccept, this.chosen.get(key) ?? zeroBallot) > 0) this.chosen.set(key, recordAccept);
+    for (const [key, { accepted, value }] of store.image.registers) {
+      if (key === configurationKey || value === undefined || accepted.epoch < since) continue;
+      if (compareBallots(accepted, this.chosen.get(key) ?? zeroBallot) > 0) this.chosen.set(key, accepted);
     }
   }
 
@@ -241,11 +241,10 @@ export class ClusterObserver {
   }
 
   #storesThatAccepted(key: string, ballot: Ballot): Set<StoreId> {
-    const recordAccept = getOrInsert(this.#recordAccept, key, () => ({ byBallot: new Map(), last: undefined }));
-    if (recordAccept.last !== undefined && sameBallot(recordAccept.last.ballot, ballot))
-      return recordAccept.last.stores;
-    const stores = getOrInsert(recordAccept.byBallot, formatBallot(ballot), () => new Set());
-    recordAccept.last = { ballot, stores };
+    const acceptances = getOrInsert(this.#acceptances, key, () => ({ byBallot: new Map(), last: undefined }));
+    if (acceptances.last !== undefined && sameBallot(acceptances.last.ballot, ballot)) return acceptances.last.stores;
+    const stores = getOrInsert(acceptances.byBallot, formatBallot(ballot), () => new Set());
+    acceptances.last = { ballot, stores };
     return stores;
   }
 

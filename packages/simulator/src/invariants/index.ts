@@ -17,7 +17,7 @@ import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, wit
 import {
   historiesAreBounded,
   lineageMatchesHistory,
-  entriesAreKeptBelowLevel,
+  noTruncationBeforeUpgrade,
   retirementMatchesHistory,
 } from "./truncation.ts";
 import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
@@ -42,7 +42,7 @@ export function allInvariants(retainedLinks: number): readonly Invariant[] {
     lineageMatchesHistory(),
     retirementMatchesHistory(),
     historiesAreBounded(retainedLinks),
-    entriesAreKeptBelowLevel(),
+    noTruncationBeforeUpgrade(),
     onlyVotersHandleData(),
     witnessStoresNoData(),
     rolesChangeLegally(),

@@ -99,7 +99,7 @@ describe("invariant: promises and promise floors never decrease", () => {
     expect(harness.problems).toEqual([problem]);
   });
 
-  it("reports a lower floor, unless the disk was wiped and holds a new store", () => {
+  it("reports a lowered promise floor, unless the disk was wiped and holds a new store", () => {
     const harness = new InvariantHarness(promisesNeverDecrease());
     harness.write("a", {}, [], ballot(1, 5));
     harness.write("a", {}, [], ballot(1, 4));

@@ -71,7 +71,7 @@ describe("invariant: a failover is proposed only by the voter that remains", () 
   it.each([
     [["a", "w"], []],
     [["b", "a"], ["b proposed the failover of epoch 4, which keeps a"]],
-  ])("checks only the first proposer when the failover to a is proposed by %j", (proposers, problems) => {
+  ])("checks only the first proposer when the failover to node a is proposed by %j", (proposers, problems) => {
     const harness = harnessWithWitness(survivorProposesFailover());
     const value = encodeConfiguration(failover.configuration);
     const question = {

@@ -88,7 +88,7 @@ export function historiesAreBounded(retainedLinks: number): Invariant {
  * T5: below the format level that allows truncation, a store deletes no configuration entry, because a member of an
  * older release may need it.
  */
-export function entriesAreKeptBelowLevel(): Invariant {
+export function noTruncationBeforeUpgrade(): Invariant {
   return {
     name: "no link is deleted below the level of truncation",
     rule: "T5",

@@ -36,7 +36,7 @@ describe("Playback of a recorded simulation", () => {
     expect(second.last).toBe(first.last);
   });
 
-  it("reproduces a run in which all events run out and a node is restarted later", async () => {
+  it("reproduces a run in which the event queue empties and a node is restarted later", async () => {
     const first = await Playback.open({ options: { seed: 609, nodes: 1, birth: "form", mode: "held" }, commands: [] });
     await applyCommand(first, { kind: "kill", node: "n1" });
     while (await first.advance({ kind: "event" }));

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Frontiers } from "./frontiers.ts";
 
-it("reports a snapshot that includes a write but not a revision that was observed before the write began", () => {
+it("the causality check reports a snapshot that includes a write but not a revision that was observed before the write began", () => {
   const frontiers = new Frontiers();
   frontiers.recordWrite("a", "1.5.p.0", new Map([["b", "1.4.p.0"]]));
   const checkSnapshotWith = (b: string) =>

@@ -50,14 +50,14 @@ export const settlePromises: Settle = (activityCount) =>
     let seen = activityCount();
     let quiet = 0;
     // This is the hottest path of a run, and a plain reaction allocates half as much as an await.
-    const turn = () => {
+    const checkSettled = () => {
       const now = activityCount();
       quiet = now === seen ? quiet + 1 : 1;
       seen = now;
       if (quiet >= quietTurns) resolve();
-      else void resolved.then(turn);
+      else void resolved.then(checkSettled);
     };
-    void resolved.then(turn);
+    void resolved.then(checkSettled);
   });
 
 /**

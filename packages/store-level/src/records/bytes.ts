@@ -8,21 +8,21 @@ export class DecodeError extends Error {
 /** Reads a byte range strictly: trailing bytes, truncated data and non-minimal varints throw a {@link DecodeError}. */
 export class ByteReader {
   readonly #bytes: Buffer;
-  readonly #assertEnd: number;
+  readonly #end: number;
   #at: number;
 
   constructor(bytes: Buffer, start = 0, end: number = bytes.length) {
     this.#bytes = bytes;
     this.#at = start;
-    this.#assertEnd = end;
+    this.#end = end;
   }
 
   get remaining(): number {
-    return this.#assertEnd - this.#at;
+    return this.#end - this.#at;
   }
 
   byte(): number {
-    const byte = this.#at < this.#assertEnd ? this.#bytes[this.#at] : undefined;
+    const byte = this.#at < this.#end ? this.#bytes[this.#at] : undefined;
     if (byte === undefined) throw new DecodeError("unexpected end of data: expected 1 byte, found 0");
     this.#at++;
     return byte;
@@ -44,7 +44,7 @@ export class ByteReader {
 
   /** A little-endian base-128 integer up to 2^53 - 1. */
   varint(): number {
-    const value = readVarint(this.#bytes, this.#at, this.#assertEnd);
+    const value = readVarint(this.#bytes, this.#at, this.#end);
     if (value < 0) throw new DecodeError("a varint is truncated, above 2^53 - 1 or not in its shortest form");
     this.#at += varintLength(value);
     return value;

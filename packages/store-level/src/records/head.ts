@@ -12,7 +12,7 @@ import {
   RecordCodec,
   type RingRecord,
   ringSize,
-  textOf,
+  decodeTextKey,
   UnknownVersion,
   type FormatRecord,
 } from "./record.ts";
@@ -182,8 +182,8 @@ async function readLastBatch(
 
 async function readMeta(database: Database, directory: string, codec: RecordCodec): Promise<StoreHead["meta"]> {
   const entries = await readRecords(database, kinds.meta, (key, record) => {
-    const item = `meta record ${JSON.stringify(textOf(key))}`;
-    return [textOf(key), decodeOrThrow(directory, item, () => codec.decodeMeta(key, record))] as const;
+    const item = `meta record ${JSON.stringify(decodeTextKey(key))}`;
+    return [decodeTextKey(key), decodeOrThrow(directory, item, () => codec.decodeMeta(key, record))] as const;
   });
   return new Map(entries);
 }

@@ -1,7 +1,7 @@
 import type { Register, StorePage } from "@quorate/replica";
 import { assertCount } from "./assert-count.ts";
 import { type Database, keyRangeOfKind } from "./head.ts";
-import { keysAsText, kinds, textKey, textOf } from "./record.ts";
+import { keysAsText, kinds, encodeTextKey, decodeTextKey } from "./record.ts";
 
 /** The number of bytes that LevelDB returns per call while a page is read. */
 const readAheadBytes = 256 * 1024;
@@ -19,8 +19,8 @@ export interface PageRange {
 /** Returns the key range of the registers above `after` and below `end`. An undefined bound is open. */
 export function rangeAbove(after: string | undefined, end: string | undefined): PageRange {
   const { gte, lt: last } = keyRangeOfKind(kinds.register);
-  const lt = end === undefined ? last : textKey(kinds.register, end);
-  return after === undefined ? { gte, lt } : { gt: textKey(kinds.register, after), lt };
+  const lt = end === undefined ? last : encodeTextKey(kinds.register, end);
+  return after === undefined ? { gte, lt } : { gt: encodeTextKey(kinds.register, after), lt };
 }
 
 export interface PageLimits {
@@ -72,9 +72,9 @@ export async function readLastKeys(
   end: string | undefined,
   limit: number,
 ): Promise<readonly string[]> {
-  const lt = end === undefined ? keyRangeOfKind(kinds.register).lt : textKey(kinds.register, end);
-  const keys = await database.keys({ gte: textKey(kinds.register, from), lt, reverse: true, limit }).all();
-  return keys.map(textOf);
+  const lt = end === undefined ? keyRangeOfKind(kinds.register).lt : encodeTextKey(kinds.register, end);
+  const keys = await database.keys({ gte: encodeTextKey(kinds.register, from), lt, reverse: true, limit }).all();
+  return keys.map(decodeTextKey);
 }
 
 /**

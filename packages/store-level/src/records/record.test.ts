@@ -10,13 +10,13 @@ import {
   kinds,
   RecordCodec,
   batchRecordKey,
-  textKey,
-  textOf,
+  encodeTextKey,
+  decodeTextKey,
   UnknownVersion,
 } from "./record.ts";
 
 const codec = new RecordCodec(Buffer.alloc(16, 1));
-const key = textKey(kinds.register, "key");
+const key = encodeTextKey(kinds.register, "key");
 const ballots = fc.record({
   epoch: fc.maxSafeNat(),
   counter: fc.maxSafeNat(),
@@ -55,7 +55,7 @@ describe("a register record", () => {
     const ballot = { epoch: 1, counter: 1, proposer: "p" as Register["promised"]["proposer"] };
     const record = codec.encodeRegister(key, { promised: ballot, accepted: ballot, value: undefined });
     expect(() => codec.decodeRegister("kez", record)).toThrow("checksum");
-    expect(() => codec.decodeMeta(textKey(kinds.meta, "key"), record)).toThrow("checksum");
+    expect(() => codec.decodeMeta(encodeTextKey(kinds.meta, "key"), record)).toThrow("checksum");
     expect(() => new RecordCodec(Buffer.alloc(16, 2)).decodeRegister("key", record)).toThrow("checksum");
   });
 
@@ -73,7 +73,7 @@ describe("a register record", () => {
 
 describe("record encoding", () => {
   it("round-trips metadata and batch records, and verifies their checksums", () => {
-    const metaKey = textKey(kinds.meta, "identity");
+    const metaKey = encodeTextKey(kinds.meta, "identity");
     const meta = codec.encodeMeta(metaKey, Uint8Array.of(1, 2));
     expect(codec.decodeMeta(metaKey, meta)).toEqual(Uint8Array.of(1, 2));
     const ring = { sequence: 2 ** 50, registers: 12, counter: Number.MAX_SAFE_INTEGER };
@@ -104,8 +104,8 @@ describe("record encoding", () => {
   });
 
   it("encodes keys as a kind byte followed by UTF-8, and rejects unpaired surrogates", () => {
-    expect(textOf(textKey(kinds.register, "\ufeffé\u{1f600}\u0000"))).toBe("\ufeffé\u{1f600}\u0000");
-    expect(() => textKey(kinds.register, "\ud800")).toThrow(TypeError);
+    expect(decodeTextKey(encodeTextKey(kinds.register, "\ufeffé\u{1f600}\u0000"))).toBe("\ufeffé\u{1f600}\u0000");
+    expect(() => encodeTextKey(kinds.register, "\ud800")).toThrow(TypeError);
   });
 });
 

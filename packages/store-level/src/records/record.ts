@@ -62,7 +62,7 @@ export function batchRecordKey(sequence: number): Buffer {
 }
 
 /** The LevelDB key of a register or a meta record. Throws a TypeError for text that has no UTF-8 form. */
-export function textKey(kind: number, text: string): Buffer {
+export function encodeTextKey(kind: number, text: string): Buffer {
   if (!text.isWellFormed()) {
     throw new TypeError(`key must be well-formed Unicode, but ${JSON.stringify(text)} has an unpaired surrogate`);
   }
@@ -73,7 +73,7 @@ export function textKey(kind: number, text: string): Buffer {
 }
 
 /** The register key or meta name in a LevelDB key, whose record has been checked. */
-export function textOf(key: Buffer): string {
+export function decodeTextKey(key: Buffer): string {
   return key.toString("utf8", 1);
 }
 

@@ -2,7 +2,7 @@ import { levelFields } from "@quorate/replica";
 import { StoreError } from "../error.ts";
 import { DecodeError } from "./bytes.ts";
 import { type Database, type OpenedStore, decodeFormatOrThrow, lastBatchIn, noBatch, readRecords } from "./head.ts";
-import { RecordCodec, formatKey, kinds, textOf } from "./record.ts";
+import { RecordCodec, formatKey, kinds, decodeTextKey } from "./record.ts";
 
 /** Reads the surviving metadata of a corrupt store. Such a store must never vote again (R19). */
 export async function salvageHead(database: Database, directory: string): Promise<OpenedStore> {
@@ -17,7 +17,7 @@ export async function salvageHead(database: Database, directory: string): Promis
     tryDecode(() => codec.decodeBatchRecord(key, value)),
   );
   const meta = await readRecords(database, kinds.meta, (key, value) =>
-    tryDecode(() => [textOf(key), codec.decodeMeta(key, value)] as const),
+    tryDecode(() => [decodeTextKey(key), codec.decodeMeta(key, value)] as const),
   );
   return { codec, head: { ...(lastBatchIn(ring) ?? noBatch), meta: new Map(meta), ...levelFields(level) } };
 }

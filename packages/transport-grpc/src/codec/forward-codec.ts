@@ -29,14 +29,14 @@ export const forwardingCodecs: BodyCodecs<"forward" | "attempted" | "chosen" | "
       writeBallot(writer, 1, ballot, processes);
       for (const answer of answers) writeResult(writer, answer);
     },
-    read: readAttempted,
+    read: readAttemptedReply,
   },
   chosen: {
     write: (writer, { ballot, alone }, processes) => {
       writeBallot(writer, 1, ballot, processes);
       writer.bool(2, alone);
     },
-    read: readChosen,
+    read: readChosenReply,
   },
   declined: {
     write: () => undefined,
@@ -75,7 +75,7 @@ function readOperation(reader: WireReader): ForwardedOperation {
   return { number, command };
 }
 
-function readAttempted(reader: WireReader, processes: Processes): Reply<"attempted"> {
+function readAttemptedReply(reader: WireReader, processes: Processes): Reply<"attempted"> {
   let ballot: ForwardBody["birth"] | undefined;
   const answers: ForwardedResult[] = [];
   const outer = reader.enter();
@@ -88,7 +88,7 @@ function readAttempted(reader: WireReader, processes: Processes): Reply<"attempt
   return { kind: "attempted", ballot: requireField(ballot, "ballot"), answers };
 }
 
-function readChosen(reader: WireReader, processes: Processes): Reply<"chosen"> {
+function readChosenReply(reader: WireReader, processes: Processes): Reply<"chosen"> {
   let ballot: ForwardBody["birth"] | undefined;
   let alone = false;
   const outer = reader.enter();

@@ -140,9 +140,9 @@ export function readRun(field: number, reader: WireReader, processes: Processes)
     case bodyFields.read:
       return decodeReadRequests(reader);
     case bodyFields.accepted:
-      return readAccepted(reader);
+      return readAcceptedReplies(reader);
     case bodyFields.observed:
-      return readObserved(reader, processes);
+      return readObservedReplies(reader, processes);
     case bodyFields.confirm:
       return readConfirms(reader, processes);
     case bodyFields.confirmed:
@@ -210,7 +210,7 @@ function readConfirms(reader: WireReader, processes: Processes): readonly RunBod
 }
 
 /** Expands the count of acceptances into one body each. */
-function readAccepted(reader: WireReader): readonly RunBody[] {
+function readAcceptedReplies(reader: WireReader): readonly RunBody[] {
   let nextPromised = false;
   let count = 0;
   const outer = reader.enter();
@@ -223,7 +223,7 @@ function readAccepted(reader: WireReader): readonly RunBody[] {
   return repeatBody({ kind: "accepted", nextPromised }, count);
 }
 
-function readObserved(reader: WireReader, processes: Processes): readonly RunBody[] {
+function readObservedReplies(reader: WireReader, processes: Processes): readonly RunBody[] {
   const epochs: number[] = [];
   const counters: number[] = [];
   const positions: number[] = [];

@@ -256,13 +256,13 @@ describe("endpoint health", () => {
   });
 
   it("reports each endpoint and exits with 5 if any is unhealthy", async () => {
-    const health = (endpoint: string) => {
+    const fakeHealth = (endpoint: string) => {
       if (endpoint === "http://c:3") throw createClientError("NO_QUORUM", "not-applied", 14);
       return endpoint === "http://b:2" ? "not-serving" : "serving";
     };
     const status = { stage: "member", members: 3, standings: [] };
     const argv = ["endpoint", "health", "--endpoints", "http://a:1,http://b:2,http://c:3"];
-    const { code, stdout } = await runCli(argv, { answers: { health, status } });
+    const { code, stdout } = await runCli(argv, { answers: { health: fakeHealth, status } });
     expect(code).toBe(5);
     expect(stdout.split("\n").map((line) => line.split(":", 2).join(":"))).toMatchObject([
       expect.stringContaining("http://a"),

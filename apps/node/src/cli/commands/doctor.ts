@@ -46,7 +46,7 @@ async function examineCluster(
   endpoints: readonly string[],
   localName?: string,
 ): Promise<readonly Finding[]> {
-  const { clusterFindings } = await import("../../diagnostics/cluster-findings.ts");
+  const { diagnoseCluster } = await import("../../diagnostics/cluster-findings.ts");
   const options = { timeoutMs };
   const examineNode = async (endpoint: string): Promise<NodeReport> => {
     const sentAt = shell.now();
@@ -58,7 +58,7 @@ async function examineCluster(
   };
   try {
     const examinePermitted = restrictToPermittedUrls(endpoints, discovery, examineNode);
-    return clusterFindings(await collectClusterReport(client, endpoints, examinePermitted, options), localName);
+    return diagnoseCluster(await collectClusterReport(client, endpoints, examinePermitted, options), localName);
   } catch (error) {
     // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
     if (!isQuorateError(error) || authFailures.has(error.reason)) throw error;

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
+import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
 import { readInput } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
@@ -31,7 +31,7 @@ export function executeCommand(shell: Shell): Command {
       const stateCommand = `state ${shellQuote(machine)} ${shellQuote(id)}`;
       await runWithClient(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
         const input = json === undefined ? undefined : readInput(json);
-        const options = optionsArgument({ ifRevision: flags.ifRevision, idempotencyKey: flags.idempotencyKey });
+        const options = optionsIfAnySet({ ifRevision: flags.ifRevision, idempotencyKey: flags.idempotencyKey });
         const { output, revision, version } = await client.machine(machine, id).execute(transition, input, ...options);
         if (writeOut === "json") return writeJson(shell.stdout, { output, revision, version });
         if (writeOut !== "table") return writeJson(shell.stdout, output);

@@ -21,7 +21,7 @@ const register = {
 };
 
 /** A fake `client.inspect` for a cluster in which n3 is down. */
-function inspect(endpoint: string, _what: unknown, { withValue }: { withValue: boolean }): object {
+function fakeInspect(endpoint: string, _what: unknown, { withValue }: { withValue: boolean }): object {
   const name = names.find((each) => endpoint === `http://${each}:1`);
   if (name === undefined || name === "n3") throw createClientError("UNREACHABLE", "not-applied", 14);
   const value = withValue ? Buffer.from(name === "n1" ? "grüße\n" : [0xff]) : undefined;
@@ -38,7 +38,7 @@ function inspect(endpoint: string, _what: unknown, { withValue }: { withValue: b
 
 describe("quorate explain", () => {
   it("queries every member in the configuration and reports those that do not respond", async () => {
-    const { code, stdout, calls } = await runCli([...argv, "k"], { answers: { inspect } });
+    const { code, stdout, calls } = await runCli([...argv, "k"], { answers: { inspect: fakeInspect } });
     expect(code).toBe(0);
     expect(calls.map(({ args: [endpoint] }) => endpoint)).toEqual(["http://n1:1", "http://n2:1", "http://n3:1"]);
     expect(stdout.split("\n")).toEqual([
@@ -55,9 +55,11 @@ describe("quorate explain", () => {
   });
 
   it("shows values only with --show-values, and losslessly in JSON", async () => {
-    const silent = await runCli([...argv, "k", "-w", "json"], { answers: { inspect } });
+    const silent = await runCli([...argv, "k", "-w", "json"], { answers: { inspect: fakeInspect } });
     expect(silent.stdout).not.toMatch(/"value(Base64)?":/);
-    const { stdout } = await runCli([...argv, "k", "-w", "json", "--show-values"], { answers: { inspect } });
+    const { stdout } = await runCli([...argv, "k", "-w", "json", "--show-values"], {
+      answers: { inspect: fakeInspect },
+    });
     const document = JSON.parse(stdout);
     expect(document).toMatchObject({ key: "k", epoch: 3, chosen: { ballot: "3.7.p1", members: ["n1", "n2"] } });
     expect(document.members).toMatchObject([
@@ -69,7 +71,7 @@ describe("quorate explain", () => {
 
   it("escapes control characters in keys and values so that table rows stay aligned", async () => {
     const { stdout } = await runCli([...argv, "a\nb\u001b[1m", "--show-values", "-w", "table"], {
-      answers: { inspect },
+      answers: { inspect: fakeInspect },
     });
     expect(stdout).toContain('key "a\\nb\\u001b[1m": 3 members');
     expect(stdout).toContain('"grüße\\n"');
@@ -81,14 +83,14 @@ describe("quorate explain", () => {
   });
 
   it("treats two arguments as a state machine name and an instance ID", async () => {
-    const { stdout, calls } = await runCli([...argv, "icbm", "launch-1"], { answers: { inspect } });
+    const { stdout, calls } = await runCli([...argv, "icbm", "launch-1"], { answers: { inspect: fakeInspect } });
     expect(calls[0]?.args[1]).toEqual({ machine: "icbm", id: "launch-1" });
     expect(stdout).toMatch(/^machine "icbm", id "launch-1": 3 members/);
   });
 
   it("exits with 2 and UNREACHABLE if no node responds", async () => {
     const { code, stdout, stderr } = await runCli(["--endpoints", "http://n9:1", "explain", "k"], {
-      answers: { inspect },
+      answers: { inspect: fakeInspect },
     });
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr).toContain("UNREACHABLE");

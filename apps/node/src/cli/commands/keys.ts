@@ -3,7 +3,7 @@ import { type Command, Option } from "commander";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { parseCountArgument, parseDurationArgument, parseOrderArgument } from "../arguments.ts";
-import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
+import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
 import { valueAsJson, writeCount, writeJson, writeRows, writeReport } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell } from "../shell.ts";
@@ -154,7 +154,7 @@ async function putKey(command: Command, shell: Shell, key: string, value: string
   await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
     const { client } = session;
     const bytes = await readValueArgument(shell, value);
-    const options = optionsArgument({ ttlMs: ttl, lease, idempotencyKey });
+    const options = optionsIfAnySet({ ttlMs: ttl, lease, idempotencyKey });
     if (ifRevision === undefined && ifAbsent === undefined)
       return writeOk(session, await client.put(key, bytes, ...options));
     const expected = ifRevision === undefined ? ({ absent: true } as const) : { revision: ifRevision };

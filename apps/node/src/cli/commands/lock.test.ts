@@ -96,7 +96,7 @@ describe("quorate lease", () => {
     [["list"], "abc\n"],
     [["list", "-w", "json"], '{"leases":["abc"]}\n'],
     [["grant", "30s", "-w", "json"], '{"id":"abc","ttlMs":30000}\n'],
-  ])("%j prints %j", async (words, printed) => {
+  ])("with the arguments %j prints %j", async (words, printed) => {
     const { code, stdout, stderr } = await runCli(["lease", ...words], { leases });
     expect([code, stdout, stderr]).toEqual([0, printed, ""]);
   });

@@ -48,7 +48,7 @@ describe("member list", () => {
     expect(stderr).toMatch(/^degraded: n2 is suspended.*\nthe cluster tolerates 0 more failures\n$/);
   });
 
-  it("keeps the role and zone after the last standby was promoted", async () => {
+  it("still prints the role and zone fields after the last standby was promoted", async () => {
     const members = { ...cluster, members: [createMember("s1", "voter")], usesRoles: true };
     const { stdout } = await runCli(["member", "list"], { answers: { members, health: "serving" } });
     expect(stdout).toBe("s1, member, http://s1:1, s-s1, 4, voter, -\n");

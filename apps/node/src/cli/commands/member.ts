@@ -86,7 +86,7 @@ function addCommand(shell: Shell): Command {
   return addChangeFlags(addNewNodeOptions(named, "voter")).action(async (name: string, flags: PeerUrlFlags) => {
     const change = { subject: `member "${name}" at ${flags.peerUrls}`, done: `member ${name} added` };
     await runChange(command, shell, flags, change, ({ client }, options) =>
-      client.addMember(name, flags.peerUrls, { ...options, ...roleOption(flags) }),
+      client.addMember(name, flags.peerUrls, { ...options, ...pickRole(flags) }),
     );
   });
 }
@@ -162,7 +162,7 @@ function replaceCommand(shell: Shell): Command {
         done: `member ${oldName} replaced by ${newName}`,
       };
       await runChange(command, shell, flags, change, ({ client }, options) =>
-        client.replaceMember(oldName, newName, flags.peerUrls, { ...options, ...roleOption(flags) }),
+        client.replaceMember(oldName, newName, flags.peerUrls, { ...options, ...pickRole(flags) }),
       );
     },
   );
@@ -175,6 +175,6 @@ function addNewNodeOptions(command: Command, defaultRole: string): Command {
     .addOption(role.choices(["voter", "witness"]));
 }
 
-function roleOption({ role }: PeerUrlFlags): Pick<PeerUrlFlags, "role"> {
+function pickRole({ role }: PeerUrlFlags): Pick<PeerUrlFlags, "role"> {
   return role === undefined ? {} : { role };
 }

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { txnResultToJson } from "../../base/txn-json.ts";
 import { writeEntry } from "../entry.ts";
 import { InvalidInput } from "../failure.ts";
-import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
+import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
 import { readJson } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
@@ -57,7 +57,7 @@ export function txnCommand(shell: Shell): Command {
       }
       await runWithClient(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await promptForTxn(shell) : await readTxn(shell, file);
-        const response = await session.client.txn(request, ...optionsArgument({ idempotencyKey }));
+        const response = await session.client.txn(request, ...optionsIfAnySet({ idempotencyKey }));
         printResponse(session, request, response, isJson);
       });
     });

@@ -1,6 +1,6 @@
 import { type AccessRule, effectOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { type Body, jsonBody } from "../request-body.ts";
+import { type Body, defineJsonBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, boolean, withDescription, integer, string, ttl } from "../schemas.ts";
 import { tryOrUndefined } from "../../base/try.ts";
@@ -14,7 +14,7 @@ const accepted = v.object({
   accepted: boolean("False if nothing changed, because the effect or the attempt had already ended."),
 });
 /** The body names the instance, so it is read only if the caller has write permission for at least one instance. */
-const precheck = effectOperations.worker as AccessRule<unknown>;
+const precheck = effectOperations.workerRule as AccessRule<unknown>;
 
 /**
  * Tolerates an output that JSON would change, such as a 64-bit integer. The request must not fail, because the effect's
@@ -42,7 +42,7 @@ export const effectRoutes: readonly Route[] = [
     summary: "Claim effects that are ready to run, and wait if there are none",
     method: "POST",
     path: "/v1/effects/:machine/poll",
-    body: jsonBody(
+    body: defineJsonBody(
       {
         types: arrayOf(string(), "The effect types that the worker can run."),
         limit: v.optional(integer("The maximum number of effects to claim.", 0, countMax), 1),
@@ -96,7 +96,7 @@ export const effectRoutes: readonly Route[] = [
     method: "POST",
     path: "/v1/effects/:machine/complete",
     body: tolerateUnstorableOutput(
-      jsonBody(
+      defineJsonBody(
         { id, effectId, version, output: v.optional(withDescription(v.unknown(), "The output, any JSON value.")) },
         { id: "1", effectId: "ID", output: "sent" },
       ),
@@ -118,7 +118,7 @@ export const effectRoutes: readonly Route[] = [
     summary: "Report that an attempt of an effect has failed",
     method: "POST",
     path: "/v1/effects/:machine/fail",
-    body: jsonBody(
+    body: defineJsonBody(
       {
         id,
         claim,

@@ -1,7 +1,7 @@
 import { leaseOperations, lockOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { stringParameter } from "../query.ts";
-import { jsonBody } from "../request-body.ts";
+import { defineJsonBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, boolean, integer, next, string, ttl } from "../schemas.ts";
 
@@ -30,7 +30,7 @@ export const leaseRoutes: readonly Route[] = [
     summary: "Grant a lease",
     method: "POST",
     path: "/v1/leases",
-    body: jsonBody({ ttlMs }, { ttlMs: 10_000 }),
+    body: defineJsonBody({ ttlMs }, { ttlMs: 10_000 }),
     bodyLimit,
     statuses: { 201: "The new lease." },
     result: v.object({ lease, ttlMs }),
@@ -93,7 +93,7 @@ export const leaseRoutes: readonly Route[] = [
     summary: "Acquire a lock with the given lease or a new one; the node keeps the lease alive while the request waits",
     method: "POST",
     path: "/v1/locks/:name/acquire",
-    body: jsonBody(
+    body: defineJsonBody(
       {
         ttlMs: v.optional(
           integer(
@@ -121,7 +121,7 @@ export const leaseRoutes: readonly Route[] = [
     summary: "Release a lock, or leave its wait queue",
     method: "POST",
     path: "/v1/locks/:name/release",
-    body: jsonBody({ lease, fence: v.optional(fence) }, { lease: "ID", fence: 17 }),
+    body: defineJsonBody({ lease, fence: v.optional(fence) }, { lease: "ID", fence: 17 }),
     bodyLimit,
     statuses: { 200: "Whether the lease held the lock or waited for it." },
     result: v.object({ released: boolean() }),

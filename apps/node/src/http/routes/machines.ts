@@ -3,7 +3,7 @@ import type { FastifyReply } from "fastify";
 import * as v from "valibot";
 import { parsePrecondition, parseDeletePrecondition, formatEntityTag, isNotModified } from "../etag.ts";
 import { booleanParameter } from "../query.ts";
-import { jsonBody } from "../request-body.ts";
+import { defineJsonBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, withDescription, integer, revision, string, version } from "../schemas.ts";
 import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
@@ -141,7 +141,7 @@ export const machineRoutes: readonly Route[] = [
     method: "POST",
     path: "/v1/machines/:machine/:id/execute",
     headers: ["If-Match", "If-None-Match"],
-    body: jsonBody({ transition: string("The name of the transition."), input }, { transition: "sign" }),
+    body: defineJsonBody({ transition: string("The name of the transition."), input }, { transition: "sign" }),
     statuses: {
       200: "The output. The revision is null if nothing is stored, and with a precondition or an idempotency key.",
     },

@@ -2,7 +2,7 @@ import { expect, it, vi } from "vitest";
 import { accessRegister, decodeUsers, encodeUsers } from "@quorate/services/auth/content";
 import { startTestServers, tokenOf } from "../../integration/interfaces.test-support.ts";
 
-it("a list makes one replica call for 10 or 10,000 per-key grants, and its pages do not reveal unreadable keys", async () => {
+it("listing keys takes one replica call for a user with 10 or 10,000 per-key permissions, and reveals no unreadable key", async () => {
   const grants = Array.from({ length: 10_000 }, (_, at) => {
     return { right: "read", on: `kv/${String(at).padStart(5, "0")}`, isPrefix: false } as const;
   });

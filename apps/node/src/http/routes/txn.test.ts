@@ -44,7 +44,7 @@ describe("POST /v1/txn", () => {
     expect((await request("GET", "/v1/kv/a")).status).toBe(404);
   });
 
-  it("applies the value limit to the values and not to the body", async () => {
+  it("applies the value size limit to each value, and a separate limit to the request body", async () => {
     const { post } = setUp();
     const put = (bytes: number) => ({ put: { key: "a", valueBase64: Buffer.alloc(bytes).toString("base64") } });
     expect((await post({ then: [put(900)], else: [put(900)] })).status).toBe(200);

@@ -26,7 +26,7 @@ const headers: Readonly<Record<string, string>> = {
 };
 
 /** Serves the static files of the UI. They need no replica, quorum or membership. */
-export function uiRoutes(server: FastifyInstance, folder: string): void {
+export function addUiRoutes(server: FastifyInstance, folder: string): void {
   // The redirect is relative, so that a proxy can add a path prefix.
   server.get("/ui", (_, reply) => reply.redirect("ui/", 308));
   server.register(fastifyStatic, {

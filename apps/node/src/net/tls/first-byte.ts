@@ -42,12 +42,12 @@ export function logTlsAttempts(server: Server, log: Logger): void {
 /** Passes plaintext connections on, and rejects and logs TLS connections. */
 export function acceptPlaintextOnly(log: Logger, onPlaintext: (socket: Socket) => void): (socket: Socket) => void {
   const rejections = new RejectionLog(log);
-  const secure = (socket: Socket): void => {
+  const rejectTls = (socket: Socket): void => {
     rejections.report(socket.remoteAddress, noTls);
     // Any plaintext response tells a TLS client that the port does not use TLS.
     rejectWithHttp400(socket, "this port speaks no TLS: write http:// instead of https://\n");
   };
-  return (socket) => dispatchByFirstByte(socket, log, { secure, plain: onPlaintext });
+  return (socket) => dispatchByFirstByte(socket, log, { secure: rejectTls, plain: onPlaintext });
 }
 
 /**

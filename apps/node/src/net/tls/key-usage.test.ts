@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { refusal } from "@quorate/client/tls";
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { mutualTrustFindings } from "../../diagnostics/security.ts";
+import { diagnoseMutualTrust } from "../../diagnostics/security.ts";
 import { tlsSettingsFromFlags } from "../../start/settings/tls.ts";
 import { Certificates } from "./certificates.ts";
 import { findOwnCertificateProblems } from "./own-certificate.ts";
@@ -51,8 +51,8 @@ it.each([
 
     const n1 = { member: "n1", peerChain: readFileSync(certFile, "utf8"), peerAuthorities: root.pem };
     const n2 = { member: "n2", peerAuthorities: root.pem };
-    expect(mutualTrustFindings(n1, [n1, n2]).map(({ found }) => found)).toEqual(expected);
+    expect(diagnoseMutualTrust(n1, [n1, n2]).map(({ found }) => found)).toEqual(expected);
     // A single node has no peers that could reject it.
-    expect(mutualTrustFindings(n1, [n1])).toEqual([]);
+    expect(diagnoseMutualTrust(n1, [n1])).toEqual([]);
   },
 );

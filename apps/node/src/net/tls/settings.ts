@@ -49,7 +49,7 @@ export function hasPeerCa(settings: TlsSettings): boolean {
 export type PeerVerification = "nothing" | "ca" | "name";
 
 /** Returns how TLS verifies peers. `settings` is undefined for a listener without TLS. */
-export function peerVerification(settings: TlsSettings | undefined): PeerVerification {
+export function peerVerificationMode(settings: TlsSettings | undefined): PeerVerification {
   if (settings === undefined || !hasPeerCa(settings)) return "nothing";
   return settings.peers.allowedNames === undefined ? "ca" : "name";
 }

@@ -153,9 +153,9 @@ describe("verifying a TLS caller", () => {
     const identity = { credentials: { own }, authorities: undefined } as unknown as Parameters<
       typeof explainHandshakeFailure
     >[1];
-    const handshakeFailure = (code: string) =>
+    const explainCode = (code: string) =>
       explainHandshakeFailure({ code, problem: undefined, certificate: undefined }, identity);
-    expect(handshakeFailure("ECONNRESET")).toBeUndefined();
-    expect(handshakeFailure("ERR_SSL_TLSV1_ALERT_UNKNOWN_CA")).toMatch(/rejected the certificate CN=n1 .*"unknown ca"/);
+    expect(explainCode("ECONNRESET")).toBeUndefined();
+    expect(explainCode("ERR_SSL_TLSV1_ALERT_UNKNOWN_CA")).toMatch(/rejected the certificate CN=n1 .*"unknown ca"/);
   });
 });

@@ -2,13 +2,13 @@ import { findMember } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import { formatUrl, isWildcard } from "@quorate/services/values";
 import type { StartOptions } from "../settings/options.ts";
-import { listedUrl } from "../settings/bootstrap-mode.ts";
+import { initialClusterUrlOf } from "../settings/bootstrap-mode.ts";
 
 type AddressOptions = Pick<StartOptions, "name" | "advertiseUrl" | "listen" | "bootstrapMode">;
 
 /** The advertised URL of a node that is not yet a member. `--initial-cluster` can also supply it. */
 export function initialAddress({ name, advertiseUrl, listen, bootstrapMode }: AddressOptions): string {
-  return advertiseUrl ?? listedUrl(bootstrapMode, name) ?? formatUrl(listen);
+  return advertiseUrl ?? initialClusterUrlOf(bootstrapMode, name) ?? formatUrl(listen);
 }
 
 /**
@@ -28,6 +28,6 @@ export function advertisedAddressOf(
 export function addressOfMember({ name, advertiseUrl, listen, bootstrapMode }: AddressOptions, known: string): string {
   if (advertiseUrl !== undefined) return advertiseUrl;
   // The original `--initial-cluster` keeps working while the configuration still has that address.
-  const isAddressUnchanged = listedUrl(bootstrapMode, name) === known;
+  const isAddressUnchanged = initialClusterUrlOf(bootstrapMode, name) === known;
   return isAddressUnchanged || isWildcard(listen) ? known : formatUrl(listen);
 }

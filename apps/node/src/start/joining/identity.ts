@@ -44,7 +44,7 @@ export function storeMismatchError(
     `${self.name} is a member of cluster ${list.header?.clusterId ?? ""} with store ${lost.storeId}, ` +
       `but ${options.dataDirectory} contains a different store, ${self.store}.`,
     "If the data directory was wiped or lost, replace the member; it copies its data from the other members:",
-    `  ${startCommandLine(self, options)}`,
+    `  ${formatStartCommand(self, options)}`,
     `  quorate member replace ${self.name} ${self.name} --peer-urls ${self.address} --endpoints ${endpoints.join(",")}`,
     "If no majority of the members is running, or this was the only voter, run `quorate doctor` instead.",
     `If ${self.name} is running elsewhere, start this node with another --name.`,
@@ -65,7 +65,7 @@ export function foreignDirectoryError(
   return new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
 }
 
-function startCommandLine(self: NodeIdentity, options: StartOptions): string {
+function formatStartCommand(self: NodeIdentity, options: StartOptions): string {
   const args = ["quorate", "start", "--standby", "--name", self.name, "--data-dir", options.dataDirectory];
   args.push("--listen-url", formatUrl(options.listen));
   if (options.listenHttp !== undefined) args.push("--listen-http-url", formatUrl(options.listenHttp));

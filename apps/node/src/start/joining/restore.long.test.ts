@@ -92,7 +92,7 @@ it("a restore keeps the backup's keys, and gives locks fencing tokens above all 
   expect(fence).toBe(least + 2);
 });
 
-it("fencing tokens still increase if the clock is behind that of an earlier restore", async () => {
+it("fencing tokens still increase after a second restore if the clock has moved backwards since the first", async () => {
   const { write: writeBackup, restore, contents: readContents, directory } = await setUp();
   await restore([await writeBackup("whole", fullEntries)]);
   const first = await readContents();

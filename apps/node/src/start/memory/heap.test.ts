@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { heapFlags, sizeHeap } from "./heap.ts";
+import { heapFlags, configureHeapSize } from "./heap.ts";
 
 const execve = vi.fn<NonNullable<typeof process.execve>>();
 const mebibyte = 1024 ** 2;
@@ -46,10 +46,10 @@ describe("heapFlags", () => {
   );
 });
 
-describe("sizeHeap", () => {
+describe("configureHeapSize", () => {
   it("re-executes the process with the heap flags before its own flags", async () => {
     stubProcess({ execArgv: ["--inspect"], argv: ["node", "main.js", "start"] });
-    await sizeHeap();
+    await configureHeapSize();
     const flags = [...heapFlags(8_192 * mebibyte, ""), "--inspect"];
     const { execPath, env } = process;
     expect(execve.mock.calls).toEqual([[execPath, [execPath, ...flags, "main.js", "start"], env]]);
@@ -59,10 +59,10 @@ describe("sizeHeap", () => {
     "does not re-execute a process that already has %s",
     async (flag) => {
       stubProcess({ execArgv: [flag] });
-      await sizeHeap();
+      await configureHeapSize();
       stubProcess({ execArgv: [] });
       vi.stubEnv("NODE_OPTIONS", flag);
-      await sizeHeap();
+      await configureHeapSize();
       expect(execve).not.toHaveBeenCalled();
     },
   );
@@ -74,8 +74,8 @@ describe("sizeHeap", () => {
       execArgv: ["--max-semi-space-size=8", "--max-old-space-size=204"],
       constrainedMemory: () => 512 * mebibyte,
     });
-    await sizeHeap();
-    await sizeHeap();
+    await configureHeapSize();
+    await configureHeapSize();
     expect(execve.mock.calls).toEqual([
       [process.execPath, expect.anything(), expect.objectContaining({ MALLOC_MMAP_THRESHOLD_: "131072" })],
     ]);
@@ -86,7 +86,7 @@ describe("sizeHeap", () => {
     ["without the child process permission", { permission: { has: (scope: string) => scope !== "child" } }],
   ])("does not re-execute the process %s", async (_, overrides) => {
     stubProcess(overrides);
-    await sizeHeap();
+    await configureHeapSize();
     expect(execve).not.toHaveBeenCalled();
   });
 });

@@ -20,7 +20,7 @@ const largeMebibytes = 4096;
  * because V8 accepts these flags only at startup. Settings from the command line or NODE_OPTIONS take precedence. Does
  * nothing on Windows or under `--permission`.
  */
-export async function sizeHeap(): Promise<void> {
+export async function configureHeapSize(): Promise<void> {
   const memory = memoryLimitBytes();
   const flags = heapFlags(memory, `${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
   const settings = allocatorSettings(memory, process.env);

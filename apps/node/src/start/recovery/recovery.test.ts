@@ -96,7 +96,7 @@ describe("a damaged store", () => {
     expect(await resumeRecovery(directory)).toBeUndefined();
   });
 
-  it("is recorded with both the original and the new store ID if it was itself a replacement", async () => {
+  it("that had replaced an earlier damaged store is recorded as lost under both store IDs", async () => {
     const directory = await createMemberDirectory();
     await recordDamage(directory, "bits flipped");
     await resumeRecovery(directory);

@@ -65,7 +65,7 @@ it("a member that missed a peer key learns it from its peers, even after a resta
   await expectKeylessStreamOutcome("UNAUTHENTICATED", n1.url, n3.url);
 });
 
-it("joining nodes receive the peer key, and a member that was down accepts them by it", async () => {
+it("joining nodes receive the peer key, and use it to authenticate to a member that was down when they joined", async () => {
   const { n1, n2, n3, start, token, logOf } = await startThreeNodes();
   await n1.auth.change({ enabled: true });
   await expectKeylessStreamOutcome("UNAUTHENTICATED", n3.url);

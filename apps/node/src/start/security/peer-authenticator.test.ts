@@ -32,8 +32,9 @@ function createAuthenticator(stage: string, cluster: string | undefined, saved?:
   });
   const callerWith = (credential?: string) => ({ address: "there", credential, commonNames: [] });
   const isAccepted = (credential?: string): boolean => authenticator.refusalOf(callerWith(credential)) === undefined;
-  const offerKeys = (credential: string, from: string): void => authenticator.accepted(callerWith(credential), from);
-  return { access, status, authenticator, accepts: isAccepted, offer: offerKeys };
+  const acceptPeerWithKeys = (credential: string, from: string): void =>
+    authenticator.accepted(callerWith(credential), from);
+  return { access, status, authenticator, accepts: isAccepted, offer: acceptPeerWithKeys };
 }
 
 it("withPeerKeys creates a key only from format level 4, and never reuses one", () => {

@@ -71,7 +71,7 @@ describe("a node's advertised address", () => {
       "http://b:2",
       "http://b:2",
     ],
-  ])("of a member is %s", (_, flags, address, expected) => {
+  ])("is, for an existing member, %s", (_, flags, address, expected) => {
     const member = { node: "n2", store: "s2", address };
     const status = {
       stage: { kind: "member" },

@@ -86,7 +86,7 @@ export function requireBootstrapModeIfEmpty(options: DirectoryOptions): void {
 }
 
 /** The URL of a node in `--initial-cluster`. */
-export function listedUrl(bootstrapMode: BootstrapMode, node: NodeId | string): string | undefined {
+export function initialClusterUrlOf(bootstrapMode: BootstrapMode, node: NodeId | string): string | undefined {
   return bootstrapMode.kind === "initial-cluster"
     ? bootstrapMode.members.find((member) => member.node === node)?.address
     : undefined;
@@ -140,7 +140,7 @@ function findAddressProblem(
   { advertiseUrl, listen, node }: BootstrapFlags,
   bootstrapMode: BootstrapMode,
 ): string | undefined {
-  const listed = listedUrl(bootstrapMode, node);
+  const listed = initialClusterUrlOf(bootstrapMode, node);
   if (advertiseUrl !== undefined && listed !== undefined && advertiseUrl !== listed) {
     return `--advertise-url must match the URL of ${node} in --initial-cluster, ${listed}, got ${advertiseUrl}`;
   }

@@ -95,6 +95,6 @@ export function environmentName(flag: string): string {
 }
 
 /** The property name for a flag: `data-dir` becomes `dataDir`. */
-export function camelCase(flag: string): string {
+export function toCamelCase(flag: string): string {
   return flag.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }

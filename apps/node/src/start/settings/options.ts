@@ -289,9 +289,9 @@ function listOf<Value>(item: v.GenericSchema<unknown, Value>): v.GenericSchema<u
 /** One of the given values, ignoring case. */
 function oneOf<const Values extends readonly string[]>(values: Values): v.GenericSchema<unknown, Values[number]> {
   const toLowerCase = (input: unknown): unknown => (typeof input === "string" ? input.trim().toLowerCase() : input);
-  const message = ({ input }: v.BaseIssue<unknown>): string =>
+  const formatIssue = ({ input }: v.BaseIssue<unknown>): string =>
     `must be one of ${values.join(", ")}, got "${String(input)}"`;
-  return preprocess(toLowerCase, v.picklist(values, message));
+  return preprocess(toLowerCase, v.picklist(values, formatIssue));
 }
 
 /** Transforms the input before validating it. */

@@ -104,7 +104,7 @@ function useLessonProgress(controller: Controller): LessonProgress {
   const done = useSignal(0);
   const isPlaying = useSignal(false);
   const isAnimated = useRef(false);
-  const draw = async (ms: number): Promise<void> => {
+  const drawAt = async (ms: number): Promise<void> => {
     if (!isAnimated.current) return;
     controller.refreshDisplay();
     controller.drawnMs.value = ms;
@@ -115,7 +115,7 @@ function useLessonProgress(controller: Controller): LessonProgress {
     isPlaying.value = true;
     try {
       if (from === 0) await controller.startRun(lessonOptions);
-      for (const step of steps.slice(from, to)) await playStep(controller, step, draw);
+      for (const step of steps.slice(from, to)) await playStep(controller, step, drawAt);
       done.value = to;
     } catch (error) {
       controller.message.value = labels.cannot(messageOf(error));
@@ -128,7 +128,7 @@ function useLessonProgress(controller: Controller): LessonProgress {
     skip();
     void playSteps(0, to);
   };
-  const next = (): void => {
+  const playNextStep = (): void => {
     isAnimated.current = !matchMedia("(prefers-reduced-motion: reduce)").matches;
     void playSteps(done.peek(), done.peek() + 1);
   };
@@ -136,7 +136,7 @@ function useLessonProgress(controller: Controller): LessonProgress {
     goTo(0);
     return skip;
   }, []);
-  return { done: done.value, isPlaying: isPlaying.value, next, skip, goTo };
+  return { done: done.value, isPlaying: isPlaying.value, next: playNextStep, skip, goTo };
 }
 
 /** What each node has on its disk. */

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { Panel, Select } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
 import { selectRequestNode } from "../membership-commands.ts";
-import { outcomeText, validateText, labels } from "../labels.ts";
+import { describeOutcome, validateText, labels } from "../labels.ts";
 
 /** The maximum number of operations listed, newest first. */
 const listedMax = 30;
@@ -110,7 +110,7 @@ export function Operations({ operations }: { readonly operations: readonly Opera
             <span>
               {each.asked} <b>{each.key}</b> · {each.node}
             </span>
-            <span class="outcome">{outcomeText(each)}</span>
+            <span class="outcome">{describeOutcome(each)}</span>
           </li>
         ))}
     </ul>

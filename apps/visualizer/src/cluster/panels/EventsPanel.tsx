@@ -2,7 +2,7 @@ import { Fragment, type JSX } from "preact";
 import { Panel } from "../../ui/controls.tsx";
 import { rules } from "../rules.ts";
 import type { PageState } from "../state.ts";
-import { feedText, labels } from "../labels.ts";
+import { describeEvent, labels } from "../labels.ts";
 
 /** The recent events, newest first. Screen readers announce them while playback is paused. */
 export function EventsPanel({ state: { controller } }: { readonly state: PageState }): JSX.Element | null {
@@ -22,7 +22,7 @@ export function EventsPanel({ state: { controller } }: { readonly state: PageSta
           {feed.length === 0 && <li class="note">{labels.noEvents}</li>}
           {feed.toReversed().map((entry, index) => (
             <li key={feed.length - index} class={`event-${entry.kind}`}>
-              <span class="when">{entry.atMs} ms</span> {feedText(entry)}
+              <span class="when">{entry.atMs} ms</span> {describeEvent(entry)}
             </li>
           ))}
         </ol>

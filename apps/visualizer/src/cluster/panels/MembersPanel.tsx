@@ -3,7 +3,7 @@ import { Button, Panel } from "../../ui/controls.tsx";
 import { CommandButton } from "./CommandButton.tsx";
 import type { PageState } from "../state.ts";
 import { proposeAbort, proposeAdd, selectCoordinator } from "../membership-commands.ts";
-import { configurationText, nodeText, labels } from "../labels.ts";
+import { formatConfiguration, describeNode, labels } from "../labels.ts";
 import { changePhases } from "../../ui/labels.ts";
 
 /** Shows the members, the membership controls and the progress of a change. */
@@ -38,7 +38,7 @@ export function MembersPanel({ state: { controller, viewState } }: { readonly st
             .slice(0, 6)
             .map((configuration) => (
               <li key={configuration.id} class={`is-${configuration.kind}`}>
-                {configurationText(configuration)}
+                {formatConfiguration(configuration)}
               </li>
             ))}
         </ol>
@@ -47,7 +47,7 @@ export function MembersPanel({ state: { controller, viewState } }: { readonly st
             <li key={node.name}>
               <Button
                 kind="quiet"
-                label={nodeText(node)}
+                label={describeNode(node)}
                 isPressed={viewState.node.value === node.name}
                 onPress={() => {
                   viewState.node.value = node.name;

@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { Badge } from "./Badge.tsx";
 import type { PageState } from "../state.ts";
-import { frameText, frameStyleOf, messageText, labels } from "../labels.ts";
+import { describeFrame, frameStyleOf, describeMessage, labels } from "../labels.ts";
 
 /** The maximum number of frames listed. */
 const listedMax = 40;
@@ -55,12 +55,12 @@ function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): J
         <b>
           {from} → {to}
         </b>{" "}
-        {frameText(frame)}
+        {describeFrame(frame)}
       </button>
       {isSelected && messages.length > 1 && (
         <ul class="frame-messages">
           {messages.map((message, index) => (
-            <li key={index}>{messageText(message)}</li>
+            <li key={index}>{describeMessage(message)}</li>
           ))}
         </ul>
       )}
@@ -69,7 +69,7 @@ function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): J
           <Button
             key={kind}
             label={labels[kind]}
-            name={`${labels[kind]} ${from} to ${to}: ${frameText(frame)}`}
+            name={`${labels[kind]} ${from} to ${to}: ${describeFrame(frame)}`}
             onPress={() => void controller.execute({ kind, frame: id })}
           />
         ))}

@@ -1,11 +1,11 @@
 import type { NodeView, StageView, Command } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { Button, Panel, Select } from "../../ui/controls.tsx";
-import { dataKeys, valueText } from "../registers.ts";
+import { dataKeys, formatValue } from "../registers.ts";
 import type { PageState } from "../state.ts";
 import { CommandButton } from "./CommandButton.tsx";
 import { selectCoordinator, proposeRemove, proposeReplace, membersOf } from "../membership-commands.ts";
-import { ballotText, configurationText, keyText, nodeText, stageLabels, labels } from "../labels.ts";
+import { formatBallot, formatConfiguration, formatKey, describeNode, stageLabels, labels } from "../labels.ts";
 import { RegisterTable } from "./RegisterTable.tsx";
 
 /** Shows the selected node's status, controls and disk contents. */
@@ -40,13 +40,13 @@ function NodeDetails({ node, view, state }: DetailsProps): JSX.Element {
   const { adopted, store } = node;
   return (
     <div class="panel-body">
-      <p class={`node-words ${node.isStranger ? "is-bad" : ""}`}>{nodeText(node)}</p>
+      <p class={`node-words ${node.isStranger ? "is-bad" : ""}`}>{describeNode(node)}</p>
       <NodeButtons node={node} view={view} state={state} />
       <dl class="facts">
         <dt>{labels.store}</dt>
         <dd class="mono">{store === "" ? labels.nothing : `${store}…`}</dd>
         <dt>{labels.adopted}</dt>
-        <dd>{adopted === undefined ? labels.nothing : configurationText(adopted)}</dd>
+        <dd>{adopted === undefined ? labels.nothing : formatConfiguration(adopted)}</dd>
         {(node.pendingBatches > 0 || node.pendingOperations > 0) && (
           <>
             <dt>{labels.pending}</dt>
@@ -103,14 +103,14 @@ function Registers({ node, view }: Omit<DetailsProps, "state">): JSX.Element {
               {keys.includes(register.key) && (
                 <i class={`swatch key-${keys.indexOf(register.key) % 6}`} aria-hidden="true" />
               )}
-              {keyText(register.key)}
+              {formatKey(register.key)}
             </th>
             <td>
-              {valueText(register, labels.deleted)}
+              {formatValue(register, labels.deleted)}
               {register.isChosen && <span class="chosen"> {labels.chosen}</span>}
             </td>
-            <td class="mono">{register.accepted === undefined ? "–" : ballotText(register.accepted)}</td>
-            <td class="mono">{register.promised === undefined ? "–" : ballotText(register.promised)}</td>
+            <td class="mono">{register.accepted === undefined ? "–" : formatBallot(register.accepted)}</td>
+            <td class="mono">{register.promised === undefined ? "–" : formatBallot(register.promised)}</td>
           </tr>
         ))}
       </RegisterTable>

@@ -18,12 +18,12 @@ import { isHeartbeat, roleOf, filterVoters } from "../roles.ts";
 import type { PageState } from "../state.ts";
 import {
   type FrameStyle,
-  configurationText,
-  frameText,
+  formatConfiguration,
+  describeFrame,
   letters,
   frameStyleOf,
   frameStyleLabels,
-  nodeText,
+  describeNode,
   stageLabels,
   labels,
 } from "../labels.ts";
@@ -92,7 +92,7 @@ export function Stage({ state, isScripted = false }: StageProps): JSX.Element | 
       onPointerCancel={() => setDrawn(undefined)}
     >
       {drawRings(view, positions)}
-      {frames.map((placed) => drawTrack(placed, placed.frame.id === viewState.frame.value))}
+      {frames.map((placed) => drawFramePath(placed, placed.frame.id === viewState.frame.value))}
       {view.nodes.map((node) => drawNode(node, view, positions, state))}
       {view.walls.flatMap((wall) =>
         partitionLines(wall, positions).map((line, index) => (
@@ -115,7 +115,7 @@ export function RingLegend({ view }: { readonly view: StageView }): JSX.Element 
   if (latest === undefined) return null;
   const { kind, epoch } = latest;
   const [old, members] = [filterVoters(latest.old, latest.oldRoles), filterVoters(latest.members, latest.roles)];
-  const line = (name: string, text: string) => (
+  const renderLegendItem = (name: string, text: string) => (
     <li key={name}>
       <svg width="30" height="8" aria-hidden="true">
         <line class={`ring ring-${name}`} x1="0" y1="4" x2="30" y2="4" />
@@ -124,12 +124,12 @@ export function RingLegend({ view }: { readonly view: StageView }): JSX.Element 
     </li>
   );
   return (
-    <ul class="ring-legend" aria-label={configurationText(latest)}>
+    <ul class="ring-legend" aria-label={formatConfiguration(latest)}>
       {kind === "stable"
-        ? line("only", `epoch ${epoch}, stable: ${labels.quorum(members.length)}`)
+        ? renderLegendItem("only", `epoch ${epoch}, stable: ${labels.quorum(members.length)}`)
         : [
-            line("old", `epoch ${epoch}, joint: old set, ${labels.quorum(old.length)}`),
-            line("new", `and new set, ${labels.quorum(members.length)}`),
+            renderLegendItem("old", `epoch ${epoch}, joint: old set, ${labels.quorum(old.length)}`),
+            renderLegendItem("new", `and new set, ${labels.quorum(members.length)}`),
           ]}
     </ul>
   );
@@ -182,9 +182,9 @@ function drawNode(node: NodeView, view: StageView, positions: Positions, { viewS
       key={name}
       class={`node is-${isPaused ? "paused" : stage} ${isStranger ? "is-stranger" : ""} ${isSelected ? "is-selected" : ""}`}
       transform={`translate(${x} ${y})`}
-      {...toggleAttributes(nodeText(node), isSelected, select)}
+      {...toggleAttributes(describeNode(node), isSelected, select)}
     >
-      <title>{nodeText(node)}</title>
+      <title>{describeNode(node)}</title>
       <circle class="node-body" r={nodeRadius} />
       <text class="node-name" y={isPlain ? -7 : -13}>
         {name}
@@ -218,7 +218,7 @@ function drawNode(node: NodeView, view: StageView, positions: Positions, { viewS
   );
 }
 
-function drawTrack({ frame, line }: PositionedFrame, isSelected: boolean): JSX.Element {
+function drawFramePath({ frame, line }: PositionedFrame, isSelected: boolean): JSX.Element {
   return (
     <line
       key={frame.id}
@@ -234,7 +234,7 @@ function drawFrame({ frame, position, angle }: PositionedFrame, { viewState }: P
     viewState.frame.value = frame.id;
     viewState.tab.value = "messages";
   };
-  const label = `${frame.from} to ${frame.to}: ${frameText(frame)}`;
+  const label = `${frame.from} to ${frame.to}: ${describeFrame(frame)}`;
   return (
     <g
       key={frame.id}

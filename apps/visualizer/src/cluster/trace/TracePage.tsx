@@ -3,7 +3,7 @@ import { useMemo, useState } from "preact/hooks";
 import { messageOf } from "@quorate/primitives";
 import { Button, Panel, Select } from "../../ui/controls.tsx";
 import { SpaceTime } from "../../ui/space-time/SpaceTime.tsx";
-import { keyText } from "../labels.ts";
+import { formatKey } from "../labels.ts";
 import {
   type Filter,
   type TraceNode,
@@ -13,10 +13,10 @@ import {
   nodesOf,
   matchTransmissions,
   nodeStatesAt,
-  traceDiagram,
+  buildTraceDiagram,
 } from "./model.ts";
 import { type TraceFile, readTrace } from "./read.ts";
-import { ballotText, labels } from "./labels.ts";
+import { formatBallot, labels } from "./labels.ts";
 import "../parts.css";
 import "./trace.css";
 import { RegisterTable } from "../panels/RegisterTable.tsx";
@@ -85,7 +85,7 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
   const [at, setAt] = useState(0);
   const transmissions = useMemo(() => matchTransmissions(events), [events]);
   const shown = useMemo(() => filterEvents(events, filter), [events, filter]);
-  const diagram = useMemo(() => traceDiagram(events, transmissions, shown), [events, transmissions, shown]);
+  const diagram = useMemo(() => buildTraceDiagram(events, transmissions, shown), [events, transmissions, shown]);
   const nodes = useMemo(() => nodeStatesAt(events, at), [events, at]);
   const row = rowOfStep(shown, at);
   const event = events[at];
@@ -222,9 +222,9 @@ function NodeState({ node, keyFilter }: { readonly node: TraceNode; readonly key
         <RegisterTable label={name} columns={[labels.key, labels.accepted, labels.promised]}>
           {listed.map(({ key, accepted, promised }) => (
             <tr key={key}>
-              <th scope="row">{keyText(key)}</th>
-              <td class="mono">{ballotText(accepted)}</td>
-              <td class="mono">{ballotText(promised)}</td>
+              <th scope="row">{formatKey(key)}</th>
+              <td class="mono">{formatBallot(accepted)}</td>
+              <td class="mono">{formatBallot(promised)}</td>
             </tr>
           ))}
         </RegisterTable>

@@ -42,7 +42,7 @@ export const labels = {
 } as const;
 
 /** Abbreviates a ballot. The zero ballot is not shown. */
-export function ballotText(ballot: TraceBallot | undefined): string {
+export function formatBallot(ballot: TraceBallot | undefined): string {
   if (ballot === undefined || ballot.counter === 0) return "–";
   return `${ballot.epoch}.${ballot.counter} ${ballot.proposer.slice(0, 4)}`;
 }

@@ -87,15 +87,15 @@ export function filterEvents(events: readonly TraceRecord[], { node, key, kinds 
     const isKept =
       event.kind === "violation" ||
       (kinds.includes(groupOf[event.kind] ?? otherGroup) &&
-        (node === "" || event.where === node || mentions(event, node)) &&
-        (key === "" || mentions(event, key)));
+        (node === "" || event.where === node || eventMentions(event, node)) &&
+        (key === "" || eventMentions(event, key)));
     if (isKept) kept.push(index);
   }
   return kept;
 }
 
 /** A trace as a diagram: one row for each event that is shown. */
-export function traceDiagram(
+export function buildTraceDiagram(
   events: readonly TraceRecord[],
   transmissions: readonly Transmission[],
   shown: readonly number[],
@@ -235,7 +235,7 @@ function destinationNode(data: unknown): string {
   return ((data ?? {}) as FrameData).address?.replace(/^sim:\/\//, "") ?? "";
 }
 
-function mentions({ detail, data }: TraceRecord, text: string): boolean {
+function eventMentions({ detail, data }: TraceRecord, text: string): boolean {
   if (detail.includes(text)) return true;
   const { address, from } = (data ?? {}) as FrameData & { readonly from?: { readonly node?: string } };
   return address?.endsWith(`/${text}`) === true || from?.node === text;

@@ -8,7 +8,7 @@ import {
   nodesOf,
   matchTransmissions,
   nodeStatesAt,
-  traceDiagram,
+  buildTraceDiagram,
 } from "./model.ts";
 import { type TraceFile, readTrace } from "./read.ts";
 import { rowOfStep } from "../diagram.ts";
@@ -78,7 +78,7 @@ describe("trace viewer", () => {
     const transmissions = matchTransmissions(events);
     const shown = filterEvents(events, all);
     expect(shown.length).toBe(events.length);
-    const diagram = traceDiagram(events, transmissions, shown);
+    const diagram = buildTraceDiagram(events, transmissions, shown);
     expect(rowCountOf(diagram)).toBe(events.length);
     const known = new Set(diagram.processes.map(({ id }) => id));
     for (const { from, to } of diagram.arrows) expect([known.has(from), known.has(to)]).toEqual([true, true]);
@@ -87,7 +87,7 @@ describe("trace viewer", () => {
     expect(one.length).toBeGreaterThan(0);
     expect(one.length).toBeLessThan(shown.length);
     for (const index of one) expect(JSON.stringify(events[index])).toContain("n2");
-    expect(rowCountOf(traceDiagram(events, transmissions, one))).toBeLessThanOrEqual(one.length);
+    expect(rowCountOf(buildTraceDiagram(events, transmissions, one))).toBeLessThanOrEqual(one.length);
     expect(rowOfStep(one, one[5] ?? 0)).toBe(5);
     expect(rowOfStep(one, (one[5] ?? 0) - 1)).toBe(4);
   });
@@ -100,7 +100,7 @@ describe("trace viewer", () => {
     ];
     const shown = filterEvents(events, { node: "n9", key: "none", kinds: [] });
     expect(shown).toEqual([2]);
-    expect(traceDiagram(events, [], shown).marks).toEqual([
+    expect(buildTraceDiagram(events, [], shown).marks).toEqual([
       { process: "n1", at: 0, kind: "violation", label: "one value per ballot violation two" },
     ]);
   });
@@ -142,7 +142,7 @@ describe("trace viewer", () => {
     expect(nodeStatesAt(events, 2)[0]).toMatchObject({ isUp: false, epoch: 0, registers: [] });
   });
 
-  it("distinguishes two frames that differ only in the durable counters they report for peers", () => {
+  it("matches an arrival to the right send event if two frames differ only in their peers' durable batch numbers", () => {
     const createFrame = (durable: number) => ({
       address: "sim://n2",
       from: { process: "p" },

@@ -24,13 +24,13 @@ export function Diagram({ page, isFree }: DiagramProps): JSX.Element {
   useLayoutEffect(() => {
     const element = frame.current;
     if (element === null) return undefined;
-    const measure = () => {
+    const updateSize = () => {
       const { clientWidth: width, clientHeight: height } = element;
       if (width > 0 && height > 0) setSize({ width, height });
     };
-    const observer = new ResizeObserver(measure);
+    const observer = new ResizeObserver(updateSize);
     observer.observe(element);
-    measure();
+    updateSize();
     return () => observer.disconnect();
   }, []);
   const world = page.session.world.value;

@@ -6,7 +6,7 @@ import { messageTitle } from "../../world/index.ts";
 import { hasTarget } from "../perform-instruction.ts";
 import type { Page } from "../page.ts";
 import { Findings } from "../panels/VerdictPanel.tsx";
-import { messageSentence } from "../sentences.ts";
+import { describeMessage } from "../sentences.ts";
 import { labels } from "../labels.ts";
 import { Questions } from "./Questions.tsx";
 
@@ -160,5 +160,5 @@ function Actions({ page, lesson }: Props): JSX.Element {
 function detailOf({ session }: Page, instruction: Instruction | undefined): string {
   if (instruction?.kind !== "message") return "";
   const message = session.world.value.network.find((each) => messageTitle(each) === instruction.title);
-  return message === undefined ? "" : messageSentence(message);
+  return message === undefined ? "" : describeMessage(message);
 }

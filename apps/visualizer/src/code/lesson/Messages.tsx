@@ -22,14 +22,14 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
   const hint = lessonProgress.hint.value;
   const target = hint?.kind === "message" ? world.network.find((each) => messageTitle(each) === hint.title) : undefined;
   const selected = isFree ? session.message.value : undefined;
-  const isDot = (message: Message) => message !== target && message !== selected && isLate(message, world);
+  const isDrawnAsDot = (message: Message) => message !== target && message !== selected && isLate(message, world);
   // On a narrow screen, full names fit only if there are few messages.
   const isAbbreviated = (message: Message) =>
     geometry.isNarrow && (fullName(message).length > 12 || (message !== target && world.generals.length > 1));
-  const network = world.network.toSorted((a, b) => Number(isDot(a)) - Number(isDot(b)));
+  const network = world.network.toSorted((a, b) => Number(isDrawnAsDot(a)) - Number(isDrawnAsDot(b)));
   const height = geometry.isNarrow ? 20 : 26;
   const placed = layoutMessages({ ...world, network }, geometry, {
-    labelOf: (message) => (isDot(message) ? "" : labelOf(message, isAbbreviated(message))),
+    labelOf: (message) => (isDrawnAsDot(message) ? "" : labelOf(message, isAbbreviated(message))),
     halfWidthOf: (label) => (label === "" ? 5 : geometry.isNarrow ? 8 + 3.4 * label.length : 12 + 3.9 * label.length),
     height,
     clearance: geometry.radius + (geometry.isNarrow ? 3 : 14),
@@ -48,7 +48,7 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
     else if (isFree) session.messageId.value = message.id;
   };
   // Later elements are drawn on top: dots first, the target last.
-  const zOrderOf = ({ message }: PlacedMessage) => (message === target ? 2 : isDot(message) ? 0 : 1);
+  const zOrderOf = ({ message }: PlacedMessage) => (message === target ? 2 : isDrawnAsDot(message) ? 0 : 1);
   return (
     <>
       <g>
@@ -66,7 +66,7 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
             <g key={each.message.id} class={cssClassOf(each.message)} onClick={() => onMessageClick(each.message)}>
               <title>
                 {messageName(each.message, world.network)}
-                {isDot(each.message) ? ` (${labels.legend.late})` : ""}
+                {isDrawnAsDot(each.message) ? ` (${labels.legend.late})` : ""}
               </title>
               <Label placed={each} height={height} isTarget={each.message === target} />
             </g>

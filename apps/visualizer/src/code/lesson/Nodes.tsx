@@ -3,7 +3,7 @@ import { slotsOf } from "../../world/index.ts";
 import { fieldsOf } from "../../language/index.ts";
 import { describePhaseBriefly, ballotOwner, lastCallOrDecision } from "../describe.ts";
 import type { Page } from "../page.ts";
-import { type AcceptorView, type Cell, acceptorViews, initialOf, noValue } from "../panels/views.ts";
+import { type AcceptorView, type Cell, buildAcceptorViews, initialLetterOf, noValue } from "../panels/views.ts";
 import { labels } from "../labels.ts";
 import type { Geometry } from "./geometry.ts";
 import { summaryOf } from "./summary.ts";
@@ -41,7 +41,7 @@ export function ProposerNodes({ page, geometry }: Props): JSX.Element {
             {isTarget && <rect class="diagram-halo" {...squareAttributes(radius + 6)} />}
             <rect class="diagram-node" {...squareAttributes(radius)} />
             <text class="diagram-letter" dy="0.35em">
-              {initialOf(general.name)}
+              {initialLetterOf(general.name)}
             </text>
             {general.phase === "crashed" && <Cross radius={radius} />}
             <foreignObject x={4 - x} y={radius + 7} width={2 * x - 8} height="96">
@@ -74,7 +74,7 @@ export function AcceptorNodes({ page, geometry }: Props): JSX.Element {
   const { radius, disk } = geometry;
   return (
     <g>
-      {acceptorViews(world.value, before.value).map((view, index) => {
+      {buildAcceptorViews(world.value, before.value).map((view, index) => {
         const { x, y } = geometry.acceptors[index] ?? { x: 0, y: 0 };
         const isTarget = hint?.kind === "acceptor" && hint.acceptor === view.name;
         return (

@@ -3,7 +3,7 @@ import { positionOfGeneral } from "../../world/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import type { Page } from "../page.ts";
 import { describePhase, lastCallOrDecision } from "../describe.ts";
-import { initialOf } from "./views.ts";
+import { initialLetterOf } from "./views.ts";
 import { disabledReasonsOf, type DisabledReasons } from "../disabled-reasons.ts";
 import { labels } from "../labels.ts";
 
@@ -36,7 +36,7 @@ function Card({ page, index }: { readonly page: Page; readonly index: number }):
     >
       <header class="card-head">
         <span class={`badge badge-${index}`} aria-hidden="true">
-          {initialOf(general.name)}
+          {initialLetterOf(general.name)}
         </span>
         <h2>{general.name}</h2>
         <span class="card-proposer">{labels.proposer(general.proposer)}</span>

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { type RunDiagram, rowAt, spaceTimeOf } from "../../run/index.ts";
+import { type RunDiagram, rowAt, buildDiagram } from "../../run/index.ts";
 import { Panel } from "../../ui/controls.tsx";
 import { SpaceTime } from "../../ui/space-time/SpaceTime.tsx";
 import type { Diagram, Mark } from "../../ui/space-time/model.ts";
@@ -16,19 +16,19 @@ export function SpaceTimePanel({ page }: { readonly page: Page }): JSX.Element {
   const branchIds = session.branch.value;
   const leaf = branchIds.at(-1);
   // The cursor moves along the branch more often than the branch changes.
-  const drawn = useMemo(() => spaceTimeOf(run, replayCache, branchIds), [replayCache, leaf, branchIds.length]);
+  const drawn = useMemo(() => buildDiagram(run, replayCache, branchIds), [replayCache, leaf, branchIds.length]);
   const verdict = page.verdict.value;
   const world = session.world.value;
   const pair = verdict.kind === "violation" ? verdict.pair : undefined;
   const searchState = page.violationSearch.state.value;
   const wrongAt = searchState.kind === "ended" ? searchState.wrongAt : undefined;
-  const diagram = useMemo(() => withMarks(drawn, world, pair, wrongAt), [drawn, pair, wrongAt]);
+  const diagram = useMemo(() => highlightViolation(drawn, world, pair, wrongAt), [drawn, pair, wrongAt]);
   return (
     <Panel label={labels.spaceTime} tab="time" class="space-time-panel">
       <SpaceTime
         {...diagram}
         cursor={rowAt(drawn, session.path.value.length - 1)}
-        onJump={(row) => commands.jump(drawn.moments[row] ?? 0)}
+        onJump={(row) => commands.jumpToStep(drawn.moments[row] ?? 0)}
       />
     </Panel>
   );
@@ -37,7 +37,7 @@ export function SpaceTimePanel({ page }: { readonly page: Page }): JSX.Element {
 /**
  * Adds marks at the returns of the two conflicting operations, and where a correct engine would have acted differently.
  */
-function withMarks(
+function highlightViolation(
   { diagram, rows }: RunDiagram,
   world: World,
   pair: readonly number[] = [],
@@ -81,7 +81,7 @@ export function Feed({ page }: { readonly page: Page }): JSX.Element {
       <ol class="feed-list">
         {sentences.map(({ id, text }, index) => (
           <li key={`${id} ${index}`} class={id === run.cursor ? "is-now" : ""}>
-            <button type="button" class="feed-jump" onClick={() => page.commands.jump(id)}>
+            <button type="button" class="feed-jump" onClick={() => page.commands.jumpToStep(id)}>
               {text}
             </button>
           </li>

@@ -4,7 +4,7 @@ import { Button, Panel } from "../../ui/controls.tsx";
 import { type Message, type World, messageTitle } from "../../world/index.ts";
 import { describeBallot, isRejection, messageName, ballotOwner } from "../describe.ts";
 import type { Page } from "../page.ts";
-import { messageSentence } from "../sentences.ts";
+import { describeMessage } from "../sentences.ts";
 import { labels } from "../labels.ts";
 
 /** Lists the messages in flight. The user can deliver or drop them in any order. */
@@ -20,7 +20,7 @@ export function Network({ page }: { readonly page: Page }): JSX.Element {
     pressed.current = undefined;
   }, [selected]);
   useEffect(() => showRow(list.current), [hint]);
-  const drag = useDrag(list, (message, position) => page.commands.moveTo(message, position));
+  const drag = useDrag(list, (message, position) => page.commands.moveMessageTo(message, position));
   return (
     <Panel label={labels.network} tab="network" class="network" head={<NetworkHead page={page} />}>
       {network.length === 0 ? (
@@ -90,7 +90,7 @@ function Row({ page, message, position, drag, onDown }: RowProps): JSX.Element {
   const hint = page.lessonProgress.hint.value;
   const isHinted = (label: string) =>
     hint?.kind === "message" && hint.title === messageTitle(message) && hint.press === label;
-  const sentence = messageSentence(message);
+  const sentence = describeMessage(message);
   const isOver = drag.moving?.position === position;
   const isDragged = drag.moving?.message === message.id;
   return (

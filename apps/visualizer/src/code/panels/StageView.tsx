@@ -16,7 +16,7 @@ import {
   layoutProcesses,
   stageWidth,
 } from "./stage-layout.ts";
-import { type Cell, acceptorViews, initialOf } from "./views.ts";
+import { type Cell, buildAcceptorViews, initialLetterOf } from "./views.ts";
 import { labels } from "../labels.ts";
 
 /** The maximum number of steps searched backwards for a proposer's last quorum. */
@@ -183,7 +183,7 @@ function Generals({ page, places }: { readonly page: Page; readonly places: Layo
             <title>{name}</title>
             <rect x={x - 18} y={y - 18} width="36" height="36" rx="7" />
             <text class="node-letter" x={x} y={y + 6}>
-              {initialOf(name)}
+              {initialLetterOf(name)}
             </text>
             <text class="node-name" x={x} y={y + 33}>
               {name}
@@ -200,7 +200,7 @@ function AcceptorDots({ page, places }: { readonly page: Page; readonly places: 
   const world = session.world.value;
   return (
     <g>
-      {acceptorViews(world, session.before.value).map(({ name, isUp, slots }, index) => {
+      {buildAcceptorViews(world, session.before.value).map(({ name, isUp, slots }, index) => {
         const { x, y } = places.acceptors[index] ?? { x: 0, y: 0 };
         const slot = slots.find((each) => each.kind === "slot");
         return (

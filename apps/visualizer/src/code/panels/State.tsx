@@ -6,10 +6,10 @@ import {
   type AcceptorView,
   type Cell,
   type SlotRow,
-  acceptorViews,
+  buildAcceptorViews,
   noValue,
-  proposerViews,
-  watchFrames,
+  buildProposerViews,
+  buildCallStackRows,
   type NamedCell,
 } from "./views.ts";
 import { labels } from "../labels.ts";
@@ -17,7 +17,7 @@ import { labels } from "../labels.ts";
 /** The acceptors' disks: what they promised and accepted, key by key. */
 export function Acceptors({ page }: { readonly page: Page }): JSX.Element {
   const { world, before } = page.session;
-  const views = acceptorViews(world.value, before.value);
+  const views = buildAcceptorViews(world.value, before.value);
   const heads = [labels.acceptors, labels.key, labels.promised, labels.accepted, labels.state];
   return (
     <Panel label={labels.acceptors} tab="state" class="acceptors">
@@ -43,7 +43,7 @@ export function Acceptors({ page }: { readonly page: Page }): JSX.Element {
 /** Explains the components of the highest stored ballot, as an example for the others. */
 function BallotNote({ page }: { readonly page: Page }): JSX.Element | null {
   const { world, before, owners } = page.session;
-  const ballots = acceptorViews(world.value, before.value).flatMap(({ slots }) =>
+  const ballots = buildAcceptorViews(world.value, before.value).flatMap(({ slots }) =>
     slots.flatMap((slot) => (slot.kind === "slot" ? [slot.promised.ballot ?? 0] : [])),
   );
   const highest = Math.max(0, ...ballots);
@@ -187,7 +187,7 @@ export function Proposers({ page }: { readonly page: Page }): JSX.Element {
   return (
     <Panel label={labels.proposers} tab="state" class="proposers">
       <ul class="proposer-list">
-        {proposerViews(world.value, before.value).map(({ name, proposer, isUp, fields }, index) => (
+        {buildProposerViews(world.value, before.value).map(({ name, proposer, isUp, fields }, index) => (
           <li key={name} class={`general-${index}`}>
             <strong>{name}</strong> <span class="muted">{labels.proposer(proposer)}</span>
             {isUp ? <Fields cells={fields} /> : <span class="muted"> {labels.memoryGone}</span>}
@@ -203,7 +203,7 @@ export function Watch({ page }: { readonly page: Page }): JSX.Element {
   const { world, before, compiled, selected } = page.session;
   const general = world.value.generals[selected.value];
   const frames =
-    general === undefined ? [] : watchFrames(compiled.value, general, before.value.generals[selected.value]);
+    general === undefined ? [] : buildCallStackRows(compiled.value, general, before.value.generals[selected.value]);
   return (
     <Panel
       label={labels.watch}

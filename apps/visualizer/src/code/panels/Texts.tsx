@@ -5,8 +5,8 @@ import { presets } from "../../texts/presets.ts";
 import { Button, Panel, Select } from "../../ui/controls.tsx";
 import { type Texts as BothTexts, engineSource, machineSource, positionOfGeneral } from "../../world/index.ts";
 import { Editor } from "./Editor.tsx";
-import { type Page, presetOfTexts } from "../page.ts";
-import { diffLines, lineMarksOf } from "./views.ts";
+import { type Page, findPresetBySource } from "../page.ts";
+import { diffLines, lineHighlightsOf } from "./views.ts";
 import { labels } from "../labels.ts";
 
 /** The delay between the last keystroke and compilation. */
@@ -39,7 +39,7 @@ function Text({ page, text: which }: { readonly page: Page; readonly text: keyof
   const marks = useMemo(
     () => ({
       // Line numbers of the running source do not apply to edited source.
-      ...(isUnedited ? lineMarksOf(compiled, world, before, source, selected) : { stands: [], ran: [] }),
+      ...(isUnedited ? lineHighlightsOf(compiled, world, before, source, selected) : { stands: [], ran: [] }),
       ...differing,
       problems: problems.map(({ position }) => position.line),
     }),
@@ -136,14 +136,14 @@ function handleEdit(page: Page, which: keyof BothTexts, text: string): void {
 export function Setup({ page }: { readonly page: Page }): JSX.Element {
   const { session } = page;
   const { scenario } = session.run.value;
-  const preset = presetOfTexts(scenario.texts);
+  const preset = findPresetBySource(scenario.texts);
   const id = preset?.id ?? "";
   const renderCountSelect = (kind: "generals" | "acceptors", label: string, counts: readonly number[]) => (
     <Select
       label={label}
       value={scenario[kind]}
       values={counts}
-      onValue={(value) => page.begin({ ...scenario, [kind]: value })}
+      onValue={(value) => page.startRun({ ...scenario, [kind]: value })}
     />
   );
   return (
@@ -161,7 +161,7 @@ export function Setup({ page }: { readonly page: Page }): JSX.Element {
       </label>
       {renderCountSelect("generals", labels.generalsCount, [1, 2, 3])}
       {renderCountSelect("acceptors", labels.acceptorsCount, [3, 4, 5])}
-      <Button label={labels.newRun} onPress={() => page.begin(scenario)} />
+      <Button label={labels.newRun} onPress={() => page.startRun(scenario)} />
       {session.earlier.value.length > 0 && (
         <Button label={labels.undo} name={labels.undoEdit} title={labels.undoEdit} onPress={() => page.undo()} />
       )}

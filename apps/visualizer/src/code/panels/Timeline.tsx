@@ -88,7 +88,7 @@ function Scrubber({ page }: { readonly page: Page }): JSX.Element {
         max={branchIds.length - 1}
         value={at}
         aria-valuetext={labels.momentOf(at, branchIds.length - 1)}
-        onInput={(event) => commands.jump(branchIds[Number(event.currentTarget.value)] ?? 0)}
+        onInput={(event) => commands.jumpToStep(branchIds[Number(event.currentTarget.value)] ?? 0)}
       />
       <span class="timeline-count">{labels.momentOf(at, branchIds.length - 1)}</span>
     </label>
@@ -106,7 +106,7 @@ function BranchSelector({ page }: { readonly page: Page }): JSX.Element | null {
       value={current}
       values={all.map(({ leaf }) => leaf)}
       textOf={(leaf, index) => labels.branchName(index + 1, session.depthOf(leaf))}
-      onValue={(leaf) => commands.jump(leaf)}
+      onValue={(leaf) => commands.jumpToStep(leaf)}
     />
   );
 }

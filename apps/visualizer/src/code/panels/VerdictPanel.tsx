@@ -60,7 +60,7 @@ export function Findings({ page, isBrief = false }: { readonly page: Page; reado
       {!isBrief && searchState.kind === "ended" && searchState.wrongAt !== undefined && (
         <p class="hunt">
           {labels.rightEngine(searchState.wrongAt)}{" "}
-          <Button label={labels.showMoment} onPress={() => page.commands.showMoment(searchState.wrongAt ?? 0)} />
+          <Button label={labels.showMoment} onPress={() => page.commands.jumpToBranchIndex(searchState.wrongAt ?? 0)} />
         </p>
       )}
     </>

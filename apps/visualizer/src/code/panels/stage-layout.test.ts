@@ -3,7 +3,7 @@ import { presets } from "../../texts/presets.ts";
 import { type WorldEvent, type World, compileScenario, initialWorld } from "../../world/index.ts";
 import { agreementsOf, memberSets, layoutMessages, layoutProcesses, stageWidth } from "./stage-layout.ts";
 
-function startWorld(generals: number, acceptors: number): World {
+function createInitialState(generals: number, acceptors: number): World {
   const [preset] = presets;
   if (preset === undefined) throw new Error("no preset");
   const compileResult = compileScenario({ texts: preset, generals, acceptors });
@@ -42,7 +42,7 @@ describe("process and message layout", () => {
       copyOf: undefined,
     } as const;
     const world = {
-      ...startWorld(1, 3),
+      ...createInitialState(1, 3),
       network: [message, { ...message, id: 2, copyOf: 1 }, { ...message, to: "B" }],
     };
     const placed = layoutMessages(world, layoutProcesses(1, 3));
@@ -54,14 +54,14 @@ describe("process and message layout", () => {
     const request = { kind: "request", handler: "adopt", from: "Lee", body: {}, ballot: undefined } as const;
     const names = ["A0", "A1", "A2", "A3", "A4"];
     const network = names.map((to, id) => ({ ...request, id, to, about: "adopt", attempt: 1, copyOf: undefined }));
-    const placed = layoutMessages({ ...startWorld(2, 5), network }, layoutProcesses(2, 5, true));
+    const placed = layoutMessages({ ...createInitialState(2, 5), network }, layoutProcesses(2, 5, true));
     const heights = placed.map(({ at }) => at.y).toSorted((a, b) => a - b);
     expect(heights).toHaveLength(5);
     for (const [index, y] of heights.slice(1).entries()) expect(y - (heights[index] ?? 0)).toBeGreaterThanOrEqual(22);
   });
 
   it("highlights a proposer's last quorum until it restarts or is rejected", () => {
-    const world = startWorld(2, 3);
+    const world = createInitialState(2, 3);
     const running = { ...world, generals: world.generals.map((general) => ({ ...general, phase: "ready" as const })) };
     const decided: WorldEvent = { kind: "decided", general: 0, handler: "promise", names: ["A0", "A1"], as: "quorum" };
     expect(agreementsOf(running, [[decided]])).toEqual([

@@ -88,7 +88,7 @@ export function layoutMessages(world: World, places: Layout, style: LabelStyle =
       .map((fraction) => interpolate(near, far, fraction))
       .filter(({ x }) => x >= near.x + margin && x <= far.x - margin);
     const free = gaps.flatMap(
-      (gap) => points.find((point) => placed.every((other) => isClearOf(other, point, half, gap))) ?? [],
+      (gap) => points.find((point) => placed.every((other) => avoidsOverlap(other, point, half, gap))) ?? [],
     );
     const at = free[0] ?? points[0] ?? interpolate(near, far, wanted);
     placed.push({ message, from: isRequest ? near : far, at, label, half });
@@ -96,7 +96,7 @@ export function layoutMessages(world: World, places: Layout, style: LabelStyle =
   return placed;
 }
 
-function isClearOf({ at, half: other }: PlacedMessage, { x, y }: Point, half: number, gap: Point): boolean {
+function avoidsOverlap({ at, half: other }: PlacedMessage, { x, y }: Point, half: number, gap: Point): boolean {
   return Math.abs(at.x - x) > half + other + gap.x || Math.abs(at.y - y) >= gap.y;
 }
 

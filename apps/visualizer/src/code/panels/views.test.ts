@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { presets } from "../../texts/presets.ts";
 import { Session } from "../session.ts";
 import { scenarioOf } from "../page.ts";
-import { acceptorViews, diffLines, lineMarksOf, proposerViews, watchFrames } from "./views.ts";
+import { buildAcceptorViews, diffLines, lineHighlightsOf, buildProposerViews, buildCallStackRows } from "./views.ts";
 import { actionsUntilNextMessage } from "../next-actions.ts";
 
 function newSession(): Session {
@@ -20,10 +20,10 @@ function sessionAfterPrepare(): Session {
   return session;
 }
 
-describe("acceptorViews", () => {
+describe("buildAcceptorViews", () => {
   it("marks only the cells that the last step wrote", () => {
     const session = sessionAfterPrepare();
-    const [first, second] = acceptorViews(session.world.value, session.before.value);
+    const [first, second] = buildAcceptorViews(session.world.value, session.before.value);
     expect(first?.slots).toEqual([
       {
         kind: "slot",
@@ -35,22 +35,22 @@ describe("acceptorViews", () => {
     ]);
     expect(second?.slots).toEqual([]);
     session.perform({ kind: "lose", message: session.world.value.network[0]?.id ?? -1 });
-    const [later] = acceptorViews(session.world.value, session.before.value);
+    const [later] = buildAcceptorViews(session.world.value, session.before.value);
     expect(later?.slots[0]).toMatchObject({ promised: { isChanged: false } });
   });
 });
 
-describe("proposerViews", () => {
+describe("buildProposerViews", () => {
   it("shows the fields in each proposer's memory", () => {
     const session = newSession();
     session.perform({ kind: "start", general: 0 });
-    expect(proposerViews(session.world.value, session.before.value)[0]?.fields).toContainEqual({
+    expect(buildProposerViews(session.world.value, session.before.value)[0]?.fields).toContainEqual({
       name: "counter",
       text: "0",
       isChanged: false,
     });
     while (session.world.value.generals[0]?.phase === "ready") session.perform({ kind: "step", general: 0 });
-    const [lee, ross] = proposerViews(session.world.value, session.world.value);
+    const [lee, ross] = buildProposerViews(session.world.value, session.world.value);
     expect(lee?.fields).toContainEqual({ name: "counter", text: "1", isChanged: false });
     expect(ross?.fields).toContainEqual({ name: "counter", text: "0", isChanged: false });
   });
@@ -66,7 +66,7 @@ describe("debugger watch list", () => {
     for (let left = 2; left > 0; left -= 1) session.perform({ kind: "step", general: 0 });
     const [general] = session.world.value.generals;
     if (general === undefined) throw new Error("no general");
-    const [frame] = watchFrames(session.compiled.value, general, session.before.value.generals[0]);
+    const [frame] = buildCallStackRows(session.compiled.value, general, session.before.value.generals[0]);
     expect(frame?.variables.map(({ name, isChanged }) => [name, isChanged])).toEqual([
       ["name", false],
       ["ring", true],
@@ -77,23 +77,23 @@ describe("debugger watch list", () => {
     const session = newSession();
     const { compiled } = session;
     session.perform({ kind: "start", general: 0 });
-    const readWatchFrames = () => {
+    const readCallStack = () => {
       const [world, before] = [session.world.value, session.before.value];
       const [general] = world.generals;
-      return general === undefined ? [] : watchFrames(compiled.value, general, before.generals[0]);
+      return general === undefined ? [] : buildCallStackRows(compiled.value, general, before.generals[0]);
     };
-    expect(readWatchFrames().map(({ functionName }) => functionName)).toEqual(["general"]);
+    expect(readCallStack().map(({ functionName }) => functionName)).toEqual(["general"]);
     session.performAll(actionsUntilNextMessage(compiled.value, session.world.value, 0));
-    expect(readWatchFrames().map(({ functionName }) => functionName)).toEqual(["prepare", "execute", "general"]);
-    expect(readWatchFrames()[0]?.variables).toContainEqual({ name: "key", text: '"launch"', isChanged: false });
-    expect(readWatchFrames()[2]?.variables).toContainEqual({ name: "name", text: '"Lee"', isChanged: false });
+    expect(readCallStack().map(({ functionName }) => functionName)).toEqual(["prepare", "execute", "general"]);
+    expect(readCallStack()[0]?.variables).toContainEqual({ name: "key", text: '"launch"', isChanged: false });
+    expect(readCallStack()[2]?.variables).toContainEqual({ name: "name", text: '"Lee"', isChanged: false });
   });
 });
 
-describe("lineMarksOf", () => {
+describe("lineHighlightsOf", () => {
   it("marks each client's current statement and the lines that the last acceptor executed", () => {
     const session = sessionAfterPrepare();
-    const marks = lineMarksOf(session.compiled.value, session.world.value, session.before.value, "engine", 0);
+    const marks = lineHighlightsOf(session.compiled.value, session.world.value, session.before.value, "engine", 0);
     const lines = session.run.value.scenario.texts.engine.split("\n");
     expect(marks.stands.map(({ line, letter }) => [lines[line - 1]?.includes("ask("), letter])).toEqual([[true, "L"]]);
     // Two statements on one line are distinguished by their start column.
@@ -115,7 +115,7 @@ describe("diff against the correct source", () => {
     expect(diffLines("a\nb", "a\nb\nc")).toEqual({ changed: [], gaps: [2] });
   });
 
-  it("finds exactly one difference in each broken preset and none in the others", () => {
+  it("finds exactly one difference in each deliberately broken example program, and none in the others", () => {
     for (const { id, engine, rightEngine } of presets) {
       const { changed, gaps } = diffLines(engine, rightEngine);
       expect([id, changed.length + gaps.length]).toEqual([id, engine === rightEngine ? 0 : 1]);

@@ -40,15 +40,15 @@ export interface AcceptorView {
 export const noValue = "–";
 
 /** The acceptors' disks, with the changes of the last step marked. */
-export function acceptorViews(world: World, before: World): readonly AcceptorView[] {
+export function buildAcceptorViews(world: World, before: World): readonly AcceptorView[] {
   return world.acceptors.map(({ name, isUp, disk, failure }) => {
     const old = slotsOf(before.acceptors.find((each) => each.name === name)?.disk ?? {});
-    const slots = Object.entries(slotsOf(disk)).map(([key, slot]) => slotRow(key, slot, old[key]));
+    const slots = Object.entries(slotsOf(disk)).map(([key, slot]) => buildSlotRow(key, slot, old[key]));
     return { name, isUp, failure: failure?.message, slots };
   });
 }
 
-function slotRow(key: string, slot: Value, old: Value): SlotRow {
+function buildSlotRow(key: string, slot: Value, old: Value): SlotRow {
   const [fields, before] = [fieldsOf(slot), fieldsOf(old)];
   if (typeof fields["promised"] !== "number") {
     const isChanged = !isStructurallyEqual(slot, old);
@@ -85,7 +85,7 @@ export interface ProposerView {
 }
 
 /** The in-memory state of the proposers. */
-export function proposerViews(world: World, before: World): readonly ProposerView[] {
+export function buildProposerViews(world: World, before: World): readonly ProposerView[] {
   return world.generals.map((general, index) => ({
     name: general.name,
     proposer: general.proposer,
@@ -116,7 +116,7 @@ export interface FrameRows {
 }
 
 /** The call stack of a client program, innermost call first, with the changes of the last step marked. */
-export function watchFrames(
+export function buildCallStackRows(
   compiled: CompiledScenario,
   general: General,
   before: General | undefined,
@@ -132,12 +132,12 @@ export function watchFrames(
 }
 
 /** The initial letter that identifies a client on the page. */
-export function initialOf(name: string): string {
+export function initialLetterOf(name: string): string {
   return name.slice(0, 1).toUpperCase();
 }
 
 /** The line highlights of one source text: each client's position and the lines that an acceptor ran last. */
-export function lineMarksOf(
+export function lineHighlightsOf(
   compiled: CompiledScenario,
   world: World,
   before: World,
@@ -148,7 +148,7 @@ export function lineMarksOf(
     const position = positionOfGeneral(compiled, general);
     if (position?.source !== source) return [];
     const { line, column } = position;
-    return [{ line, column, general: index, letter: initialOf(general.name), isSelected: index === selected }];
+    return [{ line, column, general: index, letter: initialLetterOf(general.name), isSelected: index === selected }];
   });
   const served = world.acceptors.filter((acceptor, index) => acceptor !== before.acceptors[index]);
   const ran = served.flatMap((acceptor) => acceptor.ran.filter((place) => place.source === source));

@@ -55,7 +55,7 @@ export function compileExpression(builder: Builder, annotated: Node): void {
 }
 
 /** Compiles an expression for its side effects only. */
-export function compileEffect(builder: Builder, annotated: Node): void {
+export function compileForSideEffects(builder: Builder, annotated: Node): void {
   const node = withoutTypes(annotated);
   if (node.type === "AssignmentExpression") return compileAssignment(builder, node, false);
   if (node.type === "UpdateExpression") return compileUpdate(builder, node, false);

@@ -1,7 +1,7 @@
 import type { Builder, Exit } from "./builder.ts";
 import { bindPattern } from "./patterns.ts";
 import { compileDeclaration } from "./compile-declarations.ts";
-import { compileEffect } from "./compile-expressions.ts";
+import { compileForSideEffects } from "./compile-expressions.ts";
 import { isMissing, containsFunction, type Node, type Of } from "./syntax.ts";
 
 type Loop = Extract<Exit, { kind: "loop" | "switch" }>;
@@ -40,7 +40,7 @@ export function compileFor(builder: Builder, node: Of<"ForStatement">, statement
   const compileLoop = (): void => {
     builder.beginStatement(node);
     if (node.init?.type === "VariableDeclaration") compileDeclaration(builder, node.init);
-    else if (!isMissing(node.init)) compileEffect(builder, node.init);
+    else if (!isMissing(node.init)) compileForSideEffects(builder, node.init);
     const top = builder.nextAddress;
     if (!isMissing(node.test)) {
       builder.unit.compilers.expression(builder, node.test);
@@ -52,7 +52,7 @@ export function compileFor(builder: Builder, node: Of<"ForStatement">, statement
     });
     if (hasOwnScope) builder.emit(node, "freshScope");
     builder.beginStatement(node);
-    if (!isMissing(node.update)) compileEffect(builder, node.update);
+    if (!isMissing(node.update)) compileForSideEffects(builder, node.update);
     builder.patchJumps([builder.emit(node, "jump")], top);
   };
   if (hasOwnScope) builder.inScope(node, () => builder.inBlock(node, [], compileLoop));

@@ -1,7 +1,7 @@
 import type { Builder, Exit } from "./builder.ts";
 import { compileReturned } from "./compile-calls.ts";
 import { compileDeclaration, compileNamedFunction } from "./compile-declarations.ts";
-import { compileEffect } from "./compile-expressions.ts";
+import { compileForSideEffects } from "./compile-expressions.ts";
 import { compileFor, compileForOf, compileSwitch, compileWhile } from "./compile-loops.ts";
 import { compileTry, compileFinalizersForJump, compileFinalizersForReturn } from "./compile-try.ts";
 import { unsupportedSyntaxMessage } from "./unsupported.ts";
@@ -32,7 +32,7 @@ function compileStatement(builder: Builder, node: Node): void {
       return builder.inBlock(node, [], () => compileStatements(builder, node.body));
     case "ExpressionStatement":
       builder.beginStatement(node);
-      return compileEffect(builder, node.expression);
+      return compileForSideEffects(builder, node.expression);
     case "VariableDeclaration":
       builder.beginStatement(node);
       return compileDeclaration(builder, node);

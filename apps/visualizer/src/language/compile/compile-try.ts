@@ -10,10 +10,10 @@ type Try = Extract<Node, { type: "TryStatement" }>;
 export function compileTry(builder: Builder, node: Try, statement: CompileStatement): void {
   const { next } = builder.scope;
   const { finalizer } = node;
-  const outer = isMissing(finalizer) ? undefined : beginGuard(builder, finalizer);
+  const outer = isMissing(finalizer) ? undefined : beginTryRegion(builder, finalizer);
   compileTryCatch(builder, node, statement);
   if (outer !== undefined && !isMissing(finalizer)) {
-    endGuard(builder, outer);
+    endTryRegion(builder, outer);
     statement(builder, finalizer);
     const end = builder.emit(finalizer, "jump");
     registerHandler(builder, outer);
@@ -49,9 +49,9 @@ function compileTryCatch(builder: Builder, node: Try, statement: CompileStatemen
   const { handler } = node;
   if (isMissing(handler)) return statement(builder, node.block);
   const { next } = builder.scope;
-  const guard = beginGuard(builder, undefined);
+  const guard = beginTryRegion(builder, undefined);
   statement(builder, node.block);
-  endGuard(builder, guard);
+  endTryRegion(builder, guard);
   const end = builder.emit(node, "jump");
   registerHandler(builder, guard);
   // Clean up the state that the block left when it threw.
@@ -64,14 +64,14 @@ function compileTryCatch(builder: Builder, node: Try, statement: CompileStatemen
   builder.patchJumps([end]);
 }
 
-function beginGuard(builder: Builder, finalizer: Node | undefined): Guard {
+function beginTryRegion(builder: Builder, finalizer: Node | undefined): Guard {
   const { nextAddress, block, scope } = builder;
   const guard: Guard = { ranges: [], openedAt: nextAddress, finalizer, block, scope };
   builder.exits.push({ kind: "guard", guard });
   return guard;
 }
 
-function endGuard(builder: Builder, guard: Guard): void {
+function endTryRegion(builder: Builder, guard: Guard): void {
   builder.exits.pop();
   guard.ranges.push({ from: guard.openedAt, to: builder.nextAddress });
 }

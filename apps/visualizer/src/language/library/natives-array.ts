@@ -36,7 +36,7 @@ function visitElements(
   return undefined;
 }
 
-function numberOr(value: Value, fallback: number): number {
+function toNumberOrDefault(value: Value, fallback: number): number {
   return value === undefined ? fallback : Number(typeof value === "object" ? Number.NaN : value);
 }
 
@@ -56,7 +56,9 @@ function sortedCopy(machine: Machine, list: readonly Value[], args: readonly Val
   if (args[0] === undefined) fail(errorMessages.needsComparison);
   const callee = requireFunction(args[0], caller);
   consumeBudget(machine, list.length);
-  return list.toSorted((left, right) => numberOr(invokeCallback(machine, callee, [left, right], caller), Number.NaN));
+  return list.toSorted((left, right) =>
+    toNumberOrDefault(invokeCallback(machine, callee, [left, right], caller), Number.NaN),
+  );
 }
 
 function reduce(machine: Machine, list: readonly Value[], args: readonly Value[]): Value {
@@ -73,7 +75,7 @@ function reduce(machine: Machine, list: readonly Value[], args: readonly Value[]
 
 function indexOf(machine: Machine, list: readonly Value[], [wanted, from]: readonly Value[], alsoNaN: boolean): number {
   consumeBudget(machine, list.length);
-  const least = Math.trunc(numberOr(from, 0)) || 0;
+  const least = Math.trunc(toNumberOrDefault(from, 0)) || 0;
   const first = least < 0 ? list.length + least : least;
   return list.findIndex(
     (element, index) => index >= first && (isStrictlyEqual(element, wanted) || (alsoNaN && Object.is(element, wanted))),
@@ -93,7 +95,7 @@ const searchMethods: Readonly<Record<string, ArrayMethod>> = {
   findIndex: (machine, list, args) => visitElements(machine, list, args, "findIndex", isTruthy)?.index ?? -1,
   includes: (machine, list, args) => indexOf(machine, list, args, true) >= 0,
   indexOf: (machine, list, args) => indexOf(machine, list, args, false),
-  at: (_machine, list, args) => list.at(numberOr(args[0], 0)),
+  at: (_machine, list, args) => list.at(toNumberOrDefault(args[0], 0)),
 };
 
 const transformMethods: Readonly<Record<string, ArrayMethod>> = {
@@ -112,10 +114,10 @@ const transformMethods: Readonly<Record<string, ArrayMethod>> = {
     visitElements(machine, list, args, "flatMap", (_, result) => results.push(result) < 0);
     return flatten(machine, results, 1);
   },
-  flat: (machine, list, args) => flatten(machine, list, numberOr(args[0], 1)),
+  flat: (machine, list, args) => flatten(machine, list, toNumberOrDefault(args[0], 1)),
   slice(machine, list, args) {
     consumeBudget(machine, list.length);
-    return list.slice(numberOr(args[0], 0), numberOr(args[1], list.length));
+    return list.slice(toNumberOrDefault(args[0], 0), toNumberOrDefault(args[1], list.length));
   },
   concat(machine, list, args) {
     let { length } = list;

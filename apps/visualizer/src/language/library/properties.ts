@@ -20,24 +20,24 @@ export function toFieldName(key: Value): string {
 /** Reads a field by name: own fields of objects, `length`; anything else is undefined, as in JavaScript. */
 export function getField(owner: Value, name: string): Value {
   if (typeof owner === "object" && owner !== null) {
-    if (Array.isArray(owner)) return arrayField(owner, name);
+    if (Array.isArray(owner)) return getArrayField(owner, name);
     if (isInternal(owner, name)) return undefined;
     const value: unknown = (owner as { readonly [name: string]: Value })[name];
     // Properties inherited from JavaScript prototypes are not part of the language.
     return typeof value === "function" ? undefined : (value as Value);
   }
   if (owner === undefined || owner === null) return fail(errorMessages.readOfNothing(name, String(owner)));
-  return typeof owner === "string" ? sequenceField(owner, name) : undefined;
+  return typeof owner === "string" ? getElementOrLength(owner, name) : undefined;
 }
 
 /** Reads a field by a computed key. */
-export function getAt(owner: Value, key: Value): Value {
+export function getProperty(owner: Value, key: Value): Value {
   if (typeof key === "number" && (Array.isArray(owner) || typeof owner === "string")) return owner[key] as Value;
   return getField(owner, toFieldName(key));
 }
 
 /** Sets a field of an object, an element of an array, or makes an array shorter through `length`. */
-export function setAt(machine: Machine, owner: Value, key: Value, value: Value): void {
+export function setProperty(machine: Machine, owner: Value, key: Value, value: Value): void {
   const container = requireMutableContainer(owner, key);
   machine.thread.allocated += 1;
   if (!Array.isArray(container)) {
@@ -56,7 +56,7 @@ export function setAt(machine: Machine, owner: Value, key: Value, value: Value):
 }
 
 /** Deletes a field of an object. */
-export function deleteAt(owner: Value, key: Value): void {
+export function deleteProperty(owner: Value, key: Value): void {
   const container = requireMutableContainer(owner, key);
   if (Array.isArray(container)) fail(errorMessages.noDelete);
   delete container[toFieldName(key)];
@@ -81,12 +81,12 @@ function isInternal(owner: Value, name: string): boolean {
   return (name === "code" || name === "scope") && isFunctionValue(owner);
 }
 
-function arrayField(list: readonly Value[], name: string): Value {
+function getArrayField(list: readonly Value[], name: string): Value {
   if (arrayMethods.has(name)) fail(errorMessages.methodAsValue(name));
-  return sequenceField(list, name);
+  return getElementOrLength(list, name);
 }
 
-function sequenceField(sequence: string | readonly Value[], name: string): Value {
+function getElementOrLength(sequence: string | readonly Value[], name: string): Value {
   if (name === "length") return sequence.length;
   const index = Number(name);
   return Number.isInteger(index) && String(index) === name ? sequence[index] : undefined;

@@ -1,6 +1,6 @@
 import { fail, Thrown } from "../errors.ts";
 import { consumeBudget, accountForArray, accountForString, type Machine, requireMutable } from "../machine.ts";
-import { deleteAt, getAt, getField, toFieldName, setAt } from "../library/properties.ts";
+import { deleteProperty, getProperty, getField, toFieldName, setProperty } from "../library/properties.ts";
 import { previewValue, textOf } from "../library/text.ts";
 import type { Scope, Value } from "../types.ts";
 import { isContainer, isFunctionValue } from "../values.ts";
@@ -158,18 +158,18 @@ export const dataOperations = {
   get: (m, name) => push(m, getField(pop(m), literalAt(m, name) as string)),
   getAt: (m) => {
     const key = pop(m);
-    push(m, getAt(pop(m), key));
+    push(m, getProperty(pop(m), key));
   },
   /** Pops an object, a key and a value, assigns the field, and pushes the value. */
   setAt: (m) => {
     const value = pop(m);
     const key = pop(m);
-    setAt(m, pop(m), key, value);
+    setProperty(m, pop(m), key, value);
     push(m, value);
   },
   deleteAt: (m) => {
     const key = pop(m);
-    deleteAt(pop(m), key);
+    deleteProperty(pop(m), key);
     push(m, true);
   },
   element: (m, index) => push(m, iterableElements(m, pop(m))[index]),

@@ -57,7 +57,7 @@ export class Generals {
   readonly #requests: Requests;
   readonly #counterMax: number;
   readonly #states = new InternTable<GeneralState>();
-  readonly #moveOnResponse = new PairCache<Move>();
+  readonly #responseSteps = new PairCache<Move>();
   readonly #other = new Map<string, Move>();
   #moves = 0;
 
@@ -77,8 +77,8 @@ export class Generals {
   }
 
   /** The atomic step that a client takes on receiving an acceptor's response. Responses are identified by number. */
-  moveOnResponse(number: number, { acceptor, message: request }: Request, response: number, body: Value): Move {
-    return this.#moveOnResponse.get(number, response * 8 + acceptor, () => {
+  stepOnResponse(number: number, { acceptor, message: request }: Request, response: number, body: Value): Move {
+    return this.#responseSteps.get(number, response * 8 + acceptor, () => {
       const { index, world } = this.at(number);
       const { name, pendingRequest } = world.generals[index] as General;
       const from = this.#compiled.acceptors[acceptor] ?? "";
@@ -93,30 +93,30 @@ export class Generals {
         attempt: pendingRequest?.attempt ?? 0,
       };
       const given: World = { ...world, network: [message], nextMessage: message.id + 1 };
-      return this.#computeMove(number, given, [{ kind: "deliver", message: message.id }], {});
+      return this.#computeStep(number, given, [{ kind: "deliver", message: message.id }], {});
     });
   }
 
   /** The atomic step that a client takes when it starts, calls its next operation or times out. */
-  moveOnAction(number: number, kind: "start" | "call" | "give-up"): Move {
+  stepOnAction(number: number, kind: "start" | "call" | "give-up"): Move {
     return this.#memoize(`${kind} ${number}`, () => {
       const { index: general, world, runs, giveUps } = this.at(number);
       if (kind === "start")
-        return this.#computeMove(number, world, [{ kind, general }], { runs: runs + 1, mayCall: true });
-      if (kind === "call") return this.#computeMove(number, world, [], { mayCall: true });
-      return this.#computeMove(number, world, [{ kind, general }], { giveUps: giveUps + 1 });
+        return this.#computeStep(number, world, [{ kind, general }], { runs: runs + 1, mayCall: true });
+      if (kind === "call") return this.#computeStep(number, world, [], { mayCall: true });
+      return this.#computeStep(number, world, [{ kind, general }], { giveUps: giveUps + 1 });
     });
   }
 
   /** Restarts a client process with a fresh proposer id. It may then run its program once more. */
-  moveOnRestart(number: number, proposer: number): Move {
+  stepOnRestart(number: number, proposer: number): Move {
     return this.#memoize(`restart ${number} ${proposer}`, () => {
       const { index: general, world, runs } = this.at(number);
       const actions: Action[] = [
         { kind: "crash-general", general },
         { kind: "restart-general", general },
       ];
-      const move = this.#computeMove(number, { ...world, nextProposer: proposer }, actions, {
+      const move = this.#computeStep(number, { ...world, nextProposer: proposer }, actions, {
         runs: Math.max(0, runs - 1),
       });
       return { ...move, isDecided: true };
@@ -129,7 +129,7 @@ export class Generals {
     return move;
   }
 
-  #computeMove(
+  #computeStep(
     number: number,
     world: World,
     actions: readonly Action[],

@@ -81,12 +81,12 @@ export class SearchSystem implements System<SearchState> {
   }
 
   /** Decodes a transition label into its choice. */
-  choiceOf(label: string): Choice {
+  decodeChoice(label: string): Choice {
     return this.#choices[Number(label)] as Choice;
   }
 
   /** Whether the last choice before this state was a silent step, which delivers no response. */
-  isSilent(state: SearchState): boolean {
+  followsSilentStep(state: SearchState): boolean {
     return state[this.#chain] !== none;
   }
 
@@ -125,15 +125,15 @@ export class SearchSystem implements System<SearchState> {
     const number = state[general] as number;
     const { phase, runs, giveUps } = this.#generals.at(number);
     const emitAction = (kind: "start" | "call" | "give-up"): void =>
-      this.#emitMove(state, general, this.#generals.moveOnAction(number, kind), { kind, general }, emit);
+      this.#emitStep(state, general, this.#generals.stepOnAction(number, kind), { kind, general }, emit);
     if ((phase === "idle" || phase === "ended") && runs < this.#options.runs) emitAction("start");
     if (phase === "ready") emitAction("call");
     if (phase === "waiting" && giveUps < this.#options.giveUps) emitAction("give-up");
     const restarts = state[this.#historyIndex + 1] as number;
     if (restarts >= this.#options.restarts || phase === "idle") return;
-    const move = this.#generals.moveOnRestart(number, this.#counts.generals + restarts);
+    const move = this.#generals.stepOnRestart(number, this.#counts.generals + restarts);
     const counted = (state as number[]).with(this.#historyIndex + 1, restarts + 1);
-    this.#emitMove(counted, general, move, { kind: "restart", general }, emit);
+    this.#emitStep(counted, general, move, { kind: "restart", general }, emit);
   }
 
   #emitDiskWipes(state: SearchState, emit: Emit<SearchState>): void {
@@ -175,11 +175,11 @@ export class SearchSystem implements System<SearchState> {
       emit(silent, this.#createLabel({ ...choice, isAnswered: false }), broken);
     if (general < 0 || served.response === undefined) return;
     const response = this.#acceptors.responseAt(served.response);
-    const move = this.#generals.moveOnResponse(state[general] as number, pendingRequest, served.response, response);
-    this.#emitMove(state, general, move, { ...choice, isAnswered: true }, emit);
+    const move = this.#generals.stepOnResponse(state[general] as number, pendingRequest, served.response, response);
+    this.#emitStep(state, general, move, { ...choice, isAnswered: true }, emit);
   }
 
-  #emitMove(state: SearchState, general: number, move: Move, choice: Choice, emit: Emit<SearchState>): void {
+  #emitStep(state: SearchState, general: number, move: Move, choice: Choice, emit: Emit<SearchState>): void {
     // A client's result is checked even if the client's next state is pruned.
     if (this.#generals.at(move.to).isPruned && !move.events.some(({ kind }) => kind === "returned")) {
       this.prunedCount++;

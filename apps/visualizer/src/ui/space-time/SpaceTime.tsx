@@ -6,11 +6,11 @@ import {
   type PlacedMark,
   type RowText,
   type Rows,
-  columnsOf,
+  layoutColumns,
   layoutOf,
   rowAfterKey,
   rowCountOf,
-  textsOf,
+  rowLabelsOf,
   visibleRows,
   describeRow,
 } from "./model.ts";
@@ -78,7 +78,7 @@ export function SpaceTime({ processes, marks, arrows, cursor, onJump }: SpaceTim
         onClick={onClick}
       >
         <div class="space-time-heads" aria-hidden="true" style={{ height: `${headPx}px` }}>
-          {columnsOf(processes, linesPx).map(({ process, x }) => (
+          {layoutColumns(processes, linesPx).map(({ process, x }) => (
             <span key={process.id} style={{ left: `${x}px`, color: process.colour }}>
               {process.label}
             </span>
@@ -130,9 +130,9 @@ function Drawing({ diagram, visible, cursor, widthPx, linesPx }: DrawingProps): 
       ))}
       {layout.arrows.map(drawArrow)}
       {layout.marks.map((placed) =>
-        drawMark(placed, diagram.processes.find(({ id }) => id === placed.mark.process)?.colour),
+        drawMarker(placed, diagram.processes.find(({ id }) => id === placed.mark.process)?.colour),
       )}
-      {linesPx < widthPx && drawRowTexts(textsOf(layout), linesPx, widthPx)}
+      {linesPx < widthPx && drawRowTexts(rowLabelsOf(layout), linesPx, widthPx)}
     </svg>
   );
 }
@@ -193,7 +193,7 @@ function drawArrowHead(state: PlacedArrow["arrow"]["state"]): JSX.Element {
   return <path class="arrow-head" d="M-4 0L-11 -3.5L-11 3.5Z" />;
 }
 
-function drawMark({ mark, x, y }: PlacedMark, colour: string | undefined): JSX.Element {
+function drawMarker({ mark, x, y }: PlacedMark, colour: string | undefined): JSX.Element {
   return (
     <g
       key={`${mark.process} ${mark.at} ${mark.kind} ${mark.label}`}

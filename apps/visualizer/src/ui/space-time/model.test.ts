@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Diagram, layoutOf, rowAfterKey, rowCountOf, textsOf, visibleRows, describeRow } from "./model.ts";
+import { type Diagram, layoutOf, rowAfterKey, rowCountOf, rowLabelsOf, visibleRows, describeRow } from "./model.ts";
 
 const processes = ["a", "b", "c"].map((id) => ({ id, label: id.toUpperCase(), colour: "red" }));
 
@@ -21,12 +21,12 @@ const diagram: Diagram = {
 const sizes = { widthPx: 300, rowPx: 20 };
 
 describe("space-time diagram layout", () => {
-  it("has a row for every step up to the last mark or arrival", () => {
+  it("has a row for every step up to the last event marker or message arrival", () => {
     expect(rowCountOf(diagram)).toBe(61);
     expect(rowCountOf({ processes, marks: [], arrows: [] })).toBe(0);
   });
 
-  it("spreads processes over the width and puts marks on their lines", () => {
+  it("spreads the process timelines over the width and puts each event marker on its timeline", () => {
     const { processes: lines, marks } = layoutOf(diagram, sizes, { first: 0, last: 60 });
     expect(lines.map(({ x }) => x)).toEqual([50, 150, 250]);
     expect(marks.map(({ mark, x, y }) => `${mark.label} ${x} ${y}`)).toEqual([
@@ -37,7 +37,7 @@ describe("space-time diagram layout", () => {
     ]);
   });
 
-  it("draws a delivered message from line to line, and a lost one as a short stub", () => {
+  it("draws a delivered message from the sender's timeline to the receiver's, and a lost one as a short stub", () => {
     const { arrows } = layoutOf(diagram, sizes, { first: 0, last: 5 });
     expect(arrows.length).toBe(2);
     expect(arrows[0]).toMatchObject({ x1: 50, y1: 30, x2: 150, y2: 70 });
@@ -78,7 +78,7 @@ describe("space-time diagram layout", () => {
     expect(describeRow(diagram, 4)).toBe("B: promises; C: too");
     expect(describeRow(diagram, 3)).toBe("A → B: prepare");
     expect(describeRow(diagram, 30)).toBe("");
-    const texts = textsOf(layoutOf(diagram, sizes, { first: 0, last: 5 }));
+    const texts = rowLabelsOf(layoutOf(diagram, sizes, { first: 0, last: 5 }));
     expect(texts.map(({ text }) => text)).toEqual([
       "starts",
       "a → b prepare",

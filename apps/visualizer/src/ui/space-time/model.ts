@@ -97,14 +97,14 @@ export function visibleRows(topPx: number, heightPx: number, rowPx: number, rows
 }
 
 /** The x coordinate of each process line. */
-export function columnsOf(processes: readonly Process[], widthPx: number): readonly PlacedProcess[] {
+export function layoutColumns(processes: readonly Process[], widthPx: number): readonly PlacedProcess[] {
   const gap = widthPx / Math.max(1, processes.length);
   return processes.map((process, index) => ({ process, x: gap * (index + 0.5) }));
 }
 
 /** Lays out a window of rows. Marks and arrows of unknown processes are omitted. */
 export function layoutOf(diagram: Diagram, { widthPx, rowPx }: Sizes, rows: Rows): Layout {
-  const processes = columnsOf(diagram.processes, widthPx);
+  const processes = layoutColumns(diagram.processes, widthPx);
   const xOf = new Map(processes.map(({ process, x }) => [process.id, x]));
   const yOf = (row: number) => (row + 0.5) * rowPx;
   const marks: PlacedMark[] = [];
@@ -141,7 +141,7 @@ export interface RowText {
  * The text of each row in a window, from the top. It describes the row's first mark, or else a sent or received
  * message.
  */
-export function textsOf({ marks, arrows }: Layout): readonly RowText[] {
+export function rowLabelsOf({ marks, arrows }: Layout): readonly RowText[] {
   const texts = new Map<number, RowText>();
   const addRowText = (y: number, text: string, kind: string) => {
     if (!texts.has(y)) texts.set(y, { y, text, kind });
@@ -154,7 +154,7 @@ export function textsOf({ marks, arrows }: Layout): readonly RowText[] {
   return [...texts.values()].toSorted((a, b) => a.y - b.y);
 }
 
-function marksAt({ marks }: Diagram, row: number): readonly Mark[] {
+function markersInRow({ marks }: Diagram, row: number): readonly Mark[] {
   const first = partitionPoint(marks, ({ at }) => at < row);
   const end = partitionPoint(marks, ({ at }) => at <= row);
   return marks.slice(first, end);
@@ -163,7 +163,7 @@ function marksAt({ marks }: Diagram, row: number): readonly Mark[] {
 /** Describes a row: its marks, then the messages sent and received. */
 export function describeRow(diagram: Diagram, row: number): string {
   const labels = diagram.processes.reduce((known, { id, label }) => known.set(id, label), new Map<string, string>());
-  const marks = marksAt(diagram, row).map(({ process, label }) => `${labels.get(process) ?? process}: ${label}`);
+  const marks = markersInRow(diagram, row).map(({ process, label }) => `${labels.get(process) ?? process}: ${label}`);
   if (marks.length > 0) return marks.join("; ");
   const arrow = diagram.arrows.find(({ fromAt, toAt }) => fromAt === row || toAt === row);
   if (arrow === undefined) return "";

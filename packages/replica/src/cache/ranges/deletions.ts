@@ -4,7 +4,7 @@ import type { KeyRange } from "../../api/listing.ts";
 import { decodeContent, isTombstone, revisionOf } from "../../encoding/envelope.ts";
 import { isInRange } from "../../encoding/ranges.ts";
 
-/** The number of deletions that are retained. An older deletion is assumed to affect every range. */
+/** The number of deletions that are retained. An older deletion is assumed to affect every key range. */
 const rememberedMax = 4_096;
 
 /** The keys whose tombstones this store accepted most recently. */

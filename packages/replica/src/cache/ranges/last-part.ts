@@ -1,7 +1,7 @@
 import type { KeyRange } from "../../api/listing.ts";
 import type { AcceptorStore } from "../../api/ports.ts";
 import { compareKeys } from "../../encoding/keys.ts";
-import { isInRange, textBefore } from "../../encoding/ranges.ts";
+import { isInRange, cursorBefore } from "../../encoding/ranges.ts";
 
 /** The page size for a store that cannot list in reverse. */
 const pageEntries = 1_000;
@@ -28,7 +28,7 @@ async function scanForLastKeys(
   bytesMax: number,
 ): Promise<readonly string[]> {
   let last: string[] = [];
-  for (let after = textBefore(from); ; ) {
+  for (let after = cursorBefore(from); ; ) {
     const { entries, last: isEnd } = await store.list(after, pageEntries, bytesMax, end);
     const keys = entries.map(([key]) => key);
     const within = keys.filter((key) => isInRange(key, { from, end }));

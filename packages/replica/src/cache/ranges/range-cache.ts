@@ -44,7 +44,7 @@ const entryBytes = 800;
  * The maximum number of writes queued for the next listing. Beyond that, rereading the store is cheaper than applying
  * them.
  */
-const writtenMax = 4_096;
+const queuedWritesMax = 4_096;
 
 /** The maximum number of cached ranges. The byte limit is not enough, because empty ranges use no bytes. */
 const rangesMax = 256;
@@ -76,7 +76,7 @@ export class RangeCache {
   written(key: string, register: Register | undefined): void {
     for (const { written } of this.#pendingReads) written.set(key, register);
     if (this.#ranges.length === 0) return;
-    if (this.#written.push([key, register]) > writtenMax) this.#clear();
+    if (this.#written.push([key, register]) > queuedWritesMax) this.#clear();
   }
 
   /** Returns the cached prefix of a range, or undefined if there is none. */
@@ -119,7 +119,7 @@ export class RangeCache {
   }
 
   #insertRange(from: string, end: string | undefined, entries: readonly Entry[], { written }: PendingRead): void {
-    // An empty range would shadow the one that contains it.
+    // Skip an empty range, because lookups would find it instead of the cached range that contains its start key.
     if (end !== undefined && compareKeys(from, end) >= 0) return;
     this.#clearInterval(from, end);
     const range = { from, end, entries: [...entries], hashes: entries.map(hashOfEntry), usedAt: ++this.#uses };
@@ -147,9 +147,9 @@ export class RangeCache {
   }
 
   #truncate(range: CachedRange, end: string): void {
-    const left = lowerBoundIndex(range.entries, end);
-    this.#bytes -= weightOf(range.entries.splice(left));
-    range.hashes.length = left;
+    const keptCount = lowerBoundIndex(range.entries, end);
+    this.#bytes -= weightOf(range.entries.splice(keptCount));
+    range.hashes.length = keptCount;
     range.end = end;
   }
 
@@ -197,13 +197,13 @@ export class RangeCache {
   /** Returns the index of the last cached range that starts at or before a key, or -1 if there is none. */
   #findRangeIndex(key: string): number {
     const ranges = this.#ranges;
-    return findFirstIndex(ranges.length, (place) => compareKeys((ranges[place] as CachedRange).from, key) > 0) - 1;
+    return findFirstIndex(ranges.length, (index) => compareKeys((ranges[index] as CachedRange).from, key) > 0) - 1;
   }
 }
 
 /** Returns the index of the first entry that is not below a key. */
 function lowerBoundIndex(entries: readonly Entry[], key: string): number {
-  return findFirstIndex(entries.length, (place) => compareKeys((entries[place] as Entry)[0], key) >= 0);
+  return findFirstIndex(entries.length, (index) => compareKeys((entries[index] as Entry)[0], key) >= 0);
 }
 
 function leastRecentlyUsed(ranges: readonly CachedRange[]): CachedRange {

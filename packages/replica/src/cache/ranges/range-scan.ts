@@ -22,22 +22,22 @@ export interface StoreRanges {
 type Source = Omit<StoreRanges, "ranges"> & Partial<Pick<StoreRanges, "ranges">>;
 
 /** The number of extra registers that a store may have and still be compared with the requester's page in one step. */
-const sparesMax = 64;
+const extraEntriesMax = 64;
 
 /** Returns a store's accepted values for a listing (R21), including those of all requests processed before it. */
 export async function scanRange(
-  { after = "", end, entriesMax = 1, sum: known, values }: ScanBody,
+  { after = "", end, entriesMax = 1, sum: requesterSum, values }: ScanBody,
   context: Source,
 ): Promise<ScanPage> {
   const { pageEntriesMax, pageBytesMax, total } = context;
-  const part =
-    known === undefined
+  const query =
+    requesterSum === undefined
       ? { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax), bytesMax: pageBytesMax }
       : // Allow a larger page, because the requester's page was full and the same registers may be slightly larger here.
-        { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax) + sparesMax, bytesMax: 2 * pageBytesMax };
-  const { entries, sum, upTo } = await readRangePage(part, context);
+        { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax) + extraEntriesMax, bytesMax: 2 * pageBytesMax };
+  const { entries, sum, upTo } = await readRangePage(query, context);
   const rest = { end: upTo, total: total(), sum };
-  if (known === sum && upTo === undefined) return { keys: [], ballots: [], values: undefined, ...rest };
+  if (requesterSum === sum && upTo === undefined) return { keys: [], ballots: [], values: undefined, ...rest };
   return {
     keys: entries.map(([key]) => key),
     ballots: entries.map(([, { accepted }]): Ballot => accepted),
@@ -46,18 +46,18 @@ export async function scanRange(
   };
 }
 
-async function readRangePage(part: RangeQuery, { store, ranges }: Source): Promise<CachedPage> {
-  const known = ranges?.getPage(part);
-  if (known !== undefined) return known;
-  const { after, end, entriesMax, bytesMax } = part;
-  const keep = ranges?.beginRead();
+async function readRangePage(query: RangeQuery, { store, ranges }: Source): Promise<CachedPage> {
+  const cached = ranges?.getPage(query);
+  if (cached !== undefined) return cached;
+  const { after, end, entriesMax, bytesMax } = query;
+  const cacheResult = ranges?.beginRead();
   const { entries: read, last } = await store.list(after, entriesMax, bytesMax, end);
   const lastRead = read.at(-1)?.[0] ?? after;
   const upTo = last || (end !== undefined && compareKeys(lastRead, end) >= 0) ? undefined : lastRead;
   // Registers that have only a promise are not listed.
   const range = { from: keyAfter(after), end };
   const entries = read.filter(([key, { value }]) => value !== undefined && isInRange(key, range));
-  keep?.(after, upTo === undefined ? end : keyAfter(upTo), entries);
+  cacheResult?.(after, upTo === undefined ? end : keyAfter(upTo), entries);
   return { entries, sum: checksumOf(entries), upTo };
 }
 

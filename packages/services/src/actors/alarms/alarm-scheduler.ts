@@ -25,7 +25,8 @@ const quietMs = 300;
 const discoveryWindowMs = 10_000;
 
 /**
- * How often to check for a time jump, for example after a suspend, a clock correction or contact with another member.
+ * How often to check whether the cluster time has jumped by more than `jumpMs`, for example after a suspend, a clock
+ * correction or contact with another member.
  */
 const jumpCheckMs = 1_000;
 const jumpMs = 250;
@@ -63,7 +64,7 @@ export class AlarmScheduler {
   begin({ rankOf, time, fire }: AlarmSchedulerOptions): void {
     this.#time = time;
     this.#discoveryDeadline = this.#clock.now() + discoveryWindowMs;
-    this.#tasks.begin({
+    this.#tasks.start({
       rankOf: (register) => {
         const isOwn = this.#own.has(register);
         const isLate = this.#isOverdue(register);

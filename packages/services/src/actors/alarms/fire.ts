@@ -6,7 +6,7 @@ import { type FailureCause, causeOfRejection } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { readRegister } from "../../kv/kv.ts";
 import { supportsPendingWork } from "../transitions/commit.ts";
-import { type Ended, alarmRemoval, consumeWork, withoutTransition } from "../transitions/consume-work.ts";
+import { type Ended, alarmRemoval, consumeWork, noopChange } from "../transitions/consume-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";
 import { type PreparedCall, prepareCall } from "../transitions/internal-call.ts";
@@ -26,7 +26,7 @@ interface Instance {
   readonly id: string;
   readonly register: string;
   readonly deadline: number;
-  /** Whether the format level supports failure records. Otherwise a failed alarm is dropped. */
+  /** Whether the format level supports failure records. If not, a failed alarm is dropped. */
   readonly keepsFailures: boolean;
 }
 
@@ -115,7 +115,7 @@ async function fireSingleAlarm(
     return { retryMs: outdatedRetryMs, remaining: [] };
   if (cause === undefined) return { retryMs: ran && retryMsOf(ran), remaining, isDeferred };
   const source = { machine, id, transition: alarm.transition };
-  // The runner has already logged a transition that it killed.
+  // A transition that had to be killed has already been logged.
   if (ran?.kind === "rejected" && !("isFinal" in ran)) node.failureLog.report(source, ran);
   if (keepsFailures) {
     // A transition that had to be killed may have used up the deadline, and would then run again and again.
@@ -143,7 +143,7 @@ function createFireChange(
   call: Exclude<PreparedCall, { kind: "later" }>,
   keepsFailures: boolean,
 ): Change<FireOutput> {
-  const change: Change<TransitionResult | Failed> = call.kind === "ready" ? call.change : withoutTransition(call);
+  const change: Change<TransitionResult | Failed> = call.kind === "ready" ? call.change : noopChange(call);
   const failureCauseOf = (output: TransitionResult | Failed | Ended): FailureCause | undefined => {
     if (output.kind === "failed") return output;
     return output.kind === "rejected" && retryMsOf(output) === undefined ? causeOfRejection(output) : undefined;

@@ -2,7 +2,7 @@ import { backoffMs, withJitter } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/codecs";
 import type { PendingEffect, StoredResult } from "../transitions/tag.ts";
 
-// The life cycle of an effect's attempts (R34). Pure.
+// Pure functions for the life cycle of an effect's attempts (R34).
 
 /**
  * The limit on a stored error message. The errors of all effects of an instance must fit in the space that transitions
@@ -29,8 +29,9 @@ export function claimableEffects<Effect extends Pick<PendingEffect, "queue" | "c
 export const lostMessage = "the worker stopped responding during the attempt";
 
 /**
- * Whether the effect may be crashing its workers, and has one attempt left. A worker gets only one such effect at a time.
- * Otherwise the effects that were claimed together with the cause would be retried with it until all have failed.
+ * Whether the effect may be crashing its workers, and has one attempt left. A worker gets only one such effect at a
+ * time. Otherwise the effects that were claimed together with the crashing one would be retried with it until all have
+ * failed.
  */
 export function isCrashSuspect({ attempt, attempts, error }: PendingEffect): boolean {
   return error === lostMessage && attempt >= 2 && attempt === attempts - 1;

@@ -35,7 +35,7 @@ it("a poll does not rescan effects that its worker has no permission to run", ()
   expect(allows.mock.calls.length).toBeLessThan(5);
 });
 
-it("a rewritten instance keeps its queue position, and effects written by another node become claimable after a delay", async () => {
+it("an instance keeps its position in the effect queue when rewritten, and effects written by another node become claimable after a delay", async () => {
   const { clock, store: storeEffect, take: takeReady } = setUp();
   storeEffect("elsewhere", false);
   for (const id of ["1", "2", "1"]) {

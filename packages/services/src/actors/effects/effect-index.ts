@@ -26,8 +26,8 @@ export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
   /** The wall-clock time that a majority of the members have reached. */
   readonly time: () => number;
   /**
-   * How much longer an effect that newer code started, and that became ready at `at`, may wait before it becomes a
-   * failure.
+   * Returns how much longer an effect that newer code started, and that became ready at `at`, may wait before it is
+   * recorded as failed.
    */
   readonly rolloutLeftMs: (at: number) => number;
   /** Ends the instance's attempts that have timed out or lost their worker. Resolves with a retry delay, if needed. */
@@ -90,7 +90,7 @@ export class EffectIndex {
 
   begin(tasks: EffectTasks): void {
     this.#tasks = tasks;
-    this.#deadlines.begin({
+    this.#deadlines.start({
       rankOf: tasks.rankOf,
       act: async (register) => {
         const retryMs = await tasks.expire(register);
@@ -158,7 +158,7 @@ export class EffectIndex {
 
   #updateEntry(register: string, effects: readonly Summary[], isOwn: boolean, isRetimed = false): void {
     const old = this.#entries.get(register);
-    const offers = this.#computeOffers(register, effects, isOwn, isRetimed ? [] : (old?.offers ?? []));
+    const offers = this.#computeReadyEntries(register, effects, isOwn, isRetimed ? [] : (old?.offers ?? []));
     if (effects.length === 0) this.#entries.delete(register);
     else this.#entries.set(register, { effects, offers });
     this.#options.workCounters.effectsPending += effects.length - (old?.effects.length ?? 0);
@@ -179,7 +179,12 @@ export class EffectIndex {
    * Computes an instance's entries in the ready queues. An entry keeps its position until its effect is claimed. The
    * instance's next effect then queues behind all others.
    */
-  #computeOffers(register: string, effects: readonly Summary[], isOwn: boolean, old: Entry["offers"]): Entry["offers"] {
+  #computeReadyEntries(
+    register: string,
+    effects: readonly Summary[],
+    isOwn: boolean,
+    old: Entry["offers"],
+  ): Entry["offers"] {
     const { clock, random } = this.#options;
     const time = this.#time();
     const heads = new Map<string, Summary>();
@@ -202,8 +207,8 @@ export class EffectIndex {
 
   /** The effects with a deadline: those that are claimed, and those that newer code than this node's has started. */
   #effectsWithDeadline(register: string, effects: readonly Summary[]): Summary[] {
-    const loaded = this.#options.machines.get(instanceOf(register).machine)?.version ?? Number.POSITIVE_INFINITY;
-    return effects.filter(({ claim, version }) => claim !== undefined || version > loaded);
+    const loadedVersion = this.#options.machines.get(instanceOf(register).machine)?.version ?? Number.POSITIVE_INFINITY;
+    return effects.filter(({ claim, version }) => claim !== undefined || version > loadedVersion);
   }
 
   /** Schedules the check for the instance's next deadline. */
@@ -215,11 +220,11 @@ export class EffectIndex {
     const lacksLease = workersOf(effectsWithDeadline).some(
       (worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker),
     );
-    const inMs = Math.min(
+    const delayMs = Math.min(
       ...effectsWithDeadline.map(msUntilDeadline),
       lacksLease ? leaseCheckMs : Number.POSITIVE_INFINITY,
     );
-    this.#deadlines.set(register, Math.max(minDelayMs, inMs), Math.min(...effectsWithDeadline.map(({ at }) => at)));
+    this.#deadlines.set(register, Math.max(minDelayMs, delayMs), Math.min(...effectsWithDeadline.map(({ at }) => at)));
   }
 
   #scheduleTick(): void {
@@ -236,7 +241,7 @@ export class EffectIndex {
         else this.#scheduleDeadline(register, 0);
       }
     }
-    const waiting = this.#nextUnclaimedOffers();
+    const waiting = this.#nextUnclaimedEntries();
     // A failed announcement is repeated on a later tick.
     if (waiting.length > 0) await this.#tasks?.announce(waiting).catch(() => {});
     this.#scheduleTick();
@@ -246,7 +251,7 @@ export class EffectIndex {
    * Returns the next ready-queue entries that have been unclaimed for at least one tick. Successive calls rotate
    * through the index.
    */
-  #nextUnclaimedOffers(): Offer[] {
+  #nextUnclaimedEntries(): Offer[] {
     const readyBy = this.#options.clock.now() - tickMs;
     const waiting: Offer[] = [];
     for (let left = Math.min(scannedMax, this.#entries.size); left > 0 && waiting.length < announcedMax; ) {

@@ -80,7 +80,7 @@ export class JobCluster {
   poll(via: string, request: object = {}): Promise<Polled> {
     const metadata = this.token === undefined ? {} : { authorization: `Bearer ${this.token}` };
     const filled = { machine: "job", types: ["mail"], limit: 10, waitMs: 20_000, ...request };
-    return callUnary(this.nodes.callee(via), services.Effect.Poll, filled, 60_000, metadata).response;
+    return callUnary(this.nodes.connectionTo(via), services.Effect.Poll, filled, 60_000, metadata).response;
   }
 
   /** Claims one effect. */
@@ -104,11 +104,11 @@ export class JobCluster {
     return (await readState(this.nodes.node("a"), "job", id, Infinity)).state;
   }
 
-  async pending(id: string): Promise<readonly PendingEffect[]> {
+  async pendingEffects(id: string): Promise<readonly PendingEffect[]> {
     return parseTag((await this.nodes.node("a").replica().read(`machine/job/${id}`, Infinity))?.tag).effects ?? [];
   }
 
-  async failures(): Promise<readonly object[]> {
+  async failureCauses(): Promise<readonly object[]> {
     const node = withCaller(this.nodes.node("a"), system);
     const query = { machine: "", id: "", kind: "", after: "", limit: 0 };
     return (await listFailures(node, query, node.clock.now() + 5_000)).entries.map(({ cause }) => cause);

@@ -2,14 +2,15 @@ import { ServiceError } from "../../base/error.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { isObject } from "../transitions/tag.ts";
 
-// The output of a handler that succeeded. Rejecting it would let the attempt time out, and then the handler would run
-// again or `onError` would be called. An output that cannot be stored therefore makes the effect a failure (R34). Pure.
+// Pure functions for the output of an effect handler that succeeded. Rejecting the output would let the attempt time
+// out, and then the handler would run again or `onError` would be called. If it cannot be stored, the effect is
+// therefore recorded as failed (R34).
 
 /** The error code of an effect whose output cannot be stored. */
 export const invalidOutputCode = "INVALID_OUTPUT";
 const failureKey = "quorate.failure";
 
-/** The JSON for `onDone`, or the cause of the failure to list instead. */
+/** The JSON for `onDone`, or the cause of the failure to record instead. */
 export interface Output {
   readonly output?: string | undefined;
   readonly cause?: FailureCause | undefined;

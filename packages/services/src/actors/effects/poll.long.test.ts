@@ -95,7 +95,7 @@ describe("polling for effects", () => {
   it("neither delivers nor cancels an effect because of a value that was not chosen", async () => {
     const jobs = await JobCluster.start();
     await jobs.startEffects("1", { x: hour });
-    const tag = JSON.stringify({ effects: await jobs.pending("1") });
+    const tag = JSON.stringify({ effects: await jobs.pendingEffects("1") });
     const { claim } = await jobs.claimOne();
     const { effects: index, workCounters } = jobs.nodes.node("a");
     index.stored("machine/job/2", { tag }, true);
@@ -139,7 +139,7 @@ describe("polling for effects", () => {
     await jobs.nodes.cluster.stop("b");
     expect(await interrupted).toMatchObject({ reason: "DRAINING" });
     await jobs.nodes.cluster.start("b");
-    await jobs.nodes.cluster.until(() => jobs.nodes.node("b").role.isServing);
+    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("b").role.isServing);
     expect(await jobs.claimOne("b")).toMatchObject({ name: "y" });
   });
 
@@ -184,7 +184,7 @@ describe("the lease of a worker", () => {
     const jobs = await JobCluster.start();
     await jobs.startEffects("1", { x: { ...hour, retry: { attempts: 1 } } });
     await jobs.claimOne("a", { worker: "w", ttlMs: 1_000 });
-    await jobs.nodes.cluster.until(async () => (await jobs.pending("1")).length === 0);
+    await jobs.nodes.cluster.waitUntil(async () => (await jobs.pendingEffects("1")).length === 0);
     expect(await jobs.state("1")).toMatchObject([{ code: "WORKER_LOST", attempts: 1 }]);
   });
 
@@ -214,7 +214,7 @@ describe("the lease of a worker", () => {
     await jobs.sleep(100);
     expect(await jobs.claimOne("b", { worker: "w" })).toMatchObject({ effectId: lost.effectId, attempt: 1 });
     expect(await jobs.fail("a", lost)).toBe(false);
-    expect((await jobs.pending("1"))[1]).toMatchObject({ claim: other.claim });
+    expect((await jobs.pendingEffects("1"))[1]).toMatchObject({ claim: other.claim });
   });
 });
 
@@ -273,6 +273,9 @@ describe("effect workers with authentication", () => {
     await jobs.sleep(1_500);
     jobs.token = jobs.nodes.token;
     await jobs.complete("a", await jobs.claimOne(), "sent");
-    expect([await jobs.state("mine/1"), await jobs.failures()]).toMatchObject([[], [{ reason: "PERMISSION_DENIED" }]]);
+    expect([await jobs.state("mine/1"), await jobs.failureCauses()]).toMatchObject([
+      [],
+      [{ reason: "PERMISSION_DENIED" }],
+    ]);
   });
 });

@@ -93,7 +93,7 @@ export async function poll(node: EffectContext, request: Poll): Promise<PollResu
         if (lease !== undefined && waiting.running.size > 0) await renewWorkerLease(node, lease, requestDeadline(node));
         return { claimed: [], cancelled };
       }
-      await waitForOffers(node, [...queues, ...suspects], request.until, woken, waiting.wake);
+      await waitForReadyEffects(node, [...queues, ...suspects], request.until, woken, waiting.wake);
     }
   } finally {
     unregister();
@@ -125,7 +125,7 @@ function queuesForPoll(node: EffectContext, request: Poll, areSuspect: boolean):
     : node.effects.ready.queuesFor(machine, rotated, { rights, version: workerVersionOf(node, request) }, areSuspect);
 }
 
-async function waitForOffers(
+async function waitForReadyEffects(
   { clock, effects: { ready } }: EffectContext,
   queues: readonly ReadyQueue[],
   until: number,
@@ -167,13 +167,13 @@ async function findEndedClaims(node: EffectContext, running: ReadonlyMap<string,
   return ended;
 }
 
-/** Releases the claims of a worker that it does not hold: their response was lost, or the worker is stopping. */
+/** Releases the claims that a worker does not report as running: their response was lost, or the worker is stopping. */
 async function releaseUnreportedClaims(node: EffectContext, worker: string, running: Poll["running"]): Promise<void> {
   const releases = [...node.effects.claimedBy(worker)].flatMap((register) => {
-    const others = node.effects
+    const unreported = node.effects
       .claimsOn(register)
       .filter((claim) => workerKeyOf(claim) === worker && !running.has(claim));
-    return others.length > 0 ? [releaseClaims(node, register, others)] : [];
+    return unreported.length > 0 ? [releaseClaims(node, register, unreported)] : [];
   });
   await Promise.allSettled(releases);
 }
@@ -215,14 +215,14 @@ async function claimReadyEffects(
       return claimFromInstance(node, register, { type, version, areSuspect, count, bytes, worker: lease?.key });
     }),
   );
-  const started = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
+  const claimed = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
   if (signal?.aborted === true) {
-    await Promise.allSettled(started.map(({ register, effect }) => releaseClaims(node, register, [effect.claim])));
+    await Promise.allSettled(claimed.map(({ register, effect }) => releaseClaims(node, register, [effect.claim])));
     return [];
   }
   const failure = results.find((result) => result.status === "rejected");
-  if (started.length === 0 && failure !== undefined) throw failure.reason;
-  return started;
+  if (claimed.length === 0 && failure !== undefined) throw failure.reason;
+  return claimed;
 }
 
 /** How much a poll may claim from one instance. The first effect may exceed `bytes`. */

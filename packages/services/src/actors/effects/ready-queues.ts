@@ -5,7 +5,7 @@ import { ServiceError } from "../../base/error.ts";
 import { Heap, type HeapItem } from "../../base/heap.ts";
 import { instancePrefix } from "../../base/instance-register.ts";
 
-/** An instance that has a claimable effect of one type. */
+/** An entry of the ready queues: an instance that has a claimable effect of one type. */
 export interface Offer {
   readonly register: string;
   /** The machine and the type; see {@link topicOf}. */
@@ -30,7 +30,10 @@ export interface WorkerScope {
   readonly version: number;
 }
 
-/** The offers of one topic that workers with the same scope may claim, oldest first. */
+/**
+ * The ready-queue entries of one topic (machine and effect type) that workers with the same scope may claim, oldest
+ * first.
+ */
 export interface ReadyQueue extends WorkerScope {
   readonly heap: Heap<Item>;
   readonly items: Map<Offer, Item>;
@@ -113,7 +116,7 @@ export class ReadyQueues {
     });
   }
 
-  /** Takes ready offers from the queues in turn, up to a count and about a total size. */
+  /** Takes ready entries from the queues in turn, up to `countMax` entries and about `bytesMax` of input. */
   take(queues: readonly ReadyQueue[], countMax: number, bytesMax: number): Offer[] {
     const now = this.#clock.now();
     const taken: Offer[] = [];
@@ -133,7 +136,10 @@ export class ReadyQueues {
     return taken;
   }
 
-  /** Wakes the first waiting poll when the queue has a ready offer. That poll must call this again after taking its share. */
+  /**
+   * Wakes the first waiting poll when the queue has a ready entry. That poll must call this again after taking its
+   * share.
+   */
   dispatch(queue: ReadyQueue): void {
     const [wake] = queue.waiters;
     const atMs = queue.heap.first?.priority;

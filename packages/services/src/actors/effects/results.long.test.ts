@@ -11,7 +11,7 @@ describe("the result of an effect", () => {
     const accepted = await Promise.all(["a", "b", "c", "a"].map((via) => jobs.complete(via, effect, "sent")));
     expect(accepted.filter(Boolean)).toHaveLength(1);
     expect(await jobs.complete("a", effect, "sent")).toBe(false);
-    expect([await jobs.state("1"), await jobs.pending("1")]).toEqual([["sent"], []]);
+    expect([await jobs.state("1"), await jobs.pendingEffects("1")]).toEqual([["sent"], []]);
   });
 
   it("removes the effect if no transition runs, or the transition changes nothing", async () => {
@@ -20,7 +20,11 @@ describe("the result of an effect", () => {
     const { effects } = await jobs.poll("a");
     expect(effects.map(({ usesOutput }) => usesOutput)).toEqual([false, false, false]);
     for (const effect of effects) expect(await jobs.complete("a", effect, "unused")).toBe(true);
-    expect([await jobs.state("1"), await jobs.pending("1"), await jobs.failures()]).toEqual([["z", 7], [], []]);
+    expect([await jobs.state("1"), await jobs.pendingEffects("1"), await jobs.failureCauses()]).toEqual([
+      ["z", 7],
+      [],
+      [],
+    ]);
   });
 
   it("is not applied after the effect was cancelled, replaced or deleted with its instance", async () => {
@@ -33,7 +37,7 @@ describe("the result of an effect", () => {
       expect([await jobs.complete("b", effect, "late"), await jobs.fail("b", effect)]).toEqual([false, false]);
       expect(await jobs.state(effect.id)).toEqual([]);
     }
-    expect(await jobs.pending("2")).toMatchObject([{ attempt: 0 }]);
+    expect(await jobs.pendingEffects("2")).toMatchObject([{ attempt: 0 }]);
   });
 
   it("is processed after a due alarm, which may cancel the effect", async () => {
@@ -52,11 +56,11 @@ describe("the result of an effect", () => {
     const jobs = await JobCluster.start();
     await jobs.startEffects("1", { x: { onDone: "refuse" }, y: { onDone: "start" } });
     for (const effect of (await jobs.poll("a")).effects) expect(await jobs.complete("a", effect, 5)).toBe(true);
-    expect(await jobs.failures()).toMatchObject([
+    expect(await jobs.failureCauses()).toMatchObject([
       { reason: "REJECTED_BY_TRANSITION", code: "NO" },
       { reason: "INVALID_ARGUMENT" },
     ]);
-    expect(await jobs.pending("1")).toEqual([]);
+    expect(await jobs.pendingEffects("1")).toEqual([]);
   });
 
   it("waits while its instance is full, and is applied when there is space", async () => {
@@ -68,8 +72,8 @@ describe("the result of an effect", () => {
     expect((await jobs.poll("a", { types: ["mail", "next"] })).effects).toEqual([]);
     await jobs.sleep(20_000);
     await jobs.startEffects("1", { o1: null });
-    await jobs.nodes.cluster.until(async () => (await jobs.pending("1")).some(({ name }) => name === "p"));
-    expect(await jobs.pending("1")).toHaveLength(100);
+    await jobs.nodes.cluster.waitUntil(async () => (await jobs.pendingEffects("1")).some(({ name }) => name === "p"));
+    expect(await jobs.pendingEffects("1")).toHaveLength(100);
   });
 
   it("becomes a failure and skips onError if its output cannot be stored, unless no transition uses the output", async () => {
@@ -80,9 +84,12 @@ describe("the result of an effect", () => {
       const { id, effectId } = await jobs.claimOne();
       const request = { machine: "job", id, effectId, outputJson };
       expect(await jobs.nodes.call("a", services.Effect.Complete, request)).toMatchObject({ accepted: true });
-      expect([await jobs.pending(id), await jobs.state(id)]).toEqual([[], index < outputs.length ? [] : ["x", 1]]);
+      expect([await jobs.pendingEffects(id), await jobs.state(id)]).toEqual([
+        [],
+        index < outputs.length ? [] : ["x", 1],
+      ]);
     }
-    expect(await jobs.failures()).toMatchObject(outputs.map(() => ({ code: "INVALID_OUTPUT" })));
+    expect(await jobs.failureCauses()).toMatchObject(outputs.map(() => ({ code: "INVALID_OUTPUT" })));
   });
 
   it("does not reach onError if a worker of release 0.3.0 cannot send its output", async () => {
@@ -91,7 +98,7 @@ describe("the result of an effect", () => {
     const effect = await jobs.claimOne();
     await expect(jobs.fail("a", effect, { dataJson: "{" })).rejects.toThrow("the data is not valid JSON");
     await jobs.fail("a", effect, { code: "INVALID_OUTPUT", permanent: true });
-    expect([await jobs.state("1"), await jobs.failures()]).toMatchObject([[], [{ code: "INVALID_OUTPUT" }]]);
+    expect([await jobs.state("1"), await jobs.failureCauses()]).toMatchObject([[], [{ code: "INVALID_OUTPUT" }]]);
   });
 
   it("becomes a failure before its attempt times out, if its full instance cannot store it", async () => {
@@ -101,7 +108,7 @@ describe("the result of an effect", () => {
     await expect(jobs.complete("a", effect, output)).rejects.toMatchObject({ reason: "OVERLOADED" });
     await jobs.sleep(28_000);
     expect(await jobs.complete("a", effect, output)).toBe(true);
-    expect([await jobs.pending("1"), await jobs.failures()]).toMatchObject([
+    expect([await jobs.pendingEffects("1"), await jobs.failureCauses()]).toMatchObject([
       [{ name: "other" }],
       [{ reason: "OVERLOADED" }],
     ]);
@@ -124,7 +131,7 @@ describe("a failed effect attempt", () => {
     expect(effect).toMatchObject({ effectId: first.effectId, attempt: 4 });
     await jobs.fail("a", effect, { code: "E", dataJson: "[1]" });
     expect(await jobs.state("1")).toEqual([{ message: "it broke", code: "E", data: [1], attempts: 4 }]);
-    expect(await jobs.failures()).toEqual([]);
+    expect(await jobs.failureCauses()).toEqual([]);
   });
 
   it("cannot end a later attempt, but its late output is accepted", async () => {
@@ -140,7 +147,7 @@ describe("a failed effect attempt", () => {
     const jobs = await JobCluster.start();
     await jobs.startEffects("1", { x: { onError: undefined } });
     await jobs.fail("a", await jobs.claimOne(), { permanent: true, code: "BAD" });
-    expect(await jobs.failures()).toEqual([{ reason: "EFFECT_FAILED", message: "it broke", code: "BAD" }]);
+    expect(await jobs.failureCauses()).toEqual([{ reason: "EFFECT_FAILED", message: "it broke", code: "BAD" }]);
     expect(jobs.nodes.node("a").workCounters).toMatchObject({ effects: { failed: 1 } });
   });
 
@@ -151,11 +158,11 @@ describe("a failed effect attempt", () => {
     await jobs.poll("c");
     const claimedAt = jobs.now();
     await jobs.nodes.cluster.stop("c");
-    const endedAt = await jobs.nodes.cluster.until(async () => (await jobs.pending("1")).length === 0);
+    const endedAt = await jobs.nodes.cluster.waitUntil(async () => (await jobs.pendingEffects("1")).length === 0);
     expect(endedAt - claimedAt).toBeGreaterThan(3_900);
     expect(await jobs.state("1")).toMatchObject([{ code: "EFFECT_TIMEOUT", attempts: 1 }]);
-    expect(await jobs.failures()).toMatchObject([{ reason: "EFFECT_TIMEOUT" }]);
-    await jobs.nodes.cluster.until(() => jobs.nodes.node("b").workCounters.effectsPending === 0);
+    expect(await jobs.failureCauses()).toMatchObject([{ reason: "EFFECT_TIMEOUT" }]);
+    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("b").workCounters.effectsPending === 0);
   });
 
   it("times out when the clocks jump past its deadline", async () => {

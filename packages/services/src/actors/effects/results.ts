@@ -9,7 +9,7 @@ import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { toTransitionError } from "../instances/execute.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
-import { consumeWork, effectRemoval, withoutTransition } from "../transitions/consume-work.ts";
+import { consumeWork, effectRemoval, noopChange } from "../transitions/consume-work.ts";
 import { unlessAlarmDue } from "../transitions/due-alarm.ts";
 import { describeVersionMismatch, prepareCall, remainingRolloutMs } from "../transitions/internal-call.ts";
 import { preview } from "../transitions/preview.ts";
@@ -84,7 +84,10 @@ export async function failEffect(
   return await endAttempt(node, register, withVersion(node, register, effect, version), error, deadline);
 }
 
-/** A result has the format of the code that produced it, which may be newer than the effect and than this node (R30). */
+/**
+ * Stamps an effect with the machine version that produced its result, which may be newer than the effect and than this
+ * node (R30).
+ */
 function withVersion(node: EffectContext, register: string, effect: PendingEffect, version?: number): PendingEffect {
   const machine = node.machines.get(instanceOf(register).machine);
   return { ...effect, code: encodeStamp(decodeStamp(effect.code, machine), version) };
@@ -110,7 +113,10 @@ export async function expireAttempts(node: EffectContext, register: string): Pro
   return delays.length === 0 ? undefined : Math.min(...delays);
 }
 
-/** An effect that newer code started, and that no worker has claimed for a whole rollout, becomes a failure. */
+/**
+ * Records as failed an effect that newer code started, and that no worker has claimed in the time allowed for a
+ * rollout.
+ */
 async function failIfRolledBack(node: EffectContext, register: string, effect: PendingEffect): Promise<void> {
   const { machine } = instanceOf(register);
   const message = describeVersionMismatch(node, machine, decodeStamp(effect.code, node.machines.get(machine)).version);
@@ -195,11 +201,11 @@ interface Result {
   readonly input: string | undefined;
   /** Whether the result still applies to the pending effect. */
   readonly isCurrent: (effect: PendingEffect) => boolean;
-  /** Set if the effect becomes a failure instead of running a transition. */
+  /** Set if the effect is recorded as failed instead of running a transition. */
   readonly cause?: FailureCause;
   /**
-   * Set if the voters retry the result until it can be applied. It is then previewed first, so that a failed retry
-   * writes nothing.
+   * Set if the voters retry the result until it can be applied. It is then evaluated on a plain read first, so that a
+   * failed retry writes nothing.
    */
   readonly mayHaveWaited?: boolean;
 }
@@ -224,8 +230,9 @@ async function applyOrStoreResult(
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
       effects.filter(isPending).map((each) => withResult({ ...each, code: call.code }, stored, now));
     if ((await updateEffects(node, register, update, deadline, { mustFit: true })).length > 0) return true;
-    // A full instance or a busy runner is likely to recover while the worker repeats its report. The effect fails
-    // instead if the code is missing, or if the attempt is about to time out, which would run the handler again.
+    // A full instance or a busy state machine process is likely to recover while the worker repeats its report. The
+    // effect fails instead if the code is missing, or if the attempt is about to time out, which would run the handler
+    // again.
     const hasTime = result.effect.claim !== undefined && now + node.requestTimeoutMs < result.effect.at;
     if (error.reason !== "MACHINE_OUTDATED" && hasTime) throw error;
     const cause = { reason: error.reason, message: `${error.message}, and the instance has no space to store it` };
@@ -234,7 +241,10 @@ async function applyOrStoreResult(
   }
 }
 
-/** Applies a result after the instance's due alarms, which may cancel the effect. Resolves with false if it has ended. */
+/**
+ * Applies a result after the instance's due alarms, which may cancel the effect. Resolves with false if the effect is
+ * no longer pending.
+ */
 async function applyResult(node: EffectContext, register: string, result: Result, deadline: number): Promise<boolean> {
   const { effect } = result;
   const call = resultCallOf(register, result);
@@ -245,8 +255,9 @@ async function applyResult(node: EffectContext, register: string, result: Result
   const remove = effectRemoval(effect.id, result.isCurrent);
   const output = await runAfterDueAlarms(node, deadline, async (dueBy) => {
     const consume = consumeWork(remove, unlessAlarmDue(change, dueBy(register)), ({ kind }) => kind === "applied");
-    const seen = result.mayHaveWaited === true ? await preview(node, register, consume, deadline) : undefined;
-    const { output } = seen?.kind === "keep" ? seen : await node.replica().change(register, consume, deadline);
+    const previewed = result.mayHaveWaited === true ? await preview(node, register, consume, deadline) : undefined;
+    const { output } =
+      previewed?.kind === "keep" ? previewed : await node.replica().change(register, consume, deadline);
     if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
     return output;
   });
@@ -257,11 +268,11 @@ async function applyResult(node: EffectContext, register: string, result: Result
 }
 
 /** The change for an effect that has no result transition. */
-const succeedChange: Change<TransitionResult> = withoutTransition({ kind: "applied", output: "null" });
+const succeedChange: Change<TransitionResult> = noopChange({ kind: "applied", output: "null" });
 /** The change for a transition that cannot run. The effect stays pending until its failure is recorded. */
-const rejectChange: Change<TransitionResult> = withoutTransition({ kind: "rejected", message: "" });
+const rejectChange: Change<TransitionResult> = noopChange({ kind: "rejected", message: "" });
 
-/** The result transition, in the form in which a failure stores it for a retry. */
+/** Returns the call of the result transition, in the form in which a failure record stores it for a retry. */
 function resultCallOf(register: string, { effect, transition, input }: Result): PendingMessage | undefined {
   if (transition === undefined) return undefined;
   const { name, id, meta, at, code, by } = effect;
@@ -274,16 +285,17 @@ function resultCallOf(register: string, { effect, transition, input }: Result): 
 function causeOfRejectedResult(
   node: EffectContext,
   call: PendingMessage,
-  ran: Extract<TransitionResult, { kind: "rejected" }>,
+  rejection: Extract<TransitionResult, { kind: "rejected" }>,
 ): FailureCause {
-  if ("isOutdated" in ran) throw new Postponed(outdatedRetryMs, ran.message);
-  if ("isFull" in ran) {
+  if ("isOutdated" in rejection) throw new Postponed(outdatedRetryMs, rejection.message);
+  if ("isFull" in rejection) {
     // The instance may be full of effects whose results all wait for space.
-    if (clusterTime(node) < call.at + rolloutMsMax) throw new Postponed(fullRetryMs, ran.message);
-    return { reason: "OVERLOADED", message: ran.message };
+    if (clusterTime(node) < call.at + rolloutMsMax) throw new Postponed(fullRetryMs, rejection.message);
+    return { reason: "OVERLOADED", message: rejection.message };
   }
-  if ("isFinal" in ran && (ran.isUntried || ran.isLate)) throw new Postponed(untriedRetryMs, ran.message);
+  if ("isFinal" in rejection && (rejection.isUntried || rejection.isLate))
+    throw new Postponed(untriedRetryMs, rejection.message);
   const { machine, id, transition } = call;
-  const { reason, message } = toTransitionError(node, { machine, id, transition }, ran);
-  return { reason, message, ...(ran.code !== undefined && { code: ran.code }) };
+  const { reason, message } = toTransitionError(node, { machine, id, transition }, rejection);
+  return { reason, message, ...(rejection.code !== undefined && { code: rejection.code }) };
 }

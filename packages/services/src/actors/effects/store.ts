@@ -1,6 +1,6 @@
 import { type Change, PendingDecision } from "@quorate/replica";
 import { type PendingEffect, parseTag, writeWithTag } from "../transitions/tag.ts";
-import { describeExcess } from "../transitions/work-limits.ts";
+import { describeLimitExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
 
 // Linearizable access to the effects of an instance. Each result also updates this node's index of pending effects.
@@ -11,16 +11,16 @@ export async function readEffects(
   register: string,
   deadline: number,
 ): Promise<readonly PendingEffect[]> {
-  const record = node.effects.observe(register);
+  const updateIndex = node.effects.observe(register);
   const tag = (await node.replica().read(register, deadline))?.tag;
-  record(tag, false);
+  updateIndex(tag, false);
   return parseTag(tag).effects ?? [];
 }
 
 /**
- * Atomically replaces some effects of an instance, and keeps its state. `update` must be pure, and returns the
- * replacements by their id. Resolves with the replacements that were written. With `mustFit`, nothing is written if the
- * instance would exceed its size limits.
+ * Atomically replaces some effects of an instance, and keeps its state. `update` must be pure, and returns effects that
+ * replace those with the same id. Resolves with the replacements that were written. With `mustFit`, nothing is written
+ * if the instance would exceed its size limits.
  */
 export async function updateEffects(
   node: EffectContext,
@@ -36,12 +36,12 @@ export async function updateEffects(
     if (current === undefined || updated.length === 0) return { kind: "keep", output: { updated, tag: current?.tag } };
     const effects = (tag.effects ?? []).map((effect) => updated.find(({ id }) => id === effect.id) ?? effect);
     const write = writeWithTag(current, { ...tag, effects });
-    const excess = mustFit && describeExcess(write.payload, { ...tag, effects }, node.valueBytesMax);
+    const excess = mustFit && describeLimitExcess(write.payload, { ...tag, effects }, node.valueBytesMax);
     if (excess) return { kind: "keep", output: { updated: [], tag: current.tag } };
     return { ...write, output: { updated, tag: write.tag } };
   };
-  const record = node.effects.observe(register);
+  const updateIndex = node.effects.observe(register);
   const { output } = await node.replica().change(register, change, deadline);
-  record(output.tag, output.updated.length > 0);
+  updateIndex(output.tag, output.updated.length > 0);
   return output.updated;
 }

@@ -32,9 +32,9 @@ async function claimThenRedeploy(machine: AnyMachine, input?: string) {
 }
 
 const waitUntilEffectsEnd = (jobs: JobCluster) =>
-  jobs.nodes.cluster.until(async () => (await jobs.pending("1")).length === 0);
+  jobs.nodes.cluster.waitUntil(async () => (await jobs.pendingEffects("1")).length === 0);
 
-describe("R34: an effect result whose transition the receiving node lacks", () => {
+describe("R34: an effect result whose transition the receiving node cannot run", () => {
   it.each([
     ["UNKNOWN_TRANSITION", removed],
     ["INVALID_ARGUMENT", stricter],
@@ -45,13 +45,13 @@ describe("R34: an effect result whose transition the receiving node lacks", () =
       false,
     ]);
     expect((await jobs.poll("a")).effects).toEqual([]);
-    expect(await jobs.failures()).toEqual([]);
+    expect(await jobs.failureCauses()).toEqual([]);
     expect((await readPendingWork(jobs.nodes.node("a"), "job", "1", Infinity)).effects).toMatchObject([
       { isRunning: false, error: 'the handler has finished, but transition "note" cannot run yet' },
     ]);
     for (const name of names) jobs.nodes.cluster.host(name).wallErrorMs = 3_600_000;
     await waitUntilEffectsEnd(jobs);
-    expect(await jobs.failures()).toMatchObject([{ reason }]);
+    expect(await jobs.failureCauses()).toMatchObject([{ reason }]);
   });
 
   it("is applied by a node that has the code", async () => {
@@ -59,7 +59,7 @@ describe("R34: an effect result whose transition the receiving node lacks", () =
     deploy("c", job);
     await jobs.complete("a", effect, "sent");
     await waitUntilEffectsEnd(jobs);
-    expect([await jobs.state("1"), await jobs.failures()]).toEqual([["sent"], []]);
+    expect([await jobs.state("1"), await jobs.failureCauses()]).toEqual([["sent"], []]);
   });
 
   it("is stored and applied later if it is a permanent error", async () => {
@@ -76,12 +76,15 @@ describe("R34: an effect result whose transition the receiving node lacks", () =
     for (const name of names) deploy(name, job);
     await jobs.startEffects("1", { x: null });
     await jobs.sleep(30_000);
-    expect([await jobs.state("1"), await jobs.failures()]).toEqual([[], []]);
+    expect([await jobs.state("1"), await jobs.failureCauses()]).toEqual([[], []]);
   });
 
   it("fails immediately if the instance has no space for it", async () => {
     const { jobs, effect } = await claimThenRedeploy(removed, "i".repeat(150_000));
     expect(await jobs.complete("a", effect, "o".repeat(120_000))).toBe(true);
-    expect([await jobs.pending("1"), await jobs.failures()]).toMatchObject([[], [{ reason: "MACHINE_OUTDATED" }]]);
+    expect([await jobs.pendingEffects("1"), await jobs.failureCauses()]).toMatchObject([
+      [],
+      [{ reason: "MACHINE_OUTDATED" }],
+    ]);
   });
 });

@@ -3,7 +3,7 @@ import { ServiceError } from "../../base/error.ts";
 
 /** A poll in progress. */
 export interface WaitingPoll {
-  /** The instances of the claims that the poll checks, by claim. */
+  /** The register of the instance of each claim that the poll checks, by claim. */
   readonly running: Map<string, string>;
   readonly wake: () => void;
   /** Set when the node can no longer serve the poll. */

@@ -1,5 +1,5 @@
 import { leasePrefix } from "../../leases/content.ts";
 import { ttlLeasePrefix } from "../../leases/lease.ts";
 
-/** The leases of workers are in the range that users can neither name nor list. */
+/** The register prefix of worker leases. It is in the range that users can neither name nor list. */
 export const workerPrefix: string = `${leasePrefix}${ttlLeasePrefix}worker.`;

@@ -11,7 +11,7 @@ it("R35: a failed alarm is applied exactly once when all nodes retry it concurre
   const cluster = await VirtualCluster.of(names, { optionsOf });
   const clientOf = (name: string) => createTestClient(cluster.node(name));
   const waitForFailureCount = (count: number) =>
-    cluster.until(() => names.every((name) => cluster.node(name).failureIndex.counts.alarm === count));
+    cluster.waitUntil(() => names.every((name) => cluster.node(name).failureIndex.counts.alarm === count));
   const ids = Array.from({ length: 20 }, (_, index) => `order-${index}`);
   const alarms = { wake: { afterMs: 200, transition: "gated", input: "woke" } };
   await Promise.all(ids.map((id) => clientOf("n1").run("do", { alarms }, id)));
@@ -31,7 +31,7 @@ it("R35: a failed alarm is applied exactly once when all nodes retry it concurre
   );
   expect(retries.filter(Boolean)).toHaveLength(ids.length);
   await waitForFailureCount(0);
-  await cluster.until(() => names.every((name) => cluster.node(name).alarms.size === 0));
+  await cluster.waitUntil(() => names.every((name) => cluster.node(name).alarms.size === 0));
   expect(await Promise.all(ids.map((id) => clientOf("n1").state(id)))).toEqual(ids.map(() => ["open", "woke"]));
 });
 
@@ -55,10 +55,10 @@ it("a failure can be retried in a cluster that was restored from its registers",
   const { entries } = await cluster.node("n1").replica().list(all, soon());
   const restore = entries.map(({ key, current: { payload, version, tag } }) => ({ key, payload, version, tag }));
   const restored = await VirtualCluster.of(["r1"], { optionsOf, restore });
-  await restored.until(() => restored.node("r1").failureIndex.counts.alarm === 1);
+  await restored.waitUntil(() => restored.node("r1").failureIndex.counts.alarm === 1);
   const { retry, state } = createTestClient(restored.node("r1"));
   expect(await retry(await firstId())).toBe(true);
-  await restored.until(async () => JSON.stringify(await state()) === '["open","woke"]');
+  await restored.waitUntil(async () => JSON.stringify(await state()) === '["open","woke"]');
 });
 
 describe("R35: a failure is stored in one transaction", () => {
@@ -69,7 +69,7 @@ describe("R35: a failure is stored in one transaction", () => {
     const transact = vi.spyOn(node.replica(), "transact");
     const hasCommitted = (): boolean => transact.mock.settledResults.at(-1)?.type === "fulfilled";
     const waitForFailures = (count: number) =>
-      cluster.until(async () => (await calls.list()).length === count && hasCommitted());
+      cluster.waitUntil(async () => (await calls.list()).length === count && hasCommitted());
     return { ...calls, failed: waitForFailures };
   }
 

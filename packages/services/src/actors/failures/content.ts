@@ -1,7 +1,7 @@
 import type { Rejection } from "@quorate/machine";
 import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/tag.ts";
 
-// The stored form of a failure. Pure.
+// The stored form of a failure record (a failed alarm, message or effect), and pure functions on it.
 
 /** An alarm, message or effect as it was stored in the metadata of its instance. */
 export type FailedWork =
@@ -38,7 +38,10 @@ export interface StoredFailure {
   /** The latest occurrence, as Unix time in milliseconds. */
   readonly at: number;
   readonly count: number;
-  /** Set if an earlier occurrence was not a deliberate rejection, so that a later one does not make the failure expire. */
+  /**
+   * Set if an earlier occurrence was not a deliberate rejection, so that a later deliberate one does not make the
+   * failure expire.
+   */
   readonly hadError?: true;
   /** The last part of the failure's id. */
   readonly nonce: string;

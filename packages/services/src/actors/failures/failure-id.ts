@@ -2,12 +2,16 @@ import { instanceRegister, machinePrefix } from "../../base/instance-register.ts
 import { type WorkKind, workKinds } from "../../base/work-counters.ts";
 
 // A failure is stored in the register `failure/MACHINE/ID/KIND-SLOT`. Its id is `MACHINE/ID/KIND-SLOT.NONCE`, so that a
-// request can be authorized without a read, and a repeated request cannot affect a later failure in the same slot. Pure.
+// request can be authorized without a read, and a repeated request cannot affect a later failure in the same register.
+// All functions here are pure.
 
 /** The prefix of the registers that hold failures. */
 export const failurePrefix = "failure/";
 
-/** Fits the longest machine name and instance id, and is within the size limit of a register's name. */
+/**
+ * The size limit of a failure id. It fits the longest machine name and instance id, and is within the size limit of a
+ * register's name.
+ */
 export const failureIdBytesMax = 1_700;
 
 /** The parts of the name of a failure's register. */
@@ -21,7 +25,7 @@ export interface FailureLocation {
   readonly instance: string;
 }
 
-/** The register of a failure of the instance with this register. */
+/** Returns the name of the register for a failure. `instance` is the register of the state machine instance. */
 export function failureRegister(instance: string, kind: WorkKind, slot: string): string {
   return `${failurePrefix}${instance.slice(machinePrefix.length)}/${kind}-${slot}`;
 }

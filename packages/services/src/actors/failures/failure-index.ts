@@ -7,11 +7,11 @@ import { parseFailureRegister } from "./failure-id.ts";
 
 /** Counts the failures in the local store, which may lag behind the cluster, and starts the TTL of those that expire. */
 export class FailureIndex {
-  /** The current number of failures. */
+  /** The current number of failures of each kind. */
   readonly counts: Record<WorkKind, number> = { alarm: 0, message: 0, effect: 0 };
   readonly #registers = new Set<string>();
   readonly #expiring = new Set<string>();
-  readonly #alarms = new Map<string, number>();
+  readonly #alarmCounts = new Map<string, number>();
   readonly #expiry: Pick<LeaseExpiry, "stored">;
 
   constructor(expiry: Pick<LeaseExpiry, "stored">) {
@@ -28,14 +28,14 @@ export class FailureIndex {
     const location = parseFailureRegister(register);
     if (location?.kind === "alarm") this.#updateExpiry(register, current);
     if (location === undefined || this.#registers.has(register) === (current !== undefined)) return;
-    const change = current === undefined ? -1 : 1;
+    const delta = current === undefined ? -1 : 1;
     if (current === undefined) this.#registers.delete(register);
     else this.#registers.add(register);
-    this.counts[location.kind] += change;
+    this.counts[location.kind] += delta;
     if (location.kind !== "alarm") return;
-    const count = this.alarmsOf(location.instance) + change;
-    if (count === 0) this.#alarms.delete(location.instance);
-    else this.#alarms.set(location.instance, count);
+    const count = this.alarmsOf(location.instance) + delta;
+    if (count === 0) this.#alarmCounts.delete(location.instance);
+    else this.#alarmCounts.set(location.instance, count);
   }
 
   /** Whether the local store has this failure. */
@@ -45,7 +45,7 @@ export class FailureIndex {
 
   /** The number of failed alarms of the instance with this register. */
   alarmsOf(instance: string): number {
-    return this.#alarms.get(instance) ?? 0;
+    return this.#alarmCounts.get(instance) ?? 0;
   }
 
   /** A failure expires like a key with a TTL: by the nodes' running time, and only if it is unchanged (R24). */

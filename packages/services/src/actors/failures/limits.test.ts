@@ -30,7 +30,7 @@ function findLargestSize(limit: number, fits: (size: number) => boolean): number
   return low;
 }
 
-describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (valueBytesMax) => {
+describe.each([1_024, 2 * 1024 * 1024])("failure records with a value size limit of %i bytes", (valueBytesMax) => {
   it.each(["alarm", "message", "effect"] as const)(
     "a maximum-size %s of a maximum-size instance can fail, be retried by another user, and be discarded",
     async (kind) => {
@@ -67,7 +67,7 @@ describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (value
           const claim = (await poll(node, request)).claimed[0]?.effect.claim ?? "";
           await failEffect(node, "machine/job/a", { claim, error: { message: "x".repeat(1_000) } }, soon());
         }
-        await cluster.until(async () => (await list()).length === 1);
+        await cluster.waitUntil(async () => (await list()).length === 1);
         expect(await pending()).toEqual({ alarms: [], messages: [], effects: [] });
       };
       await waitForFailure();
@@ -87,7 +87,7 @@ it("R24: the failure of a rejected alarm does not expire early when the wall clo
   const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ machines }) });
   const { run, list } = createTestClient(cluster.node("n1"));
   await run("do", { alarms: { rejected: dueAlarm("gated", 1), thrown: dueAlarm("crash") } });
-  await cluster.until(() => cluster.node("n1").failureIndex.counts.alarm === 2);
+  await cluster.waitUntil(() => cluster.node("n1").failureIndex.counts.alarm === 2);
   cluster.host("n1").wallErrorMs = 40 * 24 * 60 * 60_000;
   await cluster.sleep(8_000);
   expect([(await list()).length, cluster.node("n1").failureIndex.expiring]).toEqual([2, 1]);

@@ -57,8 +57,8 @@ export async function listFailures(
 }
 
 async function checkHasFailures(node: MachineContext, machine: string, deadline: number): Promise<void> {
-  const any = { ...withPrefix(`${failurePrefix}${machine}/`), entriesMax: 1, bytesMax: pageBytesMax, keysOnly: true };
-  const { entries, next } = await node.replica().list(any, deadline);
+  const query = { ...withPrefix(`${failurePrefix}${machine}/`), entriesMax: 1, bytesMax: pageBytesMax, keysOnly: true };
+  const { entries, next } = await node.replica().list(query, deadline);
   if (entries.length > 0 || next !== undefined) return;
   const message = `state machine ${quoteForMessage(machine)} is not loaded on this node and has no failures`;
   throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...node.machines.keys()].join(",") });

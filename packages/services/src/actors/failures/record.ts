@@ -18,7 +18,7 @@ import {
 } from "./content.ts";
 import { failureIdOf, failureRegister, parseFailureId } from "./failure-id.ts";
 
-/** Beyond this many failed alarms of one instance, those with further names share one failure. */
+/** Beyond this many failed alarms of one instance, those with further names share one failure record. */
 const alarmFailuresMax = 100;
 const batchMax = 128;
 const messageLengthMax = 1_000;
@@ -38,8 +38,8 @@ export async function recordFailure(
 ): Promise<boolean> {
   const slot =
     work.kind === "alarm"
-      ? alarmSlot(node, register, work.alarm.name)
-      : orderedSlot(node, await readRegister(node, register, deadline), 0);
+      ? alarmKeySuffix(node, register, work.alarm.name)
+      : orderedKeySuffix(node, await readRegister(node, register, deadline), 0);
   const failures = new Map([[failureRegister(register, work.kind, slot), createFailure(node, work, cause)]]);
   return await moveToFailures(node, register, removalOf(work), failures, deadline);
 }
@@ -62,7 +62,7 @@ export async function recordFailedMessages(
   const batch = messages.slice(0, batchMax);
   const failures = new Map(
     batch.map(([message, cause], index) => [
-      failureRegister(register, "message", orderedSlot(node, instance, index)),
+      failureRegister(register, "message", orderedKeySuffix(node, instance, index)),
       createFailure(node, { kind: "message", message }, cause),
     ]),
   );
@@ -145,7 +145,7 @@ function mergeWithEarlier(earlier: Current | undefined, failure: StoredFailure):
 function removalOf(work: FailedWork): Removal {
   if (work.kind === "alarm") return alarmRemoval(work.alarm);
   if (work.kind === "message") return messageRemoval([work.message]);
-  // A retry keeps the id but not the time, so a delayed failure of the earlier run does not remove it.
+  // A retried effect keeps its id but not its time, so a delayed failure of the earlier run does not remove it.
   const { id, attempt, at } = work.effect;
   return effectRemoval(id, (each) => each.attempt === attempt && each.at === at);
 }
@@ -154,7 +154,7 @@ function removalOf(work: FailedWork): Removal {
  * Returns the suffix of the register name for a failed alarm. Alarms with the same name share it, so that a recurring
  * alarm cannot fill the disk.
  */
-function alarmSlot({ failureIndex }: MachineContext, register: string, name: string): string {
+function alarmKeySuffix({ failureIndex }: MachineContext, register: string, name: string): string {
   const slot = createHash("sha256").update(JSON.stringify(name)).digest("hex").slice(0, 12);
   const isKnown = failureIndex.has(failureRegister(register, "alarm", slot));
   return isKnown || failureIndex.alarmsOf(register) < alarmFailuresMax ? slot : "others";
@@ -164,7 +164,7 @@ function alarmSlot({ failureIndex }: MachineContext, register: string, name: str
  * Returns a unique suffix for a failure's register name. It starts with the version of the instance, so that failures
  * are listed in the order they occurred.
  */
-function orderedSlot(node: MachineContext, instance: Current | undefined, index: number): string {
+function orderedKeySuffix(node: MachineContext, instance: Current | undefined, index: number): string {
   return (
     (instance?.version ?? 0).toString(36).padStart(7, "0") + index.toString(36).padStart(2, "0") + randomText(node)
   );

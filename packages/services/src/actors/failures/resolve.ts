@@ -15,7 +15,7 @@ import {
   writeWithTag,
   unlessStateless,
 } from "../transitions/tag.ts";
-import { describeAlarmExcess, describeExcess } from "../transitions/work-limits.ts";
+import { describeAlarmExcess, describeLimitExcess } from "../transitions/work-limits.ts";
 import { type FailedWork, type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
 import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
 
@@ -73,7 +73,7 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
     const excess =
       failure.work.kind === "alarm"
         ? describeAlarmExcess(counted)
-        : describeExcess(write.payload, counted, node.valueBytesMax);
+        : describeLimitExcess(write.payload, counted, node.valueBytesMax);
     if (excess !== undefined) {
       const error = new ServiceError("OVERLOADED", `the instance would have ${excess}; retry later`);
       return { writes: new Map(), output: error };

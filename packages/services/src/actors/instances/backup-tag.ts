@@ -2,8 +2,8 @@ import { invalidArgument } from "../../base/error.ts";
 import { keyBytesMax } from "../../base/context.ts";
 import { type Tag, isObject } from "../transitions/tag.ts";
 
-// Validates the instance metadata (tag) of a backup entry that a client supplies. Readers of stored metadata check only
-// its top-level structure. Pure.
+// Pure functions that validate the instance metadata (tag) of a backup entry that a client supplies. Readers of stored
+// metadata check only its top-level structure.
 
 type Check = readonly [expected: string, holds: (value: unknown) => boolean];
 type Shape = Readonly<Record<string, Check>>;
@@ -12,8 +12,11 @@ const text: Check = ["a string", (value) => typeof value === "string"];
 const name: Check = ["a non-empty string", (value) => typeof value === "string" && value !== ""];
 const json: Check = ["a string with JSON", (value) => typeof value === "string" && isJson(value)];
 const time: Check = ["a number", (value) => Number.isFinite(value)];
-/** A poll returns these fields as 32-bit integers, together with the effects of other instances. */
-const atLeast = (min: number): Check => [
+/**
+ * Checks an integer field of an effect. It must fit in 32 bits, because a poll encodes it so, in one response with the
+ * effects of other instances.
+ */
+const integerAtLeast = (min: number): Check => [
   `an integer between ${min} and ${2 ** 31 - 1}`,
   (value) => Number.isInteger(value) && (value as number) >= min && (value as number) < 2 ** 31,
 ];
@@ -56,13 +59,13 @@ const effect: Shape = {
   input: optional(json),
   onDone: optional(name),
   onError: optional(name),
-  timeoutMs: atLeast(1),
-  attempts: atLeast(1),
-  delayMs: atLeast(0),
-  maxDelayMs: atLeast(0),
+  timeoutMs: integerAtLeast(1),
+  attempts: integerAtLeast(1),
+  delayMs: integerAtLeast(0),
+  maxDelayMs: integerAtLeast(0),
   queue: optional(text),
   meta: optional(json),
-  attempt: atLeast(0),
+  attempt: integerAtLeast(0),
   at: time,
   code: text,
   by: optional(text),

@@ -14,7 +14,7 @@ import { transitionCommand } from "../transitions/commands.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { findLossyJson } from "../../base/json-text.ts";
 import { checkSize, checkText, readRegister, quoteForMessage } from "../../kv/kv.ts";
-import { sampleMoment } from "../../base/cluster-time.ts";
+import { sampleTimeAndSeed } from "../../base/cluster-time.ts";
 import { keyBytesMax } from "../../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
 
@@ -80,7 +80,7 @@ export async function prepareTransition(
     const why = "is internal; only alarms, messages and effect results can call it";
     throw unknownTransitionError(machine, `transition ${JSON.stringify(transition)} of state machine ${name} ${why}`);
   }
-  // The check may stay queued beyond the deadline. Nothing has been proposed by then, so the request fails as not
+  // The validation may stay queued beyond the deadline. Nothing has been proposed by then, so the request fails as not
   // applied.
   const check = await node.deadlines.within(deadline, machine.check(id, transition, input), runnerBusyError);
   if (check.kind === "rejected") throw toTransitionError(node, place, check);
@@ -88,7 +88,7 @@ export async function prepareTransition(
     const message = describeInvalidCall(name, transition, check);
     throw check.kind === "invalid-input" ? invalidArgument("input", message) : unknownTransitionError(machine, message);
   }
-  const step = stepOf(transition, check.input, moment ?? (await sampleMoment(node, deadline)), node.caller.actor);
+  const step = stepOf(transition, check.input, moment ?? (await sampleTimeAndSeed(node, deadline)), node.caller.actor);
   return { machine, register, place, step };
 }
 
@@ -100,23 +100,23 @@ function unknownTransitionError({ transitions, internal = [] }: HostedMachine, m
 /** The error for a transition that was rejected or failed. A failure is also logged for the machine's author. */
 export function toTransitionError(
   node: MachineContext,
-  place: TransitionSite,
+  site: TransitionSite,
   rejection: Rejection | RunnerRejection | Outdated | Full,
 ): ServiceError {
   if ("isFull" in rejection) {
-    const detail = `${place.machine} ${quoteForMessage(place.id)} has too much pending work: ${rejection.message}; retry later`;
+    const detail = `${site.machine} ${quoteForMessage(site.id)} has too much pending work: ${rejection.message}; retry later`;
     return new ServiceError("OVERLOADED", detail);
   }
   if ("isLevel" in rejection) return new ServiceError("MEMBER_OUTDATED", rejection.message);
   if ("isOutdated" in rejection) {
     const detail = `${rejection.message}; restart this node with the newer machine file, or use another node`;
-    return new ServiceError("MACHINE_OUTDATED", detail, { machine: place.machine });
+    return new ServiceError("MACHINE_OUTDATED", detail, { machine: site.machine });
   }
   if ("isLate" in rejection && rejection.isLate) return runnerBusyError();
-  // The runner has already logged a transition that it killed.
-  if (!("isFinal" in rejection)) node.failureLog.report(place, rejection);
+  // A transition that had to be killed has already been logged.
+  if (!("isFinal" in rejection)) node.failureLog.report(site, rejection);
   const { message, code, details, isMistake } = rejection;
-  if (isMistake === true) return new ServiceError("TRANSITION_FAILED", formatTransitionFailure(place, message));
+  if (isMistake === true) return new ServiceError("TRANSITION_FAILED", formatTransitionFailure(site, message));
   const metadata = {
     ...(code === undefined ? {} : { code }),
     ...(details === undefined ? {} : { details: JSON.stringify(details) }),
@@ -156,12 +156,12 @@ export async function migratedPayload(
   const machine = node.machines.get(knownMachine.name) ?? knownMachine;
   const version = parseMachineVersion(current?.tag);
   if (current === undefined || version === machine.version) return current?.payload;
-  const place = { machine: machine.name, transition: "migrate", id };
-  if (version > machine.version) throw toTransitionError(node, place, outdatedRejection(version, machine.version));
+  const site = { machine: machine.name, transition: "migrate", id };
+  if (version > machine.version) throw toTransitionError(node, site, outdatedRejection(version, machine.version));
   const result = await machine.migrated(id, { state: Buffer.from(current.payload).toString(), version });
   if (result?.kind === "applied" && result.state !== undefined) return Buffer.from(result.state);
   if (result?.kind !== "rejected") throw runnerBusyError();
-  const { reason, message, metadata } = toTransitionError(node, place, result);
+  const { reason, message, metadata } = toTransitionError(node, site, result);
   // The instance may be one of many in a listing, so the error names it.
   throw new ServiceError(reason, `${message} (instance ${JSON.stringify(id)})`, { ...metadata, id });
 }

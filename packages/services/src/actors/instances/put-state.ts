@@ -35,8 +35,8 @@ export async function putState(
   if (state.length > 0 || (given.outbox ?? []).length === 0) parseJson("state", Buffer.from(state).toString());
   const payload = validateAndCopyValue(node, state);
   const restored = restoredTag(node, given, request.pendingWork);
-  const permanent = describeAlarmExcess(restored) ?? findLimitExcess(node, payload, restored);
-  if (permanent !== undefined) throw invalidArgument("tag", `the instance would have ${permanent}`);
+  const backupExcess = describeAlarmExcess(restored) ?? findLimitExcess(node, payload, restored);
+  if (backupExcess !== undefined) throw invalidArgument("tag", `the instance would have ${backupExcess}`);
 
   const change: Change<ServiceError | undefined> = (stored) => {
     const current = unlessStateless(stored);

@@ -34,7 +34,7 @@ export interface Rejected {
 
 /** Why the remaining messages of a delivery were not applied. */
 export type Obstacle =
-  /** Consecutive messages that must become failures before a later one is applied. */
+  /** Consecutive messages that must be recorded as failed before a later one is applied. */
   | { readonly kind: "rejected"; readonly rejected: Rejected[] }
   | { readonly kind: "full"; readonly message: PendingMessage; readonly isOutboxFull: boolean }
   | { readonly kind: "alarm"; readonly alarm: NamedAlarm }
@@ -114,8 +114,8 @@ function keysOf(items: readonly Item[]): ReadonlySet<string> {
  */
 function deliverableItems(deliveries: readonly Delivery[], contents: Contents): Item[] {
   const items: Item[] = [];
-  for (const [sender, own] of Map.groupBy(deliveries, (delivery) => delivery.sender)) {
-    const open = new Map(own.map((delivery) => [delivery.receiver, delivery]));
+  for (const [sender, senderDeliveries] of Map.groupBy(deliveries, (delivery) => delivery.sender)) {
+    const open = new Map(senderDeliveries.map((delivery) => [delivery.receiver, delivery]));
     for (const message of parseTag(contents.get(sender)?.tag).outbox ?? []) {
       const delivery = open.get(receiverOf(message));
       if (delivery === undefined) continue;
@@ -184,17 +184,19 @@ function applyDecision(
   { delivery, message }: Item,
   decision: Decision<TransitionResult>,
 ): Obstacle | undefined {
-  const ran = decision.output;
-  if ("isOutdated" in ran) return { kind: "outdated" };
-  if ("isUntried" in ran) return { kind: "untried" };
-  if ("isFull" in ran) return { kind: "full", message, isOutboxFull: draft.isOutboxFull };
-  const own = delivery.sender === delivery.receiver ? message : undefined;
-  return draft.apply(decision, own, delivery.mayOverfill) ? undefined : { kind: "full", message, isOutboxFull: true };
+  const result = decision.output;
+  if ("isOutdated" in result) return { kind: "outdated" };
+  if ("isUntried" in result) return { kind: "untried" };
+  if ("isFull" in result) return { kind: "full", message, isOutboxFull: draft.isOutboxFull };
+  const selfMessage = delivery.sender === delivery.receiver ? message : undefined;
+  return draft.apply(decision, selfMessage, delivery.mayOverfill)
+    ? undefined
+    : { kind: "full", message, isOutboxFull: true };
 }
 
 /**
- * Sends the later transitions to the runner in the same batch. Normally each runs on the result of the previous one. A
- * full receiver discards most results, so each then runs `from` the same state.
+ * Sends the later transitions to the state machine process in the same batch. Normally each runs on the result of the
+ * previous one. A full receiver discards most results, so each then runs `from` the same state.
  */
 function evaluateAhead(items: readonly Item[], start: PendingDecision | { readonly from: Current | undefined }): void {
   let before = start;

@@ -131,14 +131,16 @@ export class ActorCluster {
 
   /** Resolves with the notes of an instance once there are this many. */
   async waitForNotes(id: string, count: number): Promise<readonly string[]> {
-    await this.cluster.until(async () => (await this.readNotes(id)).length >= count);
+    await this.cluster.waitUntil(async () => (await this.readNotes(id)).length >= count);
     return await this.readNotes(id);
   }
 
   /** Resolves when none of these nodes knows of an undelivered message. */
   async waitUntilDelivered(...names: string[]): Promise<void> {
     await this.cluster.sleep(20);
-    await this.cluster.until(() => names.every((name) => this.cluster.node(name).workCounters.messagesPending === 0));
+    await this.cluster.waitUntil(() =>
+      names.every((name) => this.cluster.node(name).workCounters.messagesPending === 0),
+    );
   }
 
   async failures(): Promise<readonly StoredFailure[]> {

@@ -19,7 +19,7 @@ const evaluationMs = 30;
 
 /** How the delivery from one sender to one receiver ended. Some messages may have been applied in every case. */
 export type Outcome =
-  /** No obstacle remains. */
+  /** Nothing blocks the remaining messages. */
   | { readonly kind: "done"; readonly hasProgressed: boolean; readonly isOverfilled?: boolean }
   | { readonly kind: "later"; readonly retryMs: number }
   /** The receiver has no space for the result of `message`. */
@@ -152,7 +152,7 @@ export class BatchDelivery {
     const { routes } = this.#hooks;
     const startedAt = routes.nextSequence();
     const { outbox = [] } = parseTag((await this.#node.replica().read(sender, this.#deadline))?.tag);
-    routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: takeovers === 0 });
+    routes.mergeConfirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: takeovers === 0 });
     return outbox;
   }
 
@@ -184,11 +184,11 @@ export class BatchDelivery {
     const { delivered, outboxes } = applied;
     workCounters.messagesDelivered += delivered.size;
     for (const [register, outbox] of outboxes)
-      routes.confirmed(register, outbox, { startedAt, delivered, isOwn: true });
+      routes.mergeConfirmed(register, outbox, { startedAt, delivered, isOwn: true });
     return applied;
   }
 
-  /** Settles the routes of a committed transaction, or continues with those that met an obstacle. */
+  /** Reports the outcome of each route of a committed transaction, or continues with the routes that were blocked. */
   #handleApplied(
     deliveries: readonly Prepared[],
     { obstacles, delivered, overfilled }: DeliveryResult,
@@ -219,7 +219,7 @@ export class BatchDelivery {
 
   /**
    * Commits deliveries whose evaluation outlasted their locks. The result is used however long it took, because a
-   * transition that is always killed after the deadline would otherwise never become a failure.
+   * transition that is always killed after the deadline would otherwise never be recorded as failed.
    */
   async #commitWhenReady(deliveries: readonly Prepared[], ready: Promise<void>, stalls: number): Promise<void> {
     // Prepare the remaining messages again, so that their time and permissions are recent.
@@ -275,7 +275,7 @@ export class BatchDelivery {
   #reportRejections(all: readonly Rejected[]): [PendingMessage, FailureCause][] {
     return all.map(({ message, ran }) => {
       const { machine, id, transition } = message;
-      // The runner has already logged a transition that it killed.
+      // A transition that had to be killed has already been logged.
       if (!("isFinal" in ran)) this.#node.failureLog.report({ machine, id, transition }, ran);
       return [message, causeOfRejection(ran)];
     });
@@ -290,7 +290,7 @@ export class BatchDelivery {
       (hasProgressed): Outcome => ({ kind: "done", hasProgressed }),
       (error: unknown): Outcome => ({ kind: "error", error }),
     );
-    this.#hooks.routes.cache(route, []);
+    this.#hooks.routes.cacheMessages(route, []);
     this.#settleRoutes([route], outcome);
   }
 

@@ -97,7 +97,7 @@ describe("R33: a message", () => {
     expect(await actors.waitForNotes("r", 2)).toEqual(["1", "2"]);
   });
 
-  it("is batched with the messages of other senders for transactions and evaluation", async () => {
+  it("is batched with other senders' messages into shared transactions and evaluations", async () => {
     const batches: number[] = [];
     const machines = sandboxedActor((id, inputs) => void (id === "r" && batches.push(inputs.length)));
     const actors = await ActorCluster.start(["a"], () => ({ machines }));

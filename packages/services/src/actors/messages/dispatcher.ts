@@ -19,7 +19,7 @@ const committingMax = 256;
 const activeMax = 2_048;
 const activeBytesMax = 32 * 1024 * 1024;
 
-/** The retry delay doubles from the first value to the second. */
+/** The retry delay doubles from `retryMsMin` up to `retryMsMax`. */
 const retryMsMin = 100;
 const retryMsMax = 5_000;
 
@@ -32,7 +32,10 @@ const overdueMs = 200;
  * A member waits for this fraction of a message's age before it checks again whether another member is delivering it.
  */
 const inquiryFraction = 1 / 4;
-/** After this many attempts without progress, a node lets the others try too. */
+/**
+ * After this many attempts without progress, a node no longer reports that it is delivering a route, so that other
+ * nodes try too.
+ */
 const attemptsMax = 3;
 
 /** A deadlock that has lasted this long, although outboxes may exceed their limit, is resolved by failing messages. */
@@ -84,7 +87,7 @@ export class MessageDispatcher {
   begin(node: MachineContext, rank: () => number | undefined): void {
     this.#node = node;
     this.#isVoter = () => rank() !== undefined;
-    this.#timers.begin({
+    this.#timers.start({
       rankOf: (name) => {
         const ownRank = rank();
         if (ownRank === undefined) return undefined;
@@ -176,7 +179,7 @@ export class MessageDispatcher {
   #retryAfter(route: Route, ms: number): void {
     if (route.stage === "ready") this.#ready.remove(route);
     route.stage = "waiting";
-    this.#routes.cache(route, []);
+    this.#routes.cacheMessages(route, []);
     this.#timers.set(route.name, ms, route.sinceMs);
   }
 
@@ -191,7 +194,10 @@ export class MessageDispatcher {
     this.#scheduleDispatch();
   }
 
-  /** Returns true if the route is now handed over to the coordinator, which gets one more chance after a takeover. */
+  /**
+   * Hands the route over to the transaction coordinator if it is contended, and returns whether it did. After this node
+   * has taken the route back twice, it no longer does.
+   */
   #tryHandOver(route: Route): boolean {
     if (this.#node === undefined || route.takeovers > 1 || !this.#handovers.isHandedOver(this.#node, route))
       return false;
@@ -200,7 +206,7 @@ export class MessageDispatcher {
     return true;
   }
 
-  /** Routes that become ready in the same tick share a batch. */
+  /** Schedules the start of batches, so that routes that become ready in the same tick share one. */
   #scheduleDispatch(): void {
     if (this.#isDispatchDue) return;
     this.#isDispatchDue = true;
@@ -223,15 +229,15 @@ export class MessageDispatcher {
   async #deliverBatch(node: MachineContext, batch: Batch): Promise<void> {
     for (const route of batch.routes) route.stage = "active";
     const routes = batch.routes.filter((route) => !this.#tryHandOver(route));
-    const share = Math.ceil(batch.bytes / batch.routes.length);
+    const bytesPerRoute = Math.ceil(batch.bytes / batch.routes.length);
     for (const route of routes) this.#receiving.set(route.receiver, route);
     this.#committing += routes.length;
     this.#active += routes.length;
-    this.#activeBytes += routes.length * share;
+    this.#activeBytes += routes.length * bytesPerRoute;
     const handleOutcome = (route: Route, outcome: Outcome): void => {
       if (this.#receiving.get(route.receiver) === route) this.#receiving.delete(route.receiver);
       this.#active--;
-      this.#activeBytes -= share;
+      this.#activeBytes -= bytesPerRoute;
       if (route.stage === "active" && !this.#isStopped) this.#handleOutcome(node, route, outcome);
       this.#updatePendingGauge();
       this.#scheduleDispatch();
@@ -278,8 +284,8 @@ export class MessageDispatcher {
   }
 
   /**
-   * Handles a full receiver. Full instances that wait for each other first exceed their limit, and as a last resort
-   * fail a message.
+   * Handles a full receiver. Full instances that wait for each other may first exceed their outbox limit; as a last
+   * resort, a message is recorded as failed.
    */
   #waitForSpace(node: MachineContext, route: Route, { message, isOutboxFull }: Outcome & { kind: "full" }): void {
     if (!isOutboxFull) {

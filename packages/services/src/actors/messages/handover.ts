@@ -6,8 +6,8 @@ import { peerProtocol } from "../../base/peer-protocols.ts";
 import type { Route, Routes } from "./routes.ts";
 
 /**
- * How long a node leaves a register to the coordinator, how long the coordinator delivers for it (which must be
- * longer), and how often the node renews its request.
+ * How long a node leaves a register's deliveries to the transaction coordinator, how long the coordinator delivers for
+ * it (which must be longer), and how often the node renews its request.
  */
 const handoverMs = 600;
 const adoptMs = 1_000;
@@ -53,7 +53,7 @@ export class Handovers {
     const register = Buffer.from(request.subarray(1)).toString();
     const isNew = (this.#adoptedUntilMs.get(register) ?? 0) <= nowMs;
     this.#adoptedUntilMs.set(register, nowMs + adoptMs);
-    return isNew ? this.#routes.involving(register) : [];
+    return isNew ? this.#routes.findByRegister(register) : [];
   }
 
   #isHandedOver({ replica, clock, requestTimeoutMs }: BaseContext, register: string): boolean {
@@ -80,7 +80,7 @@ export class Handovers {
   /** Whether another node is delivering messages from or to the register. */
   #isDeliveredElsewhere(register: string): boolean {
     let samples = 0;
-    for (const route of this.#routes.involving(register)) {
+    for (const route of this.#routes.findByRegister(register)) {
       if (!route.isOwn) return true;
       if (++samples === samplesMax) break;
     }

@@ -2,7 +2,7 @@ import { decodeJson, encodeTagged } from "../../base/commands.ts";
 import type { BaseContext } from "../../base/context.ts";
 import { askOtherVoters, peerProtocol } from "../../base/peer-protocols.ts";
 
-/** The maximum number of routes in one request. Their names must fit into a frame. */
+/** The maximum number of routes (sender and receiver pairs) in one request. Their names must fit into a frame. */
 const namesMax = 128;
 
 /** A voter that has not responded after this long is assumed to have failed. */

@@ -8,8 +8,9 @@ const overfillFactor = 2;
 const noState = new Uint8Array();
 
 /**
- * An instance during a delivery transaction. Its outbox is kept apart from the metadata that transitions see, so that a
- * batch of messages encodes the outbox once. This class therefore enforces the limits of the outbox. Pure.
+ * The in-memory state of an instance during a delivery transaction. Its outbox is kept apart from the metadata that
+ * transitions see, so that a batch of messages encodes the outbox once. This class therefore enforces the limits of the
+ * outbox. It performs no I/O.
  */
 export class InstanceDraft {
   /** The register without its outbox. */
@@ -40,16 +41,16 @@ export class InstanceDraft {
   }
 
   /**
-   * Applies the decision of a transition. Returns false, and changes nothing, if its result does not fit. `own` is the
-   * message that caused it, if that leaves this outbox.
+   * Applies the decision of a transition. Returns false, and changes nothing, if its result does not fit. `selfMessage`
+   * is the message that caused it, if the instance sent it to itself, so that it leaves this outbox.
    */
-  apply(decision: Decision<unknown>, own: PendingMessage | undefined, mayOverfill: boolean): boolean {
+  apply(decision: Decision<unknown>, selfMessage: PendingMessage | undefined, mayOverfill: boolean): boolean {
     if (decision.kind === "keep") return true;
     const { outbox: sent = [], ...others } = parseTag(decision.kind === "write" ? decision.tag : undefined);
     const payload = decision.kind === "write" ? decision.payload : noState;
     const tag = sent.length === 0 && decision.kind === "write" ? decision.tag : encodeTag(others);
-    const count = this.#count + sent.length - (own === undefined ? 0 : 1);
-    const bytes = this.#bytes + jsonArraySize(sent) - jsonArraySize(own === undefined ? [] : [own]);
+    const count = this.#count + sent.length - (selfMessage === undefined ? 0 : 1);
+    const bytes = this.#bytes + jsonArraySize(sent) - jsonArraySize(selfMessage === undefined ? [] : [selfMessage]);
     const size = instanceBytes(payload, tag) + bytes;
     const isGrowing = size > instanceBytes(this.current?.payload, this.current?.tag) + this.#bytes;
     if (count > 0 && isGrowing && describeSizeExcess(size, this.#valueBytesMax) !== undefined) return false;

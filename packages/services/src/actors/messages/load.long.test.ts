@@ -33,7 +33,7 @@ describe("R33: delivery to a slow or full receiver", () => {
     const machines = sandboxedActor((_, [first]) => (first?.note === "slow" ? actors.cluster.sleep(90) : undefined));
     const actors: ActorCluster = await ActorCluster.start(["a"], () => ({ machines }));
     await actors.run("s", { send: [["r", { note: "slow" }]] });
-    await actors.cluster.until(async () => {
+    await actors.cluster.waitUntil(async () => {
       await actors.run("r", { note: "client" });
       return (await actors.readNotes("r")).includes("slow");
     });
@@ -70,7 +70,7 @@ describe("R33: delivery to a slow or full receiver", () => {
     expect(await actors.failures()).toEqual([]);
   });
 
-  it("a sender of the maximum size reaches a receiver of the maximum size that has an alarm", async () => {
+  it("a message from a sender with a maximum-size state reaches a receiver with a maximum-size state and an alarm", async () => {
     const actors = await ActorCluster.start(names);
     await actors.run("s", { note: "x".repeat(1024 ** 2 - 17 * 1024) });
     await actors.run("large", { note: "x".repeat(1024 ** 2 - 20), alarm: [1e9, {}] });
@@ -104,7 +104,7 @@ describe("R33: full instances that wait for each other", () => {
   it("fail messages at a limited rate if their outboxes grow without end", async () => {
     const actors = await ActorCluster.start(["a"]);
     await actors.run("x", { forward: [1_000, "ID", "ID"] });
-    await actors.cluster.until(async () => (await actors.failures()).length > 0);
+    await actors.cluster.waitUntil(async () => (await actors.failures()).length > 0);
     await actors.cluster.sleep(2_000);
     const failures = await actors.failures();
     expect(failures[0]?.cause).toMatchObject({ reason: "OVERLOADED", message: expect.stringContaining("deadlock") });
@@ -122,7 +122,7 @@ describe("R33: a message loop", () => {
     const actors: ActorCluster = await ActorCluster.start(names, () => ({ machines }));
     const { cluster } = actors;
     await actors.run("x", script);
-    await cluster.until(() => cluster.node("a").workCounters.messagesDelivered > 10);
+    await cluster.waitUntil(() => cluster.node("a").workCounters.messagesDelivered > 10);
     const startedAt = cluster.now();
     await Promise.all(names.map((name) => actors.run("x", { note: "client" }, name)));
     await actors.run("s", { send: [["x", { note: "message", alarm: [0, { note: "alarm" }] }]] });
@@ -130,7 +130,7 @@ describe("R33: a message loop", () => {
     expect(cluster.now() - startedAt).toBeLessThan(1_500);
   });
 
-  it("that creates exponentially many instances does not make other messages wait for its backlog", async () => {
+  it("does not delay other messages behind its backlog, even if it creates exponentially many instances", async () => {
     const countDelivered = (): number => actors.cluster.node("a").workCounters.messagesDelivered;
     const { promise: arrived, resolve } = Promise.withResolvers<number>();
     const machines = sandboxedActor((id) => {
@@ -148,7 +148,7 @@ describe("R33: a message loop", () => {
 });
 
 describe("R33: message delivery in a cluster", () => {
-  it("concentrates on one node the deliveries to a receiver that all nodes send to", async () => {
+  it("routes most deliveries through one node if all nodes send to the same receiver", async () => {
     const machines = sandboxedActor(() => actors.cluster.sleep(2));
     const actors: ActorCluster = await ActorCluster.start(names, () => ({ machines }));
     const runCaller = async (number: number): Promise<void> => {

@@ -22,11 +22,14 @@ it.each([
   { waiting: 4, isReceiving: false, active: ["s"] },
   { waiting: 4, isReceiving: true, active: [] },
   { waiting: 64, isReceiving: false, active: [] },
-])("R33: a sender pauses only if that enlarges its next batch: %j", ({ waiting, isReceiving, active }) => {
-  const queue = new ReadyQueue();
-  queue.add(new Route("s", "first"));
-  const running = queue.take(limits)!;
-  for (let index = 0; index < waiting; index++) queue.add(new Route("s", `r${index}`));
-  if (isReceiving) queue.add(new Route("other", "s"));
-  expect([...queue.activeSenders(running)]).toEqual(active);
-});
+])(
+  "R33: delivery from a sender pauses only if that enlarges the sender's next batch: %j",
+  ({ waiting, isReceiving, active }) => {
+    const queue = new ReadyQueue();
+    queue.add(new Route("s", "first"));
+    const running = queue.take(limits)!;
+    for (let index = 0; index < waiting; index++) queue.add(new Route("s", `r${index}`));
+    if (isReceiving) queue.add(new Route("other", "s"));
+    expect([...queue.activeSenders(running)]).toEqual(active);
+  },
+);

@@ -1,7 +1,8 @@
 import { MultiMap } from "@quorate/primitives";
 import type { Route } from "./routes.ts";
 
-// Groups routes (sender and receiver pairs) into batches that are delivered in one transaction each. Pure.
+// Groups routes (sender and receiver pairs) into batches that are delivered in one transaction each. It performs no
+// I/O.
 
 /** The maximum number of routes in a batch, and the number of messages after which it takes no further route. */
 const routesMax = 64;
@@ -13,7 +14,10 @@ const messagesMax = 256;
  */
 const skipsMax = 3;
 
-/** A conversation between a few instances stays below this number of waiting routes, and so is never delayed. */
+/**
+ * A sender with fewer waiting routes than this is never paused, so that an exchange between a few instances is not
+ * delayed.
+ */
 const activeRoutesMin = 4;
 
 /** Routes that share a register. */
@@ -36,18 +40,18 @@ export interface BatchLimits {
  */
 export class ReadyQueue {
   /** The routes that may start a batch, by flow. */
-  readonly #turns = new MultiMap<number, Route>();
+  readonly #byFlow = new MultiMap<number, Route>();
   /** The fair-queuing groups that have a route which may start a batch, in round-robin order. */
   readonly #flows = new Set<number>();
-  readonly #from = new MultiMap<string, Route>();
-  readonly #to = new MultiMap<string, Route>();
+  readonly #bySender = new MultiMap<string, Route>();
+  readonly #byReceiver = new MultiMap<string, Route>();
   /** The routes of the running batches, by register. */
   readonly #busy = new MultiMap<string, Route>();
 
   add(route: Route): void {
     route.skips = 0;
-    this.#from.add(route.sender, route);
-    this.#to.add(route.receiver, route);
+    this.#bySender.add(route.sender, route);
+    this.#byReceiver.add(route.receiver, route);
     this.#enqueueInFlow(route);
   }
 
@@ -59,14 +63,14 @@ export class ReadyQueue {
   }
 
   #unindexRoute(route: Route): void {
-    this.#from.delete(route.sender, route);
-    this.#to.delete(route.receiver, route);
-    this.#turns.delete(route.flow, route);
-    if (this.#turns.get(route.flow).size === 0) this.#flows.delete(route.flow);
+    this.#bySender.delete(route.sender, route);
+    this.#byReceiver.delete(route.receiver, route);
+    this.#byFlow.delete(route.flow, route);
+    if (this.#byFlow.get(route.flow).size === 0) this.#flows.delete(route.flow);
   }
 
   #enqueueInFlow(route: Route): void {
-    this.#turns.add(route.flow, route);
+    this.#byFlow.add(route.flow, route);
     this.#flows.add(route.flow);
   }
 
@@ -77,11 +81,11 @@ export class ReadyQueue {
   /** Removes the next batch from the queue, and marks its registers as busy until {@link release}. */
   take(limits: BatchLimits): Batch | undefined {
     for (const flow of this.#flows) {
-      const first = this.#turns.get(flow).values().next().value as Route;
-      this.#turns.delete(flow, first);
+      const first = this.#byFlow.get(flow).values().next().value as Route;
+      this.#byFlow.delete(flow, first);
       this.#flows.delete(flow);
       // The iteration reaches the flow again after the others.
-      if (this.#turns.get(flow).size > 0) this.#flows.add(flow);
+      if (this.#byFlow.get(flow).size > 0) this.#flows.add(flow);
       const batch = this.#buildBatch(first, limits);
       if (batch.routes.length === 0) continue;
       for (const route of batch.routes) {
@@ -101,8 +105,8 @@ export class ReadyQueue {
   activeSenders({ routes }: Batch): ReadonlySet<string> {
     const receivers = new Set(routes.map(({ receiver }) => receiver));
     const isActive = (sender: string): boolean => {
-      if (receivers.has(sender) || this.#to.get(sender).size > 0) return false;
-      const waiting = this.#from.get(sender).size;
+      if (receivers.has(sender) || this.#byReceiver.get(sender).size > 0) return false;
+      const waiting = this.#bySender.get(sender).size;
       return waiting >= activeRoutesMin && waiting < routesMax;
     };
     return new Set(routes.map(({ sender }) => sender).filter(isActive));
@@ -121,7 +125,7 @@ export class ReadyQueue {
   /** Queues the first routes of a register that has become free. Their batch collects the others. */
   #requeueRoutesOf(register: string): void {
     if (this.#isBusy(register)) return;
-    for (const [next] of [this.#from.get(register), this.#to.get(register)]) {
+    for (const [next] of [this.#bySender.get(register), this.#byReceiver.get(register)]) {
       if (next !== undefined) this.#enqueueInFlow(next);
     }
   }
@@ -146,7 +150,10 @@ export class ReadyQueue {
     };
     const free = [...new Set([first.receiver, first.sender])].filter((register) => !this.#isBusy(register));
     // Outgoing messages go before incoming ones, whose replies would otherwise fill the outbox.
-    const candidates = [[first], ...free.flatMap((register) => [this.#from.get(register), this.#to.get(register)])];
+    const candidates = [
+      [first],
+      ...free.flatMap((register) => [this.#bySender.get(register), this.#byReceiver.get(register)]),
+    ];
     for (const list of candidates) {
       for (const route of list) if (!addToBatch(route)) return { routes: [...routes], bytes };
     }

@@ -7,20 +7,20 @@ const outbox = (...keys: string[]): PendingMessage[] =>
   keys.map((key) => ({ machine: "m", id: "r", transition: "t", key, at: 0, code: "" }));
 
 /** The number of routes after a delivery of "a" that left the outbox empty, while the store reported `meanwhile`. */
-function routesAfter(meanwhile?: readonly PendingMessage[]): number {
+function countRemainingRoutes(meanwhile?: readonly PendingMessage[]): number {
   const routes = new Routes({ advanced: () => {}, removed: () => {} });
   routes.stored(sender, outbox("a"), 0, true);
   const startedAt = routes.nextSequence();
   if (meanwhile !== undefined) routes.stored(sender, meanwhile, 0, true);
-  routes.confirmed(sender, [], { startedAt, delivered: new Set(["a"]), isOwn: true });
+  routes.mergeConfirmed(sender, [], { startedAt, delivered: new Set(["a"]), isOwn: true });
   return [...routes.all].length;
 }
 
 it("the route table removes a sender and receiver pair whose messages were all delivered", () => {
-  expect(routesAfter()).toBe(0);
-  expect(routesAfter(outbox("a"))).toBe(0);
+  expect(countRemainingRoutes()).toBe(0);
+  expect(countRemainingRoutes(outbox("a"))).toBe(0);
 });
 
 it("R33: the route table keeps a pair for which the store reported a newer message before the delivery returned", () => {
-  expect(routesAfter(outbox("b"))).toBe(1);
+  expect(countRemainingRoutes(outbox("b"))).toBe(1);
 });

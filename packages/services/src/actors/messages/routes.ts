@@ -2,7 +2,8 @@ import { MultiMap } from "@quorate/primitives";
 import { instanceRegister } from "../../base/instance-register.ts";
 import type { PendingMessage } from "../transitions/tag.ts";
 
-// The undelivered messages that this node knows of, by sender and receiver. They are hints only. Pure.
+// The undelivered messages that this node knows of, by sender and receiver. They are hints only. This module performs
+// no I/O.
 
 /** One delivery takes at most this many messages of a route, and no further ones beyond this size. */
 const messagesMax = 128;
@@ -12,7 +13,7 @@ const messageBytes = 200;
 /** The memory for messages that wait for their delivery. Further ones are read again when their turn comes. */
 const cachedBytesMax = 32 * 1024 * 1024;
 
-/** The register of a message's receiver. */
+/** Returns the register of a message's receiver. */
 export function receiverOf({ machine, id }: PendingMessage): string {
   return instanceRegister(machine, id);
 }
@@ -56,7 +57,7 @@ export class Route {
   senderBytes = 0;
   /** The number of consecutive deliveries that made no progress. */
   attempts = 0;
-  /** How often a batch passed the route over because its other register was in use. */
+  /** How often a batch skipped the route because one of its registers was in use. */
   skips = 0;
   /** Whether to deliver only the first message, on its own, because a batch was too large for one transaction. */
   isAlone = false;
@@ -124,7 +125,7 @@ export class Routes {
   }
 
   /** The routes from and to a register. */
-  *involving(register: string): Iterable<Route> {
+  *findByRegister(register: string): Iterable<Route> {
     yield* this.#byReceiver.get(register);
     yield* this.#routesOfSender(register);
   }
@@ -151,20 +152,24 @@ export class Routes {
    * Merges an outbox that a quorum confirmed. The local store does not report a register while it is locked, so this
    * may be the only update for a busy one.
    */
-  confirmed(sender: string, outbox: readonly PendingMessage[], { startedAt, delivered, isOwn }: Confirmation): void {
+  mergeConfirmed(
+    sender: string,
+    outbox: readonly PendingMessage[],
+    { startedAt, delivered, isOwn }: Confirmation,
+  ): void {
     const groups = Map.groupBy(outbox, receiverOf);
     for (const route of this.#routesOfSender(sender)) {
       if (groups.has(route.receiver)) continue;
       const mayHaveNewer = route.storedAt > startedAt && !delivered.has(route.storedLast);
       if (!mayHaveNewer && route.confirmedAt < startedAt) this.#remove(route);
-      else this.cache(route, route.messages?.filter(({ key }) => !delivered.has(key)) ?? []);
+      else this.cacheMessages(route, route.messages?.filter(({ key }) => !delivered.has(key)) ?? []);
     }
     for (const [receiver, messages] of groups)
       this.#update(sender, receiver, messages, isOwn).confirmedAt = this.nextSequence();
   }
 
   /** Keeps the next messages of a route that this node delivers, if there is memory for them. */
-  cache(route: Route, all: readonly PendingMessage[]): void {
+  cacheMessages(route: Route, all: readonly PendingMessage[]): void {
     if (route.messages !== undefined) this.#cachedBytes -= route.bytes;
     route.messages = undefined;
     if (all.length === 0) return;
@@ -188,7 +193,7 @@ export class Routes {
       route.head = head;
       this.#events.advanced(route, isOwn);
     }
-    this.cache(route, messages);
+    this.cacheMessages(route, messages);
     return route;
   }
 
@@ -207,7 +212,7 @@ export class Routes {
     this.#byReceiver.delete(route.receiver, route);
     this.#byName.delete(route.name);
     this.pending -= route.count;
-    this.cache(route, []);
+    this.cacheMessages(route, []);
     this.#events.removed(route);
     route.stage = "gone";
   }

@@ -1,7 +1,8 @@
 import type { MachineFacts } from "./job.ts";
 
 // The `code` field of an alarm, message or effect: `FINGERPRINT@VERSION` or `FINGERPRINT@VERSION/INPUT_VERSION` (R30).
-// Earlier releases copy and compare it as an opaque string, so it can be written at every format level. Pure.
+// Earlier releases copy and compare it as an opaque string, so it can be written at every format level. All functions
+// here are pure.
 
 /** The code that created pending work. */
 export interface CodeStamp {

@@ -7,7 +7,10 @@ import type { TransitionResult } from "./transition-result.ts";
 
 type Forwarded = readonly [fingerprint: string, name: string, id: string, ...Step];
 
-/** A transition with validated input as a command. Only a node that runs the same code executes it (R30). */
+/**
+ * Returns the command with which a validated transition is forwarded. Only a node that runs the same code executes it
+ * (R30).
+ */
 export function transitionCommand(
   { name, fingerprint }: HostedMachine,
   id: string,

@@ -50,7 +50,7 @@ describe("the result of a transition", () => {
     expect(replica.registers.has("machine/actor/a")).toBe(false);
   });
 
-  it("is stored with its work by the node that a transition is forwarded to", () => {
+  it("is stored with its pending work by the node that the transition is forwarded to", () => {
     const { node } = createActorNode();
     const command = transitionCommand(node.machines.get("actor")!, "a", stepOf({ send: [messageTo("b")] }));
     const decision = createCommandHandler(node.machines, node)(command.encode())?.(undefined);
@@ -103,7 +103,7 @@ describe("the result of a transition", () => {
   it.each([
     [{ machine: "nobody", id: "b", transition: "run" }, '"nobody", which is not loaded'],
     [messageTo("é".repeat(513)), "1 to 1024 bytes, got 1026"],
-  ])("fails for a receiver that cannot exist", async (message, text) => {
+  ])("is rejected if it sends a message to a receiver that cannot exist", async (message, text) => {
     const failure = { reason: "TRANSITION_FAILED", message: expect.stringContaining(text) };
     await expect(createActorNode().run({ send: [message] })).rejects.toMatchObject(failure);
   });
@@ -169,7 +169,7 @@ describe("a call from an alarm, message or effect result", () => {
     });
   });
 
-  it("waits for an unknown transition only while a rollout of other code may be in progress", async () => {
+  it("is deferred if its transition is unknown, but only while a code rollout may be in progress", async () => {
     const { node } = createActorNode();
     const prepareTestCall = (fields: object) =>
       prepareCall(node, { ...call, transition: "new", ...fields }, farDeadline());

@@ -68,10 +68,11 @@ export function toDecision(
   const before = parseTag(current?.tag);
   const added = addsWork ? createPendingWork(result, current, writer) : {};
   const tag = buildNextTag(before, result, added, writer);
-  const alarms = result.alarms === undefined ? undefined : describeAlarmExcess(tag);
-  if (alarms !== undefined) return { kind: "keep", output: transitionFailure(`the instance would have ${alarms}`) };
-  const text = isPlain && (before.version ?? 1) === tag.version ? current?.tag : encodeTag(tag);
-  const write = payload === undefined ? deletionWrite(tag) : ({ kind: "write", payload, tag: text } as const);
+  const alarmExcess = result.alarms === undefined ? undefined : describeAlarmExcess(tag);
+  if (alarmExcess !== undefined)
+    return { kind: "keep", output: transitionFailure(`the instance would have ${alarmExcess}`) };
+  const encodedTag = isPlain && (before.version ?? 1) === tag.version ? current?.tag : encodeTag(tag);
+  const write = payload === undefined ? deletionWrite(tag) : ({ kind: "write", payload, tag: encodedTag } as const);
   const excess = hasMessagesOrEffects(tag) ? rejectIfOverLimit(write, current, tag, added, hostOf(writer)) : undefined;
   if (excess !== undefined) return { kind: "keep", output: excess };
   if (payload !== undefined) return { ...write, output };
@@ -181,9 +182,9 @@ function rejectIfOverLimit(
   const growth = oversize !== undefined && bytes > instanceBytes(current?.payload, current?.tag) ? oversize : undefined;
   const excess = (hasMessagesOrEffects(added) ? describeWorkExcess(tag, valueBytesMax, tagBytes) : undefined) ?? growth;
   if (excess === undefined) return undefined;
-  const alone = instanceBytes(write.payload, encodeTag({ ...tag, outbox: [], effects: [], ...added }));
+  const bytesAlone = instanceBytes(write.payload, encodeTag({ ...tag, outbox: [], effects: [], ...added }));
   if (hasMessagesOrEffects(added) || (write.payload?.length ?? 0) > valueBytesMax) {
-    const permanent = describeWorkExcess(added, valueBytesMax) ?? describeSizeExcess(alone, valueBytesMax);
+    const permanent = describeWorkExcess(added, valueBytesMax) ?? describeSizeExcess(bytesAlone, valueBytesMax);
     if (permanent !== undefined) return transitionFailure(`the instance would have ${permanent}`);
   }
   return { kind: "rejected", message: `the instance would have ${excess}`, isFull: true };

@@ -9,7 +9,8 @@ import {
   writeWithTag,
 } from "./tag.ts";
 
-// Removes an alarm, message or effect from its instance, in the same write as its consequence. Pure.
+// Pure functions that remove an alarm, message or effect from its instance, in the same write as the result of its
+// transition.
 
 /** Returns an instance's metadata without one alarm, message or effect; undefined if that item is no longer pending. */
 export type Removal = (tag: Tag) => Tag | undefined;
@@ -67,7 +68,7 @@ export function consumeWork<Output>(
 }
 
 /** Stands in for a transition that is absent or cannot run. It writes nothing. */
-export function withoutTransition<const Output>(output: Output): Change<Output> {
+export function noopChange<const Output>(output: Output): Change<Output> {
   return (current) =>
     current instanceof PendingDecision ? (current as PendingDecision<Output>) : { kind: "keep", output };
 }

@@ -7,7 +7,7 @@ import type { FailureLog } from "./failure-log.ts";
 /** The dependencies of everything that runs transitions. */
 export interface MachineContext extends KvContext, AuthContext {
   readonly machines: Machines;
-  /** No other node has different code, so nothing waits for a rollout. */
+  /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
   readonly failureLog: FailureLog;
   readonly workCounters: WorkCounters;

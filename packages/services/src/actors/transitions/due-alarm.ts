@@ -2,7 +2,7 @@ import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import type { TransitionResult } from "./transition-result.ts";
 import { parseAlarms, type NamedAlarm } from "./tag.ts";
 
-// Defers a transition while its instance has an alarm that is due (R24). Pure.
+// Pure functions that defer a transition while its instance has an alarm that is due (R24).
 
 /** The output of a transition that did not run because this alarm must fire first. */
 export interface AlarmDue {
@@ -24,7 +24,10 @@ export function dueAlarmOf(current: Current | undefined, dueBy: number | undefin
   return first !== undefined && first.at <= dueBy ? first : undefined;
 }
 
-/** The transition, unless an alarm is due at `dueBy`. The check is part of the change, so it costs no read. */
+/**
+ * Wraps a transition so that it does not run if an alarm is due at `dueBy`. The check is part of the change, so it
+ * costs no read.
+ */
 export function unlessAlarmDue(
   change: Change<TransitionResult>,
   dueBy: number | undefined,

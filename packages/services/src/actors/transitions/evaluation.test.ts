@@ -24,7 +24,7 @@ describe("a transition that a runner evaluates", () => {
     }
   });
 
-  it("can be chained after a finished evaluation that another transition already follows", async () => {
+  it("can use the output of a finished evaluation as its input, even if another transition already does", async () => {
     const [first, second, third] = [0, 1, 2].map(() =>
       remoteChange({ run, isForwarded: false, version: 1, fingerprint: "f" }, ["add"]),
     ) as [Change<unknown>, Change<unknown>, Change<unknown>];

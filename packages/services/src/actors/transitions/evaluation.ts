@@ -155,21 +155,21 @@ class Evaluation {
     const batchResults = start === undefined ? [] : await this.#runBatch(start);
     const parts = this.#parts;
     this.#parts = [];
-    let at = start;
+    let current = start;
     for (const [index, pending] of parts.entries()) {
       pending.before = undefined;
       const result = batchResults[index];
-      if (result === undefined || at === undefined) {
+      if (result === undefined || current === undefined) {
         pending.remote.end(pending, undefined);
-        at = undefined;
+        current = undefined;
         continue;
       }
       const next = payloadOf(result);
-      pending.remote.end(pending, { ...at, result, next, isFinal: "isFinal" in result });
-      if (next !== undefined) at = { payload: next, version: this.#evaluator.version };
-      else if (result.kind === "applied" && result.isDeleted === true) at = { payload: undefined, version: 1 };
+      pending.remote.end(pending, { ...current, result, next, isFinal: "isFinal" in result });
+      if (next !== undefined) current = { payload: next, version: this.#evaluator.version };
+      else if (result.kind === "applied" && result.isDeleted === true) current = { payload: undefined, version: 1 };
     }
-    return at;
+    return current;
   }
 
   async #runBatch({ payload, version }: Content): Promise<readonly RunnerResult[]> {

@@ -25,7 +25,7 @@ export class FailureLog {
   readonly #log: Logger;
   /** When each failure was last logged. */
   readonly #loggedAt = new BoundedMap<string, number>(failuresMax);
-  readonly #throwing = new Set<string>();
+  readonly #loggedThrows = new Set<string>();
 
   constructor(clock: Clock, log: Logger) {
     this.#clock = clock;
@@ -35,7 +35,7 @@ export class FailureLog {
   /** Clears the record of logged failures, so that the failures of reloaded code are logged again. */
   reset(): void {
     this.#loggedAt.clear();
-    this.#throwing.clear();
+    this.#loggedThrows.clear();
   }
 
   /** Logs a failed transition. A deliberate rejection is not logged. */
@@ -45,8 +45,8 @@ export class FailureLog {
     const fields = stack === undefined ? site : { ...site, err: Object.assign(new Error(message), { stack }) };
     if (isMistake === true) return this.error(fields, formatTransitionFailure(site, message));
     // A thrown error counts as a rejection for compatibility, but it may be a bug in the machine, so it is logged once.
-    if (this.#throwing.has(name)) return;
-    this.#throwing.add(name);
+    if (this.#loggedThrows.has(name)) return;
+    this.#loggedThrows.add(name);
     const advice = "treated as a rejection; use reject(code) if that is intended";
     this.#log.warn(fields, `${name} threw an error: ${message} (${advice})`);
   }

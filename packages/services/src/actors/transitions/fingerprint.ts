@@ -4,7 +4,7 @@ import type { AnyMachine } from "@quorate/machine";
 /** Incremented when a release changes how the same machine file behaves. */
 const semanticsVersion = 5;
 
-const known = new WeakMap<AnyMachine, string>();
+const fingerprints = new WeakMap<AnyMachine, string>();
 
 /**
  * Identifies a machine's code, so that no node applies an input that was validated by different code (R30). Nodes that
@@ -12,15 +12,16 @@ const known = new WeakMap<AnyMachine, string>();
  * little of a schema.
  */
 export function fingerprintOf(machine: AnyMachine): string {
-  const found = known.get(machine) ?? digest([machine.name, JSON.stringify(machine.initial), sourceTextOf(machine)]);
-  known.set(machine, found);
+  const found =
+    fingerprints.get(machine) ?? digest([machine.name, JSON.stringify(machine.initial), sourceTextOf(machine)]);
+  fingerprints.set(machine, found);
   return found;
 }
 
 /** Records that a machine came from a file; `source` is the hash from {@link Sources}. */
 export function rememberSource(machine: AnyMachine, source: string): void {
   // The definition may depend on the environment, which the initial state partly reflects.
-  known.set(machine, digest([machine.name, JSON.stringify(machine.initial), source]));
+  fingerprints.set(machine, digest([machine.name, JSON.stringify(machine.initial), source]));
 }
 
 /**

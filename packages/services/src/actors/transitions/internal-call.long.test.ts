@@ -34,7 +34,7 @@ describe("R35: pending work whose transition makes the state too large", () => {
     const { cluster, calls: clientOf } = started;
     await clientOf().run("note", "x".repeat(600_000));
     const failures = async () => {
-      await cluster.until(async () => (await clientOf().list()).length > 0);
+      await cluster.waitUntil(async () => (await clientOf().list()).length > 0);
       return await clientOf().list();
     };
     return { ...started, failures };
@@ -76,7 +76,7 @@ describe("R30: a voter without state machines during a long outage of the voter 
     cluster.node("a").messages.stop();
     await clientOf().run("do", { send: [noteMessage("hello")] }, "sender");
     await simulateOutage(cluster);
-    await cluster.until(async () => (await clientOf().pending("sender")).messages.length === 0);
+    await cluster.waitUntil(async () => (await clientOf().pending("sender")).messages.length === 0);
     expect([await clientOf().state(), await clientOf().list()]).toEqual([["hello"], []]);
   });
 
@@ -84,7 +84,7 @@ describe("R30: a voter without state machines during a long outage of the voter 
     const { cluster, calls: clientOf, abandon: abandonEffect } = await start(names, machinesOnlyOnA);
     await abandonEffect("note", 60_000);
     await simulateOutage(cluster);
-    await cluster.until(async () => (await clientOf().pending()).effects.length === 0);
+    await cluster.waitUntil(async () => (await clientOf().pending()).effects.length === 0);
     expect([await clientOf().state(), await clientOf().list()]).toMatchObject([[{ code: "EFFECT_TIMEOUT" }], []]);
   });
 });
@@ -99,6 +99,6 @@ it("R26: a node starts although release 0.2.0 restored an instance with malforme
   await cluster.stop("a");
   await cluster.start("a");
   await clientOf().run("do", { send: [noteMessage("hello")] }, "sender");
-  await cluster.until(async () => ((await clientOf().state()) as unknown[]).length > 0);
+  await cluster.waitUntil(async () => ((await clientOf().state()) as unknown[]).length > 0);
   expect(await clientOf().state()).toEqual(["hello"]);
 });

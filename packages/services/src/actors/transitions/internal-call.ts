@@ -1,5 +1,5 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { clusterTime, sampleMoment } from "../../base/cluster-time.ts";
+import { clusterTime, sampleTimeAndSeed } from "../../base/cluster-time.ts";
 import { ServiceError, type ErrorReason } from "../../base/error.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
 import { decodeStamp } from "./code-stamp.ts";
@@ -10,7 +10,10 @@ import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts
 import type { EffectSource } from "./tag.ts";
 import type { TransitionResult } from "./transition-result.ts";
 
-/** A transition that an alarm, a message or the result of an effect calls. It may be internal. */
+/**
+ * A call of a transition by an alarm, a message or the result of an effect. Unlike a client, it may call an internal
+ * transition.
+ */
 export interface InternalCall {
   readonly machine: string;
   readonly id: string;
@@ -19,7 +22,7 @@ export interface InternalCall {
   readonly input?: string | undefined;
   /** The id of the user with whose permissions the transition runs (R27). */
   readonly by?: string | undefined;
-  /** The code that created the call; see `CodeStamp`. */
+  /** The fingerprint and version of the machine code that created the call; see `CodeStamp`. */
   readonly code: string;
   /** When the call became due, as Unix time in milliseconds. */
   readonly at: number;
@@ -37,7 +40,7 @@ export type PreparedCall =
   | { readonly kind: "later"; readonly retryMs: number }
   | { readonly kind: "failed"; readonly reason: ErrorReason; readonly message: string };
 
-const awaitRollout: PreparedCall = { kind: "later", retryMs: outdatedRetryMs };
+const rolloutRetry: PreparedCall = { kind: "later", retryMs: outdatedRetryMs };
 
 /** Checks the permission and input of a call. Throws OVERLOADED if the check does not finish by the deadline. */
 export async function prepareCall(node: MachineContext, call: InternalCall, deadline: number): Promise<PreparedCall> {
@@ -55,7 +58,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
     // The sender's node had the machine, so another node is likely to have it now. If this node lacks the sender's
     // machine too, it cannot tell whether the machine was removed, however old the call is.
     return isRollingOut(node, call) || !node.machines.has(call.sender ?? name)
-      ? awaitRollout
+      ? rolloutRetry
       : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
   }
   const stamp = decodeStamp(call.code, node.machines.get(call.sender ?? name), machine);
@@ -64,7 +67,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
     describeVersionMismatch(node, name, stamp.inputVersion);
   if (newer !== undefined) {
     return remainingRolloutMs(node, call.at) > 0
-      ? awaitRollout
+      ? rolloutRetry
       : { kind: "failed", reason: "MACHINE_OUTDATED", message: newer };
   }
   const isIgnored = effect !== undefined && machine.transitions[transition] === false;
@@ -73,7 +76,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   const checking = machine.check(id, transition, input, inputVersion);
   const check = await node.deadlines.within(deadline, checking, runnerBusyError);
   if (check.kind === "ok") {
-    const moment = await sampleMoment(node, deadline);
+    const moment = await sampleTimeAndSeed(node, deadline);
     const source = effect && stamp.version < machine.version ? { ...effect, version: stamp.version } : effect;
     const step = stepOf(transition, check.input, source === undefined ? moment : { ...moment, effect: source }, by);
     return { kind: "ready", change: withStateSizeLimit(machine.change(id, step, node), node.valueBytesMax) };
@@ -85,7 +88,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   // During a rolling update, another node may have the code that created the call. The creator of a message may be
   // another machine than its receiver, so any loaded machine may match.
   const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === stamp.fingerprint);
-  if (!hasCode && node.isSoleCode !== true && isRollingOut(node, call)) return awaitRollout;
+  if (!hasCode && node.isSoleCode !== true && isRollingOut(node, call)) return rolloutRetry;
   const reason = check.kind === "invalid-input" ? "INVALID_ARGUMENT" : "UNKNOWN_TRANSITION";
   return { kind: "failed", reason, message: describeInvalidCall(name, transition, check) };
 }

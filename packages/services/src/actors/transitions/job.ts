@@ -14,8 +14,9 @@ export interface MachineFacts {
 }
 
 /**
- * A transition and its JSON input. A step to run also has the time, the random seed and the user id of its operation,
- * and the effect whose result it receives. A step to check has the machine version of its input, if that is an earlier one.
+ * A transition and its JSON input. A step of a `run` job also has the time, the random seed and the user id of its
+ * operation, and the effect whose result it receives. A step of a `check` job has the machine version of its input, if
+ * that is an earlier one.
  */
 export type Step = readonly [
   transition: string,

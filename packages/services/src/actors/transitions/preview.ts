@@ -2,8 +2,8 @@ import { type Change, type Decision, PendingDecision, type Current } from "@quor
 import type { BaseContext } from "../../base/context.ts";
 
 /**
- * The decision that a change would take now, from a linearizable read. Work that waits is retried in this way, because a
- * round that changes nothing still writes the whole register on every voter.
+ * Returns the decision that a change would make now, using a linearizable read. Blocked work is retried this way,
+ * because a Paxos round that changes nothing still writes the whole register on every voter.
  */
 export async function preview<Output>(
   { replica }: BaseContext,

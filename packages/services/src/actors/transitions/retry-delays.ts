@@ -1,10 +1,10 @@
 import type { TransitionResult } from "./transition-result.ts";
 
-// When an alarm, message or effect result that cannot run yet is retried. Pure.
+// Retry delays for an alarm, message or effect result that cannot run yet. This module has no side effects.
 
-/** The retry delay for a transition whose messages or effects do not fit into its instance yet. */
+/** The retry delay for a transition whose messages or effects would exceed the instance's limits on pending work. */
 export const fullRetryMs = 1_000;
-/** The retry delay for a transition that was not attempted because similar ones had to be killed. */
+/** The retry delay for a transition that was not attempted because the machine runner had to kill similar ones. */
 export const untriedRetryMs = 3_000;
 /** The retry delay for a transition that needs other code, which another node may have, or a higher format level. */
 export const outdatedRetryMs = 10_000;
@@ -12,8 +12,8 @@ export const outdatedRetryMs = 10_000;
 export const rolloutMsMax: number = 60 * 60_000;
 
 /** The retry delay if a transition was rejected only for now; undefined if its result is final. */
-export function retryMsOf(ran: TransitionResult): number | undefined {
-  if ("isOutdated" in ran) return outdatedRetryMs;
-  if ("isFull" in ran) return fullRetryMs;
-  return "isUntried" in ran && ran.isUntried ? untriedRetryMs : undefined;
+export function retryMsOf(result: TransitionResult): number | undefined {
+  if ("isOutdated" in result) return outdatedRetryMs;
+  if ("isFull" in result) return fullRetryMs;
+  return "isUntried" in result && result.isUntried ? untriedRetryMs : undefined;
 }

@@ -70,14 +70,14 @@ export interface StoredResult {
 }
 
 const emptyTag: Tag = {};
-const none: Readonly<Record<string, PendingAlarm>> = {};
+const noAlarms: Readonly<Record<string, PendingAlarm>> = {};
 
 /**
  * Caches the most recently parsed metadata. One write passes the same text to several readers, and a delivery
  * alternates between two instances.
  */
-const recent: { readonly text: string; readonly tag: Tag }[] = [];
-const recentMax = 4;
+const parseCache: { readonly text: string; readonly tag: Tag }[] = [];
+const cacheSizeMax = 4;
 
 /**
  * Parses the metadata of an instance. The result is shared between callers and must not be mutated. Throws if the text
@@ -85,9 +85,9 @@ const recentMax = 4;
  */
 export function parseTag(text: string | undefined): Tag {
   if (text === undefined) return emptyTag;
-  for (const entry of recent) if (entry.text === text) return entry.tag;
+  for (const entry of parseCache) if (entry.text === text) return entry.tag;
   const tag = dropMalformedFields(JSON.parse(text));
-  if (recent.unshift({ text, tag }) > recentMax) recent.pop();
+  if (parseCache.unshift({ text, tag }) > cacheSizeMax) parseCache.pop();
   return tag;
 }
 
@@ -119,7 +119,7 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 }
 
 /** Encodes the metadata of an instance without its empty fields; undefined if nothing remains. */
-export function encodeTag({ version = 1, alarms = none, outbox = [], effects = [] }: Tag): string | undefined {
+export function encodeTag({ version = 1, alarms = noAlarms, outbox = [], effects = [] }: Tag): string | undefined {
   const text = JSON.stringify({
     version: version === 1 ? undefined : version,
     alarms: Object.keys(alarms).length === 0 ? undefined : alarms,
@@ -134,7 +134,9 @@ export function isStateless(current: Pick<Current, "payload"> | undefined): bool
   return current !== undefined && current.payload.length === 0;
 }
 
-/** The register of an instance as clients see it: a stateless register is absent. */
+/**
+ * The register of an instance as clients see it: a register that only holds undelivered messages is reported as absent.
+ */
 export function unlessStateless<Stored extends Pick<Current, "payload">>(
   current: Stored | undefined,
 ): Stored | undefined {
@@ -167,7 +169,7 @@ export function deletionWrite({ outbox = [] }: Tag): InstanceWrite {
 
 /** The alarms of an instance by their names. */
 export function parseAlarms(tag: string | undefined): Readonly<Record<string, PendingAlarm>> {
-  return parseTag(tag).alarms ?? none;
+  return parseTag(tag).alarms ?? noAlarms;
 }
 
 /** The version of the machine that wrote a state. */
@@ -176,7 +178,7 @@ export function parseMachineVersion(tag: string | undefined): number {
 }
 
 /** Returns the metadata with all of its alarms, messages and effects attributed to this user. */
-export function attributeToUser({ alarms = none, outbox = [], effects = [], ...others }: Tag, by: string): Tag {
+export function attributeToUser({ alarms = noAlarms, outbox = [], effects = [], ...others }: Tag, by: string): Tag {
   return {
     ...others,
     alarms: Object.fromEntries(Object.entries(alarms).map(([name, alarm]) => [name, { ...alarm, by }])),

@@ -36,8 +36,8 @@ export const levelTooLow: Outdated = {
   isLevel: true,
 };
 
-export function outdatedRejection(written: number, here: number): Outdated {
-  const message = `the state was written by version ${written} of the machine, but this node runs version ${here}`;
+export function outdatedRejection(storedVersion: number, loadedVersion: number): Outdated {
+  const message = `the state was written by version ${storedVersion} of the machine, but this node runs version ${loadedVersion}`;
   return { kind: "rejected", message, isOutdated: true };
 }
 
@@ -49,7 +49,10 @@ export interface Start {
   readonly version: number;
 }
 
-/** The result of a transition in a runner. With `isFinal` it was killed, and is not retried on another state. */
+/**
+ * The result of a transition in a machine runner. `isFinal` means that the runner killed or did not run it, and it is
+ * not retried on another state.
+ */
 export type RunnerResult = TransitionRun | RunnerRejection;
 
 /**

@@ -42,7 +42,7 @@ describe("pending work of a full instance", () => {
     await cluster.sleep(15_000);
     expect(writes.map(({ mock }) => mock.calls.length)).toEqual([0, 0, 0]);
     await calls.run("do", { effects: { e1: null, e2: null } });
-    await cluster.until(async () => (await calls.pending()).effects.some(({ name }) => name === "x"));
+    await cluster.waitUntil(async () => (await calls.pending()).effects.some(({ name }) => name === "x"));
     expect(writes[0]).toHaveBeenCalled();
   });
 });

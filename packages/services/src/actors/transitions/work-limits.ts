@@ -1,6 +1,6 @@
 import { type Tag, encodeTag } from "./tag.ts";
 
-// The limits of the alarms, messages and effects of one instance. Pure.
+// The limits on the alarms, messages and effects of one instance. This module has no side effects.
 
 const alarmsMax = 100;
 /**
@@ -57,7 +57,7 @@ export function describeSizeExcess(bytes: number, valueBytesMax: number): string
 }
 
 /** Describes the limit that an instance with this state and these messages and effects exceeds, if any. */
-export function describeExcess(payload: Uint8Array | undefined, tag: Tag, bytesMax: number): string | undefined {
+export function describeLimitExcess(payload: Uint8Array | undefined, tag: Tag, bytesMax: number): string | undefined {
   return describeWorkExcess(tag, bytesMax) ?? describeSizeExcess(instanceBytes(payload, encodeTag(tag)), bytesMax);
 }
 

@@ -31,12 +31,12 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
     try {
       const { epoch, members, registers, level } = snapshot;
       await send({ begin: { takenAtMs, epoch, members: [...members], registers, level } });
-      const sanitizer = new BackupResolver();
+      const resolver = new BackupResolver();
       const throttle = createThrottle(context);
       for await (const page of snapshot.pages()) {
         if (stream.isClosed()) return;
         requirePermission(context, "backup", everything);
-        const entries = toBackupEntries(page, sanitizer);
+        const entries = toBackupEntries(page, resolver);
         if (entries.length > 0) await send({ entries });
         await throttle();
       }
@@ -49,17 +49,20 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
 
 function toBackupEntries(
   page: readonly BackupSnapshotEntry[],
-  sanitizer: BackupResolver,
+  resolver: BackupResolver,
 ): NonNullable<BackupPart["entries"]> {
   return page.flatMap(({ key, content }) => {
-    const kept = sanitizer.settle(key, content);
+    const kept = resolver.settle(key, content);
     if (kept === undefined) return [];
     const { payload, version, tag } = withoutPeerKeys(kept);
     return [{ key, value: payload, version, ...(tag === undefined ? {} : { tag }) }];
   });
 }
 
-/** While the node serves other requests, the returned function pauses for as long as the last page took. */
+/**
+ * Returns a function to call after each page. If the node has served other requests meanwhile, it pauses for as long as
+ * that page took, up to `pauseMsMax`.
+ */
 function createThrottle({ inFlight, clock }: RequestContext): () => Promise<void> {
   let [requests, since] = [inFlight.total, clock.now()];
   return async () => {

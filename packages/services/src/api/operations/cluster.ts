@@ -103,7 +103,7 @@ export const Cluster: Service<"Cluster"> = {
     async run(context, _, { deadline }) {
       const { configuration } = await context.replica().abort(deadline);
       const { members } = membershipOf(configuration);
-      // This node may not have adopted the epoch yet: a joining node that is left out learns of it last.
+      // This node may not have adopted the epoch yet: a joining node that the abort excludes learns of it last.
       return { header: { ...headerOf(context), epoch: configuration.epoch }, members: toWireMembers(context, members) };
     },
   },
@@ -121,22 +121,22 @@ function membershipOperation<Request extends { readonly options: ChangeOptionsRe
       validate?.(context, request);
       const { expectedEpoch: epoch, dryRun = false, allowDegraded = false } = request.options ?? {};
       const expectedEpoch = epoch === undefined ? undefined : parseUint64("expected_epoch", epoch);
-      let last: Progress | undefined;
+      let lastProgress: Progress | undefined;
       const onProgress = (progress: Progress): void => {
-        last = progress;
+        lastProgress = progress;
         // The DONE phase is not sent here, but once the change has finished, so that it arrives exactly once and last.
         if (progress.phase !== "DONE" && stream.unsent < unsentMax) stream.write(toWireProgress(progress));
       };
       const deadline = deadlineOf(context.clock, changeMsMax, stream.timeoutMs);
       const options = { expectedEpoch, dryRun, allowDegraded };
-      const wanted = decode(request);
-      rejectForbiddenPromotion(context.directory, wanted);
+      const change = decode(request);
+      rejectForbiddenPromotion(context.directory, change);
       const requestDeadline = deadlineOf(context.clock, context.requestTimeoutMs, stream.timeoutMs);
       const configuration =
-        (wanted.kind === "remove"
-          ? await unregisterStandby(context, wanted.name, options, requestDeadline)
-          : undefined) ?? (await changeMembers(context, wanted, options, onProgress, deadline)).configuration;
-      const { keysDone = 0, keysTotal = 0, bytesDone = 0, silent = [] } = last ?? {};
+        (change.kind === "remove"
+          ? await unregisterStandby(context, change.name, options, requestDeadline)
+          : undefined) ?? (await changeMembers(context, change, options, onProgress, deadline)).configuration;
+      const { keysDone = 0, keysTotal = 0, bytesDone = 0, silent = [] } = lastProgress ?? {};
       const reached = { epoch: configuration.epoch, level: levelOf(configuration), silent: [...silent] };
       stream.write({ phase: "DONE", keysDone, keysTotal, bytesDone, ...reached });
     },
@@ -172,10 +172,10 @@ function parseChangeWithRoles({ add, replace, set }: MemberChangeRequestReceived
   return { kind: "replace", oldName: replace.oldName, newName: name, peerUrl, role };
 }
 
-function auditSubjectOf(wanted: MembershipChange): string | undefined {
-  if (wanted.kind === "replace") return `${wanted.oldName}: ${wanted.newName}`;
-  if (wanted.kind === "set") return wanted.members.map(({ name }) => name).join(", ");
-  return "name" in wanted ? wanted.name : undefined;
+function auditSubjectOf(change: MembershipChange): string | undefined {
+  if (change.kind === "replace") return `${change.oldName}: ${change.newName}`;
+  if (change.kind === "set") return change.members.map(({ name }) => name).join(", ");
+  return "name" in change ? change.name : undefined;
 }
 
 function toWireProgress({ phase, keysDone, keysTotal, bytesDone, epoch }: Progress): ChangeProgress {

@@ -65,10 +65,12 @@ interface Instance {
 }
 
 /** The access rule for a request that names only the machine. */
-export const worker: AccessRule<Pick<Instance, "machine">> = { permission: ({ machine }) => workerPermission(machine) };
+export const workerRule: AccessRule<Pick<Instance, "machine">> = {
+  permission: ({ machine }) => workerPermission(machine),
+};
 
 export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; cancelled: readonly string[] }> = {
-  ...worker,
+  ...workerRule,
   needsCaller: true,
   blocks: true,
   timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 3 * requestTimeoutMs,

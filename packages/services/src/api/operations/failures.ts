@@ -8,7 +8,7 @@ import { type FailureQuery, type ListedFailure, listFailures as list } from "../
 import * as failures from "../../actors/failures/resolve.ts";
 import type { Operation, Service } from "../operation.ts";
 
-/** A failure as it is sent. A field that does not apply to its kind is undefined. */
+/** The wire form of a failure record. A field that does not apply to its kind is undefined. */
 export interface WireFailure extends WireWork {
   readonly failureId: string;
   readonly kind: WorkKind;

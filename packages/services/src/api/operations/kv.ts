@@ -73,7 +73,7 @@ export const list: Operation<InputOf<"list">, OutputOf<"list">> = {
   },
 };
 
-const steps = { get, put, expiringPut: put, delete: remove, execute, readState, deleteState };
+const stepOperations = { get, put, expiringPut: put, delete: remove, execute, readState, deleteState };
 
 export const txn: Operation<InputOf<"txn">, OutputOf<"txn">> = {
   // The permissions of both branches are required. A comparison counts as a read because its result is observable.
@@ -83,7 +83,7 @@ export const txn: Operation<InputOf<"txn">, OutputOf<"txn">> = {
         key === "" ? machinePermission("read", machine, id) : get.permission({ key }),
       ),
       ...[...success, ...failure].map((step) =>
-        step === undefined ? anyUser : steps[step.kind].permission(step as never),
+        step === undefined ? anyUser : stepOperations[step.kind].permission(step as never),
       ),
     ]),
   acceptsIdempotencyKey: true,

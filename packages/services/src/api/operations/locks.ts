@@ -27,12 +27,12 @@ export const waitMsMax: number = 10 * 60_000;
 export const ttlMsDefault = 10_000;
 
 /** A lock requires the permission for the key of the same name. It is checked again after each wait. */
-const writer: AccessRule<{ readonly name: string }> = {
+const lockWriteRule: AccessRule<{ readonly name: string }> = {
   permission: ({ name }) => keyPermission("write", name),
   needsCaller: true,
 };
 
-const polling = {
+const longPollOptions = {
   blocks: true,
   timeoutMs: ({ requestTimeoutMs }: Services): number => pollMsMax + 2 * requestTimeoutMs,
 } as const;
@@ -42,7 +42,7 @@ export const acquireWithKeepAlive: Operation<
   { name: string; lease?: string | undefined; ttlMs?: number | undefined; waitMs: number; value: string },
   { fence: number; lease: string }
 > = {
-  ...writer,
+  ...lockWriteRule,
   blocks: true,
   timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 2 * requestTimeoutMs,
   async run(context, { name, lease: given, ttlMs, waitMs, value }, call) {
@@ -67,28 +67,29 @@ export const release: Operation<
   { name: string; lease: string; by: string; fence?: number | undefined },
   { released: boolean }
 > = {
-  ...writer,
+  ...lockWriteRule,
   run: async (context, request) => ({ released: await releaseLock(context, request) }),
 };
 
 export const holder: Operation<{ name: string; otherThan?: Uint64 | undefined; waitMs: number }, Holder> = {
   permission: ({ name }) => keyPermission("read", name),
   needsCaller: true,
-  ...polling,
+  ...longPollOptions,
   async run(context, { name, otherThan, waitMs }, { deadline, signal }) {
-    const known = otherThan === undefined ? undefined : parseUint64("other_than", otherThan);
+    const knownFence = otherThan === undefined ? undefined : parseUint64("other_than", otherThan);
     const until = pollDeadline(context, waitMs, deadline);
-    const found = await readHolder(context, { name, otherThan: known }, until, signal);
+    const found = await readHolder(context, { name, otherThan: knownFence }, until, signal);
     requirePermission(context, "lock holder", keyPermission("read", name));
-    // Any user who knows the id of a lease without an owner can revoke it.
+    // The lease id is hidden from restricted users, because any user who knows the id of a lease without an owner can
+    // revoke it.
     return { ...found, lease: isRestricted(context) ? "" : found.lease };
   },
 };
 
 export const Lock: Service<"Lock"> = {
   Acquire: {
-    ...writer,
-    ...polling,
+    ...lockWriteRule,
+    ...longPollOptions,
     async run(context, { waitMs, resumeFence, ...request }, { deadline, signal }) {
       const [resumed, until] = [parseUint64("resume_fence", resumeFence), pollDeadline(context, waitMs, deadline)];
       const { fence, ahead } = await (resumed === 0

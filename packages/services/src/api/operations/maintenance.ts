@@ -1,5 +1,5 @@
 import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
-import { inspectStored } from "../../cluster/inspect.ts";
+import { inspectLocalRegister } from "../../cluster/inspect.ts";
 import { requireMembership, describeMembers } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
 import { type NodeStatus, buildNodeStatus } from "../../cluster/status.ts";
@@ -26,7 +26,7 @@ export const Maintenance: Service<"Maintenance"> = {
       key === "" ? machinePermission("read", machine, id) : keyPermission("read", key),
     isLocal: ({ withValue }) => !withValue,
     needsCaller: true,
-    run: (context, { withValue, ...subject }) => inspectStored(context, subject, withValue),
+    run: (context, { withValue, ...subject }) => inspectLocalRegister(context, subject, withValue),
   },
   Examine: {
     // Only administrators may call this, because it puts load on the disk and reveals details of the host.

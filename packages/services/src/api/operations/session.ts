@@ -26,9 +26,9 @@ export function operationFor({ kind }: SessionOperation): Operation<SessionOpera
 export function requestSizeOf(operation: SessionOperation | TxnStep): number {
   if (operation.kind === "txn") {
     const { compare, success, failure } = operation;
-    const compared = compare.map(({ target }) => (target?.kind === "value" ? target.value.length : 0));
-    const done = [...success, ...failure].map((step) => (step === undefined ? 0 : requestSizeOf(step)));
-    return [...compared, ...done].reduce((sum, bytes) => sum + bytes, 0);
+    const compareSizes = compare.map(({ target }) => (target?.kind === "value" ? target.value.length : 0));
+    const stepSizes = [...success, ...failure].map((step) => (step === undefined ? 0 : requestSizeOf(step)));
+    return [...compareSizes, ...stepSizes].reduce((sum, bytes) => sum + bytes, 0);
   }
   if (operation.kind === "execute") return operation.inputJson.length;
   return "value" in operation ? operation.value.length : 0;

@@ -17,7 +17,8 @@ import type { Service } from "../operation.ts";
 /** The maximum total length of the machine names in one directory entry. */
 const machinesLengthMax = 2_048;
 
-// Register and Heartbeat authorize their callers themselves: they also accept the token of a node that is not listed.
+// Register and Heartbeat authorize their callers themselves, because they also accept the token of a node that is not
+// registered.
 export const Standby: Service<"Standby"> = {
   Register: {
     permission: () => nothing,
@@ -69,8 +70,8 @@ export const Standby: Service<"Standby"> = {
       const isNewer = version > Number(directoryVersion);
       return {
         view: toWireView(localClusterView(context)),
-        // A standby's view is second-hand, so it sends no store id and does not count as a member that confirms the
-        // view (G8).
+        // A standby only repeats the cluster view that it received, so it sends no store id and does not count as a
+        // member that confirms the view (G8).
         storeId: role.current === "standby" ? "" : context.replica().status().store,
         serving: role.current === "voter" && role.isServing && isCurrent,
         registered: isRegistered() && !entries.some((entry) => entry.store === storeId && entry.isSuspect === true),
@@ -96,8 +97,8 @@ export const Standby: Service<"Standby"> = {
 const [yes, no] = [() => true, () => false];
 
 /**
- * Returns the view that this standby has received, or else this node's configuration. A removed member thus reports the
- * members that replaced it.
+ * Returns the cluster view (members and epoch) that this standby has received, or else this node's configuration. A
+ * removed member thus reports the members that replaced it.
  */
 function localClusterView({ replica, role, name }: RequestContext): ClusterView {
   const { cluster, configuration } = replica().status();

@@ -34,9 +34,9 @@ export function inProcessConnection(server: RpcServer, options: InProcessOptions
       const call: InProcessCall = new InProcessCall(server, path, timeoutMs ?? Number.POSITIVE_INFINITY, metadata, {
         message: (bytes) => events.message(bytes),
         drained: () => events.drained?.(),
-        ended(how) {
+        ended(ending) {
           calls.delete(call);
-          events.ended(how);
+          events.ended(ending);
         },
       });
       calls.add(call);
@@ -102,7 +102,7 @@ class InProcessCall implements RpcCall {
       this.#scheduleDelivery();
     };
     this.client = {
-      // The node keeps views on a request, and the client may reuse its buffer.
+      // The message is copied, because the node keeps slices of a request and the client may reuse its buffer.
       write: (message) => send(Buffer.from(message)),
       end: () => void send(undefined),
       pause: () => setPaused(true),

@@ -27,7 +27,7 @@ const reads: ReadonlySet<string> = new Set(
     [KV.Get, KV.List, Machine.Get, Machine.List, Machine.Alarms, Lease.TimeToLive, Lease.List, Lock.Holder],
     [Machine.Pending, Failure.List],
     [Cluster.MemberList, Cluster.ReconfigurationStatus, Maintenance.Backup, Watch.Watch],
-    // A poll may move to another voter, because the claims of a lost response are released or time out (R34).
+    // A poll may be retried on another voter, because the claims of a lost response are released or time out (R34).
     [Effect.Poll],
   ]
     .flat()
@@ -85,14 +85,14 @@ export async function proxyStream(
     stream.write({ draining: true });
     ended.abort();
   };
-  const leave = method.path === Watch.Watch.path ? watchers.join(drain) : undefined;
+  const unregister = method.path === Watch.Watch.path ? watchers.join(drain) : undefined;
   const stopListening = stream.onClose(() => ended.abort());
   try {
     if (!stream.isClosed()) await relay.stream(caller, method.path, client, reads.has(method.path));
   } catch (error) {
     if (!ended.signal.aborted) throw error;
   } finally {
-    leave?.();
+    unregister?.();
     stopListening();
     ended.abort();
   }

@@ -230,14 +230,14 @@ function peerVerificationOf({ caller }: RequestContext, rpc: RpcCall): Call["pee
 }
 
 /** The RPCs that change data, which a retry would apply again. */
-const writes = /\.(KV\/(Put|Delete|CompareAndSet|Write|Txn)|Machine\/(Execute|Delete)|Lease\/Put)$/;
+const writePathPattern = /\.(KV\/(Put|Delete|CompareAndSet|Write|Txn)|Machine\/(Execute|Delete)|Lease\/Put)$/;
 
 function validateRequest(services: Services, { path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);
   if (rpc.metadata("idempotency-key").length === 0) return undefined;
   // Older nodes ignore this metadata, so honouring it would be unsafe in a mixed cluster.
   const { idempotencyKey } = Object(request) as Pick<Call, "idempotencyKey">;
-  if (path === operateMethod.path || (writes.test(path) && idempotencyKey === undefined)) {
+  if (path === operateMethod.path || (writePathPattern.test(path) && idempotencyKey === undefined)) {
     return invalidArgument(
       "idempotency_key",
       "idempotency-key is not supported as gRPC metadata; call KV.Write or KV.TxnOnce",

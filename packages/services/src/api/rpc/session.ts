@@ -88,7 +88,7 @@ export class Session {
   /** Whether a request waits for memory. No later request starts before it. */
   #isBlocked = false;
   #isPaused = false;
-  /** An error means that a message could not be decoded. */
+  /** The state of the request stream. An error means that a message could not be decoded. */
   #input: "open" | "ended" | Error = "open";
 
   constructor(pipeline: Pipeline, context: RequestContext, stream: Stream<Buffer, Buffer>) {

@@ -17,7 +17,10 @@ import { headerIfReady } from "./header.ts";
 
 /** A message is sent once it reaches about this size, so it exceeds it by at most one large value. */
 const messageBytesMax = 1024 * 1024;
-/** No watch is polled while the client leaves this much unread. Meanwhile the replica keeps the last state of each key. */
+/**
+ * No watch is polled while the client leaves this many bytes unread. Meanwhile the replica keeps the last state of each
+ * key.
+ */
 const unreadBytesMax = 4 * 1024 * 1024;
 /** An idle stream sends an empty message at this interval. */
 const heartbeatMs = 1_000;
@@ -59,7 +62,7 @@ export class WatchStream {
     stream.read(
       (request) => this.#receive(request),
       () => {
-        // Tools such as grpcurl end their side before they read.
+        // Tools such as grpcurl half-close the stream before they read, so the watches stay open.
         this.#isInputEnded = true;
         this.#endIfDone();
       },

@@ -45,11 +45,13 @@ describe("a dead voter", () => {
     expect(await status()).toMatchObject({ state: "idle", reason: "healthy" });
     await cluster.stop("n3");
     const stoppedAtMs = cluster.now();
-    await cluster.until(async () => (await status()).reason === "voter-unreachable");
+    await cluster.waitUntil(async () => (await status()).reason === "voter-unreachable");
     expect((await status()).explanation).toMatch(
       /^will replace the unreachable voter n3 with s1 in \ds, unless it returns$/,
     );
-    expect((await cluster.until(() => formatMembers() === "n1 n2 s1")) - stoppedAtMs).toBeGreaterThan(replaceAfterMs);
+    expect((await cluster.waitUntil(() => formatMembers() === "n1 n2 s1")) - stoppedAtMs).toBeGreaterThan(
+      replaceAfterMs,
+    );
     await cluster.sleep(2 * replaceAfterMs);
     const history = [{ action: { cause: "dead", add: "s1", remove: "n3" }, outcome: "done" }];
     expect(await status("s1")).toMatchObject({ state: "idle", history });
@@ -62,17 +64,17 @@ describe("a dead voter", () => {
     await cluster.sleep(3 * replaceAfterMs);
     expect([formatMembers(), await status()]).toMatchObject(["n1 n2 n3", { state: "paused", next: { add: "s1" } }]);
     await configure({ kind: "resume" });
-    await cluster.until(() => formatMembers() === "n1 n2 s1");
+    await cluster.waitUntil(() => formatMembers() === "n1 n2 s1");
   });
 
   it("is replaced by a node of the same name that restarted with an empty disk", async () => {
     const { cluster, register, status } = await setUp([]);
     await cluster.stop("n3");
-    await cluster.until(async () => (await status()).reason === "no-standby");
+    await cluster.waitUntil(async () => (await status()).reason === "no-standby");
     Object.assign(cluster.host("n3"), { disk: cluster.host("empty").disk });
     await cluster.start("n3");
     await register("n3");
-    await cluster.until(() => cluster.node("n3").replica().status().stage.kind === "member");
+    await cluster.waitUntil(() => cluster.node("n3").replica().status().stage.kind === "member");
   });
 
   it("is replaced only a full replace-after delay after the restart of an observing voter", async () => {
@@ -83,14 +85,16 @@ describe("a dead voter", () => {
     await cluster.stop("n2");
     await cluster.start("n2");
     const restartedAtMs = cluster.now();
-    expect((await cluster.until(() => formatMembers() === "n1 n2 s1")) - restartedAtMs).toBeGreaterThan(replaceAfterMs);
+    expect((await cluster.waitUntil(() => formatMembers() === "n1 n2 s1")) - restartedAtMs).toBeGreaterThan(
+      replaceAfterMs,
+    );
   });
 
   it("is replaced by the next standby if a promotion fails", async () => {
     const { cluster, members: formatMembers, status } = await setUp(["s1", "s2"]);
     cluster.network.filter((frame, _, to) => (to !== "s1" || frame.to === "" ? "deliver" : "drop"));
     await cluster.stop("n3");
-    await cluster.until(() => formatMembers() === "n1 n2 s2");
+    await cluster.waitUntil(() => formatMembers() === "n1 n2 s2");
     const { history } = await status();
     expect(history.map(({ action, outcome }) => `${action.add} ${outcome}`)).toEqual(["s1 failed", "s2 done"]);
   });
@@ -124,7 +128,7 @@ it("autopilot does not undo an operator's membership change that races with its 
 it("autopilot grows to the target size, keeps voters that an operator adds, and shrinks when the target is lowered", async () => {
   const { cluster, configure, members: formatMembers, status } = await setUp(["s1", "s2"], ["n1"]);
   await configure({ kind: "set", voters: 3 });
-  await cluster.until(async () => formatMembers() === "n1 s1 s2" && (await status()).state === "idle");
+  await cluster.waitUntil(async () => formatMembers() === "n1 s1 s2" && (await status()).state === "idle");
   await cluster.start("x");
   await cluster.reconfigure("n1", ["n1", "s1", "s2", "x"]);
   await cluster.sleep(2 * replaceAfterMs);
@@ -133,13 +137,13 @@ it("autopilot grows to the target size, keeps voters that an operator adds, and 
   await expect(configure({ kind: "set", voters: 6 })).rejects.toThrow("voters must be odd, got 6");
   await configure({ kind: "set", voters: 4 });
   await configure({ kind: "set", voters: 1 });
-  await cluster.until(() => formatMembers() === "n1");
+  await cluster.waitUntil(() => formatMembers() === "n1");
 });
 
 it("autopilot spreads the voters over zones, with one change per replace-after period", async () => {
   const { cluster, members: formatMembers } = await setUp(["s1@a", "s2@b", "s3@c"], ["n1@a", "n2@a", "n3@a"]);
-  const firstAtMs = await cluster.until(() => formatMembers() === "n1 n2 s2");
-  expect((await cluster.until(() => formatMembers() === "n1 s2 s3")) - firstAtMs).toBeGreaterThanOrEqual(
+  const firstAtMs = await cluster.waitUntil(() => formatMembers() === "n1 n2 s2");
+  expect((await cluster.waitUntil(() => formatMembers() === "n1 s2 s3")) - firstAtMs).toBeGreaterThanOrEqual(
     replaceAfterMs,
   );
 });
@@ -155,13 +159,13 @@ describe("a leaving voter", () => {
       return hasLeft;
     };
     expect(await Promise.all(["n1", "n2", "n3"].map(leave))).toEqual([true, true, true]);
-    await cluster.until(() => formatMembers("s1") === "s1 s2 s3");
+    await cluster.waitUntil(() => formatMembers("s1") === "s1 s2 s3");
     await cluster.node("s1").directory.refresh();
     const invited = cluster.node("s1").directory.entries.filter(({ kind }) => kind === "absent");
     expect(invited.map(({ name }) => name).toSorted()).toEqual(["n1", "n2", "n3"]);
   });
 
-  it("keeps waiting during a loss of quorum if a standby could still take over", async () => {
+  it("keeps waiting for its replacement during a loss of quorum if a standby could still take over", async () => {
     const { cluster } = await setUp(["s1"]);
     await cluster.sleep(2_000);
     cluster.network.filter(() => "drop");
@@ -174,7 +178,7 @@ describe("a leaving voter", () => {
   it("is not removed because of a stale leaving flag after all nodes restart", async () => {
     const { cluster, register, members: formatMembers, status } = await setUp([]);
     expect(await cluster.node("n3").autopilot.leave(Infinity)).toBe(false);
-    await cluster.until(async () => (await status()).nodes.some(({ note }) => note === "leaving"));
+    await cluster.waitUntil(async () => (await status()).nodes.some(({ note }) => note === "leaving"));
     await cluster.start("s1");
     await cluster.node("n1").autopilot.configure({ kind: "pause" }, Infinity);
     await register("s1");
@@ -187,10 +191,10 @@ describe("a leaving voter", () => {
     expect([formatMembers(), (await status()).history]).toEqual(["n1 n2 n3", []]);
     // With the flag cleared, a short outage is not mistaken for a departure.
     await cluster.stop("n3");
-    await cluster.until(async () => (await status()).reason === "voter-unreachable");
+    await cluster.waitUntil(async () => (await status()).reason === "voter-unreachable");
   });
 
-  it("gives up promptly without a standby, and stays a voter after a restart", async () => {
+  it("gives up leaving promptly if there is no standby, and stays a voter after a restart", async () => {
     const { cluster, register, members: formatMembers } = await setUp([]);
     const startedAtMs = cluster.now();
     expect(await cluster.node("n3").autopilot.leave(Infinity)).toBe(false);
@@ -210,7 +214,7 @@ it("autopilot replaces a suspended voter and keeps the witness", async () => {
   await addWitness(cluster);
   await expect(configure({ kind: "set", voters: 3 })).rejects.toThrow("voters must be 2 in a cluster with a witness");
   await cluster.stop("n2");
-  await cluster.until(() => formatMembers() === "n1 s1 w");
+  await cluster.waitUntil(() => formatMembers() === "n1 s1 w");
   expect((await status()).nodes.map(({ name, role }) => `${name} ${role}`)).toEqual([
     "n1 voter",
     "w witness",
@@ -223,10 +227,10 @@ it("autopilot replaces a dead suspended voter immediately if the sole voter is l
   await addWitness(cluster);
   await configure({ kind: "set", replaceAfterMs: 3_600_000 });
   await cluster.stop("n2");
-  await cluster.until(() => suspendedIn(cluster.node("n1").replica().status().configuration!) !== undefined);
+  await cluster.waitUntil(() => suspendedIn(cluster.node("n1").replica().status().configuration!) !== undefined);
   const { autopilot, clock } = cluster.node("n1");
   expect(await autopilot.leave(clock.now() + 20_000)).toBe(true);
-  await cluster.until(() => formatMembers("w") === "s1 s2 w");
+  await cluster.waitUntil(() => formatMembers("w") === "s1 s2 w");
 });
 
 it("autopilot sends no probes or reads while it is disabled", async () => {

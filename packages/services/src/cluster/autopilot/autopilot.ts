@@ -31,13 +31,13 @@ import {
   type AutopilotState,
   type StoredAttempt,
   autopilotRegister,
-  confirmedLeaving,
+  confirmedLeavingStores,
   decodeState,
   reconcileState,
   withAttempt,
-  withLeaving,
+  withLeavingFlag,
   withOutcome,
-  clearLeavingOfRestarted,
+  clearStaleLeavingFlags,
 } from "./content.ts";
 import { type SettingsChange, changeSettings, isSameState, updateState } from "./settings.ts";
 import { type AutopilotStatus, describeAction, offStatus, buildAutopilotStatus } from "./status.ts";
@@ -54,7 +54,7 @@ export interface AutopilotContext extends BaseContext {
  * The interval between health probes of the cluster while a member waits to leave. That member checks its progress four
  * times as often.
  */
-const leavingMs = 100;
+const leavingIntervalMs = 100;
 /** A leaving voter gives up after this long without a usable standby. */
 const giveUpMs = 10_000;
 /** These errors come from races and do not mean that the action is bad, so they cause no backoff. */
@@ -78,15 +78,15 @@ export class Autopilot {
   /** When the latest round of health probes ended. Observations from earlier rounds are ignored. */
   #surveyedAtMs = Number.NaN;
   /** The stores whose disks were full in the latest round of health probes. */
-  #full: readonly StoreId[] = [];
+  #fullDiskStores: readonly StoreId[] = [];
   #rejectedAtMs = new Map<StoreId, number>();
   /** When this process first saw each attempt with its current outcome. The register holds far fewer than the limit. */
   readonly #seenAtMs = new BoundedMap<string, number>(64);
-  #settled = { stores: "", sinceMs: 0 };
+  #stableMembership = { stores: "", sinceMs: 0 };
   #phase: "new" | "sleeping" | "running" | "woken" | "stopped" = "new";
   #cancel: (() => void) | undefined;
   #isChanging = false;
-  /** Set while this node is leaving: the time at which it gives up, unless a decision extends it. */
+  /** Set while this node is leaving: the time at which it gives up. Progress of autopilot extends that time. */
   #leaving: { giveUpAtMs: number } | undefined;
 
   constructor(node: AutopilotContext) {
@@ -117,7 +117,9 @@ export class Autopilot {
     if (isNew) this.#wake();
   }
 
-  /** Reads the settings from a quorum, and explains the decision that follows from the latest survey. */
+  /**
+   * Reads the settings from a quorum, and explains the decision that follows from the latest round of health probes.
+   */
   async status(deadline: number): Promise<AutopilotStatus> {
     return await this.#computeStatus(await this.#readState(deadline));
   }
@@ -145,7 +147,7 @@ export class Autopilot {
       const canProgress = this.#latest !== undefined && !["blocked", "paused"].includes(this.#latest.state);
       if (isChanging || (canProgress && this.#hasPromotableStandby())) leaving.giveUpAtMs = clock.now() + giveUpMs;
       if (this.#phase === "stopped" || clock.now() >= Math.min(deadline, leaving.giveUpAtMs)) return false;
-      await sleep(clock, leavingMs / 4);
+      await sleep(clock, leavingIntervalMs / 4);
     }
   }
 
@@ -173,8 +175,10 @@ export class Autopilot {
     if (phase === "woken") return this.#sleep(0);
     const isOn = this.#state !== undefined || decodeState(this.#stored, replica().status().cluster) !== undefined;
     const isUrgent = this.#leaving !== undefined || (this.#state?.leaving.length ?? 0) > 0;
-    const isHurried = isUrgent && this.#latest?.state !== "blocked" && this.#latest?.state !== "paused";
-    const intervalMs = isHurried ? leavingMs : surveyIntervalMs(this.#state?.settings.replaceAfterMs ?? Infinity);
+    const probesFaster = isUrgent && this.#latest?.state !== "blocked" && this.#latest?.state !== "paused";
+    const intervalMs = probesFaster
+      ? leavingIntervalMs
+      : surveyIntervalMs(this.#state?.settings.replaceAfterMs ?? Infinity);
     if (isOn || this.#leaving) this.#sleep(Math.max(0, startedAtMs + intervalMs - clock.now()));
   }
 
@@ -196,8 +200,8 @@ export class Autopilot {
     // The configuration is taken after the read, so that it is at least as recent as the autopilot state.
     const { configuration = known } = replica().status();
     const current = reconcileState(before, configuration, (attempt) => this.#attemptAgeMs(attempt));
-    const unmarked = clearLeavingOfRestarted(current, { observations: this.#latestObservations() });
-    const state = withLeaving(unmarked, store, this.#leaving && process);
+    const withoutRestarted = clearStaleLeavingFlags(current, { observations: this.#latestObservations() });
+    const state = withLeavingFlag(withoutRestarted, store, this.#leaving && process);
     const view = this.#buildView(state, configuration);
     const decision = decideAutopilot(view);
     this.#publishStatus(buildAutopilotStatus(state, view, decision), view);
@@ -214,8 +218,8 @@ export class Autopilot {
     this.#state = undefined;
     this.#latest = undefined;
     this.#observations = [];
-    this.#full = [];
-    this.#settled = { stores: "", sinceMs: 0 };
+    this.#fullDiskStores = [];
+    this.#stableMembership = { stores: "", sinceMs: 0 };
   }
 
   async #readState(deadline: number): Promise<AutopilotState | undefined> {
@@ -228,7 +232,7 @@ export class Autopilot {
     const standbys = selectStandbysToProbe(this.#listCandidates(), this.#rejectedAtMs);
     const reports = await runSurvey(this.#node, standbys, timeoutMs);
     this.#surveyedAtMs = this.#node.clock.now();
-    this.#full = reports.flatMap(({ full = [] }) => full);
+    this.#fullDiskStores = reports.flatMap(({ full: fullDiskStores = [] }) => fullDiskStores);
     this.#observations = recordSurvey(this.#observations, reports, { nowMs: this.#surveyedAtMs, timeoutMs });
   }
 
@@ -254,7 +258,7 @@ export class Autopilot {
       .map(({ store }) => store)
       .toSorted()
       .join();
-    if (stores !== this.#settled.stores) this.#settled = { stores, sinceMs: clock.now() };
+    if (stores !== this.#stableMembership.stores) this.#stableMembership = { stores, sinceMs: clock.now() };
     const zones = membersOf(configuration).flatMap(({ node, store }) => {
       const zone = directory.zoneOf(store);
       return zone === undefined ? [] : [[node, zone] as const];
@@ -262,14 +266,14 @@ export class Autopilot {
     return {
       settings,
       configuration,
-      leaving: confirmedLeaving(state, { configuration, observations }),
-      full: this.#full,
+      leaving: confirmedLeavingStores(state, { configuration, observations }),
+      full: this.#fullDiskStores,
       zones: new Map(zones),
       candidates: this.#listCandidates(),
       machines: [...machines.keys()],
       observations,
       attempts: attempts.map((attempt) => ({ ...attempt, ageMs: this.#attemptAgeMs(attempt) })),
-      settledMs: clock.now() - this.#settled.sinceMs,
+      settledMs: clock.now() - this.#stableMembership.sinceMs,
     };
   }
 
@@ -284,7 +288,8 @@ export class Autopilot {
     if (stored === undefined) return offStatus;
     // This store may have missed the write that turned autopilot on.
     if (this.#state === undefined) this.#wake();
-    // A change of the settings has been applied by now, so it must not fail here.
+    // A requested change of the settings is already applied at this point, so a failed refresh must not fail the
+    // request.
     await this.#node.directory.refresh().catch(() => undefined);
     const { configuration } = this.#node.replica().status();
     if (configuration === undefined) return offStatus;

@@ -64,15 +64,15 @@ export function reconcileState(
     return { ...attempt, outcome, error: outcome === "failed" ? "the change was aborted or never started" : undefined };
   });
   return {
-    ...filterLeaving(state, (store) => findMember(configuration, store) !== undefined),
+    ...filterLeavingFlags(state, (store) => findMember(configuration, store) !== undefined),
     settings: { ...settings, mayShrink: settings.mayShrink && !hasShrunk },
     attempts,
   };
 }
 
 /** Flags a member as leaving on behalf of `process`, or clears its flag if `process` is undefined. */
-export function withLeaving(state: AutopilotState, store: StoreId, process: string | undefined): AutopilotState {
-  if (process === undefined) return filterLeaving(state, (each) => each !== store);
+export function withLeavingFlag(state: AutopilotState, store: StoreId, process: string | undefined): AutopilotState {
+  if (process === undefined) return filterLeavingFlags(state, (each) => each !== store);
   const leaving = state.leaving.includes(store) ? state.leaving : [...state.leaving, store];
   return { ...state, leaving, leavingProcesses: { ...state.leavingProcesses, [store]: process } };
 }
@@ -83,11 +83,11 @@ type Surveyed = Pick<AutopilotView, "configuration" | "observations">;
  * Clears the leaving flags of members that have restarted since they set them. A suspended voter cannot do so itself
  * (G7).
  */
-export function clearLeavingOfRestarted(
+export function clearStaleLeavingFlags(
   state: AutopilotState,
   { observations }: Pick<Surveyed, "observations">,
 ): AutopilotState {
-  return filterLeaving(state, (store) => {
+  return filterLeavingFlags(state, (store) => {
     const flaggingProcess = state.leavingProcesses?.[store];
     return (
       flaggingProcess === undefined ||
@@ -97,17 +97,17 @@ export function clearLeavingOfRestarted(
 }
 
 /**
- * Returns the members whose leaving flag is confirmed: the process that set the flag reported in the latest survey, or
- * a majority could not reach it (G7).
+ * Returns the members whose leaving flag is confirmed: the process that set the flag reported in the latest round of
+ * health probes, or a majority could not reach it (G7).
  */
-export function confirmedLeaving(state: AutopilotState, view: Surveyed): readonly StoreId[] {
+export function confirmedLeavingStores(state: AutopilotState, view: Surveyed): readonly StoreId[] {
   const hasReported = (store: StoreId): boolean => view.observations.some(({ observer }) => observer === store);
-  return clearLeavingOfRestarted(state, view).leaving.filter(
+  return clearStaleLeavingFlags(state, view).leaving.filter(
     (store) => hasReported(store) || nodeHealthOf(view, store).state === "unreachable",
   );
 }
 
-function filterLeaving(state: AutopilotState, isKept: (store: StoreId) => boolean): AutopilotState {
+function filterLeavingFlags(state: AutopilotState, isKept: (store: StoreId) => boolean): AutopilotState {
   const leaving = state.leaving.filter(isKept);
   const processes = Object.entries(state.leavingProcesses ?? {}).filter(([store]) =>
     leaving.includes(store as StoreId),

@@ -100,7 +100,10 @@ function checkSettings(
   }
 }
 
-/** Rejects an even target, except the current number or target, and 2, which a witness requires. */
+/**
+ * Rejects an even number of voters, unless it is the current number, the current target, or 2, which a witness
+ * requires.
+ */
 function checkVoterCountIsOdd(
   voters: number | undefined,
   configuration: Configuration,

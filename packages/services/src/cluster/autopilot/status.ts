@@ -120,7 +120,7 @@ export function describeAction({ cause, add, remove }: AutopilotAction): string 
 function explainDecision(view: AutopilotView, decision: Exclude<AutopilotDecision, { state: "ready" }>): string {
   const { configuration, settings } = view;
   const action = decision.next && describeAction(decision.next);
-  const later = `will ${action} in ${formatDurationMs(decision.waitMs ?? 0)}`;
+  const plannedAction = `will ${action} in ${formatDurationMs(decision.waitMs ?? 0)}`;
   const count = voterCountOf(configuration);
   switch (decision.reason) {
     case "healthy": {
@@ -140,8 +140,9 @@ function explainDecision(view: AutopilotView, decision: Exclude<AutopilotDecisio
     case "observing":
       return `waiting for a majority of the members to report which nodes they reach${action ? `, in order to ${action}` : ""}`;
     case "voter-unreachable":
-      if (decision.next?.add !== undefined || decision.next?.cause === "shrink") return `${later}, unless it returns`;
-      return `${later}, but no standby is available yet; start one with \`quorate start --role standby\``;
+      if (decision.next?.add !== undefined || decision.next?.cause === "shrink")
+        return `${plannedAction}, unless it returns`;
+      return `${plannedAction}, but no standby is available yet; start one with \`quorate start --role standby\``;
     case "witness-unreachable":
       return "the witness is unreachable, and autopilot does not replace a witness; restart it, or run `quorate member replace`";
     case "disk-full": {
@@ -155,9 +156,9 @@ function explainDecision(view: AutopilotView, decision: Exclude<AutopilotDecisio
         : "waiting until all members reach each other";
     }
     case "rate-limited":
-      return `${later}: the members and the standby must be stable for ${formatDurationMs(settings.replaceAfterMs)} first`;
+      return `${plannedAction}: the members and the standby must be stable for ${formatDurationMs(settings.replaceAfterMs)} first`;
     case "backoff":
-      return `${later}: the last attempt failed`;
+      return `${plannedAction}: the last attempt failed`;
     case "no-standby":
       return `cannot ${action}: no standby is available; start one with \`quorate start --role standby\``;
     case "too-few-standbys":

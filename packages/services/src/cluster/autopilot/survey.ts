@@ -4,7 +4,8 @@ import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
 import type { BaseContext } from "../../base/context.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
 
-// A survey asks every member to probe the members and some standbys. Observers keep no state, so a witness can be one.
+// A survey is one round of health probes: it asks every member to probe the members and some standbys. The probing
+// members (observers) keep no state, so a witness can be one.
 
 /** A survey probes at most this many standbys, which bounds its cost and the connections of each member. */
 const probedStandbysMax = 16;
@@ -38,7 +39,7 @@ export async function runSurvey(
   const others = standbys.filter(({ store }) => !members.some((each) => each.store === store));
   const targets = [
     ...members.map(({ store, address }) => ({ store, address, isStandby: false })),
-    // The store of a standby that is never promoted does not report itself as blank.
+    // A standby that must not be promoted does not report its store as blank, so it is probed like a member.
     ...others.map(({ store, address, neverPromote }) => ({ store, address, isStandby: neverPromote !== true })),
   ];
   const request = { timeoutMs, targets };

@@ -68,7 +68,7 @@ export function isCommittedMember(configuration: Configuration, store: string): 
   return members.some((member) => member.store === store);
 }
 
-/** Whether a standby that is taken off the list keeps its token, and the current cluster time. */
+/** Whether a deregistered standby keeps its token, and the current cluster time. */
 export interface Retention {
   readonly keepsToken: boolean;
   readonly nowMs: number;
@@ -77,7 +77,10 @@ export interface Retention {
 /** A member or standby, and the URL at which it should respond. */
 export type Claim = Pick<DirectoryEntry, "store" | "url">;
 
-/** The members that have either the name or the URL of a node. One that has both is a node that has lost its store. */
+/**
+ * The members that have either the name or the URL of the registering node, but not both. If both match, the node is
+ * that member and has lost its store.
+ */
 export function conflictingMembers(node: Registration, configuration: Configuration): readonly Member[] {
   return membersOf(configuration).filter(
     (member) => member.store !== node.store && (member.node === node.name) !== (member.address === node.url),
@@ -142,14 +145,15 @@ export function withRegistration(
   const isPartialMatch = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
   const member = conflictingMembers(node, configuration).find(({ store }) => responded.get(store) !== false);
   if (member !== undefined) throw conflictError("MEMBER_EXISTS", node, `member ${member.node}`, member.address);
-  const isOwn = ({ tokenHash }: DirectoryEntry): boolean => tokenHash !== undefined && tokenHash === node.tokenHash;
-  const standbys = others.filter((entry) => entry.kind === "standby" && !isOwn(entry));
+  const hasSameToken = ({ tokenHash }: DirectoryEntry): boolean =>
+    tokenHash !== undefined && tokenHash === node.tokenHash;
+  const standbys = others.filter((entry) => entry.kind === "standby" && !hasSameToken(entry));
   const rival = standbys.find(
     (entry) => responded.get(entry.store) === true || (isPartialMatch(entry.name, entry.url) && isAlive(entry)),
   );
   if (rival !== undefined) throw conflictError("NAME_EXISTS", node, `standby ${rival.name}`, rival.url);
   const isSuperseded = (entry: DirectoryEntry): boolean =>
-    !isCommittedMember(configuration, entry.store) && (isOwn(entry) || entry.name === node.name);
+    !isCommittedMember(configuration, entry.store) && (hasSameToken(entry) || entry.name === node.name);
   // Addresses are reused. The node that had this URL may return at another one, and needs its token then.
   const isDisplaced = ({ url, store }: DirectoryEntry): boolean =>
     url === node.url && !isCommittedMember(configuration, store);
@@ -176,8 +180,8 @@ function conflictError(
 }
 
 /**
- * Takes standbys off the list. While authentication is disabled, a node needs no token to return, and its token is
- * dropped: a hidden credential must not outlive `auth enable`.
+ * Deregisters the standbys that match `isGone`. While authentication is disabled, a node needs no token to return, and
+ * its token is dropped: a hidden credential must not outlive `auth enable`.
  */
 export function withoutStandbys(
   entries: Entries,
@@ -194,7 +198,7 @@ export function withoutStandbys(
 }
 
 /** Marks standbys as suspect. */
-export function withSuspects(entries: Entries, isSilent: (entry: DirectoryEntry) => boolean): Entries {
+export function markSuspectStandbys(entries: Entries, isSilent: (entry: DirectoryEntry) => boolean): Entries {
   return entries.map((entry) => (entry.kind === "standby" && isSilent(entry) ? { ...entry, isSuspect: true } : entry));
 }
 

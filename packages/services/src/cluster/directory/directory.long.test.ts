@@ -17,12 +17,12 @@ import { missedSweepsMax, sweepMs } from "./directory.ts";
 
 const registrationOf = (name: string, store = name) => ({ name, url: `http://${name}:1`, store, tokenHash: store });
 
-describe("directory entries", () => {
+describe("the node directory", () => {
   const configuration = stableConfigurationOf(["n1", "n2"]);
   const register = (entries: Entries, entry: ReturnType<typeof registrationOf>, isAlive = true): Entries =>
     withRegistration(entries, entry, configuration, () => isAlive);
 
-  it("are limited in number, for both running standbys and stopped nodes", () => {
+  it("limits the number of entries, for both running standbys and stopped nodes", () => {
     let entries: Entries = [];
     for (const nowMs of [1, 2]) {
       for (let index = 0; index < standbysMax; index++)
@@ -34,7 +34,7 @@ describe("directory entries", () => {
     expect(reconcileEntries(entries, configuration, 2 + absentMsMax)).toEqual([]);
   });
 
-  it("reject a standby whose name or URL belongs to a running node", () => {
+  it("rejects a standby whose name or URL belongs to a running node", () => {
     const entries = register([], registrationOf("s"));
     const namesake = { ...registrationOf("s", "other"), url: "http://other:1" };
     expect(() => register(entries, namesake)).toThrow("conflicts with standby s");
@@ -43,7 +43,7 @@ describe("directory entries", () => {
     expect(register(entries, namesake, false)).toMatchObject([{ store: "other" }]);
   });
 
-  it("accept a node that returns with a new store", () => {
+  it("accepts a node that returns with a new store", () => {
     expect(register(register([], registrationOf("s")), registrationOf("s", "new"))).toMatchObject([{ store: "new" }]);
     expect(register([], { ...registrationOf("n2", "new"), url: "http://127.0.0.1:4050" })).toMatchObject([
       { kind: "standby" },

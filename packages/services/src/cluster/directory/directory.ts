@@ -2,7 +2,7 @@ import { type Configuration, type Member, findMember, supports } from "@quorate/
 import type { Change } from "@quorate/replica";
 import type { Access } from "../../auth/access.ts";
 import type { BaseContext } from "../../base/context.ts";
-import { ServiceError, withRejection } from "../../base/error.ts";
+import { ServiceError, withErrorAsOutput } from "../../base/error.ts";
 import { requireRoles } from "../../base/features.ts";
 import {
   type Claim,
@@ -20,14 +20,14 @@ import {
   reconcileEntries,
   withInvitation,
   withRegistration,
-  withSuspects,
+  markSuspectStandbys,
   withoutStandbys,
 } from "./content.ts";
 
 /** While the directory has entries, a voter reads it and removes stale ones at this interval. */
 export const sweepMs = 5_000;
 /**
- * A voter marks a standby as suspect after this many sweeps without a heartbeat, and takes it off the list after twice as
+ * A voter marks a standby as suspect after this many sweeps without a heartbeat, and deregisters it after twice as
  * many. A standby that reaches any voter clears the mark, so one bad link does not remove it.
  */
 export const missedSweepsMax = 6;
@@ -161,7 +161,7 @@ export class Directory {
     this.heard(node.store);
   }
 
-  /** Takes a standby that is stopping off the list. It can register again with its own token. */
+  /** Deregisters a standby that is stopping. It can register again with its own token. */
   async deregister(store: string, deadline: number): Promise<void> {
     const retention = this.#retentionPolicy();
     await this.#update((entries) => withoutStandbys(entries, (entry) => entry.store === store, retention), deadline);
@@ -204,17 +204,18 @@ export class Directory {
   /** Resolves with whether the entries changed. */
   async #update(change: Update, deadline: number): Promise<boolean> {
     const replica = this.#node.replica();
-    const { cluster = "", configuration: first } = replica.status();
-    if (first === undefined) throw new ServiceError("NOT_READY", `${this.#node.name} has not joined a cluster yet`);
-    requireRoles(first, "standbys and zones require");
+    const { cluster = "", configuration: initialConfiguration } = replica.status();
+    if (initialConfiguration === undefined)
+      throw new ServiceError("NOT_READY", `${this.#node.name} has not joined a cluster yet`);
+    requireRoles(initialConfiguration, "standbys and zones require");
     const update: Change<{ entries: Entries; isChanged: boolean }> = (current) => {
       const before = decodeDirectory(current?.payload, cluster);
       // The round runs in this node's current epoch, which is at least as new as that of any entry.
-      const entries = change(before, replica.status().configuration ?? first);
+      const entries = change(before, replica.status().configuration ?? initialConfiguration);
       if (isSame(entries, before)) return { kind: "keep", output: { entries, isChanged: false } };
       return { kind: "write", payload: encodeDirectory(cluster, entries), output: { entries, isChanged: true } };
     };
-    const { output, version } = await replica.change(directoryRegister, withRejection(update), deadline);
+    const { output, version } = await replica.change(directoryRegister, withErrorAsOutput(update), deadline);
     if (output instanceof ServiceError) throw output;
     this.learn(output.entries, version);
     return output.isChanged;
@@ -264,7 +265,10 @@ export class Directory {
     return new Set(conflicts.filter(({ store }) => responded.get(store)).map(({ standby }) => standby.store));
   }
 
-  /** The time from which an entry expires. It errs on the late side, so that one slow clock cannot shorten it (R24). */
+  /**
+   * The cluster time from which the expiry of an entry is counted. It errs on the late side, so that one slow clock
+   * cannot shorten the entry's lifetime (R24).
+   */
   #nowMs(): number {
     const { replica, clock } = this.#node;
     return Math.floor(replica().timeAtMost?.() ?? clock.wall?.() ?? 0);
@@ -300,7 +304,7 @@ export class Directory {
       // A standby that is being promoted must keep its entry.
       if (configuration.kind === "joint") return entries;
       const current = withoutStandbys(reconcileEntries(entries, configuration, nowMs), isGone, retention);
-      return withSuspects(current, (entry) => missed(entry) > missedSweepsMax);
+      return markSuspectStandbys(current, (entry) => missed(entry) > missedSweepsMax);
     };
     const { configuration } = replica().status();
     if (configuration === undefined || isSame(change(this.#entries, configuration), this.#entries)) return;
@@ -308,7 +312,7 @@ export class Directory {
   }
 }
 
-const fields = [
+const comparedFields = [
   "kind",
   "name",
   "url",
@@ -323,7 +327,7 @@ const fields = [
 
 /** Returns a canonical string for comparing directories. */
 function canonicalText(entries: Entries): string {
-  return JSON.stringify(entries.map((entry) => JSON.stringify(entry, fields)).toSorted());
+  return JSON.stringify(entries.map((entry) => JSON.stringify(entry, comparedFields)).toSorted());
 }
 
 function isSame(one: Entries, other: Entries): boolean {

@@ -28,7 +28,7 @@ describe("a standby with the name or URL of a member", () => {
     await cluster.node("n1").autopilot.configure({ kind: "set", replaceAfterMs: 4_000 }, Infinity);
     await cluster.stop("n3");
     await register(cluster, name, url);
-    await cluster.until(() => cluster.node(name).role.current === "voter");
+    await cluster.waitUntil(() => cluster.node(name).role.current === "voter");
     const { configuration } = cluster.node(name).replica().status();
     const members = configuration?.kind === "stable" ? configuration.members : [];
     expect(members.map(({ node, address }) => `${node} ${address}`).toSorted()).toEqual([

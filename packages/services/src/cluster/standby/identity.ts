@@ -42,8 +42,8 @@ export function proxyMetadata(access: Pick<Access, "pass">, caller: Caller): Met
 }
 
 /**
- * The client of a proxied call. The proxying node vouches for its certificate, so it is identified only as long as that
- * node is authenticated. It never has the rights of that node.
+ * The client of a proxied call. The proxying node vouches for the client's certificate, so the client is identified
+ * only as long as that node is authenticated. The client never has the rights of that node.
  */
 export class ProxiedClient extends Caller {
   readonly #proxyNode: Caller;

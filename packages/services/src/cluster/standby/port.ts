@@ -9,7 +9,7 @@ export type Ending = { readonly kind: "ok" } | { readonly kind: "unsent" } | Ses
 export interface CallEvents {
   message(bytes: Buffer): void;
   drained?(): void;
-  ended(how: Ending): void;
+  ended(ending: Ending): void;
 }
 
 /** The client's end of a call, which carries encoded protobuf messages. */

@@ -48,7 +48,7 @@ it("a proxying member that has not learned of its removal does not overwrite the
     return ask(url, method, { ...request, node: { ...node, peerUrl: "http://w:1" } });
   };
   const { directory } = testbed.node("a");
-  await testbed.cluster.until(() => directory.entries.length > 0);
+  await testbed.cluster.waitUntil(() => directory.entries.length > 0);
   const { configuration, store } = replica().status();
   await directory.invite(findMember(configuration!, store)!, Number.POSITIVE_INFINITY);
   testbed.cluster.network.filter((_, from, to) => (from === "w" || to === "w" ? "drop" : "deliver"));
@@ -75,11 +75,11 @@ describe("a client of a standby that was removed", () => {
       certified: () => undefined,
       from: () => "",
     });
-    const operate = () =>
+    const putViaProxy = () =>
       relay.operate(caller, { kind: "put", ...put }, { deadline: clock.now() + 500, isClosed: () => false });
-    await operate();
+    await putViaProxy();
     await remove();
-    await expect(operate()).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
+    await expect(putViaProxy()).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
   });
 
   it("has its watch ended with NOT_READY and no position, so that it can resume without missing a change", async () => {
@@ -90,15 +90,15 @@ describe("a client of a standby that was removed", () => {
       ended() {},
     };
     const call = testbed
-      .callee("s")
+      .connectionTo("s")
       .connection.call(Watch.Watch.path, undefined, events, { authorization: `Bearer ${testbed.token}` });
     call.write(Watch.Watch.requestSerialize({ create: { key: "k" } }));
-    await testbed.cluster.until(() => watches.some((watch) => watch.events.some(({ kind }) => kind === "SYNCED")));
+    await testbed.cluster.waitUntil(() => watches.some((watch) => watch.events.some(({ kind }) => kind === "SYNCED")));
     watches.length = 0;
     await remove();
     // A position must not be reported either, because it may lie beyond a change that was withheld.
     call.write(Watch.Watch.requestSerialize({ progress: 0 }));
-    await testbed.cluster.until(() => watches.some(({ error }) => error !== null));
+    await testbed.cluster.waitUntil(() => watches.some(({ error }) => error !== null));
     expect(watches).toMatchObject([{ events: [], error: { reason: "NOT_READY" } }]);
   });
 });

@@ -53,7 +53,7 @@ export class Registration {
   #isBusy = false;
   #cancelPause: (() => void) | undefined;
   /** Whether another attempt to register must follow. */
-  #isDue = false;
+  #needsRegistration = false;
   readonly #cancels = new Set<() => void>();
   /** The number of consecutive attempts that failed. */
   #failures = 0;
@@ -84,7 +84,10 @@ export class Registration {
     this.#requestRegistration();
   }
 
-  /** Stops registering, and takes a standby off the list. Never rejects: the entry of a silent standby expires. */
+  /**
+   * Stops registering, and deregisters this node if it is a standby. Never rejects: the entry of a standby that sends
+   * no heartbeats expires.
+   */
   async withdraw(deadline: number): Promise<void> {
     const { role, log, access, clock } = this.#node;
     if (this.#isStopped) return;
@@ -164,18 +167,18 @@ export class Registration {
   }
 
   #requestRegistration(): void {
-    this.#isDue = true;
+    this.#needsRegistration = true;
     if (this.#isBusy || this.#isStopped) return;
     this.#isBusy = true;
     void this.#register().then((isDone) => {
       // A request to register that arrived meanwhile is dropped, because this attempt may have satisfied it. If not,
       // the next heartbeat repeats it.
-      this.#isDue = !isDone;
+      this.#needsRegistration = !isDone;
       this.#failures = isDone ? 0 : this.#failures + 1;
       if (this.#isStopped) return;
       this.#cancelPause = this.#node.clock.after(retryMs, () => {
         this.#isBusy = false;
-        if (this.#isDue) this.#requestRegistration();
+        if (this.#needsRegistration) this.#requestRegistration();
       });
     });
   }
@@ -223,7 +226,8 @@ export class Registration {
       token: access().pass ?? "",
       clusterId: role.view?.cluster ?? this.#standby?.cluster ?? "",
       machines: [...machines],
-      // A witness that an operator added has no other credential. A standby must stay revocable.
+      // Only a member sends its peer keys: a witness that an operator added has no other credential, whereas a
+      // standby's access must stay revocable.
       peerKeys: role.current === "standby" ? "" : (peerKeys() ?? ""),
     };
   }

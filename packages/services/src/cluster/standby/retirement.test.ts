@@ -54,7 +54,7 @@ it("a removed member may return as a standby with its own token only if the clus
   await testbed.cluster.reconfigure("a", ["a"]);
   const queryAs = async (name: string) => {
     const node = testbed.node(name);
-    await testbed.cluster.until(() => node.replica().status().stage.kind === "retired");
+    await testbed.cluster.waitUntil(() => node.replica().status().stage.kind === "retired");
     const { store, cluster = "", configuration } = node.replica().status();
     return await queryRetirement(
       node.relay.registration,

@@ -13,7 +13,7 @@ export interface Report {
 
 /**
  * Whether a removed store may be erased (G8): a majority of the members of a stable configuration without it have
- * adopted its removal. Until then it may be needed to inform them of the decision (R11). Pure.
+ * adopted its removal. Until then the store may be needed to inform them of that configuration (R11). Pure.
  */
 export function mayErase(store: string, removal: ClusterView, reports: readonly Report[]): boolean {
   const adopted = reports.filter(({ view }) => view.cluster === removal.cluster && view.epoch >= removal.epoch);

@@ -62,12 +62,12 @@ export class ProxySession {
    * Sends an operation to the voter. Rejects with a ServiceError, whose outcome is `not-applied` only if that is
    * certain (R16).
    */
-  operate(operation: SessionOperation, deadline: number, trace: Metadata | undefined): Promise<SessionAnswer> {
+  sendOperation(operation: SessionOperation, deadline: number, trace: Metadata | undefined): Promise<SessionAnswer> {
     const { clock, name } = this.callee;
     const timeoutMs = Math.floor(deadline - clock.now());
     if (!this.isOpen || timeoutMs < 1) return Promise.reject(toCallError({ kind: "unsent" }, name));
     if (this.#congestion !== undefined)
-      return this.#congestion.promise.then(() => this.operate(operation, deadline, trace));
+      return this.#congestion.promise.then(() => this.sendOperation(operation, deadline, trace));
     return new Promise((resolve, reject) => {
       const id = this.#nextId++;
       const start = this.#writer.length;

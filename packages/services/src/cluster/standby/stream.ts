@@ -59,10 +59,10 @@ export function pipeStream(
           client.write(response, () => void (unsent-- === unsentMax && call.resume()));
         },
         drained: () => client.resume(),
-        ended(how) {
+        ended(ending) {
           signal.removeEventListener("abort", cancel);
-          if (how.kind === "ok") resolve();
-          else reject(toCallError(how, name));
+          if (ending.kind === "ok") resolve();
+          else reject(toCallError(ending, name));
         },
       },
       metadata,

@@ -22,7 +22,7 @@ export interface UnaryCall<Response> {
   readonly cancel: () => void;
 }
 
-/** One node that is called. */
+/** The node that a call is sent to, and the connection to it. */
 export interface Callee {
   readonly clock: Clock;
   readonly connection: NodeConnection;
@@ -48,9 +48,9 @@ export function callUnary<Request, Response>(
     });
     const events = {
       message: (bytes: Buffer) => void (received = method.responseDeserialize(bytes)),
-      ended(how: Ending) {
+      ended(ending: Ending) {
         cancelTimer();
-        if (how.kind !== "ok") reject(toCallError(how, name));
+        if (ending.kind !== "ok") reject(toCallError(ending, name));
         else if (received === undefined) reject(outcomeUnknownError(name, "the call ended without a response"));
         else resolve(received);
       },
@@ -74,21 +74,22 @@ export async function connectWithin(
   return connection;
 }
 
-const unimplemented = 12;
+const grpcUnimplemented = 12;
 
 /** The error for a call to the node `name` that did not end with OK. */
-export function toCallError(how: Exclude<Ending, { readonly kind: "ok" }>, name: string): ServiceError {
-  if (how.kind === "unsent") return new ServiceError("NOT_READY", `the connection to ${name} is closed`);
-  const { code, reason, message, metadata, outcome } = how;
-  if (reason === "" && code === unimplemented) {
+export function toCallError(ending: Exclude<Ending, { readonly kind: "ok" }>, name: string): ServiceError {
+  if (ending.kind === "unsent") return new ServiceError("NOT_READY", `the connection to ${name} is closed`);
+  const { code, reason, message, metadata, outcome } = ending;
+  if (reason === "" && code === grpcUnimplemented) {
     const next = "update all members, then run `quorate upgrade`";
     return new ServiceError("MEMBER_OUTDATED", `${name} runs a release that does not support this call; ${next}`);
   }
   if (reason === "") return outcomeUnknownError(name, message);
-  const known = outcome === "applied" || outcome === "not-applied" ? outcome : "unknown";
+  const parsedOutcome = outcome === "applied" || outcome === "not-applied" ? outcome : "unknown";
   // A newer release may have reasons that this one cannot encode.
-  if (!Object.hasOwn(wireStatus, reason)) return new ServiceError("INTERNAL", `${reason}: ${message}`, metadata, known);
-  return new ServiceError(reason as ErrorReason, message, metadata, known);
+  if (!Object.hasOwn(wireStatus, reason))
+    return new ServiceError("INTERNAL", `${reason}: ${message}`, metadata, parsedOutcome);
+  return new ServiceError(reason as ErrorReason, message, metadata, parsedOutcome);
 }
 
 /** The error for a request that exceeds {@link requestBytesMax}. */

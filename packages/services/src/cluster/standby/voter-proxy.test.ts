@@ -62,7 +62,7 @@ describe("a write proxied by a standby", () => {
     }
     expect(testbed.proxiedTo.splice(0).at(-1)).toBe("c");
     await testbed.cluster.reconfigure("c", ["c", "s"]);
-    await testbed.cluster.until(() => testbed.node("s").role.current === "voter");
+    await testbed.cluster.waitUntil(() => testbed.node("s").role.current === "voter");
     expect(await testbed.call("s", KV.Put, put)).toMatchObject({ version: "3" });
     expect(testbed.proxiedTo).toEqual([]);
   });
@@ -79,16 +79,16 @@ describe("a session proxied by a standby", () => {
   it("retries a read whose response is lost but not a write, and moves away from a draining voter", async () => {
     const testbed = await startWithStandby();
     const { relay, clock } = testbed.node("s");
-    const operate = (kind: "put" | "get") =>
+    const runOperation = (kind: "put" | "get") =>
       relay.operate(system, { kind, ...put }, { deadline: clock.now() + 5_000, isClosed: () => false });
     testbed.dropsSessionResponse = true;
-    await expect(operate("put")).rejects.toMatchObject({ outcome: "unknown" });
+    await expect(runOperation("put")).rejects.toMatchObject({ outcome: "unknown" });
     testbed.dropsSessionResponse = true;
-    expect(await operate("get")).toMatchObject({ version: 1 });
-    const writes = Array.from({ length: 50 }, () => operate("put"));
+    expect(await runOperation("get")).toMatchObject({ version: 1 });
+    const writes = Array.from({ length: 50 }, () => runOperation("put"));
     await Promise.all(writes);
     for (const name of ["a", "b"]) await testbed.node(name).replica().drain(0);
-    expect(await operate("put")).toMatchObject({ version: 52 });
+    expect(await runOperation("put")).toMatchObject({ version: 52 });
   });
 
   it("rejects an operation that exceeds a voter's message limit, and sends the others", async () => {
@@ -122,7 +122,7 @@ describe("a call proxied by a standby", () => {
     },
   );
 
-  it("is trusted to state a client certificate only if it comes from a node", async () => {
+  it("may assert a client certificate's identity only if it comes from an authenticated node", async () => {
     const testbed = await startWithStandby(["a"]);
     const guest = await testbed.enableAuthentication("a");
     const root = identityMetadata({ certified: "root", from: "here" });
@@ -147,7 +147,7 @@ describe("a call proxied by a standby", () => {
       ended() {},
     };
     const call = testbed
-      .callee("a")
+      .connectionTo("a")
       .connection.call(Watch.Watch.path, undefined, events, identityMetadata({ isNode: true, from: "" }));
     call.write(Watch.Watch.requestSerialize({ create: { key: "k" } }));
     await testbed.enableAuthentication("a");
@@ -176,7 +176,7 @@ describe("a call proxied by a standby", () => {
     );
     await testbed.call("s", Lock.Acquire, { name: "l", lease: held });
     const waitForLock = (timeoutMs: number) =>
-      callUnary(testbed.callee("s"), Lock.Acquire, { name: "l", lease, waitMs: 30_000 }, timeoutMs, {});
+      callUnary(testbed.connectionTo("s"), Lock.Acquire, { name: "l", lease, waitMs: 30_000 }, timeoutMs, {});
     expect(await waitForLock(2_000).response).toMatchObject({ acquired: false });
     const waiting = waitForLock(60_000);
     await testbed.cluster.sleep(1_000);
@@ -184,7 +184,7 @@ describe("a call proxied by a standby", () => {
     waiting.cancel();
     await expect(waiting.response).rejects.toMatchObject({ outcome: "unknown" });
     const cancelledAt = testbed.cluster.now();
-    const idleAt = await testbed.cluster.until(
+    const idleAt = await testbed.cluster.waitUntil(
       () => testbed.node("a").inFlight.count + testbed.node("s").relay.pending === 0,
     );
     expect([pending, idleAt - cancelledAt < 1_000]).toEqual([1, true]);
@@ -199,9 +199,9 @@ describe("a call proxied by a standby", () => {
       },
       ended: () => void (isEnded = true),
     };
-    const call = testbed.callee("s").connection.call(Watch.Watch.path, undefined, events);
+    const call = testbed.connectionTo("s").connection.call(Watch.Watch.path, undefined, events);
     call.write(Watch.Watch.requestSerialize({ create: { key: "k" } }));
-    await testbed.cluster.until(() => received > 0);
+    await testbed.cluster.waitUntil(() => received > 0);
     call.pause();
     for (let index = 0; index < 40; index++) {
       await testbed.call("a", KV.Put, { key: "k", value: Buffer.alloc(1_000_000, index) });
@@ -210,7 +210,7 @@ describe("a call proxied by a standby", () => {
     // The voter skips the intermediate values of a watch that is not read.
     expect(testbed.node("a").watchers.events).toBeLessThan(15);
     call.cancel();
-    await testbed.cluster.until(
+    await testbed.cluster.waitUntil(
       () => isEnded && testbed.node("a").watchers.streams + testbed.node("s").relay.pending === 0,
     );
   });

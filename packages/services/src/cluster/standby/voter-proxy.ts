@@ -14,7 +14,7 @@ import { Voters, type RetryableCall } from "./voters.ts";
 /** The maximum number of proxied calls in progress, including streams. */
 const proxiedCallsMax = 16_384;
 
-const sessionReads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
+const readOnlyKinds: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
 
 /** A request in the form in which a voter can run it. */
 export interface ProxiedRequest<Output> {
@@ -67,8 +67,8 @@ export class VoterProxy {
         session = new ProxySession(callee, this.#metadataFor(caller));
         this.#sessions.set(caller, session);
       }
-      const response = session.operate(operation, deadline, traceMetadata(call));
-      return sessionReads.has(operation.kind) ? response.catch(throwReadError) : response;
+      const response = session.sendOperation(operation, deadline, traceMetadata(call));
+      return readOnlyKinds.has(operation.kind) ? response.catch(throwReadError) : response;
     };
     return this.#run(caller, { deadline, isCancelled: () => call.isClosed(), attempt });
   }

@@ -18,7 +18,7 @@ import { type ConnectionOwner, VoterConnection } from "./voter-connection.ts";
 const pauseMs = 50;
 
 /** The error reasons that mean that a voter is not serving. */
-const unavailable: ReadonlySet<string> = new Set(["NOT_READY", "NO_QUORUM", "DRAINING", "NOT_A_MEMBER"]);
+const unavailableReasons: ReadonlySet<string> = new Set(["NOT_READY", "NO_QUORUM", "DRAINING", "NOT_A_MEMBER"]);
 
 /** The dependencies of a node that proxies calls. */
 export interface ProxyContext extends BaseContext {
@@ -103,23 +103,23 @@ export class Voters {
   }
 
   /**
-   * Runs a call on one voter after another, until one does not reject it or the deadline passes. A call whose outcome is
-   * unknown is never repeated (G2, R16).
+   * Tries a call on one voter after another, until it succeeds, fails with an error that cannot be retried, or the
+   * deadline passes. A call whose outcome is unknown is never repeated (G2, R16).
    */
   async run<Result>(call: RetryableCall<Result>): Promise<Result> {
     const { clock, name, role } = this.#node;
     const tried = new Set<VoterConnection>();
-    let last: ServiceError | undefined;
+    let lastError: ServiceError | undefined;
     while (clock.now() < call.deadline && !call.isCancelled()) {
       if (this.#isStopped) throw new ServiceError("DRAINING", `${name} is shutting down`);
       if (!role.relays) throw new ServiceError("NOT_READY", `the role of ${name} has just changed; retry the request`);
       const voter = this.#chooseVoter(tried);
       const callee = voter?.callee;
       if (voter === undefined || callee === undefined) {
-        if (last?.reason === "MACHINE_OUTDATED") break;
+        if (lastError?.reason === "MACHINE_OUTDATED") break;
         tried.clear();
         await this.#waitForHeartbeat(
-          Math.min(last === undefined ? call.deadline : clock.now() + pauseMs, call.deadline),
+          Math.min(lastError === undefined ? call.deadline : clock.now() + pauseMs, call.deadline),
         );
         continue;
       }
@@ -128,12 +128,12 @@ export class Voters {
         return await call.attempt(callee);
       } catch (error) {
         if (!(error instanceof ServiceError) || call.isCancelled()) throw error;
-        if (unavailable.has(error.reason)) voter.isServing = false;
+        if (unavailableReasons.has(error.reason)) voter.isServing = false;
         if (!canRetryElsewhere(error) || call.mayRepeat?.() === false) throw this.#translateVoterError(error);
-        last = error;
+        lastError = error;
       }
     }
-    if (last !== undefined) throw this.#translateVoterError(last);
+    if (lastError !== undefined) throw this.#translateVoterError(lastError);
     const names = (role.view?.members ?? []).filter(isVoter).map(({ node }) => node);
     if (names.length === 0) throw new ServiceError("NOT_READY", `${name} has not registered with a cluster yet`);
     throw new ServiceError("NO_QUORUM", `${name} cannot reach any of the voters ${names.join(", ")}`);
@@ -201,10 +201,10 @@ export class Voters {
     const { random, role, directory } = this.#node;
     const usable = [...this.#connections.values()].filter(isUsable);
     const serving = usable.filter((voter) => voter.isServing);
-    const near = serving.filter(
+    const sameZone = serving.filter(
       ({ member }) => role.zone !== undefined && directory.zoneOf(member.store) === role.zone,
     );
-    const best = [near, serving, usable].find((connections) => connections.length > 0);
+    const best = [sameZone, serving, usable].find((connections) => connections.length > 0);
     this.#current = best?.[random.uint32() % best.length];
     return this.#current;
   }
@@ -225,7 +225,7 @@ export class Voters {
 
 /** Whether another voter may receive a call that one has rejected. */
 function canRetryElsewhere({ reason, outcome }: ServiceError): boolean {
-  return outcome === "not-applied" && (unavailable.has(reason) || reason === "MACHINE_OUTDATED");
+  return outcome === "not-applied" && (unavailableReasons.has(reason) || reason === "MACHINE_OUTDATED");
 }
 
 function isVoter({ role }: Member): boolean {

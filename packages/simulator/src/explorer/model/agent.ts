@@ -104,7 +104,7 @@ function smallestQuorums(view: View, quorum: Quorum): readonly (readonly number[
  * Returns the steps that send a request. Normally it stays in the network forever. With `atOnce`, a minimal quorum
  * processes it in the same step and no other store ever does, which omits interleaved responses and late duplicates.
  */
-export function sendSteps<Agent extends AgentState>(
+export function stepsToSend<Agent extends AgentState>(
   agent: Agent,
   { requestId, quorum, atOnce }: { readonly requestId: number; readonly quorum: Quorum; readonly atOnce: boolean },
   label: string,
@@ -119,7 +119,7 @@ export function sendSteps<Agent extends AgentState>(
 }
 
 /** Returns every set of responses that the agent may receive, with at most one per store. */
-export function responseSets<Kind extends ModelResponse["kind"]>(
+export function possibleResponseSets<Kind extends ModelResponse["kind"]>(
   view: View,
   requestId: number,
   kind: Kind,
@@ -142,13 +142,15 @@ export function successfulPrepares(
   requestId: number,
   quorum: Quorum,
 ): readonly Won<"prepareVerdict">["found"][] {
-  const verdicts = responseSets(view, requestId, "promised").map((set) => view.core.prepareVerdict(quorum, set));
+  const verdicts = possibleResponseSets(view, requestId, "promised").map((set) =>
+    view.core.prepareVerdict(quorum, set),
+  );
   return verdicts.filter((verdict) => verdict.kind === "won").map(({ found }) => found);
 }
 
 /** Returns the verdict on an accept, once for each set of responses with which it succeeds. */
 export function successfulAccepts(view: View, requestId: number, quorum: Quorum): readonly Won<"acceptVerdict">[] {
-  const verdicts = responseSets(view, requestId, "accepted").map((set) => view.core.acceptVerdict(quorum, set));
+  const verdicts = possibleResponseSets(view, requestId, "accepted").map((set) => view.core.acceptVerdict(quorum, set));
   return verdicts.filter((verdict) => verdict.kind === "won");
 }
 

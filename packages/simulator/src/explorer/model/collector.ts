@@ -11,7 +11,7 @@ import {
   remainingCounters,
   hasCountersFrom,
   currentConfiguration,
-  sendSteps,
+  stepsToSend,
   adoptionSteps,
   successfulAccepts,
   successfulPrepares,
@@ -79,7 +79,7 @@ function startRoundSteps(agent: Collector, view: View): readonly AgentStep<Colle
     const phase = { kind: "preparing", ballot, requestId } as const;
     const after: Collector = { ...agent, phase, lastCounter: { epoch, counter }, open: [] };
     const label = `${plan.name} sends prepare ${ballotLabel(ballot)} to all`;
-    return sendSteps(after, { requestId, quorum, atOnce: plan.preparesAtOnce }, label, view);
+    return stepsToSend(after, { requestId, quorum, atOnce: plan.preparesAtOnce }, label, view);
   });
 }
 

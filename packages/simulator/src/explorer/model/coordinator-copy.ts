@@ -5,9 +5,9 @@ import {
   type AgentStep,
   type View,
   remainingCounters,
-  responseSets,
+  possibleResponseSets,
   currentConfiguration,
-  sendSteps,
+  stepsToSend,
   successfulAccepts,
   successfulPrepares,
 } from "./agent.ts";
@@ -19,7 +19,7 @@ import { ballotLabel } from "./text.ts";
  * Returns the steps that transfer the data key to the new members: an identity round (which rewrites the current value)
  * under the joint quorum, or a copy to a majority of the new members.
  */
-export function copySteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+export function dataCopySteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   if (agent.copy.kind === "none") return [];
   return [...directCopySteps(agent, view), ...startRoundSteps(agent, view), ...quorumResponseSteps(agent, view)];
 }
@@ -39,7 +39,7 @@ function directCopySteps(agent: Coordinator, view: View): readonly AgentStep<Coo
     return [{ agent: { ...withAdditionalRequest(agent, requestId), copy: { kind: "copying", requestId } }, label }];
   }
   if (round.kind !== "copying") return [];
-  return responseSets(view, round.requestId, "filled").flatMap((responses): AgentStep<Coordinator>[] => {
+  return possibleResponseSets(view, round.requestId, "filled").flatMap((responses): AgentStep<Coordinator>[] => {
     const stores = responses.map(({ from }) => from);
     const label = `${plan.name} knows that a majority of the new members has the copy`;
     return isQuorum(joining, stores) ? [{ agent: finishCopy(agent, view), label }] : [];
@@ -62,7 +62,7 @@ function startRoundSteps(agent: Coordinator, view: View): readonly AgentStep<Coo
     const copy = { kind: "preparing", ballot, requestId } as const;
     const after = { ...withoutRound(agent, round), lastDataCounter: { epoch, counter }, copy };
     const label = `${plan.name} sends prepare ${ballotLabel(ballot)} to catch up`;
-    return sendSteps(after, { requestId, quorum, atOnce: plan.atOnce !== "nothing" }, label, view);
+    return stepsToSend(after, { requestId, quorum, atOnce: plan.atOnce !== "nothing" }, label, view);
   });
 }
 

@@ -5,7 +5,7 @@ import {
   type View,
   remainingCounters,
   currentConfiguration,
-  sendSteps,
+  stepsToSend,
   storesAt,
   successfulAccepts,
   successfulPrepares,
@@ -17,7 +17,7 @@ import type { ModelRequestBody } from "./request.ts";
 /**
  * Returns the steps of the rounds on the configuration register that the membership state machine requests (R9, R10).
  */
-export function registerSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+export function configurationRoundSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   return [...startRoundSteps(agent, view), ...quorumResponseSteps(agent, view)];
 }
 
@@ -84,7 +84,7 @@ function sendToDeciders(
   view: View,
 ): readonly AgentStep<Coordinator>[] {
   const options = { requestId, quorum: registerQuorum(agent, view), atOnce: agent.plan.atOnce !== "nothing" };
-  return restrictToDeciders(sendSteps(agent, options, label, view), view);
+  return restrictToDeciders(stepsToSend(agent, options, label, view), view);
 }
 
 /** Ends the current round on the configuration register. */

@@ -14,10 +14,10 @@ import {
   votersIn,
 } from "@quorate/membership";
 import { quorumOf } from "@quorate/synod";
-import { type AgentStep, type View, responseSets, sendSteps, adoptionSteps, noCounter } from "./agent.ts";
-import { copySteps } from "./coordinator-copy.ts";
+import { type AgentStep, type View, possibleResponseSets, stepsToSend, adoptionSteps, noCounter } from "./agent.ts";
+import { dataCopySteps } from "./coordinator-copy.ts";
 import { failoverSteps } from "./coordinator-failover.ts";
-import { registerSteps } from "./coordinator-register.ts";
+import { configurationRoundSteps } from "./coordinator-register.ts";
 import {
   type Coordinator,
   type CoordinatorPlan,
@@ -82,8 +82,8 @@ export function stepsOfCoordinator(agent: Coordinator, view: View): readonly Age
   if (awaitsStartEpoch(agent)) return [...startChangeSteps(agent, view), ...failoverSteps(agent, view)];
   if (agent.isDone && agent.plan.startEpoch !== undefined) return [];
   return [
-    ...registerSteps(agent, view),
-    ...copySteps(agent, view),
+    ...configurationRoundSteps(agent, view),
+    ...dataCopySteps(agent, view),
     ...immediateBroadcastSteps(agent, view),
     ...receiveResponseSteps(agent, view),
     ...adoptConfigurationSteps(agent, view),
@@ -122,12 +122,12 @@ function receiveResponseSteps(agent: Coordinator, view: View): readonly AgentSte
     steps.push({ agent: after, label });
   };
   if (broadcasts.adopt !== undefined) {
-    for (const responses of responseSets(view, broadcasts.adopt, "adopted")) {
+    for (const responses of possibleResponseSets(view, broadcasts.adopt, "adopted")) {
       addStep(responses.map(({ from, reply }) => ({ kind: "adopted", store: from, epoch: reply.epoch })));
     }
   }
   if (broadcasts.list !== undefined) {
-    for (const responses of responseSets(view, broadcasts.list, "page")) {
+    for (const responses of possibleResponseSets(view, broadcasts.list, "page")) {
       const record = responses.map(({ reply }) => reply.record).reduce(higherRecord, undefined);
       addStep(
         responses.map(({ from, reply: { page } }) => ({ kind: "paged", store: from, after: undefined, page })),
@@ -136,7 +136,7 @@ function receiveResponseSteps(agent: Coordinator, view: View): readonly AgentSte
     }
   }
   if (broadcasts.install !== undefined) {
-    for (const responses of responseSets(view, broadcasts.install, "installed")) {
+    for (const responses of possibleResponseSets(view, broadcasts.install, "installed")) {
       addStep(responses.map(({ from }) => ({ kind: "installed", store: from })));
     }
   }
@@ -161,7 +161,7 @@ function immediateBroadcastSteps(agent: Coordinator, view: View): readonly Agent
     if (requestId === undefined || !isProcessedImmediately(plan, part) || view.responsesTo(requestId).length > 0)
       return [];
     const waiting = { ...agent, open: agent.open.filter((each) => each !== requestId) };
-    const all = sendSteps(waiting, { requestId, quorum, atOnce: true }, `${plan.name} ${what}`, view);
+    const all = stepsToSend(waiting, { requestId, quorum, atOnce: true }, `${plan.name} ${what}`, view);
     const steps = stage.kind === "leaving" ? restrictToDeciders(all, view) : all;
     // The other stores may adopt the configuration at any later time.
     return part === "adopt"

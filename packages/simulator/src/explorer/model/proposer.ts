@@ -12,7 +12,7 @@ import {
   hasCountersFrom,
   currentConfiguration,
   isStale,
-  sendSteps,
+  stepsToSend,
   adoptionSteps,
   successfulAccepts,
   successfulPrepares,
@@ -128,7 +128,7 @@ function startRoundSteps(agent: Proposer, view: View): readonly AgentStep<Propos
     const preparing = { kind: "preparing", ballot, stale: isStale(view, ballot), requestId } as const;
     const after = { ...advanced, phase: preparing, cached: undefined, open: [] };
     const label = `${plan.name} sends prepare ${ballotLabel(ballot)}`;
-    return sendSteps(after, { requestId, quorum, atOnce: plan.preparesAtOnce }, label, view);
+    return stepsToSend(after, { requestId, quorum, atOnce: plan.preparesAtOnce }, label, view);
   });
 }
 

@@ -4,9 +4,9 @@ import {
   type AgentStep,
   type AgentState,
   type View,
-  responseSets,
+  possibleResponseSets,
   currentConfiguration,
-  sendSteps,
+  stepsToSend,
   adoptionSteps,
 } from "./agent.ts";
 import { dataKey } from "./request.ts";
@@ -56,7 +56,7 @@ function startReadSteps(agent: Reader, view: View): readonly AgentStep<Reader>[]
   const reading = { requestId, since: view.highest };
   // A duplicate of an old read has no effect, so only the current read stays in the network.
   const after = { ...endRead(agent), reading, begun: begun + 1 };
-  return sendSteps(after, { requestId, quorum, atOnce: plan.readsAtOnce }, `${plan.name} sends a read`, view);
+  return stepsToSend(after, { requestId, quorum, atOnce: plan.readsAtOnce }, `${plan.name} sends a read`, view);
 }
 
 function quorumResponseSteps(agent: Reader, view: View): readonly AgentStep<Reader>[] {
@@ -64,7 +64,7 @@ function quorumResponseSteps(agent: Reader, view: View): readonly AgentStep<Read
   if (reading === undefined) return [];
   const quorum = view.core.dataQuorum(currentConfiguration(history));
   const sinceEpoch = view.core.ballotEpoch(membersUnchangedSince(history));
-  return responseSets(view, reading.requestId, "observed").flatMap((responses): AgentStep<Reader>[] => {
+  return possibleResponseSets(view, reading.requestId, "observed").flatMap((responses): AgentStep<Reader>[] => {
     const verdict = view.core.readVerdict(quorum, sinceEpoch, responses);
     if (verdict.kind !== "value" && verdict.kind !== "absent") return [];
     const accepted = verdict.kind === "value" ? verdict.accepted : undefined;

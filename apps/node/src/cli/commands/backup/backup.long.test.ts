@@ -179,7 +179,7 @@ describe("quorate backup", () => {
     expect([machine.code, machine.calls]).toEqual([64, []]);
   });
 
-  it("rejects a file that is not a backup, and a rescue without --unsafe or without a store", async () => {
+  it("rejects a file that is not a backup, and `quorate rescue` requires --unsafe and a store", async () => {
     await writeFile(join(folder, "x"), "hello");
     const wrong = await inspect("x");
     expect([wrong.code, JSON.parse(wrong.stderr)]).toEqual([

@@ -66,17 +66,20 @@ describe("a backup in a file", () => {
     expect(await save("loop", "--overwrite")).toMatchObject({ code: 3, calls: [] });
   });
 
-  it.each(["--since", "--passphrase-file"])("does not replace its own %s file", async (flag) => {
-    await save("needed");
-    await symlink("needed", pathOf("alias"));
-    const before = await readFile(pathOf("needed"));
-    const saved = await save("alias", "--overwrite", flag, pathOf("needed"));
-    expect(saved).toMatchObject({ code: 3, stderr: expect.stringContaining("which a restore needs") });
-    expect(await readFile(pathOf("needed"))).toEqual(before);
-  });
+  it.each(["--since", "--passphrase-file"])(
+    "does not overwrite the file given as %s, which a restore needs",
+    async (flag) => {
+      await save("needed");
+      await symlink("needed", pathOf("alias"));
+      const before = await readFile(pathOf("needed"));
+      const saved = await save("alias", "--overwrite", flag, pathOf("needed"));
+      expect(saved).toMatchObject({ code: 3, stderr: expect.stringContaining("which a restore needs") });
+      expect(await readFile(pathOf("needed"))).toEqual(before);
+    },
+  );
 
   it.each(["\n", "cluster c1 as of 2026-12-24\n"])(
-    "is rejected with the command that repairs it if %j was appended",
+    "is rejected, with a suggested repair command, if %j was appended to it",
     async (text) => {
       await save("out");
       const { length } = await readFile(pathOf("out"));

@@ -40,7 +40,7 @@ export function rescueCommand(shell: Shell): Command {
     if (flags.out === undefined) return failUsage(command, "--out is required: the backup file to write");
     let { out } = flags;
     await runOffline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
-      const [{ readPassphrase }, { rescue }, { StoreError }] = await Promise.all([
+      const [{ readPassphrase }, { rescueToBackup }, { StoreError }] = await Promise.all([
         import("../../../backup/files.ts"),
         import("../../../backup/rescue.ts"),
         import("@quorate/store-level"),
@@ -50,7 +50,7 @@ export function rescueCommand(shell: Shell): Command {
       const onProgress = (registers: number): void => line.show(registers, undefined);
       const passphrase = await readPassphrase(passphraseFile);
       const rescueOptions = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress };
-      const rescued = await writeOutput(shell, out, flags, (target) => rescue(rescueOptions, target))
+      const rescued = await writeOutput(shell, out, flags, (target) => rescueToBackup(rescueOptions, target))
         .catch((error: unknown) => {
           if (!(error instanceof StoreError)) throw error;
           const [what = "", where = ""] = error.message.split("\n");

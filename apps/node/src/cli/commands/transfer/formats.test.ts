@@ -21,19 +21,19 @@ async function readEntries(
 
 const toKeyValuePairs = (entries: readonly SourceEntry[]): string[][] =>
   entries.map(({ key, value }) => [key.toString(), value.toString()]);
-const base64 = (text: string): string => Buffer.from(text).toString("base64");
+const toBase64 = (text: string): string => Buffer.from(text).toString("base64");
 
 const documents: Readonly<Record<Format, (entries: readonly (readonly [string, string])[]) => readonly unknown[]>> = {
   jsonl: (entries) => entries.map(([key, value]) => ({ key, value })),
   etcd: (entries) => {
     const kvs = entries.map(([key, value]) => ({
-      key: base64(key),
+      key: toBase64(key),
       mod_revision: 2,
-      value: base64(value) || undefined,
+      value: toBase64(value) || undefined,
     }));
     return [{ header: { revision: 5 }, kvs: kvs.length === 0 ? undefined : kvs, count: kvs.length }];
   },
-  consul: (entries) => [entries.map(([key, value]) => ({ key, flags: 0, value: base64(value) || null }))],
+  consul: (entries) => [entries.map(([key, value]) => ({ key, flags: 0, value: toBase64(value) || null }))],
 };
 
 const encodings: readonly ((text: string) => Buffer)[] = [
@@ -77,7 +77,7 @@ describe("import formats", () => {
   });
 
   it("reads concatenated etcd responses, and entries that were extracted from their array", async () => {
-    const etcdResponseWith = (key: string): string => `{"header":{},"kvs":[{"key":"${base64(key)}"}]}\n`;
+    const etcdResponseWith = (key: string): string => `{"header":{},"kvs":[{"key":"${toBase64(key)}"}]}\n`;
     expect(toKeyValuePairs(await readEntries(`${etcdResponseWith("a")}\ufeff${etcdResponseWith("b")}`))).toEqual([
       ["a", ""],
       ["b", ""],
@@ -99,7 +99,7 @@ describe("import formats", () => {
     ]);
   });
 
-  it("limits the values in each record, not in the input", async () => {
+  it("limits the number of JSON values per record, not in the whole input", async () => {
     const entries = Array<string>(11_000).fill('{"key":"YQ==","value":"MQ=="}').join();
     expect(await readEntries(`{"kvs":[${entries}]}`, 65_536)).toHaveLength(11_000);
   });
@@ -113,7 +113,7 @@ describe("import formats", () => {
     }
   });
 
-  it("reads an array without flags only in an explicit format", async () => {
+  it("requires --format for a JSON array whose entries lack Consul's flags field", async () => {
     const array = '[{"key":"a","value":"MQ=="}]';
     await expect(readEntries(array)).rejects.toMatchObject({ next: expect.stringContaining("--format") });
     expect(toKeyValuePairs(await readEntries(array, 64, "consul"))).toEqual([["a", "1"]]);

@@ -135,12 +135,12 @@ function readBase64Field(position: Position, name: string, text: unknown): Buffe
   const bytes = Buffer.from(text, "base64");
   // Node.js skips invalid characters, so only a round trip detects them. The `base64` program wraps its lines.
   const canonical = bytes.toString("base64");
-  if (canonical === text || isWrapped(canonical, text)) return bytes;
+  if (canonical === text || equalsIgnoringNewlines(canonical, text)) return bytes;
   throw new BadRecord(position, `"${name}" must be standard base64 with padding`);
 }
 
 /** Whether `text` is `line` with line breaks. Removing them first would take memory for each one. */
-function isWrapped(line: string, text: string): boolean {
+function equalsIgnoringNewlines(line: string, text: string): boolean {
   let matched = 0;
   for (let at = 0; at < text.length; at++) {
     if (text[at] === line[matched]) matched++;

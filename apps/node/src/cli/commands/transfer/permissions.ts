@@ -14,14 +14,14 @@ export async function fetchKeyPermissions({ auth }: Client): Promise<KeyPermissi
   });
   if (identity?.enabled !== true || identity.user === undefined)
     return { allows: () => true, allowsPrefix: () => true };
-  const covers = (wanted: string, key: string, isPrefix: boolean): boolean =>
+  const isPermitted = (wanted: string, key: string, isPrefix: boolean): boolean =>
     identity.permissions.some(
       ({ right, on, prefix }) =>
         (right === wanted || right === "admin") &&
         (prefix ? `kv/${key}`.startsWith(on) : !isPrefix && `kv/${key}` === on),
     );
   return {
-    allows: (right, key) => covers(right, key, false),
-    allowsPrefix: (right, prefix) => covers(right, prefix, true),
+    allows: (right, key) => isPermitted(right, key, false),
+    allowsPrefix: (right, prefix) => isPermitted(right, prefix, true),
   };
 }

@@ -127,7 +127,7 @@ describe("quorate import", () => {
     },
   );
 
-  it("accepts the export of an empty range from every source", async () => {
+  it("accepts the export of an empty range from quorate, Consul and etcd", async () => {
     for (const input of [(await run(["export"])).stdout, "[]\n", '{"header":{"revision":1}}\n']) {
       expect(await importJson(input)).toMatchObject({ written: 0 });
     }
@@ -187,7 +187,7 @@ describe("quorate import", () => {
     expect(await readStoredKeys()).toEqual({ a: "1", "a/expiring": "1 1h", "b/expiring": "1 1h", permanent: "1" });
   });
 
-  it("explains Consul's @FILE syntax, the output of its HTTP API, and a prefix that matches nothing", async () => {
+  it("prints a hint for Consul's @FILE syntax, for the output of Consul's HTTP API, and for a prefix that matches nothing", async () => {
     writeFileSync(file, numberedEntries(1));
     const at = await run(["import", `@${file}`]);
     expect([at.code, at.stderr]).toEqual([3, expect.stringContaining('without "@"')]);
