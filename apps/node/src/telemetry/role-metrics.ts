@@ -20,10 +20,10 @@ export function addRoleMetrics(
   status: () => ReplicaStatus | undefined,
   sources: RoleSources | undefined,
 ): void {
-  const createCollector = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
+  const fromSources = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
   const memberCountOf = (wanted: "suspended" | undefined) =>
-    createCollector(({ role: { view } }) => {
+    fromSources(({ role: { view } }) => {
       // A standby has no configuration of its own.
       const { configuration } = status() ?? {};
       const members = configuration === undefined ? (view?.members ?? []) : membershipOf(configuration).members;
@@ -32,13 +32,13 @@ export function addRoleMetrics(
   registry.addGauge(
     "quorate_node_info",
     "Always 1; the labels give this node's zone and its role: voter, suspended, witness, standby or none",
-    createCollector(({ role }) => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]]),
+    fromSources(({ role }) => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]]),
     ["role", "zone"],
   );
   registry.addGauge(
     "quorate_node_ready",
     "1 if this node can serve requests, itself or through a voter, otherwise 0",
-    createCollector(({ health }) => Number(health.isServing)),
+    fromSources(({ health }) => Number(health.isServing)),
   );
   registry.addGauge(
     "quorate_cluster_voters",
@@ -53,12 +53,12 @@ export function addRoleMetrics(
   registry.addGauge(
     "quorate_cluster_standbys",
     "Registered standbys, as last known to this node",
-    createCollector(({ directory }) => directory.standbys().length),
+    fromSources(({ directory }) => directory.standbys().length),
   );
   registry.addGauge(
     "quorate_cluster_failures_tolerated",
     "How many more members can fail before the cluster stops serving, given those that this member can reach",
-    createCollector(({ unreached }) => {
+    fromSources(({ unreached }) => {
       const current = status();
       return (current && failuresToleratedBy(current, unreached())) ?? [];
     }),
@@ -66,17 +66,17 @@ export function addRoleMetrics(
   registry.addScrapedCounter(
     "quorate_cluster_failovers_total",
     "Failovers to a single voter that this member has adopted",
-    createCollector(({ failovers }) => failovers()),
+    fromSources(({ failovers }) => failovers()),
   );
   registry.addScrapedCounter(
     "quorate_relay_requests_total",
     "Client calls that this node relayed to a voter",
-    createCollector(({ relay }) => relay.calls),
+    fromSources(({ relay }) => relay.calls),
   );
   registry.addGauge(
     "quorate_autopilot_state",
     "1 on each voter while autopilot is on; the labels give its state and reason",
-    createCollector(({ autopilot: { latest } }) =>
+    fromSources(({ autopilot: { latest } }) =>
       latest === undefined ? [] : [[{ state: latest.state, reason: latest.reason }, 1]],
     ),
     ["state", "reason"],
@@ -84,13 +84,13 @@ export function addRoleMetrics(
   registry.addScrapedCounter(
     "quorate_autopilot_changes_total",
     "Membership changes that autopilot coordinated on this node; the cause of a replacement after a failure is dead",
-    createCollector(({ autopilot }) => autopilotChangeSamples(autopilot)),
+    fromSources(({ autopilot }) => changeSamples(autopilot)),
     ["cause", "outcome"],
   );
 }
 
 /** While autopilot is on, every series starts at zero: `increase()` would otherwise miss the first change. */
-function autopilotChangeSamples({ latest, changes }: RoleSources["autopilot"]): readonly Sample[] {
+function changeSamples({ latest, changes }: RoleSources["autopilot"]): readonly Sample[] {
   if (latest === undefined && changes.size === 0) return [];
   return (["dead", "leaving", "grow", "shrink", "spread"] as const).flatMap((cause) =>
     (["done", "failed"] as const).map(

@@ -28,7 +28,7 @@ export interface TestPeer {
 
 /**
  * Declares the conformance tests for a {@link Transport} implementation, as in `transportSuite({ describe, it },
- * openBed)`.
+ * open)`.
  */
 export function transportSuite(runner: TestRunner, open: () => Promise<TransportBed>): void {
   const test = (name: string, body: (bed: TransportBed) => Promise<void>): void => {
