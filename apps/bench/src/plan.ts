@@ -11,7 +11,7 @@ import { keyCounts, scaleCell } from "./scenarios/scale.ts";
 import { wideAreaCell } from "./scenarios/wide-area.ts";
 import { witnessCell } from "./scenarios/witness.ts";
 import { applicationCell, applications, starvationCell } from "./workloads/applications.ts";
-import { type Cell, VALUE_BYTES } from "./workloads/cell.ts";
+import { type Cell, type Context, VALUE_BYTES } from "./workloads/cell.ts";
 import { listCell, listedKeys } from "./workloads/lists.ts";
 import { sharedKeysCell, sharedInFlight } from "./workloads/shared.ts";
 import { throughputCell, type ThroughputOperation } from "./workloads/throughput.ts";
@@ -19,13 +19,9 @@ import { transferCell, transfers } from "./workloads/transfers.ts";
 import { watchCell, watcherCounts } from "./workloads/watches.ts";
 
 /** The cells to measure, with their repetitions and durations. */
-export interface Plan {
+export interface Plan extends Pick<Context, "repetitions" | "warmUpMs" | "measureMs" | "jitWarmUpMs"> {
   readonly mode: Mode;
   readonly cells: readonly Cell[];
-  readonly repetitions: number;
-  readonly warmUpMs: number;
-  readonly measureMs: number;
-  readonly jitWarmUpMs: number;
   /** The number of keys that loads choose from. */
   readonly keys: number;
 }

@@ -2,13 +2,14 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import type { TlsOptions } from "@quorate/client";
 import { refuseLeftovers } from "@quorate/store-level";
-import { messageOf, withTimeout } from "@quorate/primitives";
+import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { resolveAddresses } from "../net/listen-all.ts";
 import { Listener } from "../net/listener.ts";
 import { explainListenError } from "../net/listen-error.ts";
 import { initialAddress } from "../start/joining/address.ts";
 import { createLogger } from "../base/log.ts";
+import { firstLineOf } from "../base/text.ts";
 import { openCertificates } from "../net/tls/open.ts";
 import { effectivePeerSettings } from "../net/tls/settings.ts";
 import type { StartOptions } from "../start/settings/options.ts";
@@ -160,8 +161,4 @@ function nearestExistingDirectory(directory: string): string {
   return existsSync(directory) || dirname(directory) === directory
     ? directory
     : nearestExistingDirectory(dirname(directory));
-}
-
-function firstLineOf(error: unknown): string {
-  return messageOf(error).split("\n", 1)[0] ?? "";
 }

@@ -15,6 +15,7 @@ import type { NodeComponents } from "./compose.ts";
 import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
+import { firstLineOf } from "../base/text.ts";
 import { type Damage, standbyFile } from "./metadata-files.ts";
 import {
   Irreplaceable,
@@ -58,7 +59,7 @@ export async function openStore(parts: NodeComponents, requested: OpenStoreOptio
     } catch (error) {
       if (!isCorruptionError(error)) throw error;
       log.error({ reason: reasonOf(error), err: error }, "the store is damaged");
-      await recordDamage(dataDirectory, causeOf(error)).catch((why: unknown) => throwIrreplaceable(error, why));
+      await recordDamage(dataDirectory, firstLineOf(error)).catch((why: unknown) => throwIrreplaceable(error, why));
     }
     const found = await resumeRecovery(dataDirectory);
     if (found === undefined)
@@ -147,7 +148,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
     const reason = reasonOf(event.error);
     log.error({ reason, err: event.error }, "the store is damaged; the node has stopped serving from it");
     const recorded = blankStoreIdentity(opening).then((blank) =>
-      recordDamage(dataDirectory, causeOf(event.error), blank),
+      recordDamage(dataDirectory, firstLineOf(event.error), blank),
     );
     recorded.then(
       () => exits.restart(store, event.error),
@@ -210,9 +211,4 @@ function isDiskFull(error: unknown): boolean {
 
 function reasonOf(error: unknown): string {
   return error instanceof StoreError ? error.code : "LOST_DATA";
-}
-
-/** The first line of the error, without the advice to replace the store manually. */
-function causeOf(error: unknown): string {
-  return messageOf(error).split("\n", 1)[0] ?? "";
 }

@@ -2,13 +2,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Button, Panel, Select } from "../ui/controls.tsx";
 import { PrefixField, Problem, Table } from "./list-controls.tsx";
-import {
-  type ApiResponse,
-  type NodeStatus,
-  type RegisterPage,
-  type RegistersQuery,
-  fetchRegisters,
-} from "./node-api.ts";
+import { type ApiResponse, type NodeStatus, type RegisterPage, type PageQuery, fetchRegisters } from "./node-api.ts";
 import { type RegisterRow, buildRegisterRow } from "./views.ts";
 import { labels } from "./labels.ts";
 import { usePolling } from "./use-polled.ts";
@@ -20,7 +14,7 @@ const limits = [25, 50, 100, 250];
 
 /** A paginated list of the registers in the node's store. */
 export function RegistersPanel({ base, status }: { readonly base: string; readonly status: NodeStatus }): JSX.Element {
-  const [query, setQuery] = useState<RegistersQuery>({ prefix: "", after: undefined, limit: 25 });
+  const [query, setQuery] = useState<PageQuery>({ prefix: "", after: undefined, limit: 25 });
   const [answer, setAnswer] = useState<ApiResponse<RegisterPage>>();
   usePolling([base, query], {
     intervalMs,
@@ -61,8 +55,8 @@ export function RegistersPanel({ base, status }: { readonly base: string; readon
 }
 
 interface QueryFormProps {
-  readonly query: RegistersQuery;
-  readonly onQuery: (query: RegistersQuery) => void;
+  readonly query: PageQuery;
+  readonly onQuery: (query: PageQuery) => void;
 }
 
 function QueryForm({ query, onQuery }: QueryFormProps): JSX.Element {

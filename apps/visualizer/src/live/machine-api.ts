@@ -1,5 +1,5 @@
 import type { Fields } from "./decode.ts";
-import { type ApiResponse, sendRequest, readOptionalText, fetchJson } from "./node-api.ts";
+import { type ApiResponse, type PageQuery, sendRequest, readOptionalText, fetchJson } from "./node-api.ts";
 
 /** A page of a list, and the cursor of the next page. */
 export interface ListPage<Item> {
@@ -15,11 +15,8 @@ export interface Instance {
   readonly pending: Readonly<Record<keyof PendingWork, number>>;
 }
 
-export interface InstancesQuery {
+export interface InstancesQuery extends PageQuery {
   readonly machine: string;
-  readonly prefix: string;
-  readonly after: string | undefined;
-  readonly limit: number;
 }
 
 /** The pending work of an instance (`/v1/machines/{machine}/{id}/pending`). Times are Unix times in milliseconds. */

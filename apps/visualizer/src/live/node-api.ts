@@ -103,8 +103,8 @@ export interface RegisterPage {
   readonly next: string | null;
 }
 
-/** Selects a page of registers. */
-export interface RegistersQuery {
+/** Selects a page of a list. */
+export interface PageQuery {
   readonly prefix: string;
   readonly after: string | undefined;
   readonly limit: number;
@@ -139,7 +139,7 @@ export async function pollNode(base: string, signal: AbortSignal): Promise<PollR
 /** Fetches a page of the registers in the node's store. Rejects as {@link pollNode} does. */
 export function fetchRegisters(
   base: string,
-  query: RegistersQuery,
+  query: PageQuery,
   signal: AbortSignal,
 ): Promise<ApiResponse<RegisterPage>> {
   const { prefix, after = "", limit } = query;
