@@ -17,7 +17,10 @@ export interface Target {
 
 /** A request to change the cluster's members or format level. */
 export interface ChangeRequest {
-  /** The complete list of members that the cluster should have. */
+  /**
+   * The complete list of members that the cluster should have. An entry with the name and address of an existing member
+   * keeps that member, unless it is listed in `replace`.
+   */
   readonly target: readonly Target[];
   /** Nodes in `target` that must join with a new store, even if their name and address match an existing member. */
   readonly replace: readonly NodeId[];
@@ -30,7 +33,10 @@ export interface ChangeRequest {
    * its quorum on one more failure (R31). By default, such a change is rejected or aborted.
    */
   readonly allowDegraded?: boolean | undefined;
-  /** Raise the format level to the newest that this release supports (R26). `target` must list the current members. */
+  /**
+   * Raise the format level to the newest that this release supports (R26). A no-op if it is already the newest.
+   * `target` must list the current members.
+   */
   readonly upgrade?: boolean | undefined;
 }
 

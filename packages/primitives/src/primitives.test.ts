@@ -3,7 +3,10 @@ import {
   BoundedMap,
   MultiMap,
   backoffMs,
+  finalizeHash,
+  fnv1a,
   mapConcurrently,
+  mixBits,
   waitForCallback,
   withDeadline,
   withJitter,
@@ -107,5 +110,13 @@ describe("mapConcurrently", () => {
     slowTask.resolve();
     await slowTask.promise;
     expect(started).toEqual([0, 1]);
+  });
+});
+
+describe("hash functions", () => {
+  it("return fixed, unsigned values", () => {
+    expect(["", "a", "foobar"].map(fnv1a)).toEqual([0x811c9dc5, 0xe40c292c, 0xbf9cf968]);
+    expect(mixBits(1)).toBe(0x86d2fa73);
+    expect(finalizeHash(1)).toBe(0x514e28b7);
   });
 });

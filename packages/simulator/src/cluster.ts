@@ -1,3 +1,4 @@
+import { fnv1a } from "@quorate/primitives";
 import type { Frame, Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
 import { OperationError, leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
@@ -335,8 +336,7 @@ const neverMs = 1e9;
 
 /** Gives each process an unrelated clock offset. */
 function clockOffsetOf({ name }: Owner): number {
-  let mixed = 0x811c9dc5;
-  for (let index = 0; index < name.length; index++) mixed = Math.imul(mixed ^ name.charCodeAt(index), 0x01000193);
+  const mixed = fnv1a(name);
   // Mix in the high bits: the low digits of this hash depend mostly on the last letters of the name.
   return ((mixed ^ (mixed >>> 15)) >>> 0) % 1_000_000;
 }

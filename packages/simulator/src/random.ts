@@ -1,3 +1,5 @@
+import { mixBits } from "@quorate/primitives";
+
 /**
  * A seeded stream of random numbers. A fork depends only on the seed and its name, not on earlier draws. Each component
  * has its own fork, so that a change in one does not shift the others.
@@ -85,13 +87,6 @@ class SfcGenerator implements Stream {
     }
     return new SfcGenerator(mixBits(low), mixBits(high));
   }
-}
-
-function mixBits(value: number): number {
-  let mixed = value >>> 0;
-  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x21f0aaad);
-  mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);
-  return (mixed ^ (mixed >>> 15)) >>> 0;
 }
 
 /** Picks an item with a probability proportional to its weight. `roll` is in [0, 1). Undefined if all weights are 0. */

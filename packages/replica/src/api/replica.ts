@@ -1,5 +1,6 @@
 import type {
   ChangeLimits,
+  ChangeRequest,
   Configuration,
   FailoverLimits,
   ConfigurationEntry,
@@ -278,29 +279,7 @@ export interface RegisterPage {
 }
 
 /** A request to change the cluster's members or format level. */
-export interface ReconfigureRequest {
-  /**
-   * The complete list of members that the cluster should have. An entry with the name and address of an existing member
-   * keeps that member, unless it is listed in `replace`.
-   */
-  readonly target: readonly Target[];
-  /** Nodes in `target` that must join with a new store, even if their name and address match an existing member. */
-  readonly replace: readonly NodeId[];
-  /** If set, the request is rejected unless the current stable configuration has this epoch. */
-  readonly expectedEpoch: number | undefined;
-  /** Only probe the nodes and validate the request, without changing anything. */
-  readonly dryRun: boolean;
-  /**
-   * Commit even if a new member lacks data, or if one more failure would then cost the quorum (R31). By default, such a
-   * change is rejected or aborted.
-   */
-  readonly allowDegraded?: boolean | undefined;
-  /**
-   * Raise the format level to the newest supported one, keeping the same members (R26). A no-op if it is already the
-   * newest.
-   */
-  readonly upgrade?: boolean | undefined;
-}
+export type ReconfigureRequest = ChangeRequest;
 
 /**
  * One node of a replicated key-value store: an acceptor, a proposer and a coordinator of membership changes.

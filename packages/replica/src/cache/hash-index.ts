@@ -1,3 +1,5 @@
+import { finalizeHash, fnv1a } from "@quorate/primitives";
+
 /** The index is split into 2^`tablesBits` tables that grow independently, so that no single resize takes long. */
 const tablesBits = 10;
 const slotsMin = 16;
@@ -95,9 +97,5 @@ export class HashIndex {
 
 /** Hashes a string so that every bit of the result depends on every character. */
 export function hashString(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
+  return finalizeHash(fnv1a(text));
 }

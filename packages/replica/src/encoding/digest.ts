@@ -1,3 +1,4 @@
+import { mixBits } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import { isTombstone } from "./envelope.ts";
 import type { StorePage } from "../api/ports.ts";
@@ -55,10 +56,4 @@ export class Hash {
     this.#low = Math.imul(this.#low ^ word, 0xc2b2ae35);
     this.#low ^= this.#low >>> 13;
   }
-}
-
-function mixBits(word: number): number {
-  let mixed = Math.imul(word ^ (word >>> 16), 0x21f0aaad);
-  mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);
-  return (mixed ^ (mixed >>> 15)) >>> 0;
 }

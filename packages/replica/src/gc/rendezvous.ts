@@ -1,3 +1,4 @@
+import { fnv1a } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 
 /**
@@ -5,20 +6,13 @@ import type { StoreId } from "@quorate/synod";
  * list of stores agree on the ranks, and adding or removing a store moves few keys.
  */
 export function createRendezvousRanker(stores: readonly StoreId[], self: StoreId): (key: string) => number {
-  const own = hashString(self);
-  const others = stores.filter((store) => store !== self).map(hashString);
+  const own = fnv1a(self);
+  const others = stores.filter((store) => store !== self).map(fnv1a);
   return (key) => {
-    const hash = hashString(key);
+    const hash = fnv1a(key);
     const score = mixHashes(hash, own);
     return others.filter((other) => mixHashes(hash, other) > score).length;
   };
-}
-
-/** FNV-1a over UTF-16 units. */
-function hashString(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
-  return hash >>> 0;
 }
 
 function mixHashes(key: number, store: number): number {

@@ -1,3 +1,4 @@
+import { finalizeHash } from "@quorate/primitives";
 import type { StateKey } from "./system.ts";
 
 const initialSlots = 1 << 12;
@@ -77,12 +78,4 @@ function mixHash(hash: number, each: number, multiplier: number): number {
   let next = Math.imul(hash ^ each, multiplier);
   next ^= next >>> 15;
   return Math.imul(next, 0x1b873593) + 0x7ed55d16;
-}
-
-function finalizeHash(hash: number): number {
-  let next = hash ^ (hash >>> 16);
-  next = Math.imul(next, 0x85ebca6b);
-  next ^= next >>> 13;
-  next = Math.imul(next, 0xc2b2ae35);
-  return (next ^ (next >>> 16)) >>> 0;
 }

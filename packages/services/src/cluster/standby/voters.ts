@@ -1,4 +1,4 @@
-import type { Member } from "@quorate/membership";
+import { votersIn } from "@quorate/membership";
 import { waitForCallback } from "@quorate/primitives";
 import { type HeartbeatRequest, type HeartbeatResponseReceived, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
@@ -134,7 +134,7 @@ export class Voters {
       }
     }
     if (lastError !== undefined) throw this.#translateVoterError(lastError);
-    const names = (role.view?.members ?? []).filter(isVoter).map(({ node }) => node);
+    const names = votersIn(role.view?.members ?? []).map(({ node }) => node);
     if (names.length === 0) throw new ServiceError("NOT_READY", `${name} has not registered with a cluster yet`);
     throw new ServiceError("NO_QUORUM", `${name} cannot reach any of the voters ${names.join(", ")}`);
   }
@@ -226,8 +226,4 @@ export class Voters {
 /** Whether another voter may receive a call that one has rejected. */
 function canRetryElsewhere({ reason, outcome }: ServiceError): boolean {
   return outcome === "not-applied" && (unavailableReasons.has(reason) || reason === "MACHINE_OUTDATED");
-}
-
-function isVoter({ role }: Member): boolean {
-  return role === undefined;
 }
