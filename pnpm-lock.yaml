@@ -639,6 +639,9 @@ importers:
       '@grpc/proto-loader':
         specifier: 'catalog:'
         version: 0.8.1
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../packages/primitives
       '@quorate/varint':
         specifier: workspace:*
         version: link:../packages/varint

@@ -29,7 +29,7 @@ export {
   type TxnStepAnswer,
   readResponses,
 } from "./session/response.ts";
-export { brandError } from "./error-brand.ts";
+export { brandError } from "@quorate/primitives";
 export { cutText } from "./status-text.ts";
 export { txnAnswerOf, txnRequestOf } from "./txn/txn.ts";
 export { WireWriter } from "./wire/wire-writer.ts";

@@ -1,7 +1,7 @@
 import type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./txn/txn.ts";
 import type { TxnStep } from "./session/request.ts";
 import type { TxnStepAnswer } from "./session/response.ts";
-import { brandError } from "./error-brand.ts";
+import { brandError } from "@quorate/primitives";
 
 // The user-facing form of a transaction, `{ compare, then, else }`, shared by the JSON and TypeScript APIs.
 

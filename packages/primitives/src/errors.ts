@@ -7,3 +7,20 @@ export function messageOf(error: unknown): string {
 export function toError(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error));
 }
+
+/**
+ * Makes `instanceof` accept the errors of every copy of an error class, since a program may have several copies of one
+ * package installed. `id` must be unique to the class and stay the same in every release.
+ */
+export function brandError(errorClass: abstract new (...args: never[]) => Error, id: string): void {
+  const brand = Symbol.for(id);
+  Object.defineProperty(errorClass.prototype, brand, { value: true });
+  Object.defineProperty(errorClass, Symbol.hasInstance, {
+    configurable: true,
+    value(this: unknown, value: unknown): boolean {
+      // A subclass inherits this method, and must not accept every error of its base class.
+      if (this !== errorClass) return Function.prototype[Symbol.hasInstance].call(this, value);
+      return typeof value === "object" && value !== null && brand in value;
+    },
+  });
+}

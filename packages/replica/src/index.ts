@@ -17,7 +17,7 @@ export { PendingDecision } from "./api/pending-decision.ts";
 export { openReplica } from "./open-replica.ts";
 export { defaultReplicaLimits } from "./default-limits.ts";
 export { addMember, removeMember } from "./member-changes.ts";
-export { brandError } from "./api/error-brand.ts";
+export { brandError } from "@quorate/primitives";
 export { LostDataError, OperationError, type Outcome, type Reason } from "./api/error.ts";
 export type {
   ResponseBody,

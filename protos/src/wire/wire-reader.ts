@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { readVarint, varintEnd } from "@quorate/varint";
 import { bytesType, doubleType, shortTextLength, varintType, viewOf } from "./wire-format.ts";
-import { brandError } from "../error-brand.ts";
+import { brandError } from "@quorate/primitives";
 
 /** The error that a {@link WireReader} throws for a malformed or truncated message. */
 export class DecodeError extends Error {

@@ -1,4 +1,5 @@
 import { connect } from "node:net";
+import { getOrInsert } from "@quorate/primitives";
 import type { Encryption } from "../tls/renewal.ts";
 import { secure } from "../tls/secure.ts";
 import { hostAndPortOf } from "./url.ts";
@@ -25,8 +26,7 @@ export async function diagnoseUrls(urls: readonly string[], encryption: Encrypti
 function getOrStartProbe(url: string, encryption: Encryption): Promise<string> {
   const hasTls = url.startsWith("https:");
   const scope = hasTls ? encryption : plaintextKey;
-  const own = probesInFlight.get(scope) ?? new Map<string, Promise<string>>();
-  probesInFlight.set(scope, own);
+  const own = getOrInsert(probesInFlight, scope, () => new Map());
   const known = own.get(url);
   if (known !== undefined) return known;
   const probe = (hasTls ? probeTls(url, encryption) : probePlaintext(url))

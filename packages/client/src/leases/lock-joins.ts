@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import { isTransient } from "../error.ts";
 import { timeoutMsMax } from "../limits.ts";
 import type { Platform } from "../platform.ts";
@@ -55,8 +56,7 @@ export class JoinLimiter {
     signal: AbortSignal | undefined,
     join: (isBusy: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const joins = this.locks.get(name) ?? { active: 0, succeeded: 0, delayed: new Set() };
-    this.locks.set(name, joins);
+    const joins = getOrInsert(this.locks, name, () => ({ active: 0, succeeded: 0, delayed: new Set() }));
     let capacity = name === allLocks ? allJoinsMax : joinsMax;
     if (joins.active < capacity || limitMs <= 0) joins.active++;
     else await waitForAdmission(this.platform, joins, limitMs, signal);

@@ -1,4 +1,4 @@
-import { brandError } from "./error-brand.ts";
+import { brandError } from "@quorate/primitives";
 
 /**
  * Whether an operation took effect (R16). `not-applied` is a guarantee, so a retry is safe. After `unknown`, the

@@ -1,4 +1,4 @@
-import { withDeadline, backoffMs, BoundedMap, MultiMap } from "@quorate/primitives";
+import { withDeadline, backoffMs, BoundedMap, MultiMap, getOrInsert } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
 import { notAppliedError } from "../api/error.ts";
@@ -103,8 +103,7 @@ export class LockResolver {
     resolve: () => Promise<void>,
   ): Promise<void> {
     const { clock, phaseMs } = this.#options;
-    const firstBlockedAtMs = this.#firstBlockedAtMs.get(transaction) ?? clock.now();
-    if (!this.#firstBlockedAtMs.has(transaction)) this.#firstBlockedAtMs.set(transaction, firstBlockedAtMs);
+    const firstBlockedAtMs = getOrInsert(this.#firstBlockedAtMs, transaction, () => clock.now());
     // The time for which the transaction may hold its locks before this node aborts it.
     const waitMs = backoffMs(Math.max(timeoutMs, phases * phaseMs()), Math.min(attempt, doublingsMax), timeoutMsMax);
     const untilMs = Math.min(firstBlockedAtMs + waitMs, deadline);

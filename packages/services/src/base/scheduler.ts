@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import { Heap, type HeapItem } from "./heap.ts";
 
@@ -188,8 +189,7 @@ export class Scheduler {
   }
 
   #takeoverQueueFor(rank: number): Queue {
-    const queue = this.#awaitingTakeover.get(rank) ?? new Heap();
-    this.#awaitingTakeover.set(rank, queue);
+    const queue = getOrInsert(this.#awaitingTakeover, rank, () => new Heap());
     return queue;
   }
 

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { Configuration } from "@quorate/membership";
+import { getOrInsert } from "@quorate/primitives";
 import { leasePrefix } from "./content.ts";
 import { rankOf } from "./lease.ts";
 import type { LeaseContext } from "./permissions.ts";
@@ -20,8 +21,7 @@ export function createExpiryRanker(node: LeaseContext): (register: string) => nu
     if (configuration !== cachedConfiguration) ranks.clear();
     cachedConfiguration = configuration;
     const shard = crc32(register) % shards;
-    const rank = ranks.get(shard) ?? rankOf(node, String(shard));
-    ranks.set(shard, rank);
+    const rank = getOrInsert(ranks, shard, () => rankOf(node, String(shard)));
     return rank;
   };
 }

@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import { type Contents, OperationError, type Replica, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import {
@@ -61,8 +62,7 @@ export function putWithLease(
 /** Batches concurrent puts with the same lease. Each put also changes the lease, so they would otherwise run serially. */
 async function enqueuePut(node: LeaseContext, lease: LeaseTarget, put: PendingPut): Promise<void> {
   const replica = node.replica();
-  const queues = queuesByReplica.get(replica) ?? new Map<string, PendingPut[]>();
-  queuesByReplica.set(replica, queues);
+  const queues = getOrInsert(queuesByReplica, replica, () => new Map());
   const running = queues.get(lease.id);
   if (running !== undefined) {
     if (running.length >= waitingMax) throw overloadedError(lease);

@@ -1,5 +1,6 @@
 import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { type Moment, decodeState } from "@quorate/machine";
+import { getOrInsert } from "@quorate/primitives";
 import type { Current } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../actors/transitions/job.ts";
@@ -115,9 +116,7 @@ async function pruneLeases(node: TxnContext, operations: readonly Operation[], d
   const wanted = new Map<string, string[]>();
   for (const { lease, register } of operations) {
     if (lease === undefined || lease.ttlMs !== undefined) continue;
-    const registers = wanted.get(lease.id) ?? [];
-    registers.push(register);
-    wanted.set(lease.id, registers);
+    getOrInsert(wanted, lease.id, () => []).push(register);
   }
   await Promise.all([...wanted].map(([id, registers]) => pruneLease(node, id, registers, deadline)));
 }

@@ -1,4 +1,4 @@
-import { getOrInsert } from "../collections.ts";
+import { getOrInsert } from "@quorate/primitives";
 
 /** Maps equal values to the same integer, so that a state is a few integers and its transitions can be memoized. */
 export class Interner<Value> {

@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import { decodeConfiguration, isTombstone } from "@quorate/replica/steps";
 import { type Configuration, type ConfigurationEntry, findMember, membersUnchangedSince } from "@quorate/membership";
 import type { Frame, RequestBody } from "@quorate/replica";
@@ -14,7 +15,6 @@ import {
 import type { Disk, DurableBatch, Image, Write } from "../world/disk.ts";
 import { textOf } from "../text.ts";
 import { expectedDataQuorum, expectedRegisterQuorum, survivorOf } from "./layout.ts";
-import { getOrInsert } from "../collections.ts";
 
 /** The register that holds the configuration. */
 export const configurationKey = "\u0000configuration";

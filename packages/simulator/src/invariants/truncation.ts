@@ -1,4 +1,5 @@
 import { type Configuration, joinEpochOf, levelOf, membersOf, supports } from "@quorate/membership";
+import { getOrInsert } from "@quorate/primitives";
 import { textOf } from "../text.ts";
 import { type StoreView, type ClusterObserver, includesStore } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
@@ -46,8 +47,7 @@ export function retirementMatchesHistory(): Invariant {
     onDurable: ({ store, links }, observer) => {
       const epoch = links.at(-1)?.configuration.epoch;
       if (epoch === undefined) return undefined;
-      const firstEpoch = firstEpochs.get(store) ?? epoch;
-      firstEpochs.set(store, firstEpoch);
+      const firstEpoch = getOrInsert(firstEpochs, store, () => epoch);
       const history = historyUntil(epoch, observer);
       const leftOut = history.findLast((each) => !includesStore(each, store.id))?.epoch ?? 0;
       if (!isStoredAsRetired(store)) {

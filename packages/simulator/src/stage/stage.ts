@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import type { Frame, Progress } from "@quorate/replica";
 import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
 import { type ActorOptions, actorOptionsFor, createRun } from "../cluster.ts";
@@ -19,7 +20,6 @@ import {
   messageView,
   nodeView,
 } from "./view.ts";
-import { getOrInsert } from "../collections.ts";
 
 /** A frame's messages and outcome, and the steps in which it was sent and ended. */
 export interface FramePath extends Omit<FrameOutcome, "frame"> {

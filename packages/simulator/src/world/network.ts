@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import {
   type Frame,
   type FrameReceiver,
@@ -9,7 +10,6 @@ import {
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
-import { getOrInsert } from "../collections.ts";
 
 /** One process on the network. */
 export class Endpoint {

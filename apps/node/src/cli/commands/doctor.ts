@@ -1,5 +1,6 @@
 import type { CallOptions, Client, TlsOptions } from "@quorate/client";
 import type { Command } from "commander";
+import { getOrInsert } from "@quorate/primitives";
 import type { ClusterReport, NodeReport } from "../../diagnostics/cluster-findings.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
 import { surveyCluster } from "../../diagnostics/survey.ts";
@@ -76,8 +77,7 @@ async function collectClusterReport(
 ): Promise<ClusterReport> {
   const reports = new Map<string, Promise<NodeReport>>();
   const examineOnce = (endpoint: string): Promise<NodeReport> => {
-    const answer = reports.get(endpoint) ?? examineNode(endpoint);
-    reports.set(endpoint, answer);
+    const answer = getOrInsert(reports, endpoint, () => examineNode(endpoint));
     return answer;
   };
   const found = await surveyCluster(endpoints, examineOnce);

@@ -1,6 +1,6 @@
 import type { Failure, ListFailuresOptions } from "@quorate/client";
 import { type Command, Option } from "commander";
-import { mapConcurrently } from "@quorate/primitives";
+import { mapConcurrently, getOrInsert } from "@quorate/primitives";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { parseCountArgument } from "../arguments.ts";
@@ -106,8 +106,7 @@ async function listFailureIdsByInstance(
 ): Promise<readonly (readonly string[])[]> {
   const groups = new Map<string, string[]>();
   for await (const { machine, id, failureId } of client.failures.list(filter)) {
-    const group = groups.get(`${machine}/${id}`) ?? [];
-    groups.set(`${machine}/${id}`, group);
+    const group = getOrInsert(groups, `${machine}/${id}`, () => []);
     group.push(failureId);
   }
   return [...groups.values()];

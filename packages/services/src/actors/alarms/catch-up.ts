@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
 import { ServiceError } from "../../base/error.ts";
 import { clusterTime } from "../../base/cluster-time.ts";
@@ -69,8 +70,7 @@ export async function runAfterDueAlarms<Result>(
 const firings = new WeakMap<Replica, Map<string, Promise<number | undefined>>>();
 
 function startOrJoinFiring(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
-  const all = firings.get(node.replica()) ?? new Map<string, Promise<number | undefined>>();
-  firings.set(node.replica(), all);
+  const all = getOrInsert(firings, node.replica(), () => new Map());
   const firing =
     all.get(register) ??
     fireAlarm(node, register, alarm)

@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import { requirePermission } from "../../auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../../auth/rights.ts";
 import { clusterTime } from "../../base/cluster-time.ts";
@@ -158,8 +159,7 @@ async function findEndedClaims(node: EffectContext, running: ReadonlyMap<string,
   for (const [claim, register] of running) {
     if (rights?.allows("write", register) !== true) ended.push(claim);
     else if (!node.effects.claimsOn(register).includes(claim)) {
-      const read = reads.get(register) ?? readEffects(node, register, requestDeadline(node));
-      reads.set(register, read);
+      const read = getOrInsert(reads, register, () => readEffects(node, register, requestDeadline(node)));
       confirmations.push(read.then((all) => void (all.some((each) => each.claim === claim) || ended.push(claim))));
     }
   }

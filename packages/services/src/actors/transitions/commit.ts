@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { AlarmChanges, SentMessage, TransitionRun } from "@quorate/machine";
+import { getOrInsert } from "@quorate/primitives";
 import type { Current, Decision } from "@quorate/replica";
 import { keyBytesMax } from "../../base/context.ts";
 import { clusterSupports } from "../../base/features.ts";
@@ -127,8 +128,7 @@ const nonces = new WeakMap<Writer, string>();
  * hash separates the attempts of one operation, because a store may hold an attempt that was not chosen.
  */
 function createPendingWork({ send = [], effects = {} }: Applied, current: Stored | undefined, writer: Writer): Tag {
-  const nonce = nonces.get(writer) ?? randomId(hostOf(writer).random, 16);
-  nonces.set(writer, nonce);
+  const nonce = getOrInsert(nonces, writer, () => randomId(hostOf(writer).random, 16));
   const base = createHash("sha256")
     .update(JSON.stringify([nonce, current?.tag?.length, send, effects]))
     .digest("base64url");

@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import { type StoreId, sameBallot } from "@quorate/synod";
 import { Interner } from "../interner.ts";
 import { type AgentStep, type View, currentConfiguration, storeIndexesOf } from "./agent.ts";
@@ -6,7 +7,6 @@ import { type Proposal, proposalOf } from "./chosen.ts";
 import type { StoreState } from "./store-state.ts";
 import type { Core } from "./core.ts";
 import { type ModelRequest, keyOfRequest } from "./request.ts";
-import { getOrInsert } from "../../collections.ts";
 
 /** The result of one step of an agent. */
 export interface AgentMove extends Omit<AgentStep<Agent>, "agent"> {

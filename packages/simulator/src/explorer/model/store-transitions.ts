@@ -1,4 +1,4 @@
-import { messageOf } from "@quorate/primitives";
+import { messageOf, getOrInsert } from "@quorate/primitives";
 import { Interner } from "../interner.ts";
 import {
   type StoreState,
@@ -14,7 +14,6 @@ import {
 import type { Core } from "./core.ts";
 import type { ModelRequest } from "./request.ts";
 import { keyOfHistory } from "./text.ts";
-import { getOrInsert } from "../../collections.ts";
 
 /** The result of one step of a store. `votes` are the accepts that the step acknowledged. */
 export interface StoreTransition {

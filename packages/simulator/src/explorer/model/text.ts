@@ -1,6 +1,6 @@
 import type { ConfigurationHistory, Configuration } from "@quorate/membership";
+import { getOrInsert } from "@quorate/primitives";
 import { type Ballot, type Register, formatBallot, isZeroBallot } from "@quorate/synod";
-import { getOrInsert } from "../../collections.ts";
 
 // Names for the parts of a state. They serve as state keys and appear in counterexamples.
 
