@@ -74,6 +74,8 @@ const purity: NonNullable<OxlintOverride["rules"]> = {
     "error",
     { object: "Math", property: "random", message: "Randomness is passed in." },
     { object: "AbortSignal", property: "timeout", message: "Time is passed in." },
+    { property: "withResolvers", message: "Node.js 20 lacks it; use createDeferred." },
+    { property: "groupBy", message: "Node.js 20 lacks it." },
   ],
   "eslint/no-restricted-globals": [
     "error",

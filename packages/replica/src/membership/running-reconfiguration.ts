@@ -14,6 +14,7 @@ import {
   stepChange,
   stepName,
 } from "@quorate/membership";
+import { createDeferred } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import { PendingRequests } from "./pending-requests.ts";
 import { BatchSizer } from "./batch-sizer.ts";
@@ -46,7 +47,7 @@ export interface ReconfigurationsOptions
  * each step. It ends with the `finish` effect, or when it is stopped.
  */
 export class RunningReconfiguration {
-  readonly #outcome = Promise.withResolvers<ChangeResult>();
+  readonly #outcome = createDeferred<ChangeResult>();
   readonly result: Promise<ChangeResult> = this.#outcome.promise;
   readonly #options: ReconfigurationsOptions;
   readonly #onProgress: (progress: Progress) => void;

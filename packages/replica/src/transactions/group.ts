@@ -1,3 +1,4 @@
+import { createDeferred } from "@quorate/primitives";
 import { compareKeys } from "../encoding/keys.ts";
 import type { Write } from "../encoding/transaction-state.ts";
 import { CommitAttempt, type CommitAttemptOptions, isOutcomeUnknown, asNotApplied } from "./commit-attempt.ts";
@@ -44,7 +45,7 @@ export class Group implements ReadableGroup {
   isOpen = true;
   isCommitSent = false;
   committed: Draft | undefined;
-  readonly #decision = Promise.withResolvers<void>();
+  readonly #decision = createDeferred<void>();
   readonly #options: GroupOptions;
   readonly #keys = new Set<string>();
   /**

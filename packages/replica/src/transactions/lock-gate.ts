@@ -1,3 +1,4 @@
+import { createDeferred } from "@quorate/primitives";
 import type { Clock } from "../api/ports.ts";
 import { type TransactionStep, PendingTransactionStep, type WaitingTransactionStep } from "../operations/operation.ts";
 import type { LockResult } from "./steps.ts";
@@ -53,7 +54,7 @@ export class LockGate {
   }
 
   #createPendingStep(): PendingTransactionStep {
-    const { promise, resolve } = Promise.withResolvers<void>();
+    const { promise, resolve } = createDeferred<void>();
     const cancel = this.#clock.after(this.#waitMs, this.close);
     this.#wake = () => {
       cancel();

@@ -1,3 +1,5 @@
+import { getOrInsert } from "@quorate/primitives";
+
 /**
  * A step from one learned state of a key to the next. A barrier is a point at which the learner has caught up with all
  * earlier writes; barriers are numbered in the order in which they begin.
@@ -32,7 +34,8 @@ export function selectHeldBack(
   const refs = [...lists].flatMap((steps) => steps.map((_, index): TransitionRef => [steps, index]));
   const exact = refs.filter((ref) => !transitionAt(ref).isGap && transitionAt(ref).transaction !== undefined);
   const gaps = refs.filter((ref) => transitionAt(ref).isGap);
-  const siblings = Map.groupBy(exact, (ref) => transitionAt(ref).transaction);
+  const siblings = new Map<string | undefined, TransitionRef[]>();
+  for (const ref of exact) getOrInsert(siblings, transitionAt(ref).transaction, () => []).push(ref);
   const toHold = gaps.filter((ref) => transitionAt(ref).to >= endedBarrier);
   for (const all of siblings.values())
     if (all.every((ref) => transitionAt(ref).to >= endedBarrier)) toHold.push(all[0] as TransitionRef);
