@@ -56,7 +56,7 @@ export class JoinLimiter {
     signal: AbortSignal | undefined,
     join: (isBusy: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const joins = getOrInsert(this.locks, name, () => ({ active: 0, succeeded: 0, delayed: new Set() }));
+    const joins = getOrInsert(this.locks, name, () => ({ active: 0, succeeded: 0, delayed: new Set<() => void>() }));
     let capacity = name === allLocks ? allJoinsMax : joinsMax;
     if (joins.active < capacity || limitMs <= 0) joins.active++;
     else await waitForAdmission(this.platform, joins, limitMs, signal);
