@@ -7,11 +7,9 @@ import {
   RpcServer,
   decodeRequest,
   inProcessConnection,
-  isAnnouncement,
-  isDeliveryRequest,
-  isSurvey,
   leasePrefix,
   lockOperations,
+  peerProtocol,
   registerOfKey,
 } from "@quorate/services/internal";
 import { payloadLimits } from "@quorate/services/values";
@@ -142,8 +140,7 @@ export class Nodes {
   /** Wraps the handler to count forwarded transactions, and to check that no node serves a write twice. */
   #withDuplicateCheck(onRelay: PeerChannelHandler): PeerChannelHandler {
     return (request, origin, deadline) => {
-      if (isSurvey(request) || isAnnouncement(request) || isDeliveryRequest(request))
-        return onRelay(request, origin, deadline);
+      if (request[0] !== peerProtocol.transaction) return onRelay(request, origin, deadline);
       this.#count("relayed transaction");
       const { slot } = decodeRequest(request);
       const name = slot && `${slot.register} ${slot.number}`;

@@ -24,13 +24,13 @@ export {
   runTxn,
 } from "./index.ts";
 export * as autopilotOperations from "./api/operations/autopilot.ts";
+export { peerProtocol } from "./base/peer-protocols.ts";
 export { isSurvey } from "./cluster/autopilot/survey.ts";
 export type { AutopilotStatus } from "./cluster/autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
 export * as failureOperations from "./api/operations/failures.ts";
 export * as effectOperations from "./api/operations/effects.ts";
 export { isAnnouncement } from "./actors/effects/announcements.ts";
-export { isDeliveryRequest } from "./actors/messages/dispatcher.ts";
 export * as kvOperations from "./api/operations/kv.ts";
 export * as leaseOperations from "./api/operations/leases.ts";
 export * as lockOperations from "./api/operations/locks.ts";

@@ -53,6 +53,26 @@ export const access: readonly Mutant[] = [
     ),
   },
   {
+    name: "users-announcement-not-retried",
+    rule: "R27",
+    breaks: "a duplicated announcement ends the wait for a voter before it has reloaded the users",
+    rewrites: [{ file: "packages/services/src/auth/announce-users.ts", from: "retries = 2;", to: "retries = 0;" }],
+    killer: byTest("packages/services/src/api/users-change.test.ts", "receives the announcement twice"),
+  },
+  {
+    name: "users-read-after-commit",
+    rule: "R16",
+    breaks: "a committed change to the users is reported as not applied if a later read fails",
+    rewrites: [
+      {
+        file: "packages/services/src/auth/update-users.ts",
+        from: "node.access.heardOf({ payload: output, version }, startedAt);",
+        to: "await node.access.ask(deadline);",
+      },
+    ],
+    killer: byTest("packages/services/src/api/users-change.test.ts", "loses its quorum right after the commit"),
+  },
+  {
     name: "comparisons-need-no-right",
     rule: "R27",
     breaks: "a transaction may compare keys that its caller cannot read, which leaks their values",

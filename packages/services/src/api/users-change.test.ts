@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { noCredentials, toStoredToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { updateUsers } from "../auth/update-users.ts";
@@ -39,6 +39,34 @@ describe("enabling authentication", () => {
     cluster.route = (frame, deliver) => void cluster.clock.after(frame.to === lastStore ? 100 : 0, deliver);
     await enable(5_000);
     expect(enabledByNode()).toEqual([true, true, true]);
+  });
+
+  it("waits for a slow voter that receives the announcement twice", async () => {
+    const { cluster, enable, enabledByNode, lastStore } = await setUp();
+    let isDuplicated = false;
+    cluster.route = (frame, deliver) => {
+      if (frame.to !== lastStore) return deliver();
+      cluster.clock.after(100, deliver);
+      if (!isDuplicated && frame.messages.some(({ body }) => body.kind === "relay")) {
+        isDuplicated = true;
+        cluster.clock.after(100, deliver);
+      }
+    };
+    await enable(5_000);
+    expect([isDuplicated, ...enabledByNode()]).toEqual([true, true, true, true]);
+  });
+
+  it("succeeds if the node loses its quorum right after the commit", async () => {
+    const { cluster, enable, enabledByNode } = await setUp();
+    const replica = cluster.nodes[0].replica();
+    const change = replica.change.bind(replica);
+    vi.spyOn(replica, "change").mockImplementation(async (...args) => {
+      const applied = await change(...args);
+      cluster.route = () => {};
+      return applied;
+    });
+    await enable(5_000);
+    expect(enabledByNode()[0]).toBe(true);
   });
 
   it.each([

@@ -13,6 +13,8 @@ const staleMs = 10_000;
 /** The longest that a diagnostic request waits for a quorum read of the users, so that it works during an outage. */
 const refreshWaitMsMax = 500;
 
+type StoredUsers = Pick<Current, "payload" | "version">;
+
 export interface AccessOptions {
   readonly clock: Clock;
   readonly log: Logger;
@@ -149,7 +151,7 @@ export class Access {
 
   /** Records the result of a quorum read of the users register that started at `startedAt`. */
   heardOf(
-    current: Current | undefined,
+    current: StoredUsers | undefined,
     startedAt: number,
     startedAtWall: number = this.#options.clock.wall?.() ?? 0,
   ): void {
@@ -227,7 +229,7 @@ export class Access {
     return clock.wall === undefined || clock.wall() - this.#lastReadAtWall < staleMs;
   }
 
-  #adoptIfNewer(current: Current | undefined): void {
+  #adoptIfNewer(current: StoredUsers | undefined): void {
     const version = current?.version ?? 0;
     // Responses may arrive out of order.
     if (version <= this.#version) return;
@@ -235,7 +237,7 @@ export class Access {
     this.#setUsers(current);
   }
 
-  #setUsers(current: Current | undefined): void {
+  #setUsers(current: StoredUsers | undefined): void {
     this.#userIndex = new UserIndex(
       decodeUsers(current?.payload),
       (hash, store) => hash === this.#memberTokenHash || (store !== undefined && this.#options.isMember(store)),

@@ -4,6 +4,8 @@ import { askOtherVoters, peerProtocol } from "../base/peer-protocols.ts";
 import type { AuthContext } from "./context.ts";
 
 const usersChanged = Uint8Array.of(peerProtocol.usersChanged);
+/** The retries are limited, because release 0.3.0 declines every announcement. */
+const retries = 2;
 
 /**
  * Asks the other voters to reload the users, so that a change is in effect at all of them when it is acknowledged (R27).
@@ -12,7 +14,7 @@ const usersChanged = Uint8Array.of(peerProtocol.usersChanged);
 export async function announceUsersChange(node: BaseContext, deadline: number): Promise<void> {
   // The change is already committed, so a voter that is down must not make the request time out.
   const timeoutMs = Math.min(contentionWindowMs(node.replica().relay), (deadline - node.clock.now()) / 2);
-  await askOtherVoters(node, usersChanged, timeoutMs);
+  await askOtherVoters(node, usersChanged, timeoutMs, retries);
 }
 
 /** Serves {@link announceUsersChange}. It starts a new read, because a pending one may have preceded the change. */

@@ -24,14 +24,16 @@ export async function updateUsers(
   }
   const facts = { cluster, level: configuration === undefined ? 0 : levelOf(configuration) };
   const freshKey = randomId(node.random, 32);
-  const update: Change<undefined> = (current) => {
+  const update: Change<Uint8Array> = (current) => {
     const before = decodeUsers(current?.payload);
     const after = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
-    if (after === before) return { kind: "keep", output: undefined };
-    return { kind: "write", payload: encodeUsers(after), output: undefined };
+    const payload = encodeUsers(after);
+    return after === before ? { kind: "keep", output: payload } : { kind: "write", payload, output: payload };
   };
-  const { output } = await replica.change(accessRegister, withErrorAsOutput(update), deadline);
-  if (output !== undefined) throw output;
-  // The change must be in effect on this node before it is acknowledged.
-  await node.access.ask(deadline);
+  const startedAt = node.clock.now();
+  const { output, version } = await replica.change(accessRegister, withErrorAsOutput(update), deadline);
+  if (output instanceof ServiceError) throw output;
+  // The change must be in effect on this node before it is acknowledged. A read is not used for that, because
+  // its failure would report the committed change as not applied (R16).
+  node.access.heardOf({ payload: output, version }, startedAt);
 }

@@ -1,4 +1,5 @@
 import { votersOf } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "./context.ts";
 
 /** The first byte of each request on the peer channel. A change of a protocol's format needs another value. */
@@ -13,12 +14,24 @@ export const peerProtocol = {
 
 export type PeerProtocol = (typeof peerProtocol)[keyof typeof peerProtocol];
 
-/** Sends a request to the other voters. Resolves with the responses that arrive in time. */
-export async function askOtherVoters(node: BaseContext, request: Uint8Array, timeoutMs: number): Promise<Uint8Array[]> {
+/**
+ * Sends a request to the other voters. Resolves with the responses that arrive in time. A voter that declines the request,
+ * as it does if the network duplicates or reorders it, is asked again up to `retries` times.
+ */
+export async function askOtherVoters(
+  node: BaseContext,
+  request: Uint8Array,
+  timeoutMs: number,
+  retries = 0,
+): Promise<Uint8Array[]> {
   const { relay } = node.replica();
   const { configuration, store: self } = node.replica().status();
   const others = configuration === undefined ? [] : votersOf(configuration).filter(({ store }) => store !== self);
   const deadline = node.clock.now() + timeoutMs;
-  const responses = await Promise.all(others.map(async ({ store }) => await relay?.ask?.(store, request, deadline)));
+  const ask = async (store: StoreId, retriesLeft: number): Promise<Uint8Array | undefined> => {
+    const response = await relay?.ask?.(store, request, deadline);
+    return response ?? (retriesLeft > 0 && node.clock.now() < deadline ? ask(store, retriesLeft - 1) : undefined);
+  };
+  const responses = await Promise.all(others.map(({ store }) => ask(store, retries)));
   return responses.filter((response) => response !== undefined);
 }

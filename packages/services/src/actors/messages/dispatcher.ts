@@ -44,11 +44,6 @@ const deadlockMs = 5_000;
 /** The flow (fair-queuing group) shared by all routes that this node took over. */
 const takenOverFlow = -1;
 
-/** Whether a peer request comes from the dispatcher of another node. */
-export function isDeliveryRequest(request: Uint8Array): boolean {
-  return request[0] === peerProtocol.handover || request[0] === peerProtocol.inquiry;
-}
-
 /**
  * Delivers the messages in the local store (R33). The node that wrote a message delivers it immediately, and the other
  * voters take over in turn. Instances without undelivered messages cost neither memory nor timers.
@@ -119,7 +114,7 @@ export class MessageDispatcher {
     for (const route of this.#routes.all) if (route.stage === "waiting" && route.isOwn) this.#enqueue(route);
   }
 
-  /** Serves a request for which {@link isDeliveryRequest} is true. */
+  /** Serves a handover or an inquiry from another node's dispatcher. */
   async serve(request: Uint8Array): Promise<Uint8Array> {
     const isServing = !this.#isStopped && this.#isVoter();
     if (request[0] === peerProtocol.inquiry)
