@@ -12,7 +12,7 @@ const runner = {
   platform: nodePlatform,
   renewedLeases: new Set(),
   addCloseListener: () => () => {},
-  async unary(name: string, _kind: string, _method: unknown, _request: unknown, { timeoutMs = 1e9 }) {
+  async runUnary(name: string, _kind: string, _method: unknown, _request: unknown, { timeoutMs = 1e9 }) {
     calls.push(name);
     if (name !== "renewal") return { id: "a", ttlMs: "8000" };
     const { afterMs, reason } = renewals.shift() ?? { afterMs: 1 };

@@ -21,7 +21,7 @@ function createSilentNode(isProxied = false) {
   const endpoint = { current: { isProxied, ping }, platform: nodePlatform, unary };
   const runner = {
     isDraining: false,
-    open: async (_: string, __: unknown, open: Parameters<Runner["runLongPoll"]>[2]) => {
+    runLongPoll: async (_: string, __: unknown, open: Parameters<Runner["runLongPoll"]>[2]) => {
       const result: CallResult<unknown> = await open(endpoint as never, 1_250, new AbortController().signal);
       throw new Error(result.kind);
     },
