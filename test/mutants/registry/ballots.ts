@@ -66,7 +66,10 @@ export const ballots: readonly Mutant[] = [
         to: "rounds.accept(this.#options.currentConfiguration.dataQuorumContext(), queue.key, proposal)",
       },
     ],
-    killer: byTest("packages/replica/src/peers/rounds.test.ts", "rejects a ballot of epoch 2 in a message of epoch 3"),
+    killer: byTest(
+      "packages/replica/src/peers/rounds.test.ts",
+      "rejects a request with a ballot of epoch 2 in a message of epoch 3",
+    ),
   },
   {
     name: "prepare-at-an-equal-ballot",

@@ -61,9 +61,6 @@ export const messages: readonly Mutant[] = [
     rule: "R33",
     breaks: "a message waits for the whole backlog of a message loop",
     rewrites: [{ file: pathOf("dispatcher"), from: "?.flow ?? ++this.#flows", to: "?.flow ?? 1" }],
-    killer: byTest(
-      loadTest,
-      "that creates exponentially many instances does not make other messages wait for its backlog",
-    ),
+    killer: byTest(loadTest, "does not delay other messages behind its backlog"),
   },
 ];
