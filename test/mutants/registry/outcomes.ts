@@ -115,4 +115,13 @@ export const outcomes: readonly Mutant[] = [
       "keeps the first attempt's lower-bound ballot, because an evicted entry may belong to that attempt",
     ),
   },
+  {
+    name: "queued-lock-request-not-applied",
+    rule: "R16",
+    breaks: "a lock request whose entry remains in the queue fails as not applied",
+    rewrites: [
+      { file: "packages/services/src/locks/lock.ts", from: 'error.metadata, "unknown")', to: "error.metadata)" },
+    ],
+    killer: byTest("apps/node/src/integration/lock-waiters.test.ts", "R16: a lock request that loses the quorum"),
+  },
 ];

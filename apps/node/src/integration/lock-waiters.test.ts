@@ -1,6 +1,7 @@
 import { type ClientRequest, request } from "node:http";
 import { Client, credentials } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/contract";
+import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startTestServers } from "./interfaces.test-support.ts";
 import { encodeContent, parseLock } from "@quorate/services/leases/content";
@@ -57,6 +58,29 @@ async function setUp() {
     },
   };
 }
+
+describe("R16: a lock request that loses the quorum", () => {
+  const connection = { ended: new AbortController().signal, isClosed: () => false };
+  const noQuorum = () => Promise.reject(new OperationError("NO_QUORUM", "not-applied", "no quorum"));
+
+  it.each([
+    { api: "gRPC", when: "after", outcome: "unknown", queued: ["first", "a"] },
+    { api: "REST", when: "after", outcome: "unknown", queued: ["first", "a"] },
+    { api: "gRPC", when: "before", outcome: "not-applied", queued: ["first"] },
+    { api: "REST", when: "before", outcome: "not-applied", queued: ["first"] },
+  ])("$when it joined the queue over $api has the outcome $outcome", async ({ api, when, outcome, queued }) => {
+    const { node, replica, party, queue } = await setUp();
+    const change = replica.change.bind(replica);
+    vi.spyOn(replica, "change")
+      .mockImplementationOnce(when === "after" ? change : noQuorum)
+      .mockImplementation(noQuorum);
+    vi.spyOn(node.lockWaiters, "wait").mockImplementation(noQuorum);
+    const request =
+      api === "REST" ? acquireOrLeave(node, party("a"), 1_000, connection) : acquireLock(node, party("a"), noDeadline);
+    await expect(request).rejects.toMatchObject({ reason: "NO_QUORUM", outcome });
+    expect(queue()).toEqual(queued);
+  });
+});
 
 describe("a REST lock waiter", () => {
   it.each([

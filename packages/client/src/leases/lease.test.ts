@@ -53,6 +53,14 @@ describe("R24: a client-side lease", () => {
     expect(lease.signal.reason).toMatchObject({ reason: "LEASE_LOST" });
   });
 
+  it("leaves no renewal timer if the client is closed during the grant", async () => {
+    vi.spyOn(runner, "addCloseListener").mockImplementationOnce(() => {
+      throw new Error("closed");
+    });
+    await expect(grantLease()).rejects.toThrow("closed");
+    expect(vi.getTimerCount()).toBe(0);
+  });
+
   it("is lost as soon as either the wall clock or the monotonic clock passes its expiry", async () => {
     const lease = await grantLease();
     await vi.advanceTimersByTimeAsync(1_000);

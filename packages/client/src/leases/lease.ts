@@ -90,8 +90,9 @@ export class RenewedLease implements Lease {
     this.id = id;
     this.ttlMs = ttlMs;
     this.sentAt = sentAt;
-    this.timer = this.runner.platform.setInterval(() => this.checkAndRenew(), ttlMs / checksPerTtl);
+    // This throws if the client was closed during the grant, so the timer must not be running yet.
     this.unregisterFromClient = runner.addCloseListener("lease", () => this.markLost("the client was closed"));
+    this.timer = this.runner.platform.setInterval(() => this.checkAndRenew(), ttlMs / checksPerTtl);
     runner.renewedLeases.add(id);
   }
 

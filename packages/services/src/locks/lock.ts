@@ -1,4 +1,4 @@
-import type { Change } from "@quorate/replica";
+import { type Change, OperationError } from "@quorate/replica";
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission } from "../auth/context.ts";
 import { requestDeadline } from "../base/deadline.ts";
@@ -51,12 +51,15 @@ export async function acquireLock(
   const claim = await validateAcquisition(node, acquisition);
   try {
     let position = await joinQueue(node, claim, true);
-    if (position.ahead > 0) position = await awaitTurn(node, claim, { fence: position.fence, until, signal });
+    if (position.ahead > 0) {
+      position = await awaitTurn(node, claim, { fence: position.fence, until, signal }).catch((error: unknown) => {
+        throw error instanceof OperationError ? withUnknownOutcome(error) : error;
+      });
+    }
     try {
       requirePermission(node, "lock", keyPermission("write", claim.name));
     } catch (error) {
-      await withdraw(node, claim, true);
-      throw error;
+      throw (await withdraw(node, claim, true)) ? error : withUnknownOutcome(error);
     }
     return position;
   } finally {
@@ -103,8 +106,10 @@ export async function acquireOrLeave(
   const { clock, lockWaiters } = node;
   const until = clock.now() + waitMs;
   const claim = await validateAcquisition(node, acquisition);
+  let hasJoined = false;
   try {
     let position = await joinQueue(node, claim, false);
+    hasJoined = true;
     const isQueued = position.ahead > 0 && waitMs > 0;
     const isCallerGone = (): boolean => isClosed() || (isQueued && ended.aborted);
     // The first iteration does not wait for the lock, because the lease may be about to expire.
@@ -122,9 +127,15 @@ export async function acquireOrLeave(
     const why = isCallerGone() ? "the client closed the connection" : `${position.ahead} ahead in the queue`;
     throw new ServiceError("LOCKED", `the lock was not acquired: ${why}`, { ahead: String(position.ahead) });
   } catch (error) {
-    await withdraw(node, claim, !ended.aborted);
-    throw error;
+    const isWithdrawn = await withdraw(node, claim, !ended.aborted);
+    throw isWithdrawn || !hasJoined ? error : withUnknownOutcome(error);
   }
+}
+
+/** A request whose entry remains in the queue may still get the lock, so it must not fail as not applied (R16). */
+function withUnknownOutcome(error: unknown): unknown {
+  const isKnown = error instanceof ServiceError || (error instanceof OperationError && error.reason !== "INTERNAL");
+  return isKnown ? new ServiceError(error.reason, error.message, error.metadata, "unknown") : error;
 }
 
 /** One validated request for a lock. */
@@ -204,9 +215,16 @@ function waitForLock(node: LockContext, register: string, wait: Wait): Promise<L
   return node.lockWaiters.wait(register, wait, () => readLiveLock(node, register));
 }
 
-/** Withdraws a request from its queue entry. If this fails, the entry ends with its lease. */
-async function withdraw(node: LockContext, { register, lease, by, request }: Claim, isFinal: boolean): Promise<void> {
-  await applyLockStep(node, register, ["withdraw", { lease, by, request, isFinal }]).catch(() => undefined);
+/** Withdraws a request from its queue entry. Resolves with false if that fails; the entry then ends with its lease. */
+async function withdraw(
+  node: LockContext,
+  { register, lease, by, request }: Claim,
+  isFinal: boolean,
+): Promise<boolean> {
+  return await applyLockStep(node, register, ["withdraw", { lease, by, request, isFinal }]).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Releases a lock or leaves its queue. Resolves with whether the caller had an entry. */
