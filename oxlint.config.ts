@@ -69,13 +69,15 @@ function importRule(
   };
 }
 
-const purity: NonNullable<OxlintOverride["rules"]> = {
+const missingInNode20 = ["withResolvers", "groupBy"].map((property) => ({ property, message: "Node.js 20 lacks it." }));
+
+const purity = (folder: Folder): NonNullable<OxlintOverride["rules"]> => ({
   "eslint/no-restricted-properties": [
     "error",
     { object: "Math", property: "random", message: "Randomness is passed in." },
     { object: "AbortSignal", property: "timeout", message: "Time is passed in." },
-    { property: "withResolvers", message: "Node.js 20 lacks it; use createDeferred." },
-    { property: "groupBy", message: "Node.js 20 lacks it." },
+    // All other pure packages support Node.js 20.
+    ...(folder.name === "@quorate/services" ? [] : missingInNode20),
   ],
   "eslint/no-restricted-globals": [
     "error",
@@ -84,14 +86,14 @@ const purity: NonNullable<OxlintOverride["rules"]> = {
       (name) => ({ name, message: "What the platform offers is passed in." }),
     ),
   ],
-};
+});
 
 const testFiles = ["*.test.ts", "*.test-support.ts"];
 
 const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
   {
     files: [`${folder.path}/**/*.{ts,tsx}`],
-    rules: { ...importRule(folder, []), ...(folder.pure ? purity : {}) },
+    rules: { ...importRule(folder, []), ...(folder.pure ? purity(folder) : {}) },
   },
   // A later override wins, so a layer must come before its subfolders.
   ...(folder.layers ?? []).toReversed().flatMap((layer) =>

@@ -23,12 +23,7 @@ export function addRoleMetrics(
   const fromSources = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
   const memberCountOf = (wanted: "suspended" | undefined) =>
-    fromSources(({ role: { view } }) => {
-      // A standby has no configuration of its own.
-      const { configuration } = status() ?? {};
-      const members = configuration === undefined ? (view?.members ?? []) : membershipOf(configuration).members;
-      return members.filter(({ role }) => role === wanted).length;
-    });
+    fromSources(({ role }) => countMembers(status(), role, wanted));
   registry.addGauge(
     "quorate_node_info",
     "Always 1; the labels give this node's zone and its role: voter, suspended, witness, standby or none",
@@ -87,6 +82,13 @@ export function addRoleMetrics(
     fromSources(({ autopilot }) => changeSamples(autopilot)),
     ["cause", "outcome"],
   );
+}
+
+function countMembers(status: ReplicaStatus | undefined, { view }: RoleSources["role"], wanted?: "suspended"): number {
+  // A standby has no configuration of its own.
+  const configuration = status?.configuration;
+  const members = configuration === undefined ? (view?.members ?? []) : membershipOf(configuration).members;
+  return members.filter(({ role }) => role === wanted).length;
 }
 
 /** While autopilot is on, every series starts at zero: `increase()` would otherwise miss the first change. */
