@@ -69,8 +69,7 @@ export class Bank {
   }
 
   /** Reads the balances of all accounts through a node. */
-  async readBalances(node: SimNode): Promise<BankOutput | undefined> {
-    const timeoutMs = 10_000 * this.#options.plan.timeScale;
+  async readBalances(node: SimNode, timeoutMs: number): Promise<BankOutput | undefined> {
     return await this.#runAndRecord(`auditor at ${node.name}`, node, { kind: "sum" }, timeoutMs);
   }
 

@@ -21,6 +21,8 @@ export interface LivenessOptions extends ActorOptions {
 
 /** The time allowed for each kind of background work: repair, lock removal, watch delivery and garbage collection. */
 const backgroundMsMax = 15_000;
+/** The time allowed for reading all bank accounts through one node. */
+const auditTimeoutMs = 10_000;
 /** The polling interval. */
 const pollMs = 50;
 
@@ -85,6 +87,11 @@ function isAvailable(node: SimNode): boolean {
   return node.isUp && node.replica?.status().role !== "suspended";
 }
 
+/** A membership change that was already requested can remove a voter after the cluster looked stable. */
+function isRemoved(node: SimNode): boolean {
+  return node.replica?.status().stage.kind === "retired";
+}
+
 /** Reads every key through a node. Retries if the node becomes unavailable. */
 async function readAllKeys({ workload, time, watch }: LivenessOptions, node: SimNode): Promise<void> {
   let unread = workload.keys;
@@ -94,6 +101,7 @@ async function readAllKeys({ workload, time, watch }: LivenessOptions, node: Sim
     const reader = `reader at ${node.name}`;
     const contents = await Promise.all(unread.map((key) => workload.read(reader, node, key)));
     unread = unread.filter((_, index) => contents[index] === undefined);
+    if (isRemoved(node)) return;
     if (unread.length === 0 || !isAvailable(node) || node.starts !== starts) continue;
     const detail = `cannot read ${unread.join(", ")} through ${node.name}`;
     return watch.reportViolation("every key is readable through every member", "liveness", detail);
@@ -200,12 +208,22 @@ async function checkAccountsReadable(options: LivenessOptions): Promise<void> {
     for (;;) {
       while (!isAvailable(node)) await time.sleep(pollMs);
       const { starts } = node;
-      if ((await bank.readBalances(node)) !== undefined) break;
+      if ((await readBalancesWithRetry(options, node)) || isRemoved(node)) break;
       if (!isAvailable(node) || node.starts !== starts) continue;
       const detail = `cannot read the accounts through ${node.name}`;
       return watch.reportViolation("every transaction ends", "R23, liveness", detail);
     }
   }
+}
+
+/**
+ * Garbage collection can make the outcome of a lock request unknowable (R17). The transaction then fails early as not
+ * applied, and a client would retry it. The retry gets only the time that is left.
+ */
+async function readBalancesWithRetry({ bank, time, plan }: LivenessOptions, node: SimNode): Promise<boolean> {
+  const untilMs = time.nowMs + auditTimeoutMs * plan.timeScale;
+  const read = async () => (await bank.readBalances(node, untilMs - time.nowMs)) !== undefined;
+  return (await read()) || (time.nowMs < untilMs && isAvailable(node) && (await read()));
 }
 
 /** Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). */
