@@ -69,7 +69,8 @@ export class Bank {
   }
 
   /** Reads the balances of all accounts through a node. */
-  async readBalances(node: SimNode, timeoutMs: number): Promise<BankOutput | undefined> {
+  async readBalances(node: SimNode): Promise<BankOutput | undefined> {
+    const timeoutMs = 10_000 * this.#options.plan.timeScale;
     return await this.#runAndRecord(`auditor at ${node.name}`, node, { kind: "sum" }, timeoutMs);
   }
 

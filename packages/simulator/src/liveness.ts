@@ -21,8 +21,6 @@ export interface LivenessOptions extends ActorOptions {
 
 /** The time allowed for each kind of background work: repair, lock removal, watch delivery and garbage collection. */
 const backgroundMsMax = 15_000;
-/** The time allowed for reading all bank accounts through one node. */
-const auditTimeoutMs = 10_000;
 /** The polling interval. */
 const pollMs = 50;
 
@@ -208,22 +206,12 @@ async function checkAccountsReadable(options: LivenessOptions): Promise<void> {
     for (;;) {
       while (!isAvailable(node)) await time.sleep(pollMs);
       const { starts } = node;
-      if ((await readBalancesWithRetry(options, node)) || isRemoved(node)) break;
+      if ((await bank.readBalances(node)) !== undefined || isRemoved(node)) break;
       if (!isAvailable(node) || node.starts !== starts) continue;
       const detail = `cannot read the accounts through ${node.name}`;
       return watch.reportViolation("every transaction ends", "R23, liveness", detail);
     }
   }
-}
-
-/**
- * Garbage collection can make the outcome of a lock request unknowable (R17). The transaction then fails early as not
- * applied, and a client would retry it. The retry gets only the time that is left.
- */
-async function readBalancesWithRetry({ bank, time, plan }: LivenessOptions, node: SimNode): Promise<boolean> {
-  const untilMs = time.nowMs + auditTimeoutMs * plan.timeScale;
-  const read = async () => (await bank.readBalances(node, untilMs - time.nowMs)) !== undefined;
-  return (await read()) || (time.nowMs < untilMs && isAvailable(node) && (await read()));
 }
 
 /** Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). */
