@@ -8,6 +8,7 @@ describe("readArguments", () => {
       results: undefined,
       repetitions: undefined,
       only: [],
+      compare: [],
       list: false,
     });
   });
@@ -19,9 +20,11 @@ describe("readArguments", () => {
       results: "there",
       repetitions: 7,
       only: ["put/*", "get/*"],
+      compare: [],
       list: true,
     });
     expect(readArguments(["--quick"])).toMatchObject({ mode: "quick" });
+    expect(readArguments(["--compare", "current,etcd"])).toMatchObject({ compare: ["current", "etcd"] });
   });
 
   it("ignores the other flags if --help is given", () => {
@@ -37,6 +40,9 @@ describe("readArguments", () => {
     [["--repetitions", "101"], "from 1 to 100"],
     [["--results="], "--results must be a directory"],
     [["--only"], "--only"],
+    [["--compare", "etcd,"], "comma-separated list"],
+    [["--compare", "etcd,etcd"], "distinct systems"],
+    [["--compare", "etcd", "--full"], "mutually exclusive"],
   ])("rejects %j with a UsageError that names the problem", (given, message) => {
     expect(() => readArguments(given)).toThrow(UsageError);
     expect(() => readArguments(given)).toThrow(message);

@@ -13,6 +13,8 @@ export interface Arguments {
   readonly repetitions: number | undefined;
   /** Selects the cells whose name matches one of these patterns; `*` is a wildcard. */
   readonly only: readonly string[];
+  /** The systems of a comparison, the first of which is compared with the others. Empty for any other run. */
+  readonly compare: readonly string[];
   readonly list: boolean;
 }
 
@@ -25,8 +27,11 @@ Benchmark quorate against etcd and the limits of this machine. A cell is one wor
 
   --quick          run put, get, read-modify-write and the application workloads once (about two minutes)
   --full           run all cells (several hours); cells completed by an earlier run are skipped
+  --compare A,B,…  compare A with the other systems on fresh clusters; a system is "current", "etcd", a release
+                   (0.3.0), a git revision, or the path of a built checkout; has its own cells (see --list)
   --only PATTERN   run only the cells whose name matches PATTERN; * is a wildcard; repeatable
-  --repetitions N  number of interleaved measurements per cell (default: 5, or 1 with --quick)
+  --repetitions N  number of interleaved measurements per cell (default: 5, or 1 with --quick;
+                   with --compare: 6, or 2 with --quick)
   --results DIR    directory for the table, JSON and chart (default: apps/bench/results)
   --list           list the cells and exit
   --help           show this help
@@ -39,12 +44,15 @@ export function readArguments(argv: readonly string[]): Arguments | "help" {
   const values = parseFlags(argv);
   if (values.help === true) return "help";
   if (values.quick === true && values.full === true) throw new UsageError("--quick and --full are mutually exclusive");
+  if (values.compare !== undefined && values.full === true)
+    throw new UsageError("--compare and --full are mutually exclusive");
   if (values.results === "") throw new UsageError("--results must be a directory, got an empty string");
   return {
     mode: values.quick === true ? "quick" : values.full === true ? "full" : "normal",
     results: values.results,
     repetitions: values.repetitions === undefined ? undefined : parseRepetitions(values.repetitions),
     only: values.only ?? [],
+    compare: values.compare === undefined ? [] : parseSystems(values.compare),
     list: values.list === true,
   };
 }
@@ -55,6 +63,23 @@ export function matchesPattern(pattern: string, name: string): boolean {
   return new RegExp(`^${parts.join(".*")}$`).test(name);
 }
 
+/** The cells that match one of the patterns, or all if there is none. Throws a {@link UsageError} if none matches. */
+export function selectCells<Named extends { readonly id: string }>(
+  all: readonly Named[],
+  only: readonly string[],
+): readonly Named[] {
+  const cells = only.length === 0 ? all : all.filter(({ id }) => only.some((pattern) => matchesPattern(pattern, id)));
+  if (cells.length > 0) return cells;
+  const names = all.map(({ id }) => id).join(", ");
+  throw new UsageError(`--only ${only.join(" --only ")} matches no cell; the cells of this mode are: ${names}`);
+}
+
+function parseSystems(text: string): readonly string[] {
+  const systems = text.split(",");
+  if (!systems.includes("") && new Set(systems).size === systems.length) return systems;
+  throw new UsageError(`--compare must be a comma-separated list of distinct systems, got ${JSON.stringify(text)}`);
+}
+
 function parseFlags(argv: readonly string[]) {
   try {
     return parseArgs({
@@ -62,6 +87,7 @@ function parseFlags(argv: readonly string[]) {
       options: {
         quick: { type: "boolean" },
         full: { type: "boolean" },
+        compare: { type: "string" },
         only: { type: "string", multiple: true },
         repetitions: { type: "string" },
         results: { type: "string" },

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readArguments, usage, UsageError } from "./arguments.ts";
+import { buildComparison, runComparison } from "./compare/comparison.ts";
 import { buildPlan } from "./plan.ts";
 import { runPlan } from "./run.ts";
 import { stackOf } from "./stack.ts";
@@ -33,13 +34,14 @@ async function main(argv: readonly string[]): Promise<number> {
       process.stdout.write(usage);
       return 0;
     }
-    const plan = buildPlan(given);
+    const plan = given.compare.length > 0 ? buildComparison(given) : buildPlan(given);
     if (given.list) {
-      process.stdout.write(plan.cells.map(({ id, title }) => `${id.padEnd(24)} ${title}\n`).join(""));
+      process.stdout.write(plan.cells.map(({ id, title }) => `${id.padEnd(26)} ${title}\n`).join(""));
       return 0;
     }
     const folder = given.results === undefined ? fileURLToPath(new URL("../results", import.meta.url)) : given.results;
-    const failedCells = await runPlan(plan, { folder: resolve(folder), log });
+    const output = { folder: resolve(folder), log };
+    const failedCells = await ("systems" in plan ? runComparison(plan, output) : runPlan(plan, output));
     if (failedCells.length === 0) return 0;
     process.stderr.write(`bench: these cells failed and were not measured: ${failedCells.join(", ")}\n`);
     return EXIT_FAILED;

@@ -1,4 +1,4 @@
-import { type Arguments, matchesPattern, type Mode, UsageError } from "./arguments.ts";
+import { type Arguments, type Mode, selectCells } from "./arguments.ts";
 import { limitsCell } from "./limits/cell.ts";
 import { changeCell, changedKeys } from "./scenarios/change.ts";
 import { faultsCell } from "./scenarios/faults.ts";
@@ -34,14 +34,9 @@ const timings: Readonly<Record<Mode, Omit<Plan, "mode" | "cells">>> = {
   full: { repetitions: 5, warmUpMs: 2_000, measureMs: 6_000, jitWarmUpMs: 12_000, keys: 10_000 },
 };
 
-/** Builds the plan for a command line. Throws a {@link UsageError} if it selects no cell. */
+/** Builds the plan for a command line. Throws a `UsageError` if it selects no cell. */
 export function buildPlan({ mode, repetitions, only }: Arguments): Plan {
-  const all = cellsForMode(mode);
-  const cells = only.length === 0 ? all : all.filter(({ id }) => only.some((pattern) => matchesPattern(pattern, id)));
-  if (cells.length === 0) {
-    const names = all.map(({ id }) => id).join(", ");
-    throw new UsageError(`--only ${only.join(" --only ")} matches no cell; the cells of this mode are: ${names}`);
-  }
+  const cells = selectCells(cellsForMode(mode), only);
   return { mode, cells, ...timings[mode], repetitions: repetitions ?? timings[mode].repetitions };
 }
 

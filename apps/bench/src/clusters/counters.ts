@@ -24,17 +24,12 @@ export interface ReplicationWork {
   readonly syncs: number;
 }
 
-/** Scrapes every node and returns the mean work per node. */
-async function scrapeReplicationWork(cluster: StoreCluster): Promise<ReplicationWork> {
-  const pages = await scrapeMetrics(cluster);
-  const { rounds, syncs } = parseReplicationWork(pages.join("\n"), cluster.system);
-  return { rounds: rounds / pages.length, syncs: syncs / pages.length };
-}
-
 /** The resources that a cluster used during a task: CPU time in total, and the work of an average node. */
 export interface Usage extends ReplicationWork {
   readonly cpuSeconds: number;
   readonly seconds: number;
+  /** The increase of a metric without labels at an average node. */
+  readonly increaseOf: (metric: string) => number;
 }
 
 /** Runs a task and measures the cluster's resource usage meanwhile. */
@@ -43,13 +38,21 @@ export async function measureUsage<Result>(
   task: () => Promise<Result>,
 ): Promise<Usage & { readonly result: Result }> {
   const pids = cluster.nodes.map(({ pid }) => pid);
-  const before = await scrapeReplicationWork(cluster);
+  const before = (await scrapeMetrics(cluster)).join("\n");
   const [cpuBefore, startedAt] = [await totalCpuSeconds(pids), performance.now()];
   const result = await task();
   const seconds = (performance.now() - startedAt) / 1_000;
   const cpuSeconds = (await totalCpuSeconds(pids)) - cpuBefore;
-  const after = await scrapeReplicationWork(cluster);
-  return { result, rounds: after.rounds - before.rounds, syncs: after.syncs - before.syncs, cpuSeconds, seconds };
+  const after = (await scrapeMetrics(cluster)).join("\n");
+  const meanIncrease = (parse: (text: string) => number): number => (parse(after) - parse(before)) / pids.length;
+  return {
+    result,
+    rounds: meanIncrease((text) => parseReplicationWork(text, cluster.system).rounds),
+    syncs: meanIncrease((text) => parseReplicationWork(text, cluster.system).syncs),
+    increaseOf: (metric) => meanIncrease((text) => sumSeries(text, metric)),
+    cpuSeconds,
+    seconds,
+  };
 }
 
 /** Extracts a node's replication rounds and disk syncs from its Prometheus metrics. */

@@ -7,7 +7,11 @@ export interface QuorateOptions extends ClusterOptions {
   /** Whether the last member is a witness. */
   readonly hasWitness?: boolean;
   /** The state machine that the nodes load. Default: `tally`. */
-  readonly machine?: "tally" | "mailbox";
+  readonly machine?: "tally" | "mailbox" | "none";
+  /** The `quorate` script of another build. */
+  readonly script?: string;
+  /** Added to the environment of every node. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 export interface QuorateCluster extends StoreCluster {
@@ -22,9 +26,10 @@ const DELAY_REPAIR_ENV = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "r
 
 /** Starts node processes n1, n2, … with default settings. Resolves when all are members. */
 export async function startQuorate(options: QuorateOptions): Promise<QuorateCluster> {
-  const { members, hasWitness = false, proxies, machine = "tally" } = options;
+  const { members, hasWitness = false, proxies, machine = "tally", script } = options;
   const file = fileURLToPath(new URL(`../machines/${machine}${extname(import.meta.url)}`, import.meta.url));
-  const cluster = await createCluster({ flags: ["--machines", file, "--log-level", "warn"] });
+  const flags = [...(machine === "none" ? [] : ["--machines", file]), "--log-level", "warn"];
+  const cluster = await createCluster({ flags, env: options.env ?? {} });
   const nodes: StoreNode[] = [];
   const start = async (
     name: string,
@@ -35,7 +40,8 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
     const port = knownPort ?? (await freePort());
     const url = `http://127.0.0.1:${port}`;
     const advertised = (await proxies?.openProxy(name, port)) ?? url;
-    const node = cluster.spawn(name, [...bootstrapFlags, "--listen-url", url, "--advertise-url", advertised], { env });
+    const urlFlags = ["--listen-url", url, "--advertise-url", advertised];
+    const node = cluster.spawn(name, [...bootstrapFlags, ...urlFlags], { env, script });
     if (node.pid !== undefined) proxies?.registerProcess(name, node.pid);
     return await waitUntilReady(node, url);
   };

@@ -5,6 +5,8 @@ export interface Driver {
   readonly putOnce?: (key: string, value: Buffer, idempotencyKey: string) => Promise<void>;
   /** A put that expires after {@link TTL_SECONDS}. Only the client library drivers have it. */
   readonly putWithTtl?: (key: string, value: Buffer) => Promise<void>;
+  /** Puts several keys in one transaction, without reading them. Only the client library drivers have it. */
+  readonly putAll?: (keys: readonly string[], value: Buffer) => Promise<void>;
   /** A linearizable read of an existing key. */
   get(key: string): Promise<void>;
   /**
@@ -58,6 +60,10 @@ export interface DriverOptions {
   readonly kind: DriverKind;
   /** A session uses the first endpoint as long as it is available. */
   readonly endpoints: readonly string[];
+  /** For `clients`: the URL of another build's `@quorate/client` module. */
+  readonly clientModule?: string;
+  /** For `etcd3`: the lifetime of the marker keys of idempotent puts. By default they never expire. */
+  readonly markerTtlSeconds?: number;
 }
 
 /** The timeout of an operation. */

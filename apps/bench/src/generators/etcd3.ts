@@ -9,13 +9,20 @@ import { applyTransfer } from "./transfer.ts";
 const SERIALIZABLE = 1;
 
 /** etcd through the `etcd3` npm client, as a TypeScript application would use it. */
-export function createEtcd3Driver(endpoints: readonly string[]): Driver {
+export function createEtcd3Driver(endpoints: readonly string[], markerTtlSeconds?: number): Driver {
   const client = new Etcd3({
     hosts: [...endpoints],
     defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + OPERATION_TIMEOUT_MS }),
   });
   const put = async (key: string, value: Buffer): Promise<void> => {
     await client.put(key).value(value);
+  };
+  let markerLease: { readonly second: number; readonly granted: Promise<{ readonly ID: string }> } | undefined;
+  /** The markers of each second share a lease, which is the cheapest way to expire them in etcd. */
+  const currentMarkerLease = async (TTL: number): Promise<string> => {
+    const second = Math.floor(performance.now() / 1_000);
+    if (markerLease?.second !== second) markerLease = { second, granted: client.leaseClient.leaseGrant({ TTL }) };
+    return (await markerLease.granted).ID;
   };
   /** Runs a software transaction on these keys, and resolves with the number of retries. */
   const update = async (keys: readonly string[], change: (values: Buffer[]) => readonly Buffer[]): Promise<number> => {
@@ -35,15 +42,21 @@ export function createEtcd3Driver(endpoints: readonly string[]): Driver {
     put,
     async putOnce(key, value, idempotencyKey) {
       const marker = `markers/${idempotencyKey}`;
+      const putMarker = client.put(marker).value("");
+      if (markerTtlSeconds !== undefined) void putMarker.lease(await currentMarkerLease(markerTtlSeconds));
       const { succeeded } = await client
         .if(marker, "Create", "==", 0)
-        .then(client.put(key).value(value), client.put(marker).value(""))
+        .then(client.put(key).value(value), putMarker)
         .commit();
       if (!succeeded) throw new Error("duplicate marker");
     },
     async putWithTtl(key, value) {
       const { ID } = await client.leaseClient.leaseGrant({ TTL: TTL_SECONDS });
       await client.put(key).value(value).lease(ID);
+    },
+    async putAll(keys, value) {
+      const success = await Promise.all(keys.map((key) => client.put(key).value(value).op()));
+      await client.kv.txn({ success });
     },
     async get(key) {
       if ((await client.get(key).buffer()) === null) throw new Error("missing");

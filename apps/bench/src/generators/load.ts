@@ -3,6 +3,12 @@ import type { DriverOptions } from "./driver.ts";
 /** The operation that a load repeats. */
 export type Operation =
   | "put"
+  /** A put of a key that has never been written. */
+  | "create"
+  /** A transaction that puts two keys without reading them. */
+  | "txn"
+  /** Two gets and then two puts: the requests of a transfer, without its atomicity. */
+  | "gets-and-puts"
   /** A put with a new idempotency key. */
   | "idempotent"
   /** A put with a TTL. */

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Driver } from "./driver.ts";
 import type { Load } from "./load.ts";
@@ -62,12 +63,22 @@ describe("closed-loop load", () => {
 
   it("counts a list request that ends after the measurement window only if lastMs allows extra time", async () => {
     const entries = ["k/0", "k/1", "k/2"].map((key) => ({ key, value: new Uint8Array() }));
-    const list = (): Promise<typeof entries> => new Promise((resolve) => setTimeout(() => resolve(entries), 50));
-    const lists = { ...load, operation: "all", warmUpMs: 0, measureMs: 5 } as const;
-    expect(getSingleReport(await runLoad([{ ...idle, list }], lists).done).operations).toBe(0);
-    const report = getSingleReport(await runLoad([{ ...idle, list }], { ...lists, lastMs: 5_000 }).done);
+    const runWithLateResponses = async (extra: Partial<Load>) => {
+      const responses = Promise.withResolvers<typeof entries>();
+      const lists = { ...load, operation: "all", warmUpMs: 0, measureMs: 5, ...extra } as const;
+      const { done } = runLoad([{ ...idle, list: () => responses.promise }], lists);
+      // These timers start after those of the load, so they also fire after them on a busy machine.
+      await sleep(lists.warmUpMs);
+      const startedAt = performance.now();
+      await sleep(10 * lists.measureMs);
+      const heldSeconds = (performance.now() - startedAt) / 1_000;
+      responses.resolve(entries);
+      return { report: getSingleReport(await done), heldSeconds };
+    };
+    expect((await runWithLateResponses({})).report.operations).toBe(0);
+    const { report, heldSeconds } = await runWithLateResponses({ lastMs: 5_000 });
     expect(report).toMatchObject({ operations: 4, errors: {} });
-    expect(report.seconds).toBeGreaterThan(0.04);
+    expect(report.seconds).toBeGreaterThan(heldSeconds);
   });
 
   it("counts a list response with missing keys as a failure", async () => {

@@ -142,6 +142,14 @@ async function performOperation(driver: Driver, state: State): Promise<number | 
   switch (operation) {
     case "put":
       return await reportZeroRetries(driver.put(key, value));
+    case "create":
+      return await reportZeroRetries(driver.put(formatKey(keys, "") + randomUUID(), value));
+    case "txn":
+      return await reportZeroRetries(
+        driver.putAll?.(pickDistinctKeys(keys, 2, random), value) ?? throwUnsupported(operation),
+      );
+    case "gets-and-puts":
+      return await reportZeroRetries(getAndPut(driver, pickDistinctKeys(keys, 2, random), value));
     case "idempotent":
       return await reportZeroRetries(driver.putOnce?.(key, value, randomUUID()) ?? throwUnsupported(operation));
     case "expiring":
@@ -167,6 +175,11 @@ async function performOperation(driver: Driver, state: State): Promise<number | 
     default:
       return unreachable(operation);
   }
+}
+
+async function getAndPut(driver: Driver, keys: readonly string[], value: Buffer): Promise<void> {
+  await Promise.all(keys.map((key) => driver.get(key)));
+  await Promise.all(keys.map((key) => driver.put(key, value)));
 }
 
 function throwUnsupported(operation: string): never {

@@ -3,8 +3,12 @@ import { type Driver, type ListedEntry, OPERATION_TIMEOUT_MS, TTL_SECONDS } from
 import { applyTransfer } from "./transfer.ts";
 
 /** Creates a driver that sends the load to quorate through `@quorate/client`. */
-export function createSessionDriver(endpoints: readonly string[], directWrites = false): Driver {
-  const client = connect({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites });
+export function createSessionDriver(
+  endpoints: readonly string[],
+  directWrites = false,
+  connectClient = connect,
+): Driver {
+  const client = connectClient({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites });
   return {
     async put(key, value) {
       await client.put(key, value);
@@ -14,6 +18,10 @@ export function createSessionDriver(endpoints: readonly string[], directWrites =
     },
     async putWithTtl(key, value) {
       await client.put(key, value, { ttlMs: TTL_SECONDS * 1_000 });
+    },
+    async putAll(keys, value) {
+      // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
+      await client.txn({ then: keys.map((key) => ({ put: { key, value } })) });
     },
     async get(key) {
       if ((await client.get(key)) === undefined) throw new Error("missing");

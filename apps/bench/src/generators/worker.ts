@@ -1,3 +1,4 @@
+import type * as ClientModule from "@quorate/client";
 import { unreachable } from "../unreachable.ts";
 import { type Driver, type DriverOptions } from "./driver.ts";
 import { createEtcdDriver } from "./etcd.ts";
@@ -35,7 +36,7 @@ async function handleRequest(request: Request): Promise<Response | undefined> {
   switch (request.kind) {
     case "open":
       options = request.drivers;
-      drivers = options.map(createDriver);
+      drivers = await Promise.all(options.map(createDriver));
       return { kind: "opened" };
     case "run":
       return { kind: "done", reports: await run(request.load) };
@@ -69,14 +70,17 @@ async function watch(watching: Watching): Promise<void> {
   watchers = undefined;
   const [first] = options;
   if (first === undefined) throw new Error("watchers require a driver");
-  if (watching.watchers > 0) watchers = await startWatchers(createDriver(first), watching);
+  if (watching.watchers > 0) watchers = await startWatchers(await createDriver(first), watching);
 }
 
-function createDriver({ kind, endpoints }: DriverOptions): Driver {
+async function createDriver({ kind, endpoints, clientModule, markerTtlSeconds }: DriverOptions): Promise<Driver> {
   switch (kind) {
     case "session":
-    case "clients":
       return createSessionDriver(endpoints);
+    case "clients": {
+      const { connect } = (await import(clientModule ?? "@quorate/client")) as typeof ClientModule;
+      return createSessionDriver(endpoints, false, connect);
+    }
     case "direct":
       return createSessionDriver(endpoints, true);
     case "sessions":
@@ -86,7 +90,7 @@ function createDriver({ kind, endpoints }: DriverOptions): Driver {
     case "etcd":
       return createEtcdDriver(endpoints);
     case "etcd3":
-      return createEtcd3Driver(endpoints);
+      return createEtcd3Driver(endpoints, markerTtlSeconds);
     default:
       return unreachable(kind);
   }

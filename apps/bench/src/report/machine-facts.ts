@@ -43,7 +43,8 @@ export function findTools(): Tools {
 
 const COMMAND_TIMEOUT_MS = 5_000;
 
-function firstOutputLine(command: string, args: readonly string[]): string | undefined {
+/** The first line that a command prints; undefined if it fails. */
+export function firstOutputLine(command: string, args: readonly string[]): string | undefined {
   try {
     const output = execFileSync(command, args, {
       encoding: "utf8",

@@ -148,7 +148,8 @@ export function countH2loadErrors(
   return Object.fromEntries(Object.entries(errors).filter(([, count]) => count > 0));
 }
 
-function usagePerOperation(
+/** Converts the resource usage during a load to the metrics of a sample. */
+export function usagePerOperation(
   { cpuSeconds, seconds, rounds, syncs }: Usage,
   perSecond: number,
 ): Readonly<Record<string, number>> {
