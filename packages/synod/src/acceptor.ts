@@ -19,6 +19,16 @@ export interface Slot {
   readonly floor: Ballot;
 }
 
+/** What a promise reports about the record of the transaction that wrote a register (M5). */
+export interface RecordSummary {
+  /** The transaction's id. */
+  readonly id: string;
+  /** All keys of the transaction. */
+  readonly keys: readonly string[];
+  /** Whether the acceptor has marked the transaction as committed. */
+  readonly isCommitted: boolean;
+}
+
 /** The reply to a successful prepare. */
 export interface Promised {
   readonly kind: "promised";
@@ -28,6 +38,8 @@ export interface Promised {
   readonly value: Uint8Array | undefined;
   /** The store's promise floor. The proposer needs it to detect duplicate operations on absent registers (R17). */
   readonly floor: Ballot;
+  /** Present if the register has a transaction record. The caller of {@link prepare} adds it. */
+  readonly record?: RecordSummary | undefined;
 }
 
 /** The reply to a successful accept. */

@@ -6,6 +6,7 @@ export {
   type FillStep,
   type Kept,
   type Promised,
+  type RecordSummary,
   type Register,
   type RemovalStep,
   type Slot,
@@ -33,16 +34,32 @@ export {
 } from "./ballot.ts";
 export { type BallotSource, drawBallot, isAbsurdCounter, observeCounter } from "./ballot-source.ts";
 export type { Brand, ProposerId, StoreId } from "./ids.ts";
+export {
+  type Commit,
+  type Committed,
+  type MultiProposal,
+  type MultiStep,
+  type TransactionRecord,
+  acceptAll,
+  commitAll,
+  prepareAll,
+} from "./multi-acceptor.ts";
+export { type Recovery, type Report, planRecovery, selectReport } from "./recovery.ts";
 export { type Quorum, type Tally, isQuorum, majority, quorumOf, storesOf, tally, unanimityOf } from "./quorum.ts";
 export {
   type AcceptVerdict,
   type Answer,
+  type CommitVerdict,
   type Found,
   type Observed,
+  type PrepareAllVerdict,
   type PrepareVerdict,
+  type PromisedAll,
   type ReadVerdict,
   type Refused,
   acceptVerdict,
+  commitVerdict,
+  prepareAllVerdict,
   prepareVerdict,
   readVerdict,
 } from "./round.ts";

@@ -1,7 +1,9 @@
-import type { Accepted, Conflict, Promised } from "./acceptor.ts";
+import type { Accepted, Conflict, Promised, RecordSummary } from "./acceptor.ts";
 import { type Ballot, compareBallots, isZeroBallot, maxBallot, sameBallot, zeroBallot } from "./ballot.ts";
 import type { StoreId } from "./ids.ts";
+import type { Committed } from "./multi-acceptor.ts";
 import { type Quorum, type Tally, tallyOf } from "./quorum.ts";
+import { type Report, selectReport, showsCommitted } from "./recovery.ts";
 
 /** One store's reply in one attempt of a round. The caller must discard duplicates and replies to other attempts. */
 export interface Answer<Reply> {
@@ -27,7 +29,36 @@ export interface Found {
   readonly value: Uint8Array | undefined;
   /** The highest promise floor among the promises (R17). */
   readonly floor: Ballot;
+  /**
+   * Present if a transaction wrote the value, and may not be finished. The proposer must not build on the value, and
+   * must recover the transaction first (M5, M6).
+   */
+  readonly unfinished?: RecordSummary;
 }
+
+/** The reply to a successful prepare of several keys (M5). */
+export interface PromisedAll {
+  readonly kind: "promisedAll";
+  /** The state of each key, in the order of the request. Empty if that would make the reply too large. */
+  readonly reports: readonly Report[];
+  /** The store's promise floor (R17). */
+  readonly floor: Ballot;
+}
+
+/** The state of a prepare phase for several keys. */
+export type PrepareAllVerdict =
+  | { readonly kind: "pending" }
+  /** For each key, what a prepare of that key alone would have found, and the report that it was taken from. */
+  | { readonly kind: "won"; readonly found: readonly Found[]; readonly selected: readonly Report[] }
+  /** A store's values do not fit into one reply. */
+  | { readonly kind: "too-large" }
+  | { readonly kind: "lost"; readonly highest: Ballot };
+
+/** The state of a commit phase. Once it is won, the transaction is finished (M4). */
+export type CommitVerdict =
+  | { readonly kind: "pending" }
+  | { readonly kind: "won" }
+  | { readonly kind: "lost"; readonly highest: Ballot };
 
 /** The state of a prepare phase. If it is lost, `highest` is the highest conflicting ballot reported. */
 export type PrepareVerdict =
@@ -72,13 +103,50 @@ export function prepareVerdict(
   const verdict = verdictOf(quorum, answers, "promised");
   if (verdict === "pending") return { kind: "pending" };
   if (verdict === "lost") return { kind: "lost", highest: highestConflict(answers) };
-  let found: Found = { accepted: zeroBallot, value: undefined, floor: zeroBallot };
-  for (const { reply } of answers) {
-    if (reply.kind !== "promised") continue;
-    const { accepted, value } = compareBallots(reply.accepted, found.accepted) > 0 ? reply : found;
-    found = { accepted, value, floor: maxBallot(found.floor, reply.floor) };
+  const promises = answers.filter((answer): answer is Answer<Promised> => answer.reply.kind === "promised");
+  const selected = selectReport(promises.map(({ reply }) => reply));
+  return { kind: "won", found: foundOf(quorum, promises, selected, highestFloor(promises)) };
+}
+
+/** Evaluates the replies to a prepare of `count` keys (M5). */
+export function prepareAllVerdict(
+  quorum: Quorum,
+  answers: readonly Answer<PromisedAll | Conflict | Refused>[],
+  count: number,
+): PrepareAllVerdict {
+  const verdict = verdictOf(quorum, answers, "promisedAll");
+  if (verdict === "pending") return { kind: "pending" };
+  if (verdict === "lost") return { kind: "lost", highest: highestConflict(answers) };
+  const promises = answers.filter((answer): answer is Answer<PromisedAll> => answer.reply.kind === "promisedAll");
+  if (promises.some(({ reply }) => reply.reports.length !== count)) return { kind: "too-large" };
+  const floor = highestFloor(promises);
+  const [found, selected]: [Found[], Report[]] = [[], []];
+  for (let index = 0; index < count; index++) {
+    const reports = promises.map(({ from, reply }) => ({ from, reply: reply.reports[index] as Report }));
+    const report = selectReport(reports.map(({ reply }) => reply));
+    selected.push(report);
+    found.push(foundOf(quorum, reports, report, floor));
   }
-  return { kind: "won", found };
+  return { kind: "won", found, selected };
+}
+
+/** Evaluates the replies to a commit (M4). */
+export function commitVerdict(
+  quorum: Quorum,
+  answers: readonly Answer<Committed | Conflict | Refused>[],
+): CommitVerdict {
+  const kind = verdictOf(quorum, answers, "committed");
+  return kind === "lost" ? { kind, highest: highestConflict(answers) } : { kind };
+}
+
+function foundOf(quorum: Quorum, reports: readonly Answer<Report>[], selected: Report, floor: Ballot): Found {
+  const { accepted, value, record } = selected;
+  const isFinished = record === undefined || isAgreed(quorum, reports, (report) => showsCommitted(report, accepted));
+  return isFinished ? { accepted, value, floor } : { accepted, value, floor, unfinished: record };
+}
+
+function highestFloor(promises: readonly Answer<{ readonly floor: Ballot }>[]): Ballot {
+  return promises.reduce((highest, { reply }) => maxBallot(highest, reply.floor), zeroBallot);
 }
 
 /** Evaluates the replies to an accept. The value is chosen once a quorum has accepted it. */
