@@ -42,6 +42,7 @@ const libraries: readonly Folder[] = [
       "acceptor", // The Paxos acceptor and its disk writes
       "peers", // Sending requests and counting responses
       "membership", // The current configuration and its changes
+      "placement", // Which node does a piece of work
       "forwarding", // Forwarding writes to a key's current proposer
       "proposer", // Client operations
       "transactions", // Multi-key transactions

@@ -1,8 +1,15 @@
-import { runSeed } from "@quorate/simulator";
-import { explore, scopes, shippedCore } from "@quorate/simulator/explorer";
+import { type SeedResult, planOfSeed, planWith, runSeed } from "@quorate/simulator";
+import {
+  type Exploration,
+  explore,
+  multiKeyScopes,
+  multiKeySystem,
+  scopes,
+  shippedCore,
+} from "@quorate/simulator/explorer";
 
-// Searches for a violation, in a process that may have loaded a mutant: `hunt.ts simulator FROM TO`, `hunt.ts
-// client-simulation FROM TO` or `hunt.ts explorer SCOPE STATES`. Prints a {@link KillResult} as JSON.
+// Searches for a violation, in a process that may have loaded a mutant: `hunt.ts explorer SCOPE STATES`, or
+// `hunt.ts simulator|lock-simulation|client-simulation FROM TO`. Prints a {@link KillResult} as JSON.
 
 /** The result of an attempt to kill a mutant. */
 export interface KillResult {
@@ -16,8 +23,27 @@ export interface KillResult {
 /** Far more steps than any scope needs. */
 const depthMax = 10_000;
 
+/** Spends a run on transactions at format level 4, where all of them take locks (M14). */
+const locksOnly = {
+  firstLevel: 4,
+  // `firstLevel` applies only to a plan with upgrades, so they are made negligible instead of disabled.
+  upgrades: Number.MIN_VALUE,
+  transfers: 100,
+  operations: 10,
+  witness: false,
+  witnessChanges: 0,
+  drills: 0,
+  isolation: false,
+  largeKeys: 0,
+};
+
+function runWithLocks(seed: number): Promise<SeedResult> {
+  return runSeed(seed, { plan: planWith(planOfSeed(seed), locksOnly) });
+}
+
 async function runSeeds(by: string | undefined, from: number, to: number): Promise<KillResult> {
-  const run = by === "simulator" ? runSeed : (await import("../simulation/run.ts")).runSeed;
+  const runReplicas = by === "lock-simulation" ? runWithLocks : runSeed;
+  const run = by === "client-simulation" ? (await import("../simulation/run.ts")).runSeed : runReplicas;
   for (let seed = from; seed <= to; seed++) {
     const { violation } = await run(seed);
     if (violation !== undefined) return { killed: true, effort: seed, what: violation.invariant };
@@ -26,9 +52,15 @@ async function runSeeds(by: string | undefined, from: number, to: number): Promi
 }
 
 function exploreScope(name: string, statesMax: number): KillResult {
-  const scope = scopes.find((each) => each.name === name);
-  if (scope === undefined) throw new Error(`there is no scope ${name}`);
-  const { states, violation } = explore(scope.system(shippedCore), { statesMax, depthMax });
+  const bounds = { statesMax, depthMax };
+  const register = scopes.find((each) => each.name === name);
+  if (register !== undefined) return toKillResult(explore(register.system(shippedCore), bounds));
+  const multiKey = multiKeyScopes.find((each) => each.name === name);
+  if (multiKey !== undefined) return toKillResult(explore(multiKeySystem(multiKey), bounds));
+  throw new Error(`there is no scope ${name}`);
+}
+
+function toKillResult({ states, violation }: Exploration): KillResult {
   return { killed: violation !== undefined, effort: states, what: violation?.reason ?? "" };
 }
 

@@ -25,6 +25,7 @@ export async function killMutant(mutant: Mutant): Promise<KillResult> {
   const { killer } = mutant;
   switch (killer.by) {
     case "simulator":
+    case "lock-simulation":
     case "client-simulation": {
       const end = await runSearch(mutant, [killer.by, "1", String(killer.seeds)]);
       const seed = String(end.effort);

@@ -10,6 +10,8 @@ export interface Rewrite {
 export type Killer =
   /** The simulator finds a violation within this many seeds, starting at 1. */
   | { readonly by: "simulator"; readonly seeds: number }
+  /** Like `simulator`, with plans in which every transaction takes locks. Few generated plans commit with locks. */
+  | { readonly by: "lock-simulation"; readonly seeds: number }
   /** The simulation of clients, services and replicas finds a violation within this many seeds, starting at 1. */
   | { readonly by: "client-simulation"; readonly seeds: number }
   /** The explorer finds a violation in this scope within this many states. */
@@ -46,6 +48,11 @@ export function applyMutant(mutant: Mutant, file: string, source: string): strin
 /** Specifies that the simulator must kill the mutant within this many seeds. */
 export function bySimulator(seeds: number): Killer {
   return { by: "simulator", seeds };
+}
+
+/** Specifies that the simulator must kill the mutant within this many seeds, if every transaction takes locks. */
+export function byLockSimulation(seeds: number): Killer {
+  return { by: "lock-simulation", seeds };
 }
 
 /** Specifies that the model checker must kill the mutant within this many states of a scope. */

@@ -43,6 +43,8 @@ function describeKiller(killer: Killer): string {
   switch (killer.by) {
     case "simulator":
       return "simulator";
+    case "lock-simulation":
+      return "simulator with locks";
     case "client-simulation":
       return "simulator with clients";
     case "explorer":
@@ -55,6 +57,7 @@ function describeKiller(killer: Killer): string {
 function describeBudget(killer: Killer): string {
   switch (killer.by) {
     case "simulator":
+    case "lock-simulation":
     case "client-simulation":
       return `${killer.seeds.toLocaleString("en")} seeds`;
     case "explorer":

@@ -28,7 +28,7 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
       "SessionRequest__Output",
       "SessionResponse__Output",
     ],
-    "@quorate/simulator": ["Core", "Playback", "Stage", "Situation"],
+    "@quorate/simulator": ["Core", "Playback", "Stage", "Situation", "Command"],
   },
   "0.2.0": {
     "@quorate/synod": ["Brand"],
@@ -53,7 +53,7 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
       "PeerMessage__Output",
     ],
     // The explorer's `Core` and model states use types of the internal entry point `@quorate/replica/steps`, such as `Marks`.
-    "@quorate/simulator": ["Core", "Playback", "Stage", "Situation"],
+    "@quorate/simulator": ["Core", "Playback", "Stage", "Situation", "Command"],
   },
   "0.3.0": {
     "@quorate/synod": ["Brand"],
@@ -64,9 +64,10 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/machine": ["StateOf", "message", "defineMachine"],
     // Programs get their contexts from `createServices` and do not construct them.
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
-    "@quorate/replica": ["Marks"],
-    "@quorate/simulator": ["Core", "Situation", "Simulation", "VirtualTime", "Network", "Owner"],
-    "@quorate/protos": ["WireReader", "WireWriter"],
+    // The peer protocol gained the messages for transactions.
+    "@quorate/replica": ["Marks", "QuestionBody", "AnswerBody"],
+    "@quorate/simulator": ["Core", "Situation", "Simulation", "VirtualTime", "Network", "Owner", "Command"],
+    "@quorate/protos": ["WireReader", "WireWriter", "PeerMessage__Output"],
   },
 };
 

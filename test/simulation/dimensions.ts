@@ -62,6 +62,15 @@ export function randomPlanVariations(seed: number): Dimensions {
   };
 }
 
+/** Overrides for the replica simulator's plan: the memory for promises (M13), and power cuts during transactions. */
+export function randomReplicaConditions(seed: number): Readonly<Record<string, number>> {
+  const stream = streamOf(seed).fork("replica conditions");
+  return {
+    ...(stream.chance(0.4) && { volatilePromiseBytes: stream.pick([0, 1000, 200]) }),
+    ...(stream.chance(0.1) && { powerCuts: 0.02 }),
+  };
+}
+
 function randomSizes(stream: Stream): Sizes {
   const valueBytesMax = stream.pick([64 * kibibyte, 64 * kibibyte, mebibyte, mebibyte, 2 * mebibyte]);
   const keysPerTransaction = randomUpTo(stream, 1, 128);

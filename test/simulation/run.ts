@@ -2,7 +2,7 @@ import { Simulation, type TraceEvent, type Violation } from "@quorate/simulator/
 import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { AutopilotScenario } from "./autopilot.ts";
 import { ClientProcess, type Context } from "./context.ts";
-import { latencyOf, slowdownFactor } from "./dimensions.ts";
+import { latencyOf, randomReplicaConditions, slowdownFactor } from "./dimensions.ts";
 import { ClientFaults } from "./faults.ts";
 import { VirtualGlobals, runInProcess } from "./globals.ts";
 import { History } from "./history.ts";
@@ -106,7 +106,7 @@ class SeedRun {
   constructor(seed: number, traceEvents: number, restored?: ShopBackup) {
     const plan = generatePlan(seed);
     const simulation = new Simulation(restored === undefined ? seed : (seed + 2 ** 31) % 2 ** 32, {
-      plan: plan.cluster,
+      plan: { ...randomReplicaConditions(seed), ...plan.cluster },
       guestOf: (name, clock) =>
         this.#restoring === undefined
           ? this.#nodes.start(name, clock, this.#network, (replica) => this.#autopilot?.wrapReplica(replica) ?? replica)

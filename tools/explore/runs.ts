@@ -8,6 +8,8 @@ import {
   groupReadSystem,
   groupScopes,
   groupSystem,
+  multiKeyScopes,
+  multiKeySystem,
   repairedTeachingEngine,
   scopes,
   shippedCore,
@@ -52,6 +54,7 @@ function productionRun(
 export const runs: readonly ExploreRun[] = [
   ...scopes.map((scope) => productionRun(scope, (limits) => explore(scope.system(shippedCore), limits), scope.ends)),
   ...transactionScopes.map((scope) => productionRun(scope, (limits) => explore(transactionSystem(scope), limits))),
+  ...multiKeyScopes.map((scope) => productionRun(scope, (limits) => explore(multiKeySystem(scope), limits))),
   ...groupScopes.map((scope) =>
     productionRun(scope, (limits) =>
       scope.read === undefined

@@ -51,7 +51,7 @@ export function renderErrorsPage(): string {
     "# Errors",
     "## Outcomes",
     `Every error has a stable \`reason\` and an \`outcome\`: \`not-applied\`, \`applied\` or \`unknown\`. After \`unknown\`, the write may have been applied, or may be applied later.
-Read the key before retrying, or use compare-and-set or an [idempotency key](../guides/idempotency.md).`,
+A read cannot rule out the second case, so retry with compare-and-set or an [idempotency key](../guides/idempotency.md).`,
     "## Reasons",
     "The outcome is `not-applied` unless the error states otherwise.",
     renderTable(["Reason", "gRPC status", "HTTP", "Exit code", remedy], Object.entries(nodeReasons).map(nodeErrorRow)),

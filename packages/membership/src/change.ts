@@ -162,6 +162,11 @@ export interface ScanPage {
   readonly total: number;
   /** A checksum of the keys and ballots. If it equals the requester's checksum, the keys and ballots are omitted. */
   readonly sum?: number;
+  /**
+   * The keys whose value may have a transaction record. Such a value must not be copied, because it may belong to a
+   * transaction that is not chosen (M10). Only the pages for a membership change have this field.
+   */
+  readonly recorded?: readonly string[];
 }
 
 /** The reason why a membership change was rejected. */

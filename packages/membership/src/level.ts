@@ -39,6 +39,10 @@ export const featureLevels = {
   leaseEndInParts: 5,
   /** Lease and lock registers that are exempt from `--max-value-bytes`. */
   internalValueLimit: 5,
+  /** Transactions in one accept, and their transaction records (M2). Older releases would build on half of one. */
+  transactionRecords: 5,
+  /** Promises for absent keys that are kept in memory (M13). Older releases would ignore the ceiling after a restart. */
+  volatilePromises: 5,
 } as const;
 
 export type Feature = keyof typeof featureLevels;

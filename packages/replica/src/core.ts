@@ -26,6 +26,7 @@ import { CurrentConfiguration } from "./membership/current-configuration.ts";
 import { StartHistory } from "./acceptor/start-history.ts";
 import { Outbox } from "./peers/outbox.ts";
 import { Peers } from "./peers/peers.ts";
+import { NodePlacement } from "./placement/placement.ts";
 import type { StoreHead } from "./api/ports.ts";
 import { PromiseCache } from "./proposer/promise-cache.ts";
 import { Proposer } from "./proposer/proposer.ts";
@@ -66,6 +67,7 @@ interface VotingParts extends Dependencies {
 /** The components that run rounds for clients. */
 interface ServingParts {
   readonly bounds: Bounds;
+  readonly placement: NodePlacement;
   readonly promises: PromiseCache;
   readonly proposer: Proposer;
   readonly forwardReceiver: ForwardReceiver;
@@ -199,7 +201,8 @@ function createAcceptor(
       transactions.onWritten(key, register);
       publisher.onWritten(key, register);
     },
-    onProposed: (key, ballot, value) => core().learner.onProposed(key, ballot, value),
+    onProposed: (key, ballot, value, previous) => core().learner.onProposed(key, ballot, value, previous),
+    onTransactionProposed: () => core().transactions.onProposed(),
     onFollow: (body, from, respond) => publisher.subscribe(body, from, respond),
     replicationLag: () => core().repair.standing,
     mayBegin: () => core().currentConfiguration.gate?.isOpen ?? true,
@@ -228,9 +231,8 @@ function createVotingParts(
     const plain = { ...header, from, durable: host.durableBatchFor(header.to), seen };
     const leaving = core().failover.isLeaving ? { ...plain, isLeaving: true as const } : plain;
     const full = host.isFull ? { ...leaving, isFull: true as const } : leaving;
-    const { wallMs, agreedMs } = wallClocks.timeFieldsFor(header.to);
-    if (wallMs === undefined) return full;
-    return agreedMs === undefined ? { ...full, wallMs } : { ...full, wallMs, agreedMs };
+    const { floorCounter } = host;
+    return { ...full, ...(floorCounter > 0 && { floorCounter }), ...wallClocks.timeFieldsFor(header.to) };
   };
   const outbox = new Outbox({ clock, bytesMax: frameBytesMax, observe, completeHeader });
   const peers = new Peers(self);
@@ -275,14 +277,23 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Depen
   const { store, clock, limits, host, ballots, currentConfiguration, peers, isFull } = shared;
   const promises = new PromiseCache(limits.cachedPromisesBytesMax, ballots);
   const batchBytesMax = limits.frameBytesMax / batchSizeDivisor;
-  const forwarder = new Forwarder({ ...shared, isEnabled: commands !== undefined, batchBytesMax });
+  const placement: NodePlacement = new NodePlacement({
+    ...shared,
+    isLockedElsewhere: (key) => transactions.isLockedElsewhere(key),
+    request: (member, request) => channelSender.ask(member, request, clock.now() + placement.windowMs),
+  });
+  const channelSender: PeerChannelSender = new PeerChannelSender({ ...shared, placement });
+  const forwarder = new Forwarder({ ...shared, placement, isEnabled: commands !== undefined, batchBytesMax });
   // Ignore old reports of a full disk, because that store may have free space again.
   const lacksSpace = () => {
     const sinceMs = clock.now() - 2 * limits.roundMs;
     return !hasQuorumWithFreeSpace(currentConfiguration.dataQuorumContext(), (each) => isFull(each, sinceMs));
   };
-  const onLostBallot = (key: string) => transactions.onLostBallot(key);
-  const proposer = new Proposer({ ...shared, promises, forwarder, lacksSpace, onLostBallot });
+  const onLostBallot = (key: string) => {
+    placement.recordConflict(key);
+    transactions.onLostBallot(key);
+  };
+  const proposer = new Proposer({ ...shared, promises, forwarder, placement, lacksSpace, onLostBallot });
   const isSpaceLow = () => host.isFull || peers.isAnyFull;
   const hasSpace = () => !isSpaceLow() || hasQuorumWithFreeSpace(currentConfiguration.dataQuorumContext(), isFull);
   const supportsTags = () =>
@@ -293,6 +304,7 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Depen
     ...shared,
     proposer,
     bounds,
+    onContention: (key) => placement.recordConflict(key),
     read: (key, deadline, readBehindLock) => reader.read(key, deadline, undefined, readBehindLock),
     cachedRegisterOf: (key) => host.cachedRegisterOf(key),
     registerOf: (key) => host.loadRegister(key),
@@ -307,21 +319,25 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Depen
   const readLocked = createLockedReader({ transactions, reader });
   return {
     bounds,
+    placement,
     promises,
     proposer,
     reader,
     lister,
     transactions,
-    forwardReceiver: new ForwardReceiver({ ...shared, proposer, transactions, commands, bounds }),
+    forwardReceiver: new ForwardReceiver({ ...shared, proposer, commands, bounds }),
     snapshots: new SnapshotReads({ ...shared, lister, deletions: host.deletions, readLocked }),
     learner: new Learner({ ...shared, proposer, lister, waitForUnlock, checkServing: () => checkServing(shared) }),
-    channelSender: new PeerChannelSender({ ...shared, isContended: transactions.isContended.bind(transactions) }),
-    channelReceiver: new PeerChannelReceiver({ ...shared, handler: onRelay }),
+    channelSender,
+    channelReceiver: new PeerChannelReceiver({ ...shared, handler: onRelay, distances: placement.distances }),
   };
 }
 
 /** Builds the components that change the membership, and those that maintain the data in the background. */
-function createMaintenanceParts(voting: VotingParts, { proposer, transactions }: ServingParts): MaintenanceParts {
+function createMaintenanceParts(
+  voting: VotingParts,
+  { proposer, transactions, placement }: ServingParts,
+): MaintenanceParts {
   const { limits, onLocalWrite } = voting;
   const shared = { ...voting, proposer, register: new ConfigurationRegister(voting) };
   const refreshConfiguration = (): Promise<boolean> => membershipMonitor.refreshConfiguration();
@@ -335,7 +351,7 @@ function createMaintenanceParts(voting: VotingParts, { proposer, transactions }:
     onLocalWrite(key, register);
     transactions.onScanned(key, register);
   };
-  const collection = new GarbageCollector({ ...shared, onFound });
+  const collection = new GarbageCollector({ ...shared, placement, onFound });
   const supportsDigests = ({ store }: Member) => voting.peers.supports(store, "compare");
   const repair = new Repair({ ...shared, supportsDigests, rate: limits.repair ?? defaultRepairRate });
   return { reconfigurations, writeBarrier, snapshotCoordinator, membershipMonitor, failover, collection, repair };

@@ -1,17 +1,16 @@
-import { type Ballot, compareBallots, zeroBallot } from "@quorate/synod";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { type Ballot, compareBallots } from "@quorate/synod";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { ForwardReply } from "./api/frame.ts";
-import type { Transform } from "./api/transaction.ts";
 import {
   type Forwarding,
-  attemptedReply,
-  chosenReply,
   processOf,
   forwardRepliesOf,
   startForwardingNode,
 } from "./forwarding/forwarding.test-support.ts";
 import { acceptedReply, append, proposalOf, rivalEnvelope } from "./proposer/proposer.test-support.ts";
 import type { Sent } from "./test-support/scripted.test-support.ts";
+import { increment, incrementCommand, incrementCommands } from "./test-support/increment.test-support.ts";
+import { startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 import { encodeText } from "./encoding/text.ts";
 
 let node: Forwarding;
@@ -146,7 +145,8 @@ describe("operations forwarded by another node", () => {
     expect(await takeReplies()).toMatchObject([{ answers: [{ output: { output: encodeText("o") } }] }]);
   });
 
-  it("are declined without being decoded if the receiver does not hold the key's promise", async () => {
+  it("are declined without being decoded if the receiver neither holds the key's promise nor is preferred", async () => {
+    node.replica.relay?.avoid(node.self.store);
     await node.forward();
     expect(await takeReplies()).toEqual([{ kind: "declined" }]);
     expect(node.decodedCount()).toBe(0);
@@ -154,13 +154,6 @@ describe("operations forwarded by another node", () => {
   });
 
   it("make the receiver take over their key if it is the preferred proposer for keys with several writers", async () => {
-    for (let count = 0; count < 16; count++) {
-      node.startAppend("a");
-      const [sent] = await node.take("forward");
-      await node.reply(sent, attemptedReply(node.ballotOfB(20), "a"));
-      await node.reply(sent, chosenReply(node.ballotOfB(20), count % 2 === 0));
-    }
-    await node.takeResponses();
     await node.forward({ key: "theirs", birth: node.ballotOfB(500) });
     await node.promise(rivalEnvelope("x", 500));
     const toB = await takeAccept();
@@ -216,42 +209,21 @@ describe("operations forwarded by another node", () => {
   });
 });
 
-describe("forwarded operations on a key that a local transaction has locked", () => {
-  /** Starts a transaction whose primary key is "k", and confirms both of its locks. */
-  async function lockKeys(transform: Transform<undefined>): Promise<void> {
-    await takeOwnership();
-    node.replica.transact(["k", "l"], transform, node.clock.now() + 10_000).catch(() => undefined);
-    // The lock on "k" and the prepare for "l" are sent together.
-    for (const sent of await node.take("accept", "prepare")) {
-      const isPrepare = sent.request.body.kind === "prepare";
-      node.respondTo(
-        sent,
-        isPrepare ? { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot } : acceptedReply(),
-      );
-    }
-    node.respondTo(await takeAccept(), acceptedReply());
-    await node.clock.settle();
-  }
-
-  it("wait for the commit instead of being declined", async () => {
-    const { promise: evaluated, resolve } = Promise.withResolvers<void>();
-    await lockKeys(() => evaluated.then(() => ({ writes: new Map([["k", encodeText("t")]]), output: undefined })));
-    await node.forward();
-    expect(await takeReplies()).toEqual([]);
-    resolve();
-    node.respondTo(await takeAccept(), acceptedReply());
-    const proposed = (await node.take("accept")).map((sent) => proposalOf(sent).text);
-    expect(proposed).toContain("tx");
-  });
-
-  it("are declined before their sender times out, or immediately if they are reads", async () => {
-    await lockKeys(() => new Promise(() => {}));
-    await node.forward();
-    await node.clock.advance(24);
-    expect(await takeReplies()).toEqual([]);
-    await node.clock.advance(1);
-    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
-    await node.forward({ operations: [{ number: 0, command: undefined }] });
-    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
-  });
+it("a forwarded operation waits for a transaction on its key, without a conflict", async () => {
+  const cluster = await startVirtualCluster(["a", "b", "c"], 1, { commands: incrementCommands });
+  onTestFinished(() => cluster.close());
+  const [owner, sender] = [cluster.node("a"), cluster.node("b")];
+  await cluster.change(owner, "k", increment);
+  await cluster.get(sender, "k");
+  const deadline = cluster.now() + 5_000;
+  const transform = async () => {
+    await cluster.pause(10);
+    return { writes: new Map([["k", encodeText("7")]]), output: undefined };
+  };
+  const transaction = owner.replica.transact(["k", "l"], transform, deadline);
+  await cluster.pause(5);
+  sender.events.length = 0;
+  await Promise.all([transaction, sender.replica.change("k", increment, deadline, incrementCommand)]);
+  expect(sender.events.filter(({ kind }) => kind === "forwarded")).toMatchObject([{ end: "chosen" }]);
+  expect(await cluster.get(sender, "k")).toBe("8");
 });

@@ -8,7 +8,6 @@ import { stageOf } from "./encoding/durable-state.ts";
 import type { ForwardBody, ForwardedOperation, ForwardReply, FrameHeader } from "./api/frame.ts";
 import { checkKey } from "./encoding/keys.ts";
 import type { Proposer } from "./proposer/proposer.ts";
-import type { Transactions } from "./transactions/transactions.ts";
 import type { Dependencies } from "./membership/dependencies.ts";
 
 export interface ForwardReceiverOptions extends Dependencies {
@@ -16,16 +15,7 @@ export interface ForwardReceiverOptions extends Dependencies {
   /** Decodes forwarded changes. Without it, every batch is declined. */
   readonly commands: Commands | undefined;
   readonly bounds: Bounds;
-  readonly transactions: Pick<Transactions, "pendingDecisionOf">;
 }
-
-/**
- * A forwarded batch waits for a local transaction for about this many Paxos phase latencies. Its sender waits at least
- * 30 ms for an unresponsive node, and 120 ms for one that is running rounds.
- */
-const transactionPhases = 8;
-const waitMsMin = 25;
-const waitMsMax = 80;
 
 /** Receives forwarded operations. It queues those that this node can apply, and declines the rest immediately. */
 export class ForwardReceiver {
@@ -37,35 +27,6 @@ export class ForwardReceiver {
 
   /** Handles a batch from `origin`, the process that sent the frame. `reply` reports its progress and result. */
   receive(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
-    const { clock, phaseMs, transactions } = this.#options;
-    const decision = transactions.pendingDecisionOf(body.key);
-    // Reads never wait, because `ReplyBarrier` relies on a prompt reply to a forwarded read.
-    if (decision === undefined || body.operations.every(({ command }) => command === undefined)) {
-      return this.#enqueueOrDecline(header, origin, body, reply);
-    }
-    // Wait for the transaction. Otherwise the batch would be declined, and its sender's own round would preempt the
-    // transaction's rounds. The wait is equivalent to a network delay, and lets the batch share the round that unlocks
-    // the key.
-    let isWaiting = true;
-    const enqueueOrDecline = (): void => {
-      if (!isWaiting) return;
-      isWaiting = false;
-      cancel();
-      this.#enqueueOrDecline(header, origin, body, reply);
-    };
-    const cancel = clock.after(
-      Math.min(waitMsMax, Math.max(waitMsMin, transactionPhases * phaseMs())),
-      enqueueOrDecline,
-    );
-    void decision.then(enqueueOrDecline);
-  }
-
-  #enqueueOrDecline(
-    header: FrameHeader,
-    origin: ProposerId,
-    body: ForwardBody,
-    reply: (reply: ForwardReply) => void,
-  ): void {
     const { proposer } = this.#options;
     const isAdmissible = this.#isAddressedToThisVoter(header) && this.#isValidBatch(header, body);
     // Check this before decoding the commands, which a declined batch does not need.

@@ -1,3 +1,4 @@
+import { zeroBallot } from "@quorate/synod";
 import { LostDataError } from "./api/error.ts";
 import type { ResponseBody, Frame, FrameHeader } from "./api/frame.ts";
 import type { PeerConnection } from "./api/ports.ts";
@@ -27,6 +28,8 @@ export function dispatchFrame(core: Core, frame: Frame, inbound: PeerConnection)
   peers.setHasSpace(frame.from.store, frame.isFull !== true);
   peers.setLeaving(frame.from.store, frame.isLeaving === true);
   host.recordSighting(frame.from.store, { process: frame.from.process, durable: frame.durable });
+  if (frame.floorCounter !== undefined && frame.to === self)
+    ballots.observeBallot({ ...zeroBallot, counter: frame.floorCounter });
   core.collection.onFrameFrom(frame.from.store);
   core.repair.onFrame(frame);
   const { cluster, to, epoch, configuration } = frame;

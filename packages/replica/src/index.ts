@@ -4,11 +4,13 @@ export type { BackupSnapshot, BackupSnapshotEntry } from "./api/backup-snapshot.
 export type { Delays, SlowOperation, SlowStep } from "./api/delays.ts";
 export type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
 export type { PeerChannel, PeerChannelHandler } from "./api/peer-channel.ts";
+export type { KeySharing, Placement } from "./api/placement.ts";
+export { placementTuning } from "./api/placement-tuning.ts";
 export type { Contents, Resolution, Transform } from "./api/transaction.ts";
 export type { Watch, WatchEvent, WatchFilter, WatchQuery } from "./api/watching.ts";
 export { type RestoredCluster, type RestoreClusterOptions, restoreCluster } from "./restore/restore.ts";
 export type { BackupEntry } from "./restore/backup-entry.ts";
-export { mergeStoreRegisters } from "./restore/merge-stores.ts";
+export { findUndecidedTransactions, mergeStoreRegisters } from "./restore/merge-stores.ts";
 export { type MemberStore, type SurvivingStore, type Survey, surveyStores } from "./restore/survey.ts";
 export { BackupResolver } from "./restore/backup-resolver.ts";
 export { keyAfter, withPrefix } from "./encoding/ranges.ts";
@@ -99,7 +101,16 @@ export {
   levelOf,
   newestLevel,
 } from "@quorate/membership";
-export { type Ballot, type ProposerId, type Register, type StoreId, isBallot } from "@quorate/synod";
+export {
+  type Ballot,
+  type ProposerId,
+  type RecordSummary,
+  type Register,
+  type Report,
+  type StoreId,
+  type TransactionRecord,
+  isBallot,
+} from "@quorate/synod";
 export {
   type Cut,
   type CutEntry,

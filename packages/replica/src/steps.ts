@@ -12,6 +12,7 @@ export {
   hasTransactionState,
   isTombstone,
 } from "./encoding/envelope.ts";
+export { readRecords } from "./encoding/transaction-record.ts";
 export type { SecondaryUpdate, Lock, TransactionState, Position } from "./encoding/transaction-state.ts";
 export { Fence } from "./acceptor/fence.ts";
 export type { ResponseBody, ControlBody, FencedBody } from "./api/frame.ts";
@@ -36,6 +37,11 @@ export {
   unlockStep,
   lockStep,
 } from "./transactions/steps.ts";
+export { applyRepairCopies } from "./acceptor/copies.ts";
+export { RecordTable } from "./acceptor/record-table.ts";
+export { voteOnTransaction } from "./acceptor/transaction-vote.ts";
+export { VolatilePromises } from "./acceptor/volatile-promises.ts";
+export { checkProposal, proposeValue } from "./transactions/proposal.ts";
 
 // The names under which earlier releases exported these symbols.
 export {
@@ -84,3 +90,6 @@ export {
   /** @deprecated Use `lockStep`. */
   lockStep as holdFor,
 } from "./transactions/steps.ts";
+
+// The stored form of a transaction record, for tests that script the batches of a store.
+export { encodeRecord, recordName } from "./encoding/transaction-record.ts";

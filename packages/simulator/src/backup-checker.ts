@@ -1,6 +1,7 @@
-import type { BackupSnapshot, BackupSnapshotEntry } from "@quorate/replica";
+import { type BackupSnapshot, type BackupSnapshotEntry, BackupResolver, OperationError } from "@quorate/replica";
 import { zeroBallot } from "@quorate/synod";
 import type { Bank } from "./bank.ts";
+import { findMissingWrite, findWrongTotal } from "./watching/backup-transactions.ts";
 import { bankModel } from "./watching/bank-model.ts";
 import {
   type SnapshotValue,
@@ -27,6 +28,10 @@ interface Timestamps {
 /** The contents of a backup snapshot, and the history timestamps between which it was taken. */
 interface BackupRecord {
   readonly contents: ReadonlyMap<string, SnapshotValue>;
+  /** The metadata tag of each key, as a restore would write it. */
+  readonly tags: ReadonlyMap<string, string | undefined>;
+  /** The length of the bank's history when the backup began. The bank appends an operation when it ends. */
+  readonly endedBankOperations: number;
   readonly begun: Timestamps;
   readonly taken: Timestamps;
 }
@@ -70,23 +75,39 @@ export class BackupChecker {
 
   /** Describes the first inconsistent backup, if any. Call it after all operations have ended. */
   check(): string | undefined {
-    const { workload, bank } = this.#options;
-    for (const { contents, begun, taken } of this.#taken) {
+    const { workload } = this.#options;
+    for (const backup of this.#taken) {
+      const { contents, begun, taken } = backup;
       const reads = workload.keys.map((key) => {
         const output = { done: true, content: contents.get(key)?.content };
         return { client: "the cut", key, input: { kind: "read" }, output, outcome: "applied", ...last } as const;
       });
       const before = historyBefore(workload.history, { begun: begun.keys, taken: taken.keys });
-      const amounts = bank.balancesFrom((key) => contents.get(key)?.content);
-      const sum = { client: "the cut", input: { kind: "sum" }, output: amounts, outcome: "applied", ...last } as const;
-      const transfers = historyBefore(bank.history, { begun: begun.bank, taken: taken.bank });
       const problem =
         checkSnapshotHistory(keyModel([...workload.history, ...reads]), [...before, ...reads]) ??
         findCausalityViolation(contents, workload.observedRevisions) ??
-        checkSnapshotHistory(bankModel(bank.size), [...transfers, sum]);
+        this.#checkAccounts(backup);
       if (problem !== undefined) return problem;
     }
     return undefined;
+  }
+
+  #checkAccounts({ contents, tags, endedBankOperations, begun, taken }: BackupRecord): string | undefined {
+    const { bank } = this.#options;
+    // A backup may contain an operation that is rejected later, but not one that was rejected before it began (R16).
+    const possible = bank.history.filter(({ outcome }, at) => outcome !== "not-applied" || at >= endedBankOperations);
+    const transfers = historyBefore(possible, { begun: begun.bank, taken: taken.bank });
+    const accountTags: (string | undefined)[] = [];
+    const amounts = bank.balancesFrom((key) => {
+      accountTags.push(tags.get(key));
+      return contents.get(key)?.content;
+    });
+    const sum = { client: "the cut", input: { kind: "sum" }, output: amounts, outcome: "applied", ...last } as const;
+    return (
+      findWrongTotal(transfers, amounts) ??
+      findMissingWrite(transfers, accountTags) ??
+      checkSnapshotHistory(bankModel(bank.size), [...transfers, sum])
+    );
   }
 
   #timestamps(): Timestamps {
@@ -95,8 +116,8 @@ export class BackupChecker {
   }
 
   async #takeBackup(node: SimNode): Promise<BackupRecord | undefined> {
-    const { plan, cluster, trace, stream, time, watch } = this.#options;
-    const [begun, { starts }] = [this.#timestamps(), node];
+    const { plan, cluster, trace, stream, time, watch, bank } = this.#options;
+    const [begun, { starts }, endedBankOperations] = [this.#timestamps(), node, bank.history.length];
     trace.note("ask-cut", node.name, begun.keys, () => "for a backup");
     try {
       const snapshot = await cluster.call(node, (replica, nowMs) =>
@@ -111,8 +132,12 @@ export class BackupChecker {
       const entries = await this.#readSnapshot(node, snapshot);
       await cluster.call(node, () => snapshot.close());
       const contents = resolveSnapshot(entries, (key) => watch.witness.isCollected(key, zeroBallot));
-      return { contents, begun, taken };
+      const resolver = new BackupResolver();
+      const tags = new Map(entries.map(({ key, content }) => [key, resolver.settle(key, content)?.tag]));
+      return { contents, tags, endedBankOperations, begun, taken };
     } catch (error) {
+      // Any other error is a bug, which would otherwise only prevent this backup from being checked.
+      if (!(error instanceof OperationError || error instanceof ProcessDied)) throw error;
       trace.note("cut-failed", node.name, 0, () => describeFailure(error));
       return undefined;
     }

@@ -82,6 +82,7 @@ export class Bank {
       if (up.length > 0) {
         const [client, node] = [`teller ${index}`, stream.pick(up)];
         if (stream.chance(0.1)) await this.#listAccounts(client, node);
+        else if (stream.chance(0.06)) await this.#sumFromSnapshot(client, node);
         else if (stream.chance(0.3)) await this.#runBurst(client, node, stream);
         else await this.#runAndRecord(client, node, randomOperation(stream), 2 * plan.deadlineMs);
       }
@@ -122,6 +123,22 @@ export class Bank {
       const done = { output, call, return: this.#timestamp++, outcome: "applied" } as const;
       this.history.push({ client: `${client} lists ${key}`, input: { kind: "look", at }, ...done });
     }
+  }
+
+  /** Records an atomic snapshot as a read of all accounts, because it must not show part of a transaction (R21, M8). */
+  async #sumFromSnapshot(client: string, node: SimNode): Promise<void> {
+    const { cluster, plan, watch } = this.#options;
+    const call = this.#timestamp++;
+    const query = { ...withPrefix("account-"), entriesMax: 10, bytesMax: 1_000_000, before: undefined };
+    const snapshot = await cluster
+      .call(node, (replica, nowMs) => replica.snapshot(query, nowMs + plan.deadlineMs))
+      .catch(() => undefined);
+    if (snapshot === undefined || snapshot.next !== undefined) return;
+    const output = accounts.map((key) => amountOf(snapshot.entries.find((entry) => entry.key === key)?.current));
+    const done = { output, call, return: this.#timestamp++, outcome: "applied" } as const;
+    this.history.push({ client: `${client} takes a snapshot`, input: { kind: "sum" }, ...done });
+    if (accounts.some((key) => watch.witness.transactions.lastChosenOn(key) !== undefined))
+      watch.reach("a snapshot of the accounts was taken after a proposal");
   }
 
   async #runAndRecord(

@@ -2,14 +2,16 @@ import { fnv1a } from "@quorate/primitives";
 import type { Frame, Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
 import { OperationError, leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import type { ConfigurationEntry } from "@quorate/membership";
+import { type ConfigurationEntry, membersOf } from "@quorate/membership";
+import { includesStore } from "./invariants/cluster-observer.ts";
+import { hasRecordsLevel } from "./invariants/mixed-versions.ts";
 import { decodeChange } from "./operations.ts";
-import { Disk, DiskStore, type Loss, copyImage } from "./world/disk.ts";
+import { Disk, DiskStore, type DurableBatch, type Loss, copyImage } from "./world/disk.ts";
 import type { GuestOf } from "./world/guest.ts";
 import { type Carry, Network } from "./world/network.ts";
 import { ProcessDied, SimNode } from "./world/node.ts";
 import { traceReplicaEvent } from "./replica-events.ts";
-import { type Faults, type CompletePlan, noFaults } from "./plan.ts";
+import { type Faults, type CompletePlan, locksOnlyLevel, noFaults } from "./plan.ts";
 import type { Stream } from "./random.ts";
 import { Trace } from "./trace.ts";
 import { Owner, type Settle, VirtualTime } from "./world/virtual-time.ts";
@@ -43,6 +45,8 @@ export class Cluster {
   readonly network: Network;
   /** Called when a node sends a frame, before the network decides whether it arrives. */
   onSend: ((frame: Frame, sender: SimNode) => void) | undefined;
+  /** Called when a process reaches a failpoint. */
+  onFailpoint: ((name: string) => void) | undefined;
   readonly #options: ClusterOptions;
   readonly #lostStores = new Set<StoreId>();
   #faults: Faults = noFaults;
@@ -93,9 +97,9 @@ export class Cluster {
 
   /** Creates and starts a node with an empty disk. */
   add(): SimNode {
-    const { watch, addressOf } = this.#options;
+    const { addressOf } = this.#options;
     const name = `n${this.nodes.length + 1}`;
-    const node = new SimNode(name, new Disk(name, (disk, batch) => watch.durable(disk, batch)), addressOf?.(name));
+    const node = new SimNode(name, new Disk(name, (disk, batch) => this.#onDurable(disk, batch)), addressOf?.(name));
     this.nodes.push(node);
     this.start(node);
     return node;
@@ -135,6 +139,7 @@ export class Cluster {
     trace.note("crash", node.name, node.starts, () => why);
     node.owner.alive = false;
     node.replica = undefined;
+    watch.witness.earlierNodes.delete(node.name);
     const wasPending = node.disk.pending.length > 0;
     const isKept = node.disk.crash(stream.fork(`crash ${node.name} ${node.starts}`));
     if (wasPending)
@@ -216,7 +221,10 @@ export class Cluster {
       onFault: (kind) => this.#onDiskFault(node, kind),
       die: (why) => this.#killProcess(node, owner, why),
     });
-    node.isEarlier = stream.fork(`release ${owner.name}`).chance(plan.earlier);
+    // An earlier release can neither open a store of a later format level, nor join its cluster (R26).
+    const mayBeEarlier = !hasRecordsLevel(node.disk.image) && !hasRecordsLevel(watch.witness.latest);
+    node.isEarlier = mayBeEarlier && stream.fork(`release ${owner.name}`).chance(plan.earlier);
+    if (node.isEarlier) watch.witness.earlierNodes.add(node.name);
     const protocol = node.isEarlier ? leastPeerProtocol : peerProtocol;
     const clock = time.clockFor(owner, clockOffsetOf(owner));
     const { opened, ...ports } = guestOf?.(node.name, clock) ?? {};
@@ -229,9 +237,10 @@ export class Cluster {
       random: stream.fork(`random ${owner.name}`),
       limits: limitsOf(node.isEarlier ? { ...plan, repairMs: neverMs } : plan),
       ...(plan.forwarding ? { commands: decodeChange } : {}),
-      ...(plan.upgrades > 0 ? { firstLevel: plan.firstLevel } : {}),
+      ...firstLevelOf(plan),
       observe: (event) => this.#onReplicaEvent(node, owner, event),
       failpoint: (name) => {
+        this.onFailpoint?.(name);
         if (!stream.fork(`failpoint ${owner.name} ${name} ${time.nowMs}`).chance(this.#faults.stepDeath)) {
           return Promise.resolve();
         }
@@ -244,6 +253,30 @@ export class Cluster {
     });
     opened?.(replica);
     return replica;
+  }
+
+  #onDurable(disk: Disk, batch: DurableBatch): void {
+    const { watch } = this.#options;
+    watch.durable(disk, batch);
+    if (watch.witness.earlierNodes.size > 0 && hasRecordsLevel(disk.image)) this.#upgradeSpareNodes();
+  }
+
+  /**
+   * Restarts the non-members that run an earlier release once the cluster has left their format level. The probe of a
+   * joining node would reject a real one, but these processes differ from the others only in their peer protocol.
+   * For the same reason a sole member, which has no peer to probe, can raise the level, and is restarted too.
+   */
+  #upgradeSpareNodes(): void {
+    const { watch, time } = this.#options;
+    const { latest, earlierNodes } = watch.witness;
+    if (latest === undefined || !hasRecordsLevel(latest)) return;
+    for (const node of this.nodes) {
+      const store = watch.witness.storeOn(node.disk);
+      const hasPeers = store !== undefined && includesStore(latest, store.id) && membersOf(latest).length > 1;
+      if (!earlierNodes.has(node.name) || hasPeers) continue;
+      this.crash(node, "it is upgraded");
+      time.after(1, () => this.start(node));
+    }
   }
 
   #onReplicaEvent(node: SimNode, owner: Owner, event: ReplicaEvent): void {
@@ -341,7 +374,14 @@ function clockOffsetOf({ name }: Owner): number {
   return ((mixed ^ (mixed >>> 15)) >>> 0) % 1_000_000;
 }
 
-function limitsOf(plan: CompletePlan): ReplicaLimits {
+function firstLevelOf({ upgrades, earlier, firstLevel }: CompletePlan): { readonly firstLevel?: number } {
+  const level = upgrades > 0 ? firstLevel : undefined;
+  if (earlier > 0) return { firstLevel: Math.min(level ?? locksOnlyLevel, locksOnlyLevel) };
+  return level === undefined ? {} : { firstLevel: level };
+}
+
+/** Returns the limits of the replicas in a run. */
+export function limitsOf(plan: CompletePlan): ReplicaLimits {
   const { catchUp, roundMs, watchMs, settleMs, repairMs, pageEntries, retainedLinks, timeScale } = plan;
   return {
     change: {
@@ -355,13 +395,15 @@ function limitsOf(plan: CompletePlan): ReplicaLimits {
     },
     keyBytesMax,
     payloadBytesMax,
-    frameBytesMax: 1_048_576,
+    // With the smaller frames, a few large values make a transaction too large for one accept (M14).
+    frameBytesMax: plan.largeKeys > 0 ? 524_288 : 1_048_576,
     pageBytesMax: 65_536,
     pageEntriesMax: pageEntries,
     // A simulated register takes slightly less than 1 KiB.
     cachedRegistersBytesMax: plan.cachedRegisters * 1024,
     cachedPromisesBytesMax: plan.cachedPromises * 1024,
     packedRegistersBytesMax: plan.cachedRegisters === 2 ? 16_384 : 0,
+    volatilePromisesBytesMax: plan.volatilePromiseBytes,
     pendingOperationsMax: 1000,
     roundMs,
     backoffMinMs: 2,

@@ -51,7 +51,9 @@ export class FailoverDrill {
 
   /** Waits for the cluster to recover. Resolves with undefined unless it has two voters and a witness, all with a disk. */
   async #waitForHealthyMembers(): Promise<readonly SimNode[] | undefined> {
-    const { cluster } = this.#options;
+    const { cluster, time } = this.#options;
+    // A pause can outlast the fault injection, and would be a second failure.
+    while (cluster.nodes.some(({ owner }) => owner.alive && owner.paused)) await time.sleep(pollMs);
     const [voter] = await waitForStableCluster(this.#options);
     const configuration = voter?.replica?.status().configuration;
     const members: readonly Member[] = configuration === undefined ? [] : membersOf(configuration);

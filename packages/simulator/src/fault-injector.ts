@@ -4,6 +4,7 @@ import { memberListsOf, survivorOf, voterStores } from "./invariants/layout.ts";
 import type { SimNode } from "./world/node.ts";
 import { type Loss, copyImage } from "./world/disk.ts";
 import type { TimedFaults } from "./plan.ts";
+import { PowerCuts } from "./power-cuts.ts";
 import { pickWeighted } from "./random.ts";
 
 export interface FaultInjectorOptions extends ActorOptions {
@@ -17,14 +18,17 @@ const restartIntervalMs = 100;
 /** Injects node, disk and network faults at random times until it is stopped. */
 export class FaultInjector {
   readonly #options: FaultInjectorOptions;
+  readonly #powerCuts: PowerCuts;
   #isOver = false;
 
   constructor(options: FaultInjectorOptions) {
     this.#options = options;
+    this.#powerCuts = new PowerCuts({ ...options, stream: options.stream.fork("power cuts") });
   }
 
   start(): void {
     this.#options.cluster.setFaultsEnabled(true);
+    this.#powerCuts.start();
     this.#scheduleNextFault();
   }
 
@@ -32,6 +36,7 @@ export class FaultInjector {
   stop(): void {
     const { cluster } = this.#options;
     this.#isOver = true;
+    this.#powerCuts.stop();
     cluster.setFaultsEnabled(false);
     cluster.network.heal();
     this.#keepRestartingNodes();

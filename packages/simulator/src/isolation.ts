@@ -1,12 +1,19 @@
 import { votersOf } from "@quorate/membership";
-import { type Frame, type RequestBody, isReserved } from "@quorate/replica";
+import { type Frame, type Message, isReserved } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
-import { sameBallot, zeroBallot } from "@quorate/synod";
+import { type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
 import type { ActorOptions } from "./cluster.ts";
+import { hasRecordsLevel } from "./invariants/mixed-versions.ts";
+import { type ProposedValue, requestedBallotsOf } from "./invariants/proposed-values.ts";
 import type { SimNode } from "./world/node.ts";
 
-type Accept = Extract<RequestBody, { readonly kind: "accept" }>;
-type ValueKind = "commit record" | "lock" | "tombstone" | "value";
+/** A `proposal` is a transaction in one accept, and a `commit` is the request that marks it committed (M3). */
+type ValueKind = "proposal" | "commit" | "commit record" | "lock" | "tombstone" | "value";
+
+/** The request that triggers an isolation. A transaction is represented by its first key. */
+interface Accept extends Pick<ProposedValue, "key" | "ballot"> {
+  readonly kind: ValueKind;
+}
 
 /** Transaction recovery starts at most 6.25 s after a store has accepted a lock or commit record, and tries for 5 s. */
 const recoveryMs = 11_250;
@@ -21,7 +28,8 @@ const durationsMs = [
 
 /** The kinds of value that an isolation waits for. Only a commit record causes writes to other keys. */
 const kindsWithout: readonly ValueKind[] = ["tombstone", "value"];
-const kindsWithTransactions: readonly ValueKind[] = ["commit record", "commit record", "commit record", "lock"];
+const kindsWithLocks: readonly ValueKind[] = ["commit record", "commit record", "lock"];
+const kindsWithRecords: readonly ValueKind[] = ["proposal", "proposal", "commit"];
 
 /**
  * How long to wait for a node to propose the selected kind of value. After that, any proposal triggers the isolation.
@@ -43,14 +51,15 @@ export class Isolation {
 
   /** Isolates one node after another until {@link stop} is called. */
   start(): void {
-    const { plan, stream, time, cluster } = this.#options;
+    const { plan, stream, time, cluster, watch } = this.#options;
     if (!plan.isolation) return;
+    const kindsWithTransactions = hasRecordsLevel(watch.witness.latest) ? kindsWithRecords : kindsWithLocks;
     const wanted = stream.pick(plan.transfers > 0 ? kindsWithTransactions : kindsWithout);
     const fromMs = time.nowMs + stream.below(5 * plan.thinkMs);
     cluster.onSend = (frame, sender) => {
       if (this.#isOver || time.nowMs < fromMs) return;
       const isSelective = time.nowMs < fromMs + selectiveMs;
-      const accept = findAcceptRequests(frame).find(({ value }) => !isSelective || valueKindOf(value) === wanted);
+      const accept = findAcceptRequests(frame).find(({ kind }) => !isSelective || kind === wanted);
       if (accept === undefined) return;
       cluster.onSend = undefined;
       this.#ended = this.#isolate(sender, accept).then(() => this.start());
@@ -75,8 +84,8 @@ export class Isolation {
     const reconnects = sides.map((side) => cluster.network.isolate(side.map(({ address }) => address)));
     await time.sleep(forMs);
     await this.#runAtNextRound(sender, accept.key, () => {
-      if (forMs >= recoveryMs && this.#hasUnchosenValue(sender, accept)) {
-        watch.reach(`a node returned from a long isolation with an unchosen ${valueKindOf(accept.value)}`);
+      if (forMs >= recoveryMs && accept.kind !== "commit" && this.#hasUnchosenValue(sender, accept)) {
+        watch.reach(`a node returned from a long isolation with an unchosen ${accept.kind}`);
       }
       for (const reconnect of reconnects) reconnect();
     });
@@ -97,7 +106,10 @@ export class Isolation {
       };
       const cancel = time.after(2 * plan.roundMs, end);
       cluster.onSend = ({ messages }, sender) => {
-        if (sender === node && messages.some(({ body }) => body.kind === "prepare" && body.key !== key)) end();
+        const isPrepare = ({ body }: Message) => body.kind === "prepare" || body.kind === "prepareAll";
+        const prepared =
+          sender === node ? messages.filter(isPrepare).flatMap(({ body }) => requestedBallotsOf(body)) : [];
+        if (prepared.some((each) => each.key !== key)) end();
       };
     });
   }
@@ -118,7 +130,12 @@ export class Isolation {
 }
 
 function findAcceptRequests({ messages }: Frame): readonly Accept[] {
-  return messages.flatMap(({ body }) => (body.kind === "accept" && !isReserved(body.key) ? [body] : []));
+  return messages.flatMap(({ body }): readonly Accept[] => {
+    if (body.kind === "accept") return isReserved(body.key) ? [] : [{ ...body, kind: valueKindOf(body.value) }];
+    if (body.kind !== "acceptAll" && body.kind !== "commit") return [];
+    const kind = body.kind === "commit" ? "commit" : "proposal";
+    return [{ key: body.keys[0] as string, ballot: body.ballots[0] as Ballot, kind }];
+  });
 }
 
 function valueKindOf(value: Uint8Array): ValueKind {

@@ -1,5 +1,6 @@
 import { type Contents, OperationError, type Resolution } from "@quorate/replica";
 import { type ActorOptions, keyBytesMax, payloadBytesMax } from "./cluster.ts";
+import { hasRecordsLevel } from "./invariants/mixed-versions.ts";
 import { bytesOf, textOf } from "./text.ts";
 import type { SimNode } from "./world/node.ts";
 
@@ -16,6 +17,8 @@ const transactions = 2;
 export class LargeTransactions {
   readonly #options: ActorOptions;
   readonly #keys: readonly string[];
+  /** Keys with values of the maximum size, which the transactions only read. They force the use of locks (M14). */
+  readonly #paddingKeys: readonly string[];
   readonly #valueBytes: number;
   /** The values that the keys may have: the last acknowledged one, and those with an unknown outcome. */
   #possible = new Set<string | undefined>([undefined]);
@@ -27,6 +30,9 @@ export class LargeTransactions {
     this.#options = options;
     this.#keys = Array.from({ length: plan.largeKeys }, (_, index) => `large-${index}`.padEnd(keyBytes, "k"));
     this.#valueBytes = shareBytes - 3 * keyBytes;
+    // Two exceed the size limit of a proposal, and four also that of a promise.
+    const paddingKeys = plan.largeKeys > 0 && plan.largeKeys <= 16 ? stream.pick([0, 0, 2, 4]) : 0;
+    this.#paddingKeys = Array.from({ length: paddingKeys }, (_, index) => `padding-${index}`);
   }
 
   get isUsed(): boolean {
@@ -39,7 +45,9 @@ export class LargeTransactions {
     for (let index = 0; index < transactions && this.isUsed; index++) {
       await time.sleep(stream.between(1, 20 * plan.thinkMs));
       const voters = cluster.nodes.filter((node) => node.isUp && node.isVoter);
-      if (voters.length > 0) await this.#write(stream.pick(voters), `t${index};`.padEnd(this.#valueBytes, "v"));
+      if (voters.length === 0) continue;
+      if (index === 0) await this.#writePadding(stream.pick(voters));
+      await this.#write(stream.pick(voters), `t${index};`.padEnd(this.#valueBytes, "v"));
     }
   }
 
@@ -56,17 +64,29 @@ export class LargeTransactions {
     }
   }
 
+  /** If a write fails, the transactions are merely smaller. */
+  async #writePadding(node: SimNode): Promise<void> {
+    const { plan, cluster } = this.#options;
+    const write = () => ({ kind: "write", payload: new Uint8Array(payloadBytesMax), output: undefined }) as const;
+    const writes = this.#paddingKeys.map((key) =>
+      cluster.call(node, (replica, nowMs) => replica.change(key, write, nowMs + plan.deadlineMs)),
+    );
+    await Promise.allSettled(writes);
+  }
+
   async #write(node: SimNode, value: string): Promise<void> {
     const { plan, cluster, watch } = this.#options;
     const writes = new Map(this.#keys.map((key) => [key, bytesOf(value)]));
     const transform = (contents: Contents): Resolution<Contents> => ({ writes, output: contents });
     try {
       const before = await cluster.call(node, (replica, nowMs) =>
-        replica.transact(this.#keys, transform, nowMs + 2 * plan.deadlineMs),
+        replica.transact([...this.#keys, ...this.#paddingKeys], transform, nowMs + 2 * plan.deadlineMs),
       );
       this.#checkValues(this.#keys.map((key) => before.get(key)?.payload));
       this.#possible = new Set([value]);
       watch.reach("a transaction at the size limit was applied");
+      const isPadded = this.#paddingKeys.filter((key) => before.get(key) !== undefined).length >= 2;
+      if (isPadded && hasRecordsLevel(watch.witness.latest)) watch.reach("a transaction was too large for one accept");
     } catch (error) {
       if (!(error instanceof OperationError) || error.outcome === "unknown") this.#possible.add(value);
       else if (error.reason === "VALUE_TOO_LARGE" || error.reason === "INVALID_ARGUMENT") {

@@ -3,6 +3,7 @@ import { type Configuration, isReserved } from "@quorate/replica";
 import { hasTransactionState, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
 import type { ActorOptions, Cluster } from "./cluster.ts";
+import type { ClusterObserver } from "./invariants/cluster-observer.ts";
 import type { LargeTransactions } from "./large-transactions.ts";
 import { heldDeliveryMsMax } from "./world/network.ts";
 import type { SimNode } from "./world/node.ts";
@@ -181,9 +182,9 @@ async function waitForWatchDelivery(options: LivenessOptions): Promise<void> {
   }
 }
 
-/** Checks that transaction locks and commit records are removed without further access to their keys (R23). */
+/** Checks that locks, commit records and unfinished transaction records go without access to their keys (R23, M9). */
 function waitForLockRemoval(options: ActorOptions): Promise<void> {
-  return waitUntilResolved(options, "every transaction ends", "R23, liveness", (members) => {
+  return waitUntilResolved(options, "every transaction ends", "R23, M9, liveness", (members) => {
     const marked = members.flatMap(({ name, disk }) =>
       [...disk.image.registers].flatMap(([key, { value }]) =>
         !isReserved(key) && value !== undefined && hasTransactionState(value)
@@ -191,8 +192,21 @@ function waitForLockRemoval(options: ActorOptions): Promise<void> {
           : [],
       ),
     );
-    return marked.length === 0 ? undefined : marked.join(", ");
+    if (marked.length > 0) return marked.join(", ");
+    return firstProblem(members, (member) => findUnfinishedRecord(member, options.watch.witness));
   });
+}
+
+/** The record of a finished transaction may stay on an idle disk, but its node must know that it is finished (M4). */
+export function findUnfinishedRecord(
+  { name, disk, replica }: Pick<SimNode, "name" | "disk" | "replica">,
+  observer: ClusterObserver,
+): string | undefined {
+  const ids = [...(observer.storeOn(disk)?.records.keys() ?? [])];
+  const unfinished = ids.find((id) => !observer.transactions.isFinishedById(id));
+  if (unfinished !== undefined) return `${name} still has the record of the unfinished transaction ${unfinished}`;
+  const count = ids.length === 0 ? 0 : (replica?.status().held ?? 0);
+  return count === 0 ? undefined : `${name} still reports ${count} registers of unfinished transactions`;
 }
 
 /** Reads all bank accounts through every voter. Retries if the node becomes unavailable. */

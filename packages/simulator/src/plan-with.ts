@@ -24,8 +24,9 @@ function numberAtLeast(min: number): Range {
 const ranges: readonly (Range & { readonly fields: readonly string[] })[] = [
   { ...integerAtLeast(0), fields: ["variant", "counters", "operations", "watches", "transfers", "cuts", "drills"] },
   { ...integerAtLeast(0), fields: ["largeKeys", "cachedRegisters", "cachedPromises", "changes", "administrators"] },
+  { ...integerAtLeast(0), fields: ["volatilePromiseBytes"] },
   { ...integerAtLeast(1), fields: ["nodes", "keys", "clients", "retainedLinks", "pageEntries"] },
-  { ...probability, fields: ["affinity", "earlier", "lists", "upgrades", "witnessChanges", "aborts"] },
+  { ...probability, fields: ["affinity", "earlier", "lists", "upgrades", "witnessChanges", "aborts", "powerCuts"] },
   // Retrying with no delay would loop forever without advancing virtual time.
   { ...numberAtLeast(1), fields: ["roundMs", "watchMs", "settleMs", "repairMs", "timeScale"] },
   { ...level, fields: ["firstLevel"] },
@@ -77,6 +78,8 @@ const fieldsAddedLater: ReadonlySet<string> = new Set([
   "isolation",
   "largeKeys",
   "timeScale",
+  "volatilePromiseBytes",
+  "powerCuts",
 ] satisfies (keyof Plan)[]);
 
 /**
@@ -91,7 +94,15 @@ export function validatePlan(generated: CompletePlan, plan: Plan): CompletePlan 
     throw new TypeError(`plan.seed must match the seed being run, ${generated.seed}, got ${formatValue(seed)}`);
   }
   // If a plan omits these fields, the features that they control are disabled.
-  const absent = { witness: false, witnessChanges: 0, drills: 0, isolation: false, largeKeys: 0, timeScale: 1 };
+  const absent = {
+    witness: false,
+    witnessChanges: 0,
+    drills: 0,
+    isolation: false,
+    largeKeys: 0,
+    timeScale: 1,
+    powerCuts: 0,
+  };
   return planWith(generated, { ...absent, ...parts });
 }
 

@@ -108,7 +108,8 @@ export interface Plan {
   readonly repairMs?: number;
   /**
    * The probability that a process behaves like release 0.1.0, which has no anti-entropy. Simulates rolling upgrades
-   * and downgrades. Generated from the seed by default.
+   * and downgrades. If above 0, the cluster starts below format level 5, and no such process runs once it has reached
+   * that level. Generated from the seed by default.
    */
   readonly earlier?: number;
   /** The probability that a client lists keys before an operation (R21). Generated from the seed by default. */
@@ -147,6 +148,13 @@ export interface Plan {
   readonly largeKeys?: number;
   /** Multiplies the timeouts and time limits that the plan has no field for, to suit a long `delayMs`. */
   readonly timeScale?: number;
+  /**
+   * The memory for the promises of absent keys, in bytes. With 0, every promise is written (M13). Generated from the seed
+   * by default.
+   */
+  readonly volatilePromiseBytes?: number;
+  /** The probability that all nodes lose power shortly after a step of a transaction. */
+  readonly powerCuts?: number;
   readonly pageEntries: number;
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
@@ -167,6 +175,11 @@ export interface Plan {
 
 /** A plan in which all optional fields are set. */
 export type CompletePlan = Required<Plan>;
+
+/** The last format level at which every transaction takes locks (M14). */
+export const locksOnlyLevel = 4;
+
+const defaultVolatilePromiseBytes = 4 * 1024 * 1024;
 
 /** Generates the plan for a seed. Each seed gets its own subset and intensity of faults. */
 export function generatePlan(seed: number, stream: Stream): CompletePlan {
@@ -199,7 +212,7 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     watchMs: shape.pick([200, 400, 700]),
     settleMs: isSparse ? 30 : shape.pick([30, 100, 300]),
     repairMs: stream.fork("repair").pick([20, 40, 100]),
-    earlier: stream.fork("earlier").pick([0, 0, 0, 0, 0, 0, 0.3, 0.6]),
+    earlier: 0,
     lists: stream.fork("lists").pick([0, 0, 0, 0.1]),
     watches: stream.fork("watches").pick([0, 0, 0, 1, 2]),
     upgrades: stream.fork("upgrades").pick([0, 0, 0, 0.5]),
@@ -213,6 +226,8 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     isolation: false,
     largeKeys: 0,
     timeScale: 1,
+    volatilePromiseBytes: defaultVolatilePromiseBytes,
+    powerCuts: 0,
     pageEntries: shape.pick([1, 2, 3, 100]),
     cachedRegisters: shape.pick([1, 2, 1000]),
     cachedPromises: shape.pick([0, 1, 1000]),
@@ -226,6 +241,11 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     administrators: shape.pick([1, 1, 1, 2]),
     catchUp: stream.fork("catch-up").chance(0.5) ? "copy" : "identity",
   };
+}
+
+/** Lets a quarter of the plans mix releases, which keeps their clusters below the newest format level. */
+export function addEarlierReleases(plan: CompletePlan, stream: Stream): CompletePlan {
+  return { ...plan, earlier: stream.fork("earlier").pick([0, 0, 0, 0, 0, 0, 0.3, 0.6]) };
 }
 
 /** Changes a plan so that the cluster starts with a witness, or gets one from a membership change. */
@@ -253,20 +273,43 @@ export function withWitness(plan: CompletePlan, stream: Stream): CompletePlan {
 /** Adds isolations, a slow network or transactions at the size limit to a fraction of the plans. */
 export function addExtremeConditions(plan: CompletePlan, stream: Stream): CompletePlan {
   const roll = stream.below(100);
-  if (roll < 30) return withIsolation(plan, stream);
-  if (roll < 38) return withSlowNetwork(plan, stream.pick([60, 150, 300]));
+  if (roll < 33) return withIsolation(plan, stream);
+  if (roll < 41) return withSlowNetwork(plan, stream.pick([60, 150, 300]));
   // With smaller pages, the scan of a restarted store would exceed the time limits.
-  return roll < 42 ? { ...plan, largeKeys: stream.pick([2, 16, 64, 128]), pageEntries: 100 } : plan;
+  return roll < 45 ? { ...plan, largeKeys: stream.pick([2, 16, 64, 128]), pageEntries: 100 } : plan;
+}
+
+/** Varies the memory for promises, and adds upgrades, crashes, power cuts and readers to plans with transactions. */
+export function addTransactionConditions(generated: CompletePlan, stream: Stream): CompletePlan {
+  // 200 bytes hold one promise of a short key, and 1,000 bytes hold two of a long key.
+  const volatilePromiseBytes = stream.pick([0, 1000, 200, defaultVolatilePromiseBytes, defaultVolatilePromiseBytes]);
+  const plan = { ...generated, volatilePromiseBytes };
+  if ((plan.transfers === 0 && plan.largeKeys === 0) || plan.isolation) return plan;
+  const powerCuts = stream.pick([0, 0, 0.03, 0.1]);
+  const stepDeath = Math.max(plan.faults.stepDeath, stream.pick([0, 0, 0, 0.03]));
+  // An abandoned record stays for five seconds, and the most frequent anti-entropy would dominate the cost of that wait.
+  const repairMs = Math.max(plan.repairMs, 40);
+  const crashing = { ...plan, powerCuts, repairMs, faults: { ...plan.faults, stepDeath } };
+  const roll = stream.below(100);
+  if (roll < 20 && !plan.witness) {
+    return { ...crashing, upgrades: 1, firstLevel: locksOnlyLevel, changes: Math.max(1, plan.changes) };
+  }
+  // The other plans keep their format level and their earlier releases.
+  if (roll >= 80) return crashing;
+  const readers = roll < 45 && { lists: 0.1, watches: Math.max(1, plan.watches), cuts: 3 };
+  return { ...crashing, upgrades: 0, earlier: 0, ...readers };
 }
 
 function withIsolation(plan: CompletePlan, stream: Stream): CompletePlan {
-  const hasTransactions = stream.chance(0.75);
+  const hasTransactions = stream.chance(0.8);
+  // Only locks leave an unchosen lock or commit record, so most of these plans stay at their level unless upgraded.
+  const usesLocks = !plan.witness && stream.chance(0.9);
+  const level = usesLocks ? { upgrades: 0.2, firstLevel: locksOnlyLevel } : { upgrades: 0, earlier: 0 };
   return {
     ...plan,
     isolation: true,
     nodes: Math.max(3, plan.nodes),
-    // Transactions need a recent format level.
-    ...(hasTransactions ? { transfers: 40, upgrades: 0 } : { transfers: 0 }),
+    ...(hasTransactions ? { transfers: 40, ...level } : { transfers: 0 }),
     // Frequent anti-entropy comparisons would dominate the cost of a long run.
     repairMs: 100,
   };

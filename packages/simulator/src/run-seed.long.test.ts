@@ -8,6 +8,7 @@ const long = { timeout: 120_000 };
 const calm = {
   drills: 0,
   isolation: false,
+  powerCuts: 0,
   faults: Object.fromEntries(Object.keys(planOfSeed(0).faults).map((kind) => [kind, 0])),
   storm: Object.fromEntries(Object.keys(planOfSeed(0).storm).map((kind) => [kind, 0])),
   stormMs: 60,
@@ -182,10 +183,4 @@ describe("fault injection", () => {
     expect(result.faults).toEqual({});
     expect(result.operations.unknown).toBe(0);
   });
-});
-
-it("stops a removed voter that cannot learn of its removal, so that its watcher moves to a member", long, async () => {
-  const { violation, trace } = await runSeed(43_108_807, { traceEvents: 100_000 });
-  expect(violation).toBeUndefined();
-  expect(trace.map(({ detail }) => detail)).toContain("it was removed without learning of it");
 });

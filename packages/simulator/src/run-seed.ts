@@ -12,7 +12,15 @@ import { checkKeyHistory, checkAgainstModel } from "./watching/history-check.ts"
 import { checkLiveness } from "./liveness.ts";
 import { runPhase } from "./phase.ts";
 import { validatePlan } from "./plan-with.ts";
-import { type Plan, type CompletePlan, generatePlan, addExtremeConditions, withWitness } from "./plan.ts";
+import {
+  type Plan,
+  type CompletePlan,
+  generatePlan,
+  addEarlierReleases,
+  addExtremeConditions,
+  addTransactionConditions,
+  withWitness,
+} from "./plan.ts";
 import { streamOf } from "./random.ts";
 import type { Situation } from "./watching/situations.ts";
 import { WatchChecker } from "./watch-checker.ts";
@@ -61,20 +69,20 @@ const recoveryMsMax = 30_000;
 export function planOfSeed(seed: number): CompletePlan {
   const plan = votersOnlyPlanOf(seed);
   const stream = streamOf(seed);
-  return addExtremeConditions(
-    seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan,
-    stream.fork("extremes"),
-  );
+  const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
+  return addTransactionConditions(addExtremeConditions(layout, stream.fork("extremes")), stream.fork("transactions"));
 }
 
 /**
- * Generates the plan for a seed without a witness, long isolations, a slow network or transactions at the size limit.
+ * Generates the plan for a seed without a witness, long isolations, a slow network, power cuts or transactions at the
+ * size limit.
  */
 export function votersOnlyPlanOf(seed: number): CompletePlan {
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new TypeError(`seed must be an integer from 0 to ${Number.MAX_SAFE_INTEGER}, got ${String(seed)}`);
   }
-  return generatePlan(seed, streamOf(seed).fork("plan"));
+  const stream = streamOf(seed).fork("plan");
+  return addEarlierReleases(generatePlan(seed, stream), stream);
 }
 
 /**

@@ -83,6 +83,7 @@ const reductions: readonly Reduction[] = [
   (plan) => ({ ...plan, drills: 0 }),
   (plan) => ({ ...plan, isolation: false }),
   (plan) => ({ ...plan, largeKeys: 0 }),
+  (plan) => ({ ...plan, powerCuts: 0 }),
   (plan) => ({ ...plan, witnessChanges: 0 }),
   (plan) => ({ ...plan, administrators: 1 }),
   (plan) => ({ ...plan, aborts: 0 }),

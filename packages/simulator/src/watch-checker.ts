@@ -1,5 +1,7 @@
 import { OperationError, type Replica } from "@quorate/replica";
 import { decodeEnvelope } from "@quorate/replica/steps";
+import { type Ballot, type ProposerId, formatBallot, sameBallot } from "@quorate/synod";
+import { type Transaction, originalBallotOf } from "./invariants/transaction-ledger.ts";
 import type { KeyState } from "./operations.ts";
 import { compareRevisions } from "./invariants/revisions-increase.ts";
 import type { Stream } from "./random.ts";
@@ -28,6 +30,10 @@ export class WatchChecker {
   /** Completes the pending read of all keys when the requested progress event arrives. */
   #completeRead: ((state: ReadonlyMap<string, KeyState>) => void) | undefined;
   #position: string | undefined;
+  /** Whether the current watch has delivered its initial contents. */
+  #isSynced = false;
+  /** The proposals whose writes were received since the state last had to be consistent (R32). */
+  #received: Transaction[] = [];
 
   constructor(options: WatchCheckerOptions) {
     this.#options = options;
@@ -67,6 +73,7 @@ export class WatchChecker {
     const { cluster, workload } = this.#options;
     if (stream.chance(0.2)) this.#position = undefined;
     const after = this.#position;
+    [this.#isSynced, this.#received] = [false, []];
     if (after === undefined) this.#state.clear();
     this.#completeRead = workload.beginReadOfAllKeys(this.#options.name);
     try {
@@ -76,7 +83,10 @@ export class WatchChecker {
       for (let remaining = stream.between(1, 60); remaining > 0; remaining--) {
         const events = await cluster.call(node, () => watch.next());
         if (events === undefined) return;
-        for (const event of events) this.#applyEvent(event);
+        for (const event of events) {
+          this.#applyEvent(event);
+          this.#checkAtomicity(event);
+        }
         if (this.#completeRead === undefined && stream.chance(0.2)) {
           this.#completeRead = workload.beginReadOfAllKeys(this.#options.name);
           watch.progress();
@@ -87,6 +97,33 @@ export class WatchChecker {
       const isInternalError = error instanceof OperationError && error.reason === "INTERNAL";
       if (isInternalError) this.#options.watch.reportViolation("watches end as the rules say", "R22", error.message);
     }
+  }
+
+  /** Checks that no key keeps a revision from before a proposal whose write to another key was received (R32, M8). */
+  #checkAtomicity(event: WatchEvent): void {
+    const { watch, name } = this.#options;
+    if (event.kind === "reset") [this.#isSynced, this.#received] = [false, []];
+    if (event.kind === "synced") this.#isSynced = true;
+    const proposal =
+      event.kind === "put" && watch.witness.transactions.proposalAt(event.key, ballotOf(event.current.revision));
+    if (proposal) this.#received.push(proposal.transaction);
+    if (!this.#isSynced || event.kind === "progress" || "more" in event) return;
+    for (const transaction of this.#received.splice(0)) {
+      watch.reach("a watcher received the writes of a proposal");
+      const stale = transaction.keys.find((key, at) => this.#predates(key, transaction, transaction.values?.[at]));
+      if (stale === undefined) continue;
+      const detail = `${name} received a write of ${transaction.id}, but not the one to ${stale}`;
+      watch.reportViolation("watchers get whole transactions", "R32, M8", detail);
+    }
+  }
+
+  /** Whether a transaction wrote `value` to a key, and the watched state of that key is older. */
+  #predates(key: string, transaction: Transaction, value: Uint8Array | undefined): boolean {
+    const revision = this.#state.get(key)?.revision;
+    if (revision === undefined || value === undefined) return false;
+    const { ballot, index } = decodeEnvelope(value);
+    const isWritten = sameBallot(ballot, originalBallotOf(transaction, key));
+    return isWritten && compareRevisions(revision, `${formatBallot(ballot)}.${index}`) < 0;
   }
 
   #applyEvent(event: WatchEvent): void {
@@ -123,4 +160,9 @@ export class WatchChecker {
         this.#completeRead = undefined;
     }
   }
+}
+
+function ballotOf(revision: string): Ballot {
+  const [epoch, counter, proposer] = revision.split(".");
+  return { epoch: Number(epoch), counter: Number(counter), proposer: proposer as ProposerId };
 }

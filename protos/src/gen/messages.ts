@@ -74,6 +74,7 @@ export type { FailureResponse, FailureResponse__Output as FailureResponseReceive
 export type { Fetch, Fetch__Output as FetchReceived } from "./quorate/v1/Fetch.ts";
 export type { Filled, Filled__Output as FilledReceived } from "./quorate/v1/Filled.ts";
 export type { Follow, Follow__Output as FollowReceived } from "./quorate/v1/Follow.ts";
+export type { Forget, Forget__Output as ForgetReceived } from "./quorate/v1/Forget.ts";
 export type { Forward, Forward__Output as ForwardReceived } from "./quorate/v1/Forward.ts";
 export type { ForwardedAnswer, ForwardedAnswer__Output as ForwardedAnswerReceived } from "./quorate/v1/ForwardedAnswer.ts";
 export type { ForwardedOperation, ForwardedOperation__Output as ForwardedOperationReceived } from "./quorate/v1/ForwardedOperation.ts";
@@ -91,6 +92,7 @@ export type { InspectResponse, InspectResponse__Output as InspectResponseReceive
 export type { JointSets, JointSets__Output as JointSetsReceived } from "./quorate/v1/JointSets.ts";
 export type { KVClient, KVDefinition, KVHandlers } from "./quorate/v1/KV.ts";
 export type { KeyPage, KeyPage__Output as KeyPageReceived } from "./quorate/v1/KeyPage.ts";
+export type { KeyReport, KeyReport__Output as KeyReportReceived } from "./quorate/v1/KeyReport.ts";
 export type { LeaseClient, LeaseDefinition, LeaseHandlers } from "./quorate/v1/Lease.ts";
 export type { LeaseGrantRequest, LeaseGrantRequest__Output as LeaseGrantRequestReceived } from "./quorate/v1/LeaseGrantRequest.ts";
 export type { LeaseGrantResponse, LeaseGrantResponse__Output as LeaseGrantResponseReceived } from "./quorate/v1/LeaseGrantResponse.ts";
@@ -109,6 +111,7 @@ export type { ListEntry, ListEntry__Output as ListEntryReceived } from "./quorat
 export type { ListFailuresRequest, ListFailuresRequest__Output as ListFailuresRequestReceived } from "./quorate/v1/ListFailuresRequest.ts";
 export type { ListFailuresResponse, ListFailuresResponse__Output as ListFailuresResponseReceived } from "./quorate/v1/ListFailuresResponse.ts";
 export type { ListKeys, ListKeys__Output as ListKeysReceived } from "./quorate/v1/ListKeys.ts";
+export type { ListRecords, ListRecords__Output as ListRecordsReceived } from "./quorate/v1/ListRecords.ts";
 export type { ListRequest, ListRequest__Output as ListRequestReceived } from "./quorate/v1/ListRequest.ts";
 export type { ListResponse, ListResponse__Output as ListResponseReceived } from "./quorate/v1/ListResponse.ts";
 export type { ListStatesRequest, ListStatesRequest__Output as ListStatesRequestReceived } from "./quorate/v1/ListStatesRequest.ts";
@@ -147,8 +150,11 @@ export type { PendingResponse, PendingResponse__Output as PendingResponseReceive
 export type { Permission, Permission__Output as PermissionReceived } from "./quorate/v1/Permission.ts";
 export type { PermissionOfRole, PermissionOfRole__Output as PermissionOfRoleReceived } from "./quorate/v1/PermissionOfRole.ts";
 export type { Prepare, Prepare__Output as PrepareReceived } from "./quorate/v1/Prepare.ts";
+export type { PrepareAll, PrepareAll__Output as PrepareAllReceived } from "./quorate/v1/PrepareAll.ts";
 export type { Probed, Probed__Output as ProbedReceived } from "./quorate/v1/Probed.ts";
 export type { Promised, Promised__Output as PromisedReceived } from "./quorate/v1/Promised.ts";
+export type { PromisedAll, PromisedAll__Output as PromisedAllReceived } from "./quorate/v1/PromisedAll.ts";
+export type { Proposal, Proposal__Output as ProposalReceived } from "./quorate/v1/Proposal.ts";
 export type { PutRequest, PutRequest__Output as PutRequestReceived } from "./quorate/v1/PutRequest.ts";
 export type { PutResponse, PutResponse__Output as PutResponseReceived } from "./quorate/v1/PutResponse.ts";
 export type { PutStateRequest, PutStateRequest__Output as PutStateRequestReceived } from "./quorate/v1/PutStateRequest.ts";
@@ -157,6 +163,8 @@ export type { Reads, Reads__Output as ReadsReceived } from "./quorate/v1/Reads.t
 export type { ReconfigurationStatusRequest, ReconfigurationStatusRequest__Output as ReconfigurationStatusRequestReceived } from "./quorate/v1/ReconfigurationStatusRequest.ts";
 export type { ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as ReconfigurationStatusResponseReceived } from "./quorate/v1/ReconfigurationStatusResponse.ts";
 export type { ReconfigureRequest, ReconfigureRequest__Output as ReconfigureRequestReceived } from "./quorate/v1/ReconfigureRequest.ts";
+export type { RecordPage, RecordPage__Output as RecordPageReceived } from "./quorate/v1/RecordPage.ts";
+export type { RecordSummary, RecordSummary__Output as RecordSummaryReceived } from "./quorate/v1/RecordSummary.ts";
 export type { Refused, Refused__Output as RefusedReceived } from "./quorate/v1/Refused.ts";
 export type { RegisterCopy, RegisterCopy__Output as RegisterCopyReceived } from "./quorate/v1/RegisterCopy.ts";
 export type { RegisterRequest, RegisterRequest__Output as RegisterRequestReceived } from "./quorate/v1/RegisterRequest.ts";

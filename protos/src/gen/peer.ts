@@ -25,6 +25,7 @@ import type { CutEpoch as _quorate_v1_CutEpoch, CutEpoch__Output as _quorate_v1_
 import type { Fetch as _quorate_v1_Fetch, Fetch__Output as _quorate_v1_Fetch__Output } from './quorate/v1/Fetch.ts';
 import type { Filled as _quorate_v1_Filled, Filled__Output as _quorate_v1_Filled__Output } from './quorate/v1/Filled.ts';
 import type { Follow as _quorate_v1_Follow, Follow__Output as _quorate_v1_Follow__Output } from './quorate/v1/Follow.ts';
+import type { Forget as _quorate_v1_Forget, Forget__Output as _quorate_v1_Forget__Output } from './quorate/v1/Forget.ts';
 import type { Forward as _quorate_v1_Forward, Forward__Output as _quorate_v1_Forward__Output } from './quorate/v1/Forward.ts';
 import type { ForwardedAnswer as _quorate_v1_ForwardedAnswer, ForwardedAnswer__Output as _quorate_v1_ForwardedAnswer__Output } from './quorate/v1/ForwardedAnswer.ts';
 import type { ForwardedOperation as _quorate_v1_ForwardedOperation, ForwardedOperation__Output as _quorate_v1_ForwardedOperation__Output } from './quorate/v1/ForwardedOperation.ts';
@@ -32,8 +33,10 @@ import type { Frame as _quorate_v1_Frame, Frame__Output as _quorate_v1_Frame__Ou
 import type { Hello as _quorate_v1_Hello, Hello__Output as _quorate_v1_Hello__Output } from './quorate/v1/Hello.ts';
 import type { JointSets as _quorate_v1_JointSets, JointSets__Output as _quorate_v1_JointSets__Output } from './quorate/v1/JointSets.ts';
 import type { KeyPage as _quorate_v1_KeyPage, KeyPage__Output as _quorate_v1_KeyPage__Output } from './quorate/v1/KeyPage.ts';
+import type { KeyReport as _quorate_v1_KeyReport, KeyReport__Output as _quorate_v1_KeyReport__Output } from './quorate/v1/KeyReport.ts';
 import type { Level as _quorate_v1_Level, Level__Output as _quorate_v1_Level__Output } from './quorate/v1/Level.ts';
 import type { ListKeys as _quorate_v1_ListKeys, ListKeys__Output as _quorate_v1_ListKeys__Output } from './quorate/v1/ListKeys.ts';
+import type { ListRecords as _quorate_v1_ListRecords, ListRecords__Output as _quorate_v1_ListRecords__Output } from './quorate/v1/ListRecords.ts';
 import type { Member as _quorate_v1_Member, Member__Output as _quorate_v1_Member__Output } from './quorate/v1/Member.ts';
 import type { MemberAddRequest as _quorate_v1_MemberAddRequest, MemberAddRequest__Output as _quorate_v1_MemberAddRequest__Output } from './quorate/v1/MemberAddRequest.ts';
 import type { MemberChangeRequest as _quorate_v1_MemberChangeRequest, MemberChangeRequest__Output as _quorate_v1_MemberChangeRequest__Output } from './quorate/v1/MemberChangeRequest.ts';
@@ -49,12 +52,17 @@ import type { Observed as _quorate_v1_Observed, Observed__Output as _quorate_v1_
 import type { PeerClient as _quorate_v1_PeerClient, PeerDefinition as _quorate_v1_PeerDefinition } from './quorate/v1/Peer.ts';
 import type { PeerMessage as _quorate_v1_PeerMessage, PeerMessage__Output as _quorate_v1_PeerMessage__Output } from './quorate/v1/PeerMessage.ts';
 import type { Prepare as _quorate_v1_Prepare, Prepare__Output as _quorate_v1_Prepare__Output } from './quorate/v1/Prepare.ts';
+import type { PrepareAll as _quorate_v1_PrepareAll, PrepareAll__Output as _quorate_v1_PrepareAll__Output } from './quorate/v1/PrepareAll.ts';
 import type { Probed as _quorate_v1_Probed, Probed__Output as _quorate_v1_Probed__Output } from './quorate/v1/Probed.ts';
 import type { Promised as _quorate_v1_Promised, Promised__Output as _quorate_v1_Promised__Output } from './quorate/v1/Promised.ts';
+import type { PromisedAll as _quorate_v1_PromisedAll, PromisedAll__Output as _quorate_v1_PromisedAll__Output } from './quorate/v1/PromisedAll.ts';
+import type { Proposal as _quorate_v1_Proposal, Proposal__Output as _quorate_v1_Proposal__Output } from './quorate/v1/Proposal.ts';
 import type { Reads as _quorate_v1_Reads, Reads__Output as _quorate_v1_Reads__Output } from './quorate/v1/Reads.ts';
 import type { ReconfigurationStatusRequest as _quorate_v1_ReconfigurationStatusRequest, ReconfigurationStatusRequest__Output as _quorate_v1_ReconfigurationStatusRequest__Output } from './quorate/v1/ReconfigurationStatusRequest.ts';
 import type { ReconfigurationStatusResponse as _quorate_v1_ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as _quorate_v1_ReconfigurationStatusResponse__Output } from './quorate/v1/ReconfigurationStatusResponse.ts';
 import type { ReconfigureRequest as _quorate_v1_ReconfigureRequest, ReconfigureRequest__Output as _quorate_v1_ReconfigureRequest__Output } from './quorate/v1/ReconfigureRequest.ts';
+import type { RecordPage as _quorate_v1_RecordPage, RecordPage__Output as _quorate_v1_RecordPage__Output } from './quorate/v1/RecordPage.ts';
+import type { RecordSummary as _quorate_v1_RecordSummary, RecordSummary__Output as _quorate_v1_RecordSummary__Output } from './quorate/v1/RecordSummary.ts';
 import type { Refused as _quorate_v1_Refused, Refused__Output as _quorate_v1_Refused__Output } from './quorate/v1/Refused.ts';
 import type { Relay as _quorate_v1_Relay, Relay__Output as _quorate_v1_Relay__Output } from './quorate/v1/Relay.ts';
 import type { Relayed as _quorate_v1_Relayed, Relayed__Output as _quorate_v1_Relayed__Output } from './quorate/v1/Relayed.ts';
@@ -99,6 +107,7 @@ export interface ProtoGrpcType {
       Fetch: MessageTypeDefinition<_quorate_v1_Fetch, _quorate_v1_Fetch__Output>
       Filled: MessageTypeDefinition<_quorate_v1_Filled, _quorate_v1_Filled__Output>
       Follow: MessageTypeDefinition<_quorate_v1_Follow, _quorate_v1_Follow__Output>
+      Forget: MessageTypeDefinition<_quorate_v1_Forget, _quorate_v1_Forget__Output>
       Forward: MessageTypeDefinition<_quorate_v1_Forward, _quorate_v1_Forward__Output>
       ForwardedAnswer: MessageTypeDefinition<_quorate_v1_ForwardedAnswer, _quorate_v1_ForwardedAnswer__Output>
       ForwardedOperation: MessageTypeDefinition<_quorate_v1_ForwardedOperation, _quorate_v1_ForwardedOperation__Output>
@@ -106,8 +115,10 @@ export interface ProtoGrpcType {
       Hello: MessageTypeDefinition<_quorate_v1_Hello, _quorate_v1_Hello__Output>
       JointSets: MessageTypeDefinition<_quorate_v1_JointSets, _quorate_v1_JointSets__Output>
       KeyPage: MessageTypeDefinition<_quorate_v1_KeyPage, _quorate_v1_KeyPage__Output>
+      KeyReport: MessageTypeDefinition<_quorate_v1_KeyReport, _quorate_v1_KeyReport__Output>
       Level: MessageTypeDefinition<_quorate_v1_Level, _quorate_v1_Level__Output>
       ListKeys: MessageTypeDefinition<_quorate_v1_ListKeys, _quorate_v1_ListKeys__Output>
+      ListRecords: MessageTypeDefinition<_quorate_v1_ListRecords, _quorate_v1_ListRecords__Output>
       Member: MessageTypeDefinition<_quorate_v1_Member, _quorate_v1_Member__Output>
       MemberAddRequest: MessageTypeDefinition<_quorate_v1_MemberAddRequest, _quorate_v1_MemberAddRequest__Output>
       MemberChangeRequest: MessageTypeDefinition<_quorate_v1_MemberChangeRequest, _quorate_v1_MemberChangeRequest__Output>
@@ -123,12 +134,17 @@ export interface ProtoGrpcType {
       Peer: SubtypeConstructor<typeof grpc.Client, _quorate_v1_PeerClient> & { service: _quorate_v1_PeerDefinition }
       PeerMessage: MessageTypeDefinition<_quorate_v1_PeerMessage, _quorate_v1_PeerMessage__Output>
       Prepare: MessageTypeDefinition<_quorate_v1_Prepare, _quorate_v1_Prepare__Output>
+      PrepareAll: MessageTypeDefinition<_quorate_v1_PrepareAll, _quorate_v1_PrepareAll__Output>
       Probed: MessageTypeDefinition<_quorate_v1_Probed, _quorate_v1_Probed__Output>
       Promised: MessageTypeDefinition<_quorate_v1_Promised, _quorate_v1_Promised__Output>
+      PromisedAll: MessageTypeDefinition<_quorate_v1_PromisedAll, _quorate_v1_PromisedAll__Output>
+      Proposal: MessageTypeDefinition<_quorate_v1_Proposal, _quorate_v1_Proposal__Output>
       Reads: MessageTypeDefinition<_quorate_v1_Reads, _quorate_v1_Reads__Output>
       ReconfigurationStatusRequest: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusRequest, _quorate_v1_ReconfigurationStatusRequest__Output>
       ReconfigurationStatusResponse: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusResponse, _quorate_v1_ReconfigurationStatusResponse__Output>
       ReconfigureRequest: MessageTypeDefinition<_quorate_v1_ReconfigureRequest, _quorate_v1_ReconfigureRequest__Output>
+      RecordPage: MessageTypeDefinition<_quorate_v1_RecordPage, _quorate_v1_RecordPage__Output>
+      RecordSummary: MessageTypeDefinition<_quorate_v1_RecordSummary, _quorate_v1_RecordSummary__Output>
       Refused: MessageTypeDefinition<_quorate_v1_Refused, _quorate_v1_Refused__Output>
       Relay: MessageTypeDefinition<_quorate_v1_Relay, _quorate_v1_Relay__Output>
       Relayed: MessageTypeDefinition<_quorate_v1_Relayed, _quorate_v1_Relayed__Output>

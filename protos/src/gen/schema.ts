@@ -1307,7 +1307,8 @@ export const schema: Namespace = {
             "Frame": {
               "oneofs": {
                 "_wallMs": { "oneof": [ "wallMs" ] },
-                "_agreedMs": { "oneof": [ "agreedMs" ] }
+                "_agreedMs": { "oneof": [ "agreedMs" ] },
+                "_floorCounter": { "oneof": [ "floorCounter" ] }
               },
               "fields": {
                 "cluster": { "type": "string", "id": 1 },
@@ -1332,7 +1333,12 @@ export const schema: Namespace = {
                   "id": 14,
                   "options": { "proto3_optional": true }
                 },
-                "leaving": { "type": "bool", "id": 15 }
+                "leaving": { "type": "bool", "id": 15 },
+                "floorCounter": {
+                  "type": "double",
+                  "id": 16,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "Sighting": {
@@ -1343,7 +1349,7 @@ export const schema: Namespace = {
             },
             "PeerMessage": {
               "oneofs": {
-                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed" ] }
+                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed", "prepareAll", "promisedAll", "acceptAll", "commit", "committed", "forget", "records", "recordPage" ] }
               },
               "fields": {
                 "attempt": { "type": "double", "id": 1 },
@@ -1396,7 +1402,15 @@ export const schema: Namespace = {
                 "release": { "type": "CutEpoch", "id": 48 },
                 "released": { "type": "Nothing", "id": 49 },
                 "relay": { "type": "Relay", "id": 50 },
-                "relayed": { "type": "Relayed", "id": 51 }
+                "relayed": { "type": "Relayed", "id": 51 },
+                "prepareAll": { "type": "PrepareAll", "id": 52 },
+                "promisedAll": { "type": "PromisedAll", "id": 53 },
+                "acceptAll": { "type": "Proposal", "id": 54 },
+                "commit": { "type": "Proposal", "id": 55 },
+                "committed": { "type": "Nothing", "id": 56 },
+                "forget": { "type": "Forget", "id": 57 },
+                "records": { "type": "ListRecords", "id": 58 },
+                "recordPage": { "type": "RecordPage", "id": 59 }
               }
             },
             "Nothing": {
@@ -1438,6 +1452,91 @@ export const schema: Namespace = {
                   "options": { "packed": false }
                 },
                 "values": { "rule": "repeated", "type": "bytes", "id": 6 }
+              }
+            },
+            "PrepareAll": {
+              "oneofs": {
+                "_transaction": { "oneof": [ "transaction" ] }
+              },
+              "fields": {
+                "keys": { "rule": "repeated", "type": "string", "id": 1 },
+                "ballot": { "type": "Ballot", "id": 2 },
+                "transaction": {
+                  "type": "string",
+                  "id": 3,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "PromisedAll": {
+              "fields": {
+                "records": { "rule": "repeated", "type": "RecordSummary", "id": 1 },
+                "reports": { "rule": "repeated", "type": "KeyReport", "id": 2 },
+                "floor": { "type": "Ballot", "id": 3 }
+              }
+            },
+            "KeyReport": {
+              "oneofs": {
+                "_value": { "oneof": [ "value" ] },
+                "_previous": { "oneof": [ "previous" ] }
+              },
+              "fields": {
+                "epoch": { "type": "uint64", "id": 1 },
+                "counter": { "type": "uint64", "id": 2 },
+                "proposer": { "type": "uint32", "id": 3 },
+                "value": {
+                  "type": "bytes",
+                  "id": 4,
+                  "options": { "proto3_optional": true }
+                },
+                "record": { "type": "uint32", "id": 5 },
+                "previous": {
+                  "type": "bytes",
+                  "id": 6,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "RecordSummary": {
+              "fields": {
+                "id": { "type": "string", "id": 1 },
+                "keys": { "rule": "repeated", "type": "string", "id": 2 },
+                "committed": { "type": "bool", "id": 3 }
+              }
+            },
+            "Proposal": {
+              "fields": {
+                "id": { "type": "string", "id": 1 },
+                "epoch": { "type": "uint64", "id": 2 },
+                "proposer": { "type": "uint32", "id": 3 },
+                "next": { "type": "uint64", "id": 4 },
+                "keys": { "rule": "repeated", "type": "string", "id": 5 },
+                "counters": {
+                  "rule": "repeated",
+                  "type": "uint64",
+                  "id": 6,
+                  "options": { "packed": false }
+                },
+                "values": { "rule": "repeated", "type": "bytes", "id": 7 },
+                "previous": { "rule": "repeated", "type": "bytes", "id": 8 },
+                "committed": { "type": "bool", "id": 9 }
+              }
+            },
+            "Forget": {
+              "fields": {
+                "ids": { "rule": "repeated", "type": "string", "id": 1 }
+              }
+            },
+            "ListRecords": {
+              "fields": {
+                "epoch": { "type": "uint64", "id": 1 },
+                "offset": { "type": "uint64", "id": 2 }
+              }
+            },
+            "RecordPage": {
+              "fields": {
+                "records": { "rule": "repeated", "type": "Proposal", "id": 1 },
+                "last": { "type": "bool", "id": 2 }
               }
             },
             "Reads": {
@@ -1624,7 +1723,8 @@ export const schema: Namespace = {
                   "id": 4,
                   "options": { "packed": false }
                 },
-                "values": { "rule": "repeated", "type": "bytes", "id": 5 }
+                "values": { "rule": "repeated", "type": "bytes", "id": 5 },
+                "recorded": { "rule": "repeated", "type": "string", "id": 6 }
               }
             },
             "Filled": {
@@ -1759,7 +1859,8 @@ export const schema: Namespace = {
                   "id": 2,
                   "options": { "proto3_optional": true }
                 },
-                "floor": { "type": "Ballot", "id": 3 }
+                "floor": { "type": "Ballot", "id": 3 },
+                "record": { "type": "RecordSummary", "id": 4 }
               }
             },
             "Accepted": {

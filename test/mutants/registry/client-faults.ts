@@ -53,8 +53,8 @@ export const clientFaults: readonly Mutant[] = [
       { file: proposer, from: "this.#options.onLostBallot?.(queue.key);", to: "" },
       { file: proposer, from: "end, rounds.latencyMs)", to: "end, 0)" },
       {
-        file: "packages/services/src/base/contention-window.ts",
-        from: "windowPhases * (peers?.phaseMs ?? 0)",
+        file: "packages/replica/src/placement/placement.ts",
+        from: "windowPhases * this.#options.latencyMs()",
         to: "0",
       },
     ],

@@ -97,8 +97,8 @@ export const collection: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/pending-batch.ts",
-        from: "meta: [...this.#meta, ...floor], ...level };",
-        to: "meta: floor.length < 0 ? [] : [...this.#meta], ...level };",
+        from: "[...this.#meta, ...floor, ",
+        to: "[...this.#meta, ",
       },
     ],
     killer: bySimulator(100),

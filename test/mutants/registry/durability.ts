@@ -22,8 +22,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/pending-batch.ts",
-        from: "    return { registers: [...this.#written], meta: [...this.#meta, ...floor], ...level };",
-        to: "    const registers = [...this.#written].filter(([, register]) => register === undefined || register.value !== undefined);\n    return { registers, meta: [...this.#meta, ...floor], ...level };",
+        from: "    return { registers: [...this.#written], meta, ...level };",
+        to: "    const registers = [...this.#written].filter(([, register]) => register === undefined || register.value !== undefined);\n    return { registers, meta, ...level };",
       },
     ],
     killer: bySimulator(100),

@@ -211,7 +211,7 @@ export const forwarding: readonly Mutant[] = [
     breaks: "a latency sample that spans a process pause delays the takeover from a crashed node",
     rewrites: [
       {
-        file: "packages/replica/src/forwarding/preference.ts",
+        file: "packages/replica/src/forwarding/timeouts.ts",
         from: "Math.min(typicalMs, roundMs), Math.min(leastMs, roundMs),",
         to: "typicalMs, leastMs,",
       },

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, byLockSimulation, bySimulator, byTest } from "../mutant.ts";
 
 const folder = "packages/replica/src/transactions/";
 const tests = `${folder}group.test.ts`;
@@ -29,7 +29,7 @@ export const groups: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/encoding/transaction-state.ts", from: "{ ...write, assigned }", to: "write" },
     ],
-    killer: bySimulator(400),
+    killer: byLockSimulation(400),
   },
   {
     name: "group-applies-withdrawn-member",
@@ -54,8 +54,8 @@ export const groups: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}group.ts`,
-        from: "    const { draft, results } = evaluation;\n",
-        to: "    const { draft, results } = evaluation;\n    for (const result of results) if (!result.isWriting) deliverResult(result, true);\n",
+        from: "    this.isCommitSent = true;\n",
+        to: "    this.isCommitSent = true;\n    for (const result of evaluation.results) if (!result.isWriting) deliverResult(result, true);\n",
       },
     ],
     killer: byTest(tests, "returns no result or error that depends on an aborted write"),
@@ -64,37 +64,27 @@ export const groups: readonly Mutant[] = [
     name: "group-keeps-unlocked-member",
     rule: "R23",
     breaks: "a group evaluates a transaction although one of its keys could not be locked",
-    rewrites: [{ file: `${folder}group.ts`, from: "    this.#retainOnly(isLocked);\n", to: "" }],
-    killer: bySimulator(400),
+    rewrites: [{ file: `${folder}group.ts`, from: "    this.#retainOnly(hasKeys);\n", to: "" }],
+    killer: byLockSimulation(400),
   },
   {
     name: "secondary-lock-proposed-first",
     rule: "R23",
-    breaks: "a secondary lock is proposed before a quorum has promised the ballot of the primary lock",
+    breaks: "the secondary keys are locked concurrently with the primary key",
     rewrites: [
       {
-        file: `${folder}commit-attempt.ts`,
-        from: "gate.guard(lockStep(this.#ownLock, false))",
-        to: "lockStep(this.#ownLock, false)",
+        file: `${folder}lock-attempt.ts`,
+        from: "await this.#lock(this.#ownLock.primaryKey, true, deadline);\n    if (this.acquired.size > 0) {",
+        to: "await Promise.all([this.#lock(this.#ownLock.primaryKey, true, deadline), this.#lockSecondaries(keys, transactions, deadline)]);\n    if (false) {",
       },
     ],
     killer: byTest(tests, "while the primary key's prepare is lost"),
   },
   {
-    name: "retried-primary-lock-trusted",
-    rule: "R23",
-    breaks: "a transaction relies on its secondary locks although the first proposal of its primary lock failed",
-    rewrites: [{ file: `${folder}lock-gate.ts`, from: "this.#proposals === 1", to: "this.#proposals >= 1" }],
-    killer: byTest(tests, "while the primary key's accept is lost"),
-  },
-  {
     name: "group-admits-lower-key",
     rule: "R23, R25",
     breaks: "a group admits a key below the one that it has locked as its primary key",
-    rewrites: [
-      { file: `${folder}group.ts`, from: "({ keys }) => compareKeys(keys[0], primaryKey) >= 0", to: "" },
-      { file: `${folder}group.ts`, from: ".slice(1)", to: ".filter((key) => !attempt.locked.has(key))" },
-    ],
+    rewrites: [{ file: `${folder}group.ts`, from: "this.#admitWaiting(hasKeys);", to: "this.#admitWaiting();" }],
     killer: byTest(tests, "keeps its commit record on its lowest key"),
   },
   {
@@ -131,16 +121,6 @@ export const groups: readonly Mutant[] = [
     killer: byTest(
       "packages/replica/src/restore/backup-resolver.test.ts",
       "uses the version that a group commit assigned to a key that is still locked",
-    ),
-  },
-  {
-    name: "turns-not-taken",
-    rule: "R23",
-    breaks: "a node immediately locks a hot key again, although other nodes wait for it",
-    rewrites: [{ file: `${folder}turns.ts`, from: "return slots * this.#slotMs();", to: "return 0;" }],
-    killer: byTest(
-      `${folder}turns.long.test.ts`,
-      "are served fairly for 64 clients on three nodes, with few lost ballots",
     ),
   },
 ];

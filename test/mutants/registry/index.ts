@@ -3,6 +3,7 @@ import { access } from "./access.ts";
 import { archive } from "./archive.ts";
 import { autopilot } from "./autopilot.ts";
 import { ballots } from "./ballots.ts";
+import { batchedExpiry } from "./batched-expiry.ts";
 import { busyReads } from "./busy-reads.ts";
 import { chosenValues } from "./chosen-values.ts";
 import { clientFaults } from "./client-faults.ts";
@@ -24,12 +25,15 @@ import { levels } from "./levels.ts";
 import { lifecycle } from "./lifecycle.ts";
 import { limits } from "./limits.ts";
 import { listing } from "./listing.ts";
+import { lockFallback } from "./lock-fallback.ts";
 import { lockFreeReads } from "./lock-free-reads.ts";
 import { locks } from "./locks.ts";
 import { machines } from "./machines.ts";
 import { messages } from "./messages.ts";
 import { newcomers } from "./newcomers.ts";
 import { outcomes } from "./outcomes.ts";
+import { proposalRecovery } from "./proposal-recovery.ts";
+import { proposals } from "./proposals.ts";
 import { recovery } from "./recovery.ts";
 import { relay } from "./relay.ts";
 import { repair } from "./repair.ts";
@@ -39,9 +43,11 @@ import { rounds } from "./rounds.ts";
 import { standbys } from "./standbys.ts";
 import { time } from "./time.ts";
 import { tls } from "./tls.ts";
+import { transactionRecords } from "./transaction-records.ts";
 import { transactions } from "./transactions.ts";
 import { truncation } from "./truncation.ts";
 import { ttl } from "./ttl.ts";
+import { volatilePromises } from "./volatile-promises.ts";
 import { atomicVisibility } from "./atomic-visibility.ts";
 
 /** Every mutant, in the order of the table. */
@@ -73,12 +79,18 @@ export const mutants: readonly Mutant[] = [
   ...effects,
   ...failures,
   ...transactions,
+  ...proposals,
+  ...proposalRecovery,
+  ...transactionRecords,
+  ...volatilePromises,
+  ...lockFallback,
   ...relay,
   ...busyReads,
   ...lockFreeReads,
   ...time,
   ...locks,
   ...ttl,
+  ...batchedExpiry,
   ...archive,
   ...snapshots,
   ...access,

@@ -16,6 +16,19 @@ export const learning: readonly Mutant[] = [
     killer: bySimulator(400),
   },
   {
+    name: "watch-ignores-old-repair",
+    rule: "R22",
+    breaks: "watchers miss a value from before the last membership change that repair copies after their scan",
+    rewrites: [
+      {
+        file: finder,
+        from: "if (ballot.epoch > currentConfiguration",
+        to: "if (ballot.epoch !== currentConfiguration",
+      },
+    ],
+    killer: byTest(`${folder}/commit-detector.test.ts`, "reads a key if repair copied a value"),
+  },
+  {
     name: "watch-counts-old-minority",
     rule: "R22",
     breaks: "acceptances reported by a minority before the cluster shrank count as chosen",

@@ -102,7 +102,13 @@ export const relay: readonly Mutant[] = [
     name: "one-key-transaction-never-relayed",
     rule: "R23",
     breaks: "transactions on one key bypass the coordinator's reservations, and starve a slow transaction function",
-    rewrites: [{ file: `${services}/txn/txn.ts`, from: " && !node.router.meetsLocks(node, registers)", to: "" }],
+    rewrites: [
+      {
+        file: `${services}/txn/txn.ts`,
+        from: "let coordinator = node.router",
+        to: "if (registers.length === 1) return await runOnThisNode(plan);\n  let coordinator = node.router",
+      },
+    ],
     killer: byTest(
       "test/simulation/contention.long.test.ts",
       "a slow transaction commits while single-key transactions keep writing its keys",

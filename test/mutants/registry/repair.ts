@@ -77,8 +77,8 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
-        from: "await this.#runIdentityRounds(mended.refused, done);",
-        to: "done(mended.refused.length);",
+        from: "[...mended.refused, ...uncopied",
+        to: "[...uncopied",
       },
     ],
     killer: bySimulator(1000),

@@ -10,8 +10,8 @@ export const roleServices: readonly Mutant[] = [
     breaks: "voters wait for a witness or a suspended voter to expire a lease or fire an alarm",
     rewrites: [
       {
-        file: "packages/services/src/leases/lease.ts",
-        from: 'votersOf(configuration).filter((member) => roleIn(configuration, member.store) === "voter")',
+        file: "packages/replica/src/placement/placement.ts",
+        from: 'votersOf(configuration).filter(({ store }) => roleIn(configuration, store) === "voter")',
         to: 'configuration.kind === "stable" ? configuration.members : configuration.old',
       },
     ],

@@ -8,9 +8,9 @@ export const rounds: readonly Mutant[] = [
     breaks: "a round uses the first value among the promises instead of the one with the highest ballot",
     rewrites: [
       {
-        file: "packages/synod/src/round.ts",
-        from: "compareBallots(reply.accepted, found.accepted) > 0 ? reply : found",
-        to: "isZeroBallot(found.accepted) ? reply : found",
+        file: "packages/synod/src/recovery.ts",
+        from: "if (order > 0) selected = report;",
+        to: "if (order > 0 && selected === noReport) selected = report;",
       },
     ],
     killer: bySimulator(100),
@@ -21,9 +21,9 @@ export const rounds: readonly Mutant[] = [
     breaks: "a round uses the value with the lowest ballot among the promises",
     rewrites: [
       {
-        file: "packages/synod/src/round.ts",
-        from: "compareBallots(reply.accepted, found.accepted) > 0 ? reply : found",
-        to: "compareBallots(reply.accepted, found.accepted) < 0 || isZeroBallot(found.accepted) ? reply : found",
+        file: "packages/synod/src/recovery.ts",
+        from: "if (order > 0) selected = report;",
+        to: "if (order < 0 || selected === noReport) selected = report;",
       },
     ],
     killer: bySimulator(100),

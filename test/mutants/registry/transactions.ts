@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, byLockSimulation, byTest } from "../mutant.ts";
 import { groups } from "./groups.ts";
 
 const folder = "packages/replica/src/transactions/";
@@ -21,7 +21,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(400),
+    killer: byLockSimulation(400),
   },
   {
     name: "locked-key-locked-again",
@@ -39,7 +39,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(400),
+    killer: byLockSimulation(400),
   },
   {
     name: "commit-record-overwritten",
@@ -52,7 +52,7 @@ export const transactions: readonly Mutant[] = [
         to: "if (isPrimary && commitRecord?.transaction === lock.transaction)",
       },
     ],
-    killer: bySimulator(400),
+    killer: byTest(`${folder}group.test.ts`, "does not overwrite the commit record"),
   },
   {
     name: "commit-without-primary-lock",
@@ -65,7 +65,7 @@ export const transactions: readonly Mutant[] = [
         to: "    void envelope;\n",
       },
     ],
-    killer: bySimulator(400),
+    killer: byLockSimulation(400),
   },
   {
     name: "commit-record-removed-early",
@@ -83,7 +83,7 @@ export const transactions: readonly Mutant[] = [
         to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
       },
     ],
-    killer: bySimulator(400),
+    killer: byLockSimulation(400),
   },
   {
     name: "lock-released-without-update",
@@ -96,7 +96,7 @@ export const transactions: readonly Mutant[] = [
         to: 'status.kind === "decided" && status.commitRecord.secondaryUpdates.length === 0 ?',
       },
     ],
-    killer: bySimulator(400),
+    killer: byLockSimulation(400),
   },
   {
     name: "unknown-decision-repeated",
@@ -104,12 +104,12 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction with an unknown outcome is run again",
     rewrites: [
       {
-        file: `${folder}commit-attempt.ts`,
+        file: `${folder}lock-attempt.ts`,
         from: 'if (status === undefined || status.output.kind === "over") throw error;',
         to: "if (status === undefined) throw error;",
       },
     ],
-    killer: bySimulator(2_000),
+    killer: byTest(`${folder}group.test.ts`, "if another node has finished its commit"),
   },
   {
     name: "locked-tombstone-collected",
@@ -122,7 +122,7 @@ export const transactions: readonly Mutant[] = [
         to: "if (hasFlag(format, taggedFlag)) return false;",
       },
     ],
-    killer: bySimulator(2_000),
+    killer: byTest("packages/replica/src/encoding/envelope.test.ts", "does not treat such a register as a tombstone"),
   },
   {
     name: "commit-record-not-copied",
@@ -172,7 +172,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(2_000),
+    killer: byLockSimulation(400),
   },
   ...groups,
 ];

@@ -25,8 +25,8 @@ export const ttl: readonly Mutant[] = [
     rewrites: [
       {
         file: `${services}/leases/expiry.ts`,
-        from: "{ renewal: current.revision, ttlMs }",
-        to: "{ renewal: current.revision, ttlMs: ttlMs / 2 }",
+        from: "{ renewal: current.revision, ttlMs, isBatchable }",
+        to: "{ renewal: current.revision, ttlMs: ttlMs / 2, isBatchable }",
       },
     ],
     killer: { by: "client-simulation", seeds: 2_000 },

@@ -2,7 +2,13 @@ import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { hasWitness, levelOf } from "@quorate/membership";
-import { type Survey, BackupResolver, mergeStoreRegisters, surveyStores } from "@quorate/replica";
+import {
+  type Survey,
+  BackupResolver,
+  findUndecidedTransactions,
+  mergeStoreRegisters,
+  surveyStores,
+} from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
 import { withoutPeerKeys } from "@quorate/services/internal";
 import { stdioFileName } from "./files.ts";
@@ -77,7 +83,7 @@ async function writeRescuedBackup(
     epoch: configuration.epoch,
     members: members.map(({ member }) => member.node),
     writtenBy: options.writtenBy,
-    rescued: describePossibleLosses(survey),
+    rescued: await describePossibleLosses(survey),
   };
   const writer = await BackupWriter.begin(target, metadata, options.passphrase, levelOf(configuration));
   const settling = new BackupResolver();
@@ -95,12 +101,14 @@ function membersWithData({ members }: Survey<SurvivingStore>): Survey<SurvivingS
 }
 
 /** Describes the data that may be missing; empty if the backup is complete. */
-function describePossibleLosses(survey: Survey<SurvivingStore>): readonly string[] {
+async function describePossibleLosses(survey: Survey<SurvivingStore>): Promise<readonly string[]> {
   const { missing, isMajority, configuration } = survey;
   const members = membersWithData(survey);
   const damaged = members.filter(({ store }) => store.damage !== undefined);
   if (isMajority && damaged.length === 0) return [];
   const rolledBack = members.filter(({ lostBatches }) => lostBatches > 0);
+  const undecided = (await findUndecidedTransactions(members.map(({ store }) => store))).length;
+  const transactions = undecided === 1 ? "1 undecided transaction" : `${undecided} undecided transactions`;
   const missingNames = missing.map(({ node }) => node).join(", ");
   const why = hasWitness(configuration)
     ? "a witness holds no copy of them"
@@ -114,6 +122,7 @@ function describePossibleLosses(survey: Survey<SurvivingStore>): readonly string
       return `the last ${lostBatches} write batches of ${member.node}: ${store.directory} is older than the state that its peers saw`;
     }),
     ...(missing.length === 0 ? [] : [`writes stored only on ${missingNames}, because ${why}`]),
+    ...(undecided === 0 ? [] : [`the writes of ${transactions}, which may have committed on other members`]),
     `writes made after the last write to these stores: ${last}`,
     "as a result, keys may have stale values, deleted keys may reappear, and transactions may be partially applied",
   ];

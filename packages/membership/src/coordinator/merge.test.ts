@@ -44,6 +44,20 @@ describe("merging scan pages by highest ballot (R6)", () => {
     expect(result).toMatchObject({ copies: "a3 b2 c1", lacking: ["s1: ", "s2: a3 b2", "s3: a3 c1"], rounds: [] });
   });
 
+  it("schedules a Paxos round for a key whose highest ballot always has a transaction record (M10)", () => {
+    const s1 = { ...parsePage("a3 b2"), recorded: ["a", "b"] };
+    const s2 = { ...parsePage("a1 b2", undefined, digest), recorded: ["b"] };
+    expect(mergeAndDescribe({ s1, s2 })).toMatchObject({ copies: "", rounds: ["a", "b"] });
+  });
+
+  it("copies a value that one store has without a record, also to the stores that still have one (M10)", () => {
+    const result = mergeAndDescribe({
+      s1: { ...parsePage("a3"), recorded: ["a"] },
+      s2: parsePage("a3", undefined, digest),
+    });
+    expect(result).toMatchObject({ copies: "a3", lacking: ["s1: a3", "s2: "], rounds: [] });
+  });
+
   it("schedules a Paxos round for a key whose highest ballot appears only in a page without values", () => {
     const result = mergeAndDescribe({ s1: parsePage("a1 b2"), s2: parsePage("a3 b2 c1", undefined, digest) });
     expect(result).toMatchObject({ copies: "b2", lacking: ["s1: ", "s2: "], rounds: ["a", "c"] });

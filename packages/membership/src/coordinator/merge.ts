@@ -10,7 +10,10 @@ export interface MergedRange {
   readonly copies: Copies;
   /** For each scanned store, the copies that it lacks. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
-  /** The keys whose highest ballot appeared only in pages without values. They must be rewritten by a Paxos round. */
+  /**
+   * The keys whose highest ballot appeared only in pages without values, or only with a transaction record (M10). They
+   * must be rewritten by a Paxos round.
+   */
   readonly rounds: readonly string[];
   /** The approximate size of the keys and values in `copies`. */
   readonly bytes: number;
@@ -25,6 +28,7 @@ interface Columns {
 /** A position in a store's page, and the copies that the store is missing. */
 interface Cursor {
   readonly page: ScanPage;
+  readonly recorded: ReadonlySet<string>;
   readonly missing: Columns;
   at: number;
 }
@@ -36,7 +40,10 @@ interface Cursor {
 export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>): MergedRange {
   const bound = lowestPageEnd(pages);
   const byStore = new Map(
-    [...pages].map(([store, page]): [StoreId, Cursor] => [store, { page, missing: emptyColumns(), at: 0 }]),
+    [...pages].map(([store, page]): [StoreId, Cursor] => [
+      store,
+      { page, recorded: new Set(page.recorded), missing: emptyColumns(), at: 0 },
+    ]),
   );
   const cursors = [...byStore.values()];
   const copies = emptyColumns();
@@ -51,7 +58,9 @@ export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>): MergedRan
     }
     for (const cursor of cursors) {
       const isHere = cursor.page.keys[cursor.at] === key;
-      const holds = isHere && sameBallot(cursor.page.ballots[cursor.at] ?? zeroBallot, ballot);
+      // A store that still has a record needs the copy too, which makes it delete the record (M10).
+      const holds =
+        isHere && !cursor.recorded.has(key) && sameBallot(cursor.page.ballots[cursor.at] ?? zeroBallot, ballot);
       if (value !== undefined && !holds) append(cursor.missing, key, ballot, value);
       if (isHere) cursor.at++;
     }
@@ -102,15 +111,18 @@ function findHighestAccepted(
 ): { readonly ballot: Ballot; readonly value: Uint8Array | undefined } {
   let ballot = zeroBallot;
   let value: Uint8Array | undefined;
-  for (const { page, at } of cursors) {
+  let isFinished = false;
+  for (const { page, recorded, at } of cursors) {
     const accepted = page.ballots[at];
     if (accepted === undefined || page.keys[at] !== key) continue;
     const order = compareBallots(accepted, ballot);
     if (order > 0) ballot = accepted;
     // Equal ballots carry equal values (R15).
     if (order > 0 || (order === 0 && value === undefined)) value = page.values?.[at];
+    // One store without a record proves that the value's transaction, if any, is finished (M5).
+    if (order >= 0) isFinished = !recorded.has(key) || (order === 0 && isFinished);
   }
-  return { ballot, value };
+  return { ballot, value: isFinished ? value : undefined };
 }
 
 function emptyColumns(): Columns {

@@ -1,4 +1,4 @@
-import { type Configuration, type Copies, type ConfigurationEntry, findMember } from "@quorate/membership";
+import { type Configuration, type Copies, type ConfigurationEntry, findMember, supports } from "@quorate/membership";
 import { toError } from "@quorate/primitives";
 import { type Ballot, type Register, type StoreId, assert, compareBallots, isAbsent } from "@quorate/synod";
 import { adopt, handleFormatLevel, reserveForBootstrap } from "./adoption.ts";
@@ -8,7 +8,9 @@ import {
   type Identity,
   adoptedConfiguration,
   encodeIdentityMeta,
+  readCeiling,
 } from "../encoding/durable-state.ts";
+import { readRecords } from "../encoding/transaction-record.ts";
 import { OperationError } from "../api/error.ts";
 import { Fence } from "./fence.ts";
 import { type RepairResult, applyRepairCopies } from "./copies.ts";
@@ -24,7 +26,10 @@ import { checkDiskSpace } from "./disk-space.ts";
 import { SeenBatches } from "./seen-batches.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
-import { PendingBatch } from "./pending-batch.ts";
+import { type AcceptorTables, PendingBatch } from "./pending-batch.ts";
+import { RecordTable } from "./record-table.ts";
+import { type TransactionBody, voteOnTransaction } from "./transaction-vote.ts";
+import { VolatilePromises } from "./volatile-promises.ts";
 import { type Vote, estimateRequestBytes, dropUnusedPromises, isReadOnlyRequest, serveRead, vote } from "./vote.ts";
 import {
   type QueuedPeerRequest,
@@ -48,7 +53,10 @@ export interface AcceptorHostOptions extends Pick<BackupSnapshotsOptions, "mayBe
   readonly observe: Observer;
   readonly cachedRegistersBytesMax: number;
   readonly packedRegistersBytesMax?: number;
+  readonly volatilePromisesBytesMax?: number;
+  readonly roundMs?: number;
   readonly waitingBytesMax?: number;
+  readonly frameBytesMax: number;
   readonly retainedLinks?: number;
   readonly pageEntriesMax: number;
   readonly pageBytesMax: number;
@@ -58,8 +66,13 @@ export interface AcceptorHostOptions extends Pick<BackupSnapshotsOptions, "mayBe
   readonly onAdopted: (link: ConfigurationEntry) => void;
   /** Must stop the process: storage has failed, or safety is at risk (R18, R3). */
   readonly onFatal: (error: Error) => void;
-  /** Called for each proposed value before the vote, including those that a later one in the batch overwrites. */
-  readonly onProposed?: (key: string, ballot: Ballot, value: Uint8Array) => void;
+  /**
+   * Called for each proposed value before the vote, including those that a later one in the batch overwrites.
+   * `previous` is the value that a transaction replaces.
+   */
+  readonly onProposed?: (key: string, ballot: Ballot, value: Uint8Array, previous?: Uint8Array) => void;
+  /** Called when the store is asked to accept a transaction, and so may get a transaction record. */
+  readonly onTransactionProposed?: () => void;
   /** Called when a register has been durably written or removed. Not called for reserved keys. */
   readonly onWritten: (key: string, register: Register | undefined) => void;
   /** Returns this store's replication lag (R29). */
@@ -90,6 +103,7 @@ export class AcceptorHost {
   readonly #options: AcceptorHostOptions;
   readonly #cache: RegisterCache;
   readonly #ranges: RangeCache;
+  readonly #tables: AcceptorTables;
   readonly #fence: Fence;
   readonly #queue: RequestQueue;
   /** The batch being synced. */
@@ -125,6 +139,14 @@ export class AcceptorHost {
     // Memory used by the range cache is subtracted from the register cache.
     this.#ranges = new RangeCache(bytesMax / rangeCacheDivisor, (bytes) => this.#cache.setLimit(bytesMax - bytes));
     this.#queue = new RequestQueue(options.waitingBytesMax);
+    const { meta } = options.head;
+    const promises = new VolatilePromises(readCeiling(meta), {
+      bytesMax: options.volatilePromisesBytesMax,
+      retentionMs: options.roundMs,
+      clock: options.clock,
+    });
+    this.#tables = { records: new RecordTable(readRecords(meta)), promises };
+    options.ballots.observeBallot(promises.floor);
     const epoch = () => adoptedConfiguration(this.#state)?.epoch ?? 0;
     const onFailure = (error: unknown) => this.#fail(error);
     this.#backupSnapshots = new BackupSnapshots({ ...options, isFull: () => this.isFull, epoch, onFailure });
@@ -171,6 +193,16 @@ export class AcceptorHost {
   /** How many snapshots the store holds for backups (R25). */
   get snapshots(): number {
     return this.#backupSnapshots.size;
+  }
+
+  /** The transaction records of this store (M2). */
+  get records(): Pick<RecordTable, "unfinishedKeyCount" | "listUnfinished" | "unfinishedKeysOf"> {
+    return this.#tables.records;
+  }
+
+  /** The ballot counter up to which this store refuses absent keys because it discarded promises, or 0 (M13). */
+  get floorCounter(): number {
+    return this.#tables.promises.floor.counter;
   }
 
   /** How many registers the store holds. */
@@ -352,7 +384,7 @@ export class AcceptorHost {
     while (!this.#queue.isEmpty) {
       this.#batch = this.#queue.takeBatch();
       const { loaded, uncached } = await loadRegisters(this.#options.store, this.#cache, this.#batch);
-      const pending = new PendingBatch(this.#cache, loaded, this.#state.floor, uncached);
+      const pending = new PendingBatch(this.#cache, loaded, this.#state.floor, uncached, this.#tables);
       if (this.#stopped) return;
       const batch = this.#batch;
       const votes = batch.map((entry) => (entry.kind === "asked" ? this.#step(pending, entry) : entry.step(pending)));
@@ -375,6 +407,12 @@ export class AcceptorHost {
     // a voter they are written only along with other changes, never in a batch of their own (R19).
     for (const due of [this.#seen.takeRecordIfDue(), startHistory.takeDueDeletion()])
       if (due !== undefined) pending.putMeta(due);
+    // These changes never cause a sync of their own either (M4, M13).
+    const { records, promises } = this.#tables;
+    records.deleteForgotten();
+    const adopted = adoptedConfiguration(this.#state);
+    if (adopted !== undefined && promises.isEnabled && supports(adopted, "volatilePromises"))
+      promises.keepCeilingAbove(adopted.epoch, ballots.counter);
     this.#registers += pending.growth;
     if (pending.floor !== this.#state.floor) this.#state = { ...this.#state, floor: pending.floor };
     const batch = { ...pending.toStoreBatch(), counter: ballots.counter, registersTotal: this.#registers };
@@ -423,27 +461,56 @@ export class AcceptorHost {
       }
       case "meet":
       case "cut":
+      case "records":
       case "release":
         return this.#backupSnapshots.vote(body);
+      case "prepareAll":
+      case "acceptAll":
+      case "commit":
+        return this.#voteOnTransaction(pending, body);
+      case "forget":
+        for (const id of body.ids) pending.records.forget(id);
+        return () => {};
       case "prepare":
       case "accept":
       case "read":
       case "confirm":
       case "collect":
       case "install":
-      case "fill": {
-        const adopted = adoptedConfiguration(this.#state);
-        assert(adopted !== undefined, "a store must adopt a configuration before it votes");
+      case "fill":
         if (body.kind === "accept") this.#options.onProposed?.(body.key, body.ballot, body.value);
-        return vote(pending, this.#options, adopted, body);
-      }
+        return vote(pending, this.#options, this.#adopted, body);
       default: {
         const { store, pageEntriesMax, pageBytesMax, replicationLag } = this.#options;
-        const [ranges, total] = [this.#ranges, () => this.#keys];
-        const context = { store, ranges, pageEntriesMax, pageBytesMax, total, replicationLag: replicationLag() };
+        const [ranges, records, total] = [this.#ranges, pending.records, () => this.#keys];
+        const context = {
+          store,
+          ranges,
+          records,
+          pageEntriesMax,
+          pageBytesMax,
+          total,
+          replicationLag: replicationLag(),
+        };
         return (answer) => this.#respondWhenRead(serveFromStore(body, context), answer);
       }
     }
+  }
+
+  #voteOnTransaction(pending: PendingBatch, body: TransactionBody): ResponseBody {
+    if (body.kind === "acceptAll") {
+      const { onProposed, onTransactionProposed } = this.#options;
+      const { keys, ballots, values, previous } = body;
+      keys.forEach((key, at) => onProposed?.(key, ballots[at] as Ballot, values[at] as Uint8Array, previous?.[at]));
+      onTransactionProposed?.();
+    }
+    return voteOnTransaction(pending, this.#options, this.#adopted, body);
+  }
+
+  get #adopted(): Configuration {
+    const adopted = adoptedConfiguration(this.#state);
+    assert(adopted !== undefined, "a store must adopt a configuration before it votes");
+    return adopted;
   }
 
   #adopt(pending: PendingBatch, cluster: string, entries: readonly ConfigurationEntry[]): ResponseBody {
@@ -457,7 +524,7 @@ export class AcceptorHost {
     }
     // Take the backup snapshot, if any, and call `onAdopted` only once the adoption is durable.
     pending.whenDurable(() => {
-      this.#backupSnapshots.takeSnapshot(state.identity.store, link.configuration, this.#keys);
+      this.#backupSnapshots.takeSnapshot(state.identity.store, link.configuration, this.#keys, pending.records.all());
       this.#options.onAdopted(link);
     });
     return answer;

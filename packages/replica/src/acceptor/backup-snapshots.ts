@@ -1,8 +1,9 @@
 import { type Configuration, snapshotStoresOf } from "@quorate/membership";
-import type { StoreId } from "@quorate/synod";
+import type { StoreId, TransactionRecord } from "@quorate/synod";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { AcceptorStore, Clock, StorePage, StoreSnapshot } from "../api/ports.ts";
 import { scanRange } from "../cache/ranges/range-scan.ts";
+import { transactionBytes } from "../encoding/transaction-record.ts";
 import { skipReservedKeys } from "./store-requests.ts";
 import type { Vote } from "./vote.ts";
 
@@ -25,11 +26,15 @@ export interface BackupSnapshotsOptions {
 }
 
 /** The requests that a backup sends to a store. */
-export type BackupRequest = Extract<FencedBody | ControlBody, { readonly kind: "meet" | "cut" | "release" }>;
+export type BackupRequest = Extract<
+  FencedBody | ControlBody,
+  { readonly kind: "meet" | "cut" | "records" | "release" }
+>;
 
 interface OpenSnapshot {
   readonly snapshot: StoreSnapshot;
   readonly registers: number;
+  readonly records: readonly TransactionRecord[];
   readonly sinceMs: number;
   lastReadAtMs: number;
 }
@@ -90,17 +95,29 @@ export class BackupSnapshots {
         this.#releasedEpoch = Math.max(this.#releasedEpoch, body.epoch);
         this.#release(body.epoch);
         respond({ kind: "released" });
-      } else this.#readPage(body).then((page) => void (this.#isStopped || respond(page)), onFailure);
+      } else if (body.kind === "records") respond(this.#readRecords(body.epoch, body.offset));
+      else this.#readPage(body).then((page) => void (this.#isStopped || respond(page)), onFailure);
     };
   }
 
   /** Takes the snapshot after an adoption is durable and before it is acknowledged. Later writes are excluded. */
-  takeSnapshot(self: StoreId, configuration: Configuration, registers: number): void {
+  takeSnapshot(
+    self: StoreId,
+    configuration: Configuration,
+    registers: number,
+    records: OpenSnapshot["records"] = [],
+  ): void {
     const { store, clock } = this.#options;
     if (store.snapshot === undefined || !snapshotStoresOf(configuration).includes(self)) return;
     if (configuration.epoch === this.#releasedEpoch || this.#kept.size >= openSnapshotsMax) return;
     const now = clock.now();
-    this.#kept.set(configuration.epoch, { snapshot: store.snapshot(), registers, sinceMs: now, lastReadAtMs: now });
+    this.#kept.set(configuration.epoch, {
+      snapshot: store.snapshot(),
+      registers,
+      records,
+      sinceMs: now,
+      lastReadAtMs: now,
+    });
     this.#cancelExpiryCheck ??= clock.after(expiryCheckMs, () => this.#closeExpired());
   }
 
@@ -133,6 +150,22 @@ export class BackupSnapshots {
       total: () => open.registers,
     });
     return isLost ? snapshotMissingRejection(epoch) : { kind: "scanned", page };
+  }
+
+  /** Returns a page of the transaction records that the store had when it took the snapshot (M11). */
+  #readRecords(epoch: number, offset: number): ResponseBody {
+    const { clock, pageBytesMax } = this.#options;
+    const open = this.#kept.get(epoch);
+    if (open === undefined) return snapshotMissingRejection(epoch);
+    open.lastReadAtMs = clock.now();
+    const records: TransactionRecord[] = [];
+    let bytes = 0;
+    for (const record of open.records.slice(offset)) {
+      bytes += transactionBytes(record.keys, record.previous);
+      if (records.length > 0 && bytes > pageBytesMax) break;
+      records.push(record);
+    }
+    return { kind: "recordPage", records, isLast: offset + records.length >= open.records.length };
   }
 
   #release(epoch: number): void {

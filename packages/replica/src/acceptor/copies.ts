@@ -33,7 +33,10 @@ export function storeCatchUpCopies(
     if (rejection !== undefined) return rejection;
     const step = fill(pending.slot(key), { ballot, value }, epoch);
     if (step.changed) pending.put(key, step.register);
-    if (!step.filled) refused.push(key);
+    // The coordinator copies only finished values. The new members never get the record, so a store that kept it could
+    // later roll the transaction back (M10).
+    if (step.filled) pending.records.deleteRecordOf(key, ballot);
+    else refused.push(key);
   }
   return { kind: "filled", refused };
 }

@@ -8,7 +8,8 @@ import type { PendingBatch } from "./pending-batch.ts";
 /**
  * Returns the rejection for a request that the store has no disk space for, or undefined if it may proceed. A store
  * that is low on space rejects new data, but serves reads and their rounds, deletes, garbage collection and membership
- * changes. It also accepts the writes that finish a committed transaction, whose keys are unreadable until then (R23).
+ * changes. It also accepts transactions, whose proposer checks for space: some free it, and the keys of one that cannot
+ * be finished would be unusable (R23, M14).
  */
 export function checkDiskSpace(
   freeSpace: FreeSpace,

@@ -65,7 +65,7 @@ export class Fence {
     }
     if (body.kind === "probe" || body.kind === "adopt") return undefined;
     // Backup requests skip the epoch check, because a backup snapshot outlives its epoch (R25).
-    if (body.kind === "cut" || body.kind === "release") return undefined;
+    if (body.kind === "cut" || body.kind === "records" || body.kind === "release") return undefined;
     if (body.kind === "reserve") return this.#checkReservable(state);
     return this.#checkEpoch(state, header) ?? this.#checkRole(state, body);
   }

@@ -1,13 +1,24 @@
-import { type Ballot, type Register, type Slot, assert, sameBallot } from "@quorate/synod";
-import { type MetaEntry, encodeFloorMeta } from "../encoding/durable-state.ts";
+import { type Ballot, type Register, type Slot, assert, compareBallots, sameBallot, zeroBallot } from "@quorate/synod";
+import { type MetaEntry, encodeCeilingMeta, encodeFloorMeta } from "../encoding/durable-state.ts";
 import type { StoreBatch } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
+import { RecordTable } from "./record-table.ts";
+import { VolatilePromises } from "./volatile-promises.ts";
+
+/** The acceptor's in-memory state that a batch changes in place, because only the next batch can observe it. */
+export interface AcceptorTables {
+  readonly records: RecordTable;
+  readonly promises: VolatilePromises;
+}
 
 /**
  * The pending writes of one store batch, layered over the register cache. They are invisible to other code until the
  * batch is durable.
  */
 export class PendingBatch {
+  readonly records: RecordTable;
+  readonly #promises: VolatilePromises;
+  readonly #ceilingBefore: Ballot;
   readonly #cache: RegisterCache;
   readonly #loaded: ReadonlyMap<string, Register | undefined>;
   readonly #uncached: ReadonlySet<string>;
@@ -31,7 +42,14 @@ export class PendingBatch {
     loaded: ReadonlyMap<string, Register | undefined>,
     floor: Ballot,
     uncached: ReadonlySet<string> = new Set(),
+    { records, promises }: AcceptorTables = {
+      records: new RecordTable(),
+      promises: new VolatilePromises(zeroBallot, { bytesMax: 0 }),
+    },
   ) {
+    this.records = records;
+    this.#promises = promises;
+    this.#ceilingBefore = promises.ceiling;
     this.#cache = cache;
     this.#loaded = loaded;
     this.#uncached = uncached;
@@ -46,7 +64,8 @@ export class PendingBatch {
 
   /** Whether the batch has nothing to write. */
   get isEmpty(): boolean {
-    return this.#written.size === 0 && this.#meta.size === 0 && this.#level === undefined;
+    const hasOtherChanges = this.records.hasChanges || this.#promises.ceiling !== this.#ceilingBefore;
+    return this.#written.size === 0 && this.#meta.size === 0 && this.#level === undefined && !hasOtherChanges;
   }
 
   /** The net change in the number of stored registers. */
@@ -74,9 +93,22 @@ export class PendingBatch {
     return cached;
   }
 
-  /** Returns a register together with the store's minimum promise for absent keys. */
+  /**
+   * Returns a register together with the store's minimum promise for absent keys. A promise that is kept in memory
+   * appears as a register without a value (M13).
+   */
   slot(key: string): Slot {
-    return { register: this.get(key), floor: this.#floor };
+    const [register, floor] = [this.get(key), this.#floor];
+    if (register !== undefined) return { register, floor };
+    const promised = this.#promises.promiseOf(key);
+    if (compareBallots(promised, floor) <= 0) return { register, floor };
+    return { register: { promised, accepted: zeroBallot, value: undefined }, floor };
+  }
+
+  /** Stores the result of a prepare. With `mayStayInMemory`, the promise for an absent key is not written (M13). */
+  putPromise(key: string, register: Register, mayStayInMemory: boolean): void {
+    const isVolatile = mayStayInMemory && this.get(key) === undefined && this.#promises.trySet(key, register.promised);
+    if (!isVolatile) this.put(key, register);
   }
 
   /** Removes a register, and raises the minimum promise for absent keys to `floor` in the same batch (R14). */
@@ -87,7 +119,10 @@ export class PendingBatch {
 
   /** Writes a register, or removes it if `register` is undefined. */
   put(key: string, register: Register | undefined): void {
-    this.#growth += (register === undefined ? 0 : 1) - (this.get(key) === undefined ? 0 : 1);
+    const isNew = this.get(key) === undefined;
+    this.#growth += (register === undefined ? 0 : 1) - (isNew ? 0 : 1);
+    if (isNew && register !== undefined) this.#promises.delete(key);
+    this.records.onRegisterWritten(key, register);
     this.#written.set(key, register);
     this.#lastRegister = register;
   }
@@ -112,11 +147,14 @@ export class PendingBatch {
     return this.#written;
   }
 
-  /** Returns the writes to pass to the store. */
+  /** Returns the writes to pass to the store. Call it once. */
   toStoreBatch(): Pick<StoreBatch, "registers" | "meta" | "level"> {
     const floor = sameBallot(this.#floor, this.#floorBefore) ? [] : [encodeFloorMeta(this.#floor)];
     const level = this.#level === undefined ? {} : { level: this.#level };
-    return { registers: [...this.#written], meta: [...this.#meta, ...floor], ...level };
+    const { ceiling } = this.#promises;
+    const raised = ceiling === this.#ceilingBefore ? [] : [encodeCeilingMeta(ceiling)];
+    const meta = [...this.#meta, ...floor, ...raised, ...this.records.takeChanges()];
+    return { registers: [...this.#written], meta, ...level };
   }
 
   /**

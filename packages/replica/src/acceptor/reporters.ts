@@ -25,6 +25,19 @@ export function rejectInvalidSuccessor(
   return { kind: "refused", why: "wrong-epoch", detail };
 }
 
+/** Rejects a ballot that is not from the current epoch (R1) or has an implausible counter (R20). */
+export function checkBallots(reporters: Reporters, epoch: number, ballots: readonly Ballot[]): Rejection | undefined {
+  for (const ballot of ballots) {
+    if (ballot.epoch !== epoch) {
+      const detail = `the ballot's epoch ${ballot.epoch} does not match the message's epoch ${epoch}`;
+      return { kind: "refused", why: "wrong-epoch", detail };
+    }
+    const rejection = checkBallotCounter(reporters, ballot);
+    if (rejection !== undefined) return rejection;
+  }
+  return undefined;
+}
+
 /** Rejects a ballot with an implausibly high counter. Otherwise raises the local counter to the ballot's (R20). */
 export function checkBallotCounter({ ballots }: Pick<Reporters, "ballots">, ballot: Ballot): Rejection | undefined {
   if (ballots.observeBallot(ballot)) return undefined;

@@ -6,16 +6,17 @@ import type { AcceptorStore, StorePage } from "../api/ports.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 import { digestOf } from "../encoding/digest.ts";
 import { type StoreRanges, scanRange } from "../cache/ranges/range-scan.ts";
-import type { RegisterBody } from "./vote.ts";
+import type { RecordTable } from "./record-table.ts";
 
 /** The requests that are served by reading the store, once the writes of all earlier requests are durable. */
-export type StoreBody = Exclude<FencedBody, RegisterBody | { readonly kind: "announce" | "note" | "follow" | "meet" }>;
+export type StoreBody = Extract<FencedBody, { readonly kind: "list" | "scan" | "compare" | "fetch" }>;
 type CompareBody = Extract<StoreBody, { readonly kind: "compare" }>;
 type FetchBody = Extract<StoreBody, { readonly kind: "fetch" }>;
 
 /** The store and the host state that store requests need. */
 export interface StoreContext extends StoreRanges {
   readonly store: AcceptorStore;
+  readonly records: Pick<RecordTable, "during">;
   /** Returns the number of registers, excluding the configuration register. */
   readonly total: () => number;
   readonly replicationLag: ReplicationLag;
@@ -43,13 +44,16 @@ export async function serveFromStore(body: StoreBody, context: StoreContext): Pr
       if (body.entriesMax !== undefined && body.isPassing !== true) {
         return { kind: "scanned", page: await scanRange({ ...body, after: skipReservedKeys(body.after) }, context) };
       }
-      const page = await listPage(body.after, context, body.entriesMax);
-      return { kind: "scanned", page: toScanPage(page, context.total(), body.values) };
+      return context.records.during(async (hadRecord) => {
+        const page = toScanPage(await listPage(body.after, context, body.entriesMax), context.total(), body.values);
+        const recorded = page.keys.filter(hadRecord);
+        return { kind: "scanned", page: recorded.length === 0 ? page : { ...page, recorded } };
+      });
     }
     case "compare":
       return compareRange(body, context);
     case "fetch":
-      return fetchValues(body, context);
+      return context.records.during((hadRecord) => fetchValues(body, context, hadRecord));
   }
 }
 
@@ -99,12 +103,15 @@ async function readRange(
 
 /**
  * Returns this store's accepted values for the keys, in order, until the response is full. A key omitted before the
- * last returned one has no accepted value here.
+ * last returned one has no accepted value here, or is listed as having a transaction record. A copy of such a value
+ * could give one key of the transaction a quorum without the others (M9).
  */
 async function fetchValues(
   { keys }: FetchBody,
   { store, pageBytesMax: bytesMax }: StoreContext,
+  hadRecord: (key: string) => boolean,
 ): Promise<ResponseBody> {
+  const recorded: string[] = [];
   const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
   let bytes = 0;
   for (let start = 0; start < keys.length && bytes < bytesMax; ) {
@@ -113,6 +120,10 @@ async function fetchValues(
     const chunk = keys.slice(start, start + Math.min(fitting, pageEntries));
     for (const [index, register] of (await store.get(chunk)).entries()) {
       if (register?.value === undefined || bytes >= bytesMax) continue;
+      if (hadRecord(chunk[index] as string)) {
+        recorded.push(chunk[index] as string);
+        continue;
+      }
       copies.keys.push(chunk[index] as string);
       copies.ballots.push(register.accepted);
       copies.values.push(register.value);
@@ -120,7 +131,7 @@ async function fetchValues(
     }
     start += chunk.length;
   }
-  return { kind: "fetched", copies };
+  return recorded.length === 0 ? { kind: "fetched", copies } : { kind: "fetched", copies, recorded };
 }
 
 /** Returns the key after which a listing starts. Reserved keys are skipped, because they are not data. */

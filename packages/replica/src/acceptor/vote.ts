@@ -1,4 +1,4 @@
-import { type Configuration, isValidSuccessor, type ConfigurationEntry } from "@quorate/membership";
+import { type Configuration, isValidSuccessor, type ConfigurationEntry, supports } from "@quorate/membership";
 import {
   type AcceptorStep,
   type Ballot,
@@ -13,11 +13,12 @@ import {
   zeroBallot,
 } from "@quorate/synod";
 import { encodeConfiguration } from "../encoding/configuration-codec.ts";
-import type { ResponseBody, ControlBody, FencedBody, Rejection } from "../api/frame.ts";
+import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import { isTombstone } from "../encoding/envelope.ts";
 import { storeCatchUpCopies } from "./copies.ts";
+import { transactionBytes } from "../encoding/transaction-record.ts";
 import { configurationKey, isReserved } from "../encoding/keys.ts";
-import { type Reporters, checkBallotCounter, rejectInvalidSuccessor } from "./reporters.ts";
+import { type Reporters, checkBallotCounter, checkBallots, rejectInvalidSuccessor } from "./reporters.ts";
 import type { PendingBatch } from "./pending-batch.ts";
 
 /** A reply, or a function that produces one asynchronously and is called once the batch is durable. */
@@ -42,10 +43,7 @@ export function vote(
   const { epoch } = adopted;
   switch (body.kind) {
     case "prepare":
-      return (
-        checkBallots(reporters, epoch, [body.ballot]) ??
-        applyStep(pending, body.key, prepare(pending.slot(body.key), body.ballot))
-      );
+      return checkBallots(reporters, epoch, [body.ballot]) ?? promise(pending, adopted, body);
     case "accept":
       return (
         checkBallots(reporters, epoch, body.next === undefined ? [body.ballot] : [body.ballot, body.next]) ??
@@ -82,13 +80,28 @@ export function serveRead(register: Register | undefined, body: ReadOnlyBody): R
 /** Returns the keys whose registers must be loaded for a request. */
 export function requiredKeysOf(body: FencedBody | ControlBody): readonly string[] {
   if (body.kind === "fill") return body.copies.keys;
+  if (body.kind === "prepareAll" || body.kind === "acceptAll" || body.kind === "commit") return body.keys;
   return "key" in body ? [body.key] : [];
 }
 
 /** Estimates the memory that a queued request occupies. */
 export function estimateRequestBytes(body: FencedBody | ControlBody): number {
   if (body.kind === "accept") return body.value.length;
+  if (body.kind === "acceptAll") return transactionBytes(body.keys, body.values, body.previous);
   return body.kind === "fill" ? body.copies.values.reduce((sum, value) => sum + value.length, 0) : 0;
+}
+
+/** Handles a prepare. The promise reports the register's transaction record, if it has one (M5). */
+function promise(
+  pending: PendingBatch,
+  adopted: Configuration,
+  { key, ballot }: Extract<RegisterBody, { readonly kind: "prepare" }>,
+): ResponseBody {
+  const { register, reply } = prepare(pending.slot(key), ballot);
+  if (reply.kind !== "promised" || register === undefined) return reply;
+  pending.putPromise(key, register, supports(adopted, "volatilePromises") && !isReserved(key));
+  const found = pending.records.reportOn(key, reply.accepted);
+  return found === undefined ? reply : { ...reply, record: found.record };
 }
 
 /**
@@ -136,7 +149,7 @@ function collectTombstone(
     const detail = `garbage collection is paused during the membership change of epoch ${adopted.epoch}`;
     return { kind: "refused", why: "wrong-epoch", detail };
   }
-  const slot = pending.slot(key);
+  const slot = { register: pending.get(key), floor: pending.floor };
   const { value } = slot.register ?? {};
   if (isReserved(key) || (value !== undefined && !isTombstone(value))) return { kind: "kept" };
   const step = collect(slot, ballot);
@@ -147,7 +160,7 @@ function collectTombstone(
 /** Removes the registers that still hold only the given promise (R14). */
 export function dropUnusedPromises(pending: PendingBatch, promises: ReadonlyMap<string, Ballot>): void {
   for (const [key, promised] of promises) {
-    const slot = pending.slot(key);
+    const slot = { register: pending.get(key), floor: pending.floor };
     if (slot.register === undefined || !sameBallot(slot.register.promised, promised)) continue;
     const step = dropPromise(slot);
     if (step.removed) pending.remove(key, step.floor);
@@ -157,17 +170,4 @@ export function dropUnusedPromises(pending: PendingBatch, promises: ReadonlyMap<
 function applyStep<Reply extends ResponseBody>(pending: PendingBatch, key: string, step: AcceptorStep<Reply>): Reply {
   if (step.changed) pending.put(key, step.register);
   return step.reply;
-}
-
-/** Rejects a ballot that is not from the current epoch (R1) or has an implausible counter (R20). */
-function checkBallots(reporters: Reporters, epoch: number, ballots: readonly Ballot[]): Rejection | undefined {
-  for (const ballot of ballots) {
-    if (ballot.epoch !== epoch) {
-      const detail = `the ballot's epoch ${ballot.epoch} does not match the message's epoch ${epoch}`;
-      return { kind: "refused", why: "wrong-epoch", detail };
-    }
-    const rejection = checkBallotCounter(reporters, ballot);
-    if (rejection !== undefined) return rejection;
-  }
-  return undefined;
 }

@@ -31,6 +31,9 @@ export interface BackupSnapshotEntry {
   readonly key: string;
   /** The highest ballot at which a member had accepted a value. */
   readonly ballot: Ballot;
-  /** The accepted value: an encoded envelope, including any transaction lock or commit record (R23). */
+  /**
+   * The accepted value: an encoded envelope, including any transaction lock or commit record (R23). If that value belongs
+   * to a transaction that was never chosen, this is the value that the transaction replaced (M11).
+   */
   readonly content: Uint8Array;
 }

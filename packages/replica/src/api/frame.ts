@@ -10,12 +10,17 @@ import type {
   Accepted,
   Ballot,
   Collected,
+  Commit,
+  Committed,
   Conflict,
   Kept,
+  MultiProposal,
   Observed,
   Promised,
+  PromisedAll,
   ProposerId,
   StoreId,
+  TransactionRecord,
 } from "@quorate/synod";
 import type { ReplicationLag } from "./replication-lag.ts";
 
@@ -57,6 +62,11 @@ export interface Frame {
   readonly wallMs?: number;
   /** Sent with `wallMs` if the sender knows all members' clocks: the time that a majority of them has reached. */
   readonly agreedMs?: number;
+  /**
+   * Present if the sender has discarded promises that it kept in memory, as in a restart. It then refuses absent keys up
+   * to this ballot counter, so the receiver should skip past it (M13).
+   */
+  readonly floorCounter?: number;
   /** The requests and replies. */
   readonly messages: readonly Message[];
   /**
@@ -120,6 +130,21 @@ export type FencedBody =
       readonly value: Uint8Array;
       readonly next: Ballot | undefined;
     }
+  /**
+   * Promise `ballot` for all keys, or for none (M5). A recovery names its `transaction`, and gets values and records
+   * only for the keys that have the record of that transaction, so that the reply always fits into a frame (M6).
+   */
+  | {
+      readonly kind: "prepareAll";
+      readonly keys: readonly string[];
+      readonly ballot: Ballot;
+      readonly transaction: string | undefined;
+    }
+  /** Accept a transaction on all its keys, or on none (M2). The reply is `accepted` or `conflict`. */
+  | ({ readonly kind: "acceptAll" } & MultiProposal)
+  | ({ readonly kind: "commit" } & Commit)
+  /** Delete the records of these finished transactions with the next synced batch (M4). There is no reply. */
+  | { readonly kind: "forget"; readonly ids: readonly string[] }
   | { readonly kind: "read"; readonly key: string }
   /** A read by a node that already has the value of `ballot`. If that is still current, the reply omits the value. */
   | { readonly kind: "confirm"; readonly key: string; readonly ballot: Ballot }
@@ -185,6 +210,8 @@ export type ControlBody =
       /** The checksum of the requester's keys and ballots in the range. If it matches, the reply omits them. */
       readonly sum: number | undefined;
     }
+  /** Read the transaction records in the backup snapshot of `epoch`, skipping the first `offset` of them (M11). */
+  | { readonly kind: "records"; readonly epoch: number; readonly offset: number }
   /** Release the backup snapshot that the store took at `epoch`. */
   | { readonly kind: "release"; readonly epoch: number };
 
@@ -270,7 +297,9 @@ export type RequestBody = FencedBody | ControlBody | ForwardBody | RelayBody;
 /** The body of any reply in the peer protocol. */
 export type ResponseBody =
   | Promised
+  | PromisedAll
   | Accepted
+  | Committed
   | Conflict
   | Observed
   /** The ballot in the `confirm` request is the store's last accepted ballot. */
@@ -290,9 +319,11 @@ export type ResponseBody =
   | { readonly kind: "differs"; readonly page: ScanPage; readonly standing: ReplicationLag }
   /**
    * The requested values, in request order, up to the size limit. A key that is skipped before the last one returned
-   * has no accepted value.
+   * has no accepted value, or is listed in `recorded`: it may have a transaction record, and must not be copied (M9).
    */
-  | { readonly kind: "fetched"; readonly copies: Copies }
+  | { readonly kind: "fetched"; readonly copies: Copies; readonly recorded?: readonly string[] }
+  /** A page of the transaction records in a backup snapshot. */
+  | { readonly kind: "recordPage"; readonly records: readonly TransactionRecord[]; readonly isLast: boolean }
   | AcceptNotification
   | { readonly kind: "installed" }
   | { readonly kind: "announced" }
@@ -394,6 +425,11 @@ export const requestKinds: Readonly<Record<RequestBody["kind"], RequestKind>> = 
   release: { since: 4, isWritten: false },
   forward: { since: 3, isWritten: true },
   relay: { since: 5, isWritten: false },
+  prepareAll: { since: 6, isWritten: true },
+  acceptAll: { since: 6, isWritten: true },
+  commit: { since: 6, isWritten: true },
+  forget: { since: 6, isWritten: false },
+  records: { since: 6, isWritten: false },
 };
 
 /** Every response kind, and the peer protocol version that introduced it. */
@@ -424,5 +460,8 @@ export const responseKinds: Readonly<Record<ResponseBody["kind"], number>> = {
   chosen: 3,
   declined: 3,
   relayed: 5,
+  promisedAll: 6,
+  committed: 6,
+  recordPage: 6,
   refused: 3,
 };

@@ -1,14 +1,14 @@
 import type { StoreId } from "@quorate/synod";
+import type { Placement } from "./placement.ts";
 
 /**
  * Sends an application's requests to one member, the coordinator, so that conflicting transactions run on one node and
  * can commit as a group. The choice of coordinator is only a hint: any node may run any transaction at any time.
  */
 export interface PeerChannel {
-  /**
-   * Whether this node's transactions have conflicted with other nodes on a key since `sinceMs`, by encountering a lock
-   * or losing a ballot, or would encounter such a lock now.
-   */
+  /** Decides which member should run a transaction or a background task. */
+  readonly placement?: Placement;
+  /** Whether this node has competed with another for a key since `sinceMs`, or would encounter its lock now. */
   isContended(key: string, sinceMs: number): boolean;
   /** The typical latency of a Paxos prepare or accept phase on this node. Callers derive their timeouts from it. */
   readonly phaseMs?: number;
@@ -17,8 +17,8 @@ export interface PeerChannel {
   /** Whether the round trip to a member is short, as within one region. */
   isNear(store: StoreId): boolean;
   /**
-   * Returns the member that coordinates conflicting transactions. Returns undefined if that is this node, or if the
-   * cluster's format level is below 4.
+   * Returns {@link Placement.preferred}, which coordinates conflicting transactions. Returns undefined if that is this
+   * node, or if the cluster's format level is below 4.
    */
   coordinator(): StoreId | undefined;
   /**

@@ -45,6 +45,11 @@ export interface ReplicaLimits {
   readonly cachedPromisesBytesMax: number;
   /** The size of an additional off-heap register cache, in bytes. Default: 0. */
   readonly packedRegistersBytesMax?: number;
+  /**
+   * The memory limit for promises on absent keys, which need no sync, in bytes (M13). With 0, every promise is written
+   * to the store. Default: 4 MiB.
+   */
+  readonly volatilePromisesBytesMax?: number;
   /** The memory limit for requests that wait for the disk, in bytes. Further requests are dropped. Default: 64 MiB. */
   readonly waitingBytesMax?: number;
   /** The maximum number of pending operations. Further operations are rejected with OVERLOADED. */

@@ -19,11 +19,13 @@ import { SnapshotQueue, SnapshotAttemptError, type ConfirmedSnapshot } from "./s
 import { type WriteBarrierOptions, adoptOnAllMembers } from "./write-barrier.ts";
 import { SnapshotReader } from "./snapshot-reader.ts";
 import { sendToMembers } from "../membership/requests.ts";
+import type { Peers } from "../peers/peers.ts";
 
 export interface SnapshotCoordinatorOptions extends Omit<WriteBarrierOptions, "onFatal" | "phaseMs"> {
   /** Returns the approximate number of registers. */
   readonly registers: () => number;
   readonly failpoint: Failpoint;
+  readonly peers: Pick<Peers, "supports">;
 }
 
 /** The failpoints that a node reaches while it takes a backup snapshot. */
@@ -72,6 +74,9 @@ export class SnapshotCoordinator {
     await failpoint("cut-ask");
     const from = this.#requireStableConfiguration();
     const next = withSnapshot(from, await this.#selectResponsiveMajority(from), newId());
+    const snapshotMembers = snapshotMembersOf(next);
+    // Decide now: these members have just responded, and the protocol version of a removed member is forgotten.
+    const recordMembers = snapshotMembers.filter((member) => this.#canHaveRecords(next, member));
     try {
       await this.#establishSnapshot(from, next);
     } catch (error) {
@@ -79,12 +84,17 @@ export class SnapshotCoordinator {
       this.#releaseAbandoned();
       throw error;
     }
-    const [snapshotMembers, registers] = [snapshotMembersOf(next), this.#options.registers()];
-    const snapshot = { epoch: next.epoch, level: levelOf(next), snapshotMembers, registers };
+    const registers = this.#options.registers();
+    const snapshot = { epoch: next.epoch, level: levelOf(next), snapshotMembers, recordMembers, registers };
     return {
       open: (onClosed) => new SnapshotReader({ ...this.#options, ...snapshot, onClosed }),
       release: () => this.#releaseSnapshot(next),
     };
+  }
+
+  /** Transactions take locks below the format level of records, and on a transport that cannot carry them (M14). */
+  #canHaveRecords(configuration: Stable, { store }: Member): boolean {
+    return supports(configuration, "transactionRecords") && this.#options.peers.supports(store, "records");
   }
 
   async #establishSnapshot(from: Stable, next: Stable): Promise<void> {

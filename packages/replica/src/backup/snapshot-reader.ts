@@ -1,11 +1,12 @@
 import type { Member, NodeId, ScanPage } from "@quorate/membership";
 import { sleep } from "@quorate/primitives";
-import type { StoreId } from "@quorate/synod";
+import type { StoreId, TransactionRecord } from "@quorate/synod";
 import type { BackupSnapshot, BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import { notAppliedError } from "../api/error.ts";
-import type { ControlBody } from "../api/frame.ts";
+import type { ControlBody, ResponseBody } from "../api/frame.ts";
 import { keyAfter } from "../encoding/ranges.ts";
 import { type SnapshotPage, mergeSnapshotPages } from "./merge-pages.ts";
+import { type RecordSource, createRollbackFilter, findRollbacks } from "./rollbacks.ts";
 import { type Requester, sendToMembers } from "../membership/requests.ts";
 
 export interface SnapshotReaderOptions extends Requester, Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
@@ -13,11 +14,14 @@ export interface SnapshotReaderOptions extends Requester, Pick<BackupSnapshot, "
   readonly roundMs: number;
   /** The members that hold a store snapshot for this backup. */
   readonly snapshotMembers: readonly Member[];
+  /** Those of `snapshotMembers` that can have transaction records. The others do not know the request for them. */
+  readonly recordMembers: readonly Member[];
   /** Called once, when this reader is closed and none of its requests is outstanding. */
   readonly onClosed: () => void;
 }
 
-type PageRequest = Omit<Extract<ControlBody, { readonly kind: "cut" }>, "kind" | "epoch">;
+type SnapshotRequest = Extract<ControlBody, { readonly kind: "cut" | "records" }>;
+type PageRequest = Omit<Extract<SnapshotRequest, { readonly kind: "cut" }>, "kind" | "epoch">;
 
 /** A page of this node's own store, and the other members' pages for the same key range. */
 interface StartedPage {
@@ -64,12 +68,14 @@ export class SnapshotReader implements BackupSnapshot {
   }
 
   async *pages(): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
+    const sources = await Promise.all(this.#options.snapshotMembers.map((member) => this.#openRecordSource(member)));
+    const rollBack = createRollbackFilter(await findRollbacks(sources));
     let prefetched = this.#startPrefetch(undefined);
     for (let started = await prefetched.shift(); started !== undefined; started = await prefetched.shift()) {
       prefetched.push(this.#startPageAfter(prefetched.at(-1) ?? Promise.resolve(started)));
       const { page, parts } = started;
       const { entries, end } = mergeSnapshotPages([toSnapshotPage(page), ...(await parts)]);
-      if (entries.length > 0) yield entries;
+      if (entries.length > 0) yield rollBack(entries);
       // Another member has more keys in this range than fit in its response, so restart the prefetch after its last
       // key.
       if (end !== page.end) prefetched = this.#startPrefetch(end);
@@ -81,6 +87,25 @@ export class SnapshotReader implements BackupSnapshot {
     this.#isClosed = true;
     // A member on release 0.2.0 exits if its snapshot is released while it reads a page.
     void Promise.all(this.#outstanding).then(this.#options.onClosed);
+  }
+
+  async #openRecordSource(member: Member): Promise<RecordSource> {
+    return {
+      records: this.#options.recordMembers.includes(member) ? await this.#readRecords(member) : [],
+      readPage: async (after, end, entriesMax) =>
+        toSnapshotPage(await this.#page(member, { after, end, entriesMax, sum: undefined })),
+    };
+  }
+
+  /** Reads the transaction records that a member had when it took its snapshot (M11). */
+  async #readRecords(member: Member): Promise<readonly TransactionRecord[]> {
+    const records: TransactionRecord[] = [];
+    for (;;) {
+      const request = { kind: "records", epoch: this.epoch, offset: records.length } as const;
+      const page = await this.#request(member, request, "recordPage");
+      for (const record of page.records) records.push(record);
+      if (page.isLast) return records;
+    }
   }
 
   /** Starts prefetching pages, so that they are read while the caller processes the current one. */
@@ -130,14 +155,21 @@ export class SnapshotReader implements BackupSnapshot {
   }
 
   async #page(member: Member, request: PageRequest): Promise<ScanPage> {
+    return (await this.#request(member, { kind: "cut", epoch: this.epoch, ...request }, "scanned")).page;
+  }
+
+  async #request<Kind extends ResponseBody["kind"]>(
+    member: Member,
+    body: SnapshotRequest,
+    expected: Kind,
+  ): Promise<Extract<ResponseBody, { readonly kind: Kind }>> {
     const { epoch, roundMs } = this.#options;
-    const body = { kind: "cut", epoch, ...request } as const;
     for (let tries = 0; tries < attemptsMax && !this.#isClosed; tries++) {
       const pending = sendToMembers(this.#options, [member], body, roundMs, (response) => response);
       this.#outstanding.add(pending);
       const response = await pending;
       this.#outstanding.delete(pending);
-      if (response?.kind === "scanned") return response.page;
+      if (response?.kind === expected) return response as Extract<ResponseBody, { readonly kind: Kind }>;
       if (response !== undefined) break;
     }
     const why = this.#isClosed ? "it was closed" : `${member.node} no longer has it or is unreachable`;

@@ -66,6 +66,7 @@ export interface DurableState {
 const identityName: MetaName = "identity";
 const seenName: MetaName = "seen";
 const floorName: MetaName = "floor";
+const ceilingName: MetaName = "ceiling";
 const historyPrefix = "link/";
 
 /** The name and encoded value of a metadata record. */
@@ -89,6 +90,15 @@ export function encodeSeenBatches(seen: ReadonlyMap<StoreId, readonly Sighting[]
 
 export function encodeFloorMeta(floor: Ballot): MetaEntry {
   return [floorName, encodeText(JSON.stringify(floor))];
+}
+
+export function encodeCeilingMeta(ceiling: Ballot): MetaEntry {
+  return [ceilingName, encodeText(JSON.stringify(ceiling))];
+}
+
+/** Returns the ballot that covers every promise that an earlier process kept only in memory (M13). */
+export function readCeiling(meta: StoreHead["meta"]): Ballot {
+  return decodeBallot(meta, ceilingName);
 }
 
 /**
@@ -130,16 +140,17 @@ export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "
     },
     history,
     seen: new Map(pairs),
-    floor: decodeFloor(meta.get(floorName)),
+    floor: decodeBallot(meta, floorName),
     level,
   };
 }
 
-function decodeFloor(bytes: Uint8Array | undefined): Ballot {
+function decodeBallot(meta: StoreHead["meta"], name: MetaName): Ballot {
+  const bytes = meta.get(name);
   if (bytes === undefined) return zeroBallot;
-  const floor = JSON.parse(decodeText(bytes)) as Ballot;
-  assert(isBallot(floor) && typeof floor.proposer === "string", "the stored promise floor must be a valid ballot");
-  return floor;
+  const ballot = JSON.parse(decodeText(bytes)) as Ballot;
+  assert(isBallot(ballot) && typeof ballot.proposer === "string", `the stored promise ${name} must be a valid ballot`);
+  return ballot;
 }
 
 /** The state of a store that was never formatted, with its new id. */

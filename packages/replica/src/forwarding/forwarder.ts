@@ -1,5 +1,4 @@
-import { type Configuration, type Member, dataQuorum, findMember, votersOf } from "@quorate/membership";
-import { BoundedMap } from "@quorate/primitives";
+import { roleIn } from "@quorate/membership";
 import { type Ballot, type StoreId, assert, ballotBefore, compareBallots, maxBallot, sameBallot } from "@quorate/synod";
 import { batchMax } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
@@ -7,17 +6,14 @@ import type { ResponseBody, ForwardReply } from "../api/frame.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import { withAttempt } from "../operations/operation.ts";
-import { SharedKeyDetector } from "./shared-key-detector.ts";
-import { type ForwardTimeouts, isNear, isWorthForwarding, quorumDistance, forwardTimeoutsFor } from "./preference.ts";
+import type { NodePlacement, WriteOwner } from "../placement/placement.ts";
+import { type ForwardTimeouts, forwardTimeoutsFor } from "./timeouts.ts";
 import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 /** The node that should apply a key's operations, and the highest known promise for the key. */
-export interface Owner {
-  readonly member: Member;
+export interface Owner extends WriteOwner {
   readonly promised: Ballot;
-  /** Whether this member is asked to take over the key from the node that probably holds the promise. */
-  readonly isNew?: boolean;
 }
 
 /** The result of forwarding operations. Unless they were chosen, this node runs them itself immediately. */
@@ -28,6 +24,7 @@ export type ForwardResult =
   | { readonly kind: "late" };
 
 export interface ForwarderOptions extends Dependencies {
+  readonly placement: NodePlacement;
   /** Whether forwarding is enabled on this node. */
   readonly isEnabled: boolean;
   /** The size limit for the commands of one batch. */
@@ -60,21 +57,12 @@ interface Wait {
  */
 const attemptsMax = 8;
 
-/** If a timer fires later than this, the process has stalled, and received messages may still be unread. */
-const stallMs = 5;
-
-/** The maximum number of keys for which consecutive uncontended batches are counted. */
-const streaksMax = 4096;
-
 /**
- * The sending side of forwarding: picks a key's preferred proposer, and waits for the results of batches sent to it.
- * Leadership is only a hint, and a wrong choice costs only time (`docs/internals/architecture.md`).
+ * The sending side of forwarding: sends single-key operations to their key's owner, and waits for the results. Ownership
+ * is only a hint, and a wrong choice costs only time (`docs/internals/architecture.md`).
  */
 export class Forwarder {
   readonly #options: ForwarderOptions;
-  /** For each key, how many batches of this node were applied in a row without a change by any other node. */
-  readonly #streaks = new BoundedMap<string, number>(streaksMax);
-  readonly #sharing: SharedKeyDetector;
   /** All waits share one timer, because nearly all end long before their timeout. */
   readonly #waiting = new Set<Wait>();
   /** For each node to which operations were forwarded, the total size of the commands that await its response. */
@@ -88,12 +76,16 @@ export class Forwarder {
     this.#options = options;
     this.#timer = new Timer(options.clock, (dueMs) => this.#checkTimeouts(dueMs));
     this.#replyBarrier = new ReplyBarrier(options);
-    this.#sharing = new SharedKeyDetector(options.self, options.peers, options.clock);
+    // A voter that only sends is never silent, and on a slow network its timeout can far outlast the failover.
+    options.currentConfiguration.onAdopted(({ configuration }) => {
+      for (const { owner, end } of this.#waiting)
+        if (roleIn(configuration, owner) === "suspended") end({ kind: "late" });
+    });
   }
 
-  /** Returns the preferred proposer of a queue's key, or undefined if this node should propose itself. */
+  /** Returns the owner of a queue's key, or undefined if this node should propose itself. */
   selectOwner({ key, competingBallot, staysWithOwner }: KeyQueue): Owner | undefined {
-    const { self, process, host, peers, currentConfiguration, isEnabled } = this.#options;
+    const { host, placement, isEnabled } = this.#options;
     if (!isEnabled) return undefined;
     const cachedPromise = host.cachedPromiseOf(key);
     // Do not forward because of a competing ballot alone, which may be just a store's minimum promise for absent keys.
@@ -101,27 +93,17 @@ export class Forwarder {
     // determined.
     if (cachedPromise === undefined) return undefined;
     const promised = competingBallot === undefined ? cachedPromise : maxBallot(cachedPromise, competingBallot);
-    if (promised.proposer === process) return undefined;
-    const { configuration } = currentConfiguration;
-    if (promised.epoch !== configuration?.epoch) return undefined;
-    const store = peers.storeOf(promised.proposer);
-    const member = store === undefined ? undefined : findMember(configuration, store);
-    // A suspended voter can hold a promise from an operation that it began before the failover.
-    if (member === undefined || member.role !== undefined || peers.isUnresponsive(member.store)) return undefined;
-    // Only this node has changed the key recently, so it takes over the key.
-    const streakMax = this.#sharing.streakMax(member.store);
-    if ((this.#streaks.get(key) ?? 0) >= streakMax && this.#streaks.delete(key)) return undefined;
-    const preferred = staysWithOwner ? undefined : this.#sharing.preferredProposerFor(member, configuration);
-    if (preferred !== undefined)
-      return preferred.store === self ? undefined : { member: preferred, promised, isNew: true };
-    return this.#shouldForwardTo(member.store, configuration) ? { member, promised } : undefined;
+    // The winner of a ballot is in the middle of its rounds, so moving the key now would only cause another conflict.
+    const owner = placement.ownerOfWrites(key, promised, staysWithOwner || competingBallot !== undefined);
+    // A member that was asked to take the key over, and did not, is not asked again.
+    if (owner === undefined || (owner.isNew && staysWithOwner)) return undefined;
+    return { member: owner.member, isNew: owner.isNew, promised };
   }
 
   /** Whether this node becomes the proposer for keys that several nodes write, when they forward operations to it. */
   get takesOverSharedKeys(): boolean {
-    const { isEnabled, currentConfiguration } = this.#options;
-    const { configuration } = currentConfiguration;
-    return isEnabled && configuration !== undefined && this.#sharing.mayOwnSharedKeys(votersOf(configuration).length);
+    const { self, placement, isEnabled } = this.#options;
+    return isEnabled && placement.preferred() === self;
   }
 
   /** Selects the queued operations that can be forwarded in one batch to the given node. */
@@ -166,13 +148,6 @@ export class Forwarder {
     return this.#replyBarrier.awaitReplies(key, ballot);
   }
 
-  /**
-   * Records that a round with local changes was chosen. `isAlone` is true if the previous round was also this node's.
-   */
-  recordLocalRound(isAlone: boolean): void {
-    this.#sharing.recordChange(isAlone);
-  }
-
   /** Ends all pending waits with a timeout. */
   stop(): void {
     this.#replyBarrier.stop();
@@ -185,21 +160,17 @@ export class Forwarder {
       case "attempted":
         return this.#recordAttempt(forwarded, reply);
       case "chosen": {
-        const { peers, clock } = this.#options;
+        const { peers, clock, placement } = this.#options;
         const results = resultsAt(forwarded, reply.ballot);
         // The operations were chosen, but their results are unknown here. Duplicate detection must resolve them (R17).
         if (results === undefined) return forwarded.end({ kind: "late" });
         peers.recordForwardLatency(forwarded.owner.member.store, forwarded.sentAtMs, clock.now());
-        if (forwarded.owner.isNew === true) this.#sharing.recordTakeoverResponse(forwarded.owner.member.store, true);
-        if (forwarded.operations.some(({ kind }) => kind === "change")) this.#sharing.recordChange(reply.alone);
-        if (reply.alone) this.#streaks.set(key, (this.#streaks.get(key) ?? 0) + 1);
-        else this.#streaks.delete(key);
+        placement.recordWriteReport(key, reply.alone);
         return forwarded.end({ kind: "chosen", results });
       }
       default:
         // The batch was declined, or rejected by a release that does not support forwarding.
-        this.#streaks.delete(key);
-        if (forwarded.owner.isNew === true) this.#sharing.recordTakeoverResponse(forwarded.owner.member.store, false);
+        this.#options.placement.recordDeclined(key, forwarded.owner);
         return forwarded.end({ kind: "declined" });
     }
   }
@@ -235,11 +206,11 @@ export class Forwarder {
 
   /** Times out the batches that were forwarded to unresponsive or slow nodes. */
   #checkTimeouts(dueMs: number): void {
-    const { clock, peers, exchange } = this.#options;
+    const { clock, peers, exchange, placement } = this.#options;
     const nowMs = clock.now();
-    // If this process stalled, first read the messages that arrived in the meantime. Postpone only once in a row,
-    // because the process may stall constantly.
-    const isStalled = nowMs - dueMs > stallMs && !this.#wasCheckPostponed;
+    // If the timer is late, this process may have stalled, so first read the messages that arrived in the meantime.
+    // Postpone only once in a row, because the process may stall constantly.
+    const isStalled = nowMs > dueMs && !this.#wasCheckPostponed;
     let nextMs = Number.POSITIVE_INFINITY;
     this.#wasCheckPostponed = isStalled;
     if (isStalled) return this.#timer.fireBy(nowMs + 1);
@@ -250,22 +221,10 @@ export class Forwarder {
         continue;
       }
       peers.markUnresponsive(store, exchange.lastAttempt);
-      this.#sharing.recordTimeout(store);
+      placement.avoid(store, "late");
       end({ kind: "late" });
     }
     this.#timer.fireBy(nextMs);
-  }
-
-  #shouldForwardTo(owner: StoreId, configuration: Configuration): boolean {
-    const { self, peers } = this.#options;
-    const distance = peers.roundTripMsOf(owner);
-    if (distance === undefined || isNear(distance)) return distance !== undefined;
-    const distanceOf = (store: StoreId): number =>
-      store === self ? 0 : (peers.roundTripMsOf(store) ?? Number.POSITIVE_INFINITY);
-    const { groups } = dataQuorum(configuration);
-    const others = votersOf(configuration).flatMap(({ store }) => (store === self ? [] : [distanceOf(store)]));
-    const forwarded = peers.forwardLatencyOf(owner).leastMs;
-    return isWorthForwarding({ owner: distance, forwarded, own: quorumDistance(groups, distanceOf), others });
   }
 }
 

@@ -236,9 +236,14 @@ describe("a key whose operations are forwarded to a responsive node", () => {
     expect(await countForwardsUntilTakeover(() => true)).toBe(3);
   });
 
-  it("is taken over by the preferred proposer once both nodes evidently write the same keys", async () => {
+  it("is taken over by the preferred proposer once another node writes it between this node's writes", async () => {
     expect(node.replica.status().store < node.b.store).toBe(true);
-    expect(await countForwardsUntilTakeover((count) => count % 2 === 0)).toBe(16);
+    expect(await countForwardsUntilTakeover((count) => count % 2 === 0)).toBe(2);
+  });
+
+  it("is taken over after twelve operations without another writer once it has been contended", async () => {
+    node.replica.relay?.avoid(node.self.store);
+    expect(await countForwardsUntilTakeover((count) => count !== 1)).toBe(2 + 12);
   });
 
   it("is not taken over if other nodes write it between all forwarded operations", async () => {

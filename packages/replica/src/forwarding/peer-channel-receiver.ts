@@ -2,9 +2,11 @@ import type { ProposerId } from "@quorate/synod";
 import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
 import type { PeerChannelHandler } from "../api/peer-channel.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
+import type { Distances } from "../placement/distances.ts";
 
 export interface PeerChannelReceiverOptions extends Pick<Dependencies, "process" | "currentConfiguration" | "clock"> {
   readonly handler: PeerChannelHandler | undefined;
+  readonly distances: Pick<Distances, "serve">;
 }
 
 /**
@@ -25,10 +27,12 @@ export class PeerChannelReceiver {
     body: RelayBody,
     reply: (body: RelayReply) => void,
   ): void {
-    const { process, currentConfiguration, clock, handler } = this.#options;
+    const { process, currentConfiguration, clock, handler, distances } = this.#options;
     const respond = (response: Uint8Array | undefined): void => reply({ kind: "relayed", response });
     const isFromMember =
       cluster === currentConfiguration.context().cluster && currentConfiguration.memberOf(from.store) !== undefined;
+    const distance = isFromMember ? distances.serve(body.request) : undefined;
+    if (distance !== undefined) return respond(distance);
     // A request addressed to an earlier process of this node may already have been served by that process.
     const isNew = body.process === process && body.sequence > (this.#highest.get(from.process) ?? 0);
     if (handler === undefined || !isFromMember || !isNew) return respond(undefined);

@@ -20,8 +20,13 @@ async function sendUntilTimeout(roundTripMs?: number) {
     peers,
     roundMs: 1_000,
     latencyMs: () => 0,
+    placement: { windowMs: 1_000 },
     exchange: { forward: () => () => {}, notify: () => {}, lastAttempt: 0 },
-    currentConfiguration: { configuration: { kind: "stable", members: [{ store }] }, context: () => ({}) },
+    currentConfiguration: {
+      configuration: { kind: "stable", members: [{ store }] },
+      context: () => ({}),
+      onAdopted: () => {},
+    },
   } as unknown as PeerChannelSenderOptions);
   const response = sender.send(store, new Uint8Array(), clock.now() + 100);
   expect(sender.pending).toBe(1);

@@ -1,13 +1,16 @@
-import { findMember, votersOf, type Member, supports } from "@quorate/membership";
-import { waitForCallback } from "@quorate/primitives";
+import { findMember, type Member, roleIn } from "@quorate/membership";
+import { BoundedMap, waitForCallback } from "@quorate/primitives";
 import type { StoreId, ProposerId } from "@quorate/synod";
 import type { PeerChannel } from "../api/peer-channel.ts";
-import { isNear } from "./preference.ts";
+import type { Placement } from "../api/placement.ts";
+import { placementTuning } from "../api/placement-tuning.ts";
+import { peersMax } from "../peers/peers.ts";
+import type { NodePlacement } from "../placement/placement.ts";
 import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface PeerChannelSenderOptions extends Dependencies {
-  readonly isContended: PeerChannel["isContended"];
+  readonly placement: NodePlacement;
 }
 
 /** A member that can coordinate transactions, and its current process, to which requests are addressed. */
@@ -23,28 +26,12 @@ interface Wait {
   readonly end: (response: Uint8Array | undefined) => void;
 }
 
-/**
- * A coordinator that sends no frame for this long, plus a few round trips, counts as failed. A shorter timeout would
- * gain nothing, because other nodes wait as long before they abort its transactions.
- */
-const silentMs = 100;
+const { timeoutMsMin, timeoutMsMax, timeoutFactor, windowMsMin, windowPhases, waitFraction } = placementTuning;
 
-/** The timeout for a coordinator that is alive. It matters only if a message was lost. */
-const responseMsMax = 2_000;
+/** All waits share one timer with this period. A coordinator that has sent no frame for as long is probed. */
+const checkMs = timeoutMsMin;
 
-/** A busy transaction coordinator needs up to this many Paxos phase latencies to serve a request. */
-const responsePhases = 40;
-
-/** A transaction coordinator reports that a request has timed out within this many Paxos phase latencies. */
-const reportPhases = 4;
-
-/** How long a member that declined a request is not chosen as the coordinator. */
-const avoidMs = 1_000;
-
-/** All waits share one timer with this period. */
-const checkMs = 20;
-
-/** The sending side of {@link PeerChannel}. The coordinator is the responsive voter with the lowest store id. */
+/** The sending side of {@link PeerChannel}. */
 export class PeerChannelSender implements PeerChannel {
   readonly #options: PeerChannelSenderOptions;
   readonly #waiting = new Set<Wait>();
@@ -53,7 +40,8 @@ export class PeerChannelSender implements PeerChannel {
    * requests with short timeouts would otherwise never detect a failure.
    */
   readonly #silentSinceMs = new Map<StoreId, number>();
-  readonly #avoidedUntilMs = new Map<StoreId, number>();
+  /** When each member last responded to a request with a timeout. */
+  readonly #respondedAtMs = new BoundedMap<StoreId, number>(peersMax);
   #lastSequence = 0;
   readonly #timer: Timer;
   #isClosed = false;
@@ -63,6 +51,10 @@ export class PeerChannelSender implements PeerChannel {
     // If this process stalled, responses may still be unread. Using the scheduled time instead of the current time
     // gives them one more period.
     this.#timer = new Timer(options.clock, (dueMs) => this.#checkTimeouts(dueMs));
+    // A coordinator that only sends is never silent, so its requests would otherwise outlast the failover.
+    options.currentConfiguration.onAdopted(({ configuration }) => {
+      for (const { store, end } of this.#waiting) if (roleIn(configuration, store) === "suspended") end(undefined);
+    });
   }
 
   /** The number of requests that wait for a response. */
@@ -74,8 +66,12 @@ export class PeerChannelSender implements PeerChannel {
     return this.#options.latencyMs();
   }
 
+  get placement(): Placement {
+    return this.#options.placement;
+  }
+
   isContended(key: string, sinceMs: number): boolean {
-    return this.#options.isContended(key, sinceMs);
+    return this.#options.placement.isContended(key, sinceMs);
   }
 
   isOwnedElsewhere(key: string): boolean {
@@ -86,16 +82,13 @@ export class PeerChannelSender implements PeerChannel {
   }
 
   isNear(store: StoreId): boolean {
-    return isNear(this.#options.peers.roundTripMsOf(store) ?? Number.POSITIVE_INFINITY);
+    return this.#options.placement.distances.isNear(store);
   }
 
   coordinator(): StoreId | undefined {
-    const { self, currentConfiguration } = this.#options;
-    const { configuration } = currentConfiguration;
-    if (this.#isClosed || configuration === undefined || !supports(configuration, "peerChannel")) return undefined;
-    let lowest = self;
-    for (const { store } of votersOf(configuration)) if (store < lowest && this.#isEligible(store)) lowest = store;
-    return lowest === self ? undefined : lowest;
+    const { self, placement } = this.#options;
+    const preferred = placement.mayForwardTransactions ? placement.preferred() : self;
+    return preferred === self ? undefined : preferred;
   }
 
   send(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
@@ -108,6 +101,7 @@ export class PeerChannelSender implements PeerChannel {
       const end = (response: Uint8Array | undefined): void => {
         this.#waiting.delete(wait);
         forget();
+        if (response !== undefined) this.#respondedAtMs.set(store, this.#options.clock.now());
         resolve(response);
       };
       const wait: Wait = { store, sentAtMs, untilMs, end };
@@ -128,12 +122,13 @@ export class PeerChannelSender implements PeerChannel {
   }
 
   avoid(store: StoreId): void {
-    this.#avoidedUntilMs.set(store, this.#options.clock.now() + avoidMs);
+    this.#options.placement.avoid(store, "unavailable");
   }
 
   /** Stops sending new requests. */
   close(): void {
     this.#isClosed = true;
+    this.#options.placement.close();
   }
 
   /** Closes the sender, and resolves all pending requests without a response. */
@@ -141,13 +136,6 @@ export class PeerChannelSender implements PeerChannel {
     this.close();
     this.#timer.stop();
     for (const { end } of this.#waiting) end(undefined);
-  }
-
-  #isEligible(store: StoreId): boolean {
-    const { peers, clock } = this.#options;
-    if (peers.isUnresponsive(store) || !peers.supports(store, "relay")) return false;
-    const untilMs = this.#avoidedUntilMs.get(store);
-    return untilMs === undefined || (untilMs <= clock.now() && this.#avoidedUntilMs.delete(store));
   }
 
   #recipientOf(store: StoreId): Recipient | undefined {
@@ -168,12 +156,13 @@ export class PeerChannelSender implements PeerChannel {
   }
 
   #checkTimeouts(nowMs: number): void {
-    const { peers, exchange, currentConfiguration, roundMs } = this.#options;
+    const { peers, exchange, currentConfiguration, roundMs, placement } = this.#options;
     const [toProbe, failed] = [new Set<StoreId>(), new Set<StoreId>()];
     const classifySilence = (store: StoreId, sinceMs: number): void => {
       // Cap the round-trip time, because a sample that spans a process pause can be arbitrarily long.
       const distanceMs = Math.min(peers.roundTripMsOf(store) ?? 0, roundMs);
-      if (nowMs - sinceMs >= silentMs + 4 * Math.max(distanceMs, this.phaseMs)) failed.add(store);
+      const probeTimeoutMs = timeoutMsMax + timeoutFactor * Math.max(distanceMs, this.phaseMs);
+      if (nowMs - sinceMs >= checkMs + probeTimeoutMs) failed.add(store);
       else if (nowMs - sinceMs >= checkMs) toProbe.add(store);
     };
     for (const [store, sinceMs] of this.#silentSinceMs) {
@@ -185,6 +174,9 @@ export class PeerChannelSender implements PeerChannel {
       const silentSinceMs = peers.silentSinceMs(store, sentAtMs);
       classifySilence(store, silentSinceMs);
       if (!failed.has(store) && nowMs < untilMs) continue;
+      const hasServedOthers = (this.#respondedAtMs.get(store) ?? sentAtMs) > sentAtMs;
+      if (!failed.has(store) && !hasServedOthers && nowMs - sentAtMs > placement.windowMs)
+        placement.avoid(store, "stalled");
       if (!this.#silentSinceMs.has(store)) this.#silentSinceMs.set(store, silentSinceMs);
       end(undefined);
     }
@@ -202,11 +194,11 @@ export class PeerChannelSender implements PeerChannel {
 }
 
 /**
- * Returns how long to wait for a coordinator that is alive. Usually half of the timeout is kept for running the
- * transaction locally. On a slow network that would interrupt healthy requests and compete for their keys, so the
- * coordinator gets the whole timeout.
+ * Returns how long to wait for a coordinator that is alive. A request may be queued there for a contention window. Usually
+ * part of the timeout is kept for running the transaction locally. On a slow network that would interrupt healthy
+ * requests and compete for their keys, so the coordinator gets the whole timeout, and the time to report its expiry.
  */
 function responseTimeoutMs(timeoutMs: number, phaseMs: number): number {
-  const neededMs = Math.min(responsePhases * phaseMs, timeoutMs + reportPhases * phaseMs);
-  return Math.max(Math.min(responseMsMax, timeoutMs / 2), neededMs);
+  const neededMs = Math.min(windowPhases * phaseMs, timeoutMs + timeoutFactor * phaseMs);
+  return Math.max(Math.min(windowMsMin / waitFraction, waitFraction * timeoutMs), neededMs);
 }

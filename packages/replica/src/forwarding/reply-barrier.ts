@@ -1,12 +1,12 @@
 import { findMember } from "@quorate/membership";
 import { waitForCallback } from "@quorate/primitives";
 import { type Ballot, sameBallot } from "@quorate/synod";
-import { forwardTimeoutsFor } from "./preference.ts";
+import { forwardTimeoutsFor } from "./timeouts.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export type ReplyBarrierOptions = Pick<
   Dependencies,
-  "exchange" | "currentConfiguration" | "peers" | "clock" | "roundMs"
+  "exchange" | "currentConfiguration" | "peers" | "clock" | "roundMs" | "latencyMs"
 >;
 
 /** A wait for the results of the round with this ballot. */

@@ -1,7 +1,7 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, RequestBody } from "../api/frame.ts";
-import { createRendezvousRanker } from "./rendezvous.ts";
+import { rendezvousRank } from "../placement/rendezvous.ts";
 import type { CollectionStatus } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
 
@@ -51,7 +51,7 @@ export async function startCollectorFixture(): Promise<CollectorFixture> {
   await node.clock.advance(settleMs);
   await node.take("prepare");
   const stores = [node.self, node.b, node.c].map(({ store }) => store);
-  const rankOf = createRendezvousRanker(stores, node.self.store);
+  const rankOf = (key: string) => rendezvousRank(stores, node.self.store, key);
   const nextRequests: CollectorFixture["nextRequests"] = async (kind, withinMs = settleMs * 1.5) => {
     for (let passedMs = 0; passedMs <= withinMs; passedMs += 25) {
       const sent = await node.take(kind);

@@ -4,7 +4,7 @@ import { TombstoneCollector, type TombstoneCollectorOptions } from "./collector.
 import { isTombstone } from "../encoding/envelope.ts";
 import { isReserved } from "../encoding/keys.ts";
 import { PromiseSweep } from "./promise-sweep.ts";
-import { createRendezvousRanker } from "./rendezvous.ts";
+import type { Placement } from "../api/placement.ts";
 import type { CollectionStatus, ReplicaLimits } from "../api/replica.ts";
 import { StoreScan } from "./store-scan.ts";
 import { Tombstones } from "./tombstones.ts";
@@ -13,6 +13,7 @@ import type { Dependencies } from "../membership/dependencies.ts";
 export interface GarbageCollectorOptions
   extends Omit<TombstoneCollectorOptions, "tombstones" | "settleMs">,
     Pick<Dependencies, "self" | "host" | "store"> {
+  readonly placement: Pick<Placement, "rankOf">;
   readonly limits: Pick<ReplicaLimits, "settleMs" | "roundMs" | "pageEntriesMax" | "pageBytesMax">;
   /** Called for each register that a scan of the store finds, except reserved ones. */
   readonly onFound: (key: string, register: Register) => void;
@@ -133,9 +134,8 @@ export class GarbageCollector {
   }
 
   #updateRanks(): void {
-    const { currentConfiguration, self, clock } = this.#options;
-    const stores = currentConfiguration.unanimousQuorumContext()?.members.map(({ store }) => store) ?? [];
-    this.#tombstones.rank(createRendezvousRanker(stores, self), clock.now());
+    const { placement, clock } = this.#options;
+    this.#tombstones.rank((key) => placement.rankOf(key) ?? 0, clock.now());
     this.#collector.restart();
   }
 }

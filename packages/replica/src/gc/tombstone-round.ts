@@ -15,7 +15,7 @@ export type TombstoneOutcome =
   | AcceptedTombstone
   /** The key is not deleted, or no member has a register for it. */
   | { readonly kind: "no-tombstone" }
-  /** The key is in use: a local operation is waiting, or a higher ballot exists. */
+  /** The key is in use: a local operation is waiting, a higher ballot exists, or a transaction is unfinished. */
   | { readonly kind: "contested" }
   /** These members did not respond, or rejected the request. */
   | { readonly kind: "blocked"; readonly by: readonly Member[] }
@@ -40,7 +40,8 @@ export async function acceptTombstoneOnAll(
   const promises = new PhaseTracker(operationArrival);
   const prepared = await rounds.prepare(quorumContext, key, ballot, promises);
   if (prepared.kind !== "won") return outcomeOfFailedPhase(prepared, promises, quorumContext.members);
-  if (promises.isPreempted) return { kind: "contested" };
+  // The tombstone of an unfinished transaction may yet be rolled back (M9).
+  if (promises.isPreempted || prepared.found.unfinished !== undefined) return { kind: "contested" };
   const { value } = prepared.found;
   if (value === undefined || !isTombstone(value)) return { kind: "no-tombstone" };
   const acceptances = new PhaseTracker(operationArrival);

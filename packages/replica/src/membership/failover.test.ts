@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { FreeSpace } from "../api/ports.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
+import { increment, incrementCommand, incrementCommands } from "../test-support/increment.test-support.ts";
 import {
   type WitnessCluster,
   containsKind,
@@ -52,6 +53,27 @@ describe("failover in a cluster of two voters and a witness", () => {
     cluster.network.heal();
     await writes;
     expect([await cluster.get(a, "k"), await cluster.get(a, "new")]).toEqual(["12", "x"]);
+  });
+
+  it("stops waiting for a voter that can only send as soon as it is suspended", async () => {
+    const cluster = await startWitnessCluster(2, { commands: incrementCommands, limits: { roundMs: 30 } });
+    const { a, b } = cluster;
+    await cluster.change(b, "k", increment);
+    let isForwarded = false;
+    cluster.network.filter((frame, _, to) => {
+      isForwarded ||= containsKind(frame, "forward");
+      return to === b.address && isForwarded ? "drop" : "deliver";
+    });
+    const deadline = cluster.now() + 5_000;
+    // A large command gets a timeout that is much longer than the failover's.
+    const command = { ...incrementCommand, encode: () => new Uint8Array(900_000) };
+    const write = a.replica.change("k", increment, deadline, command);
+    await cluster.until("the write is forwarded", () => isForwarded);
+    const request = a.replica.relay?.send(b.replica.status().store, Uint8Array.of(1), deadline);
+    const ends = [write, request].map(async (pending) => (await pending, cluster.now()));
+    await cluster.untilLayout(withoutB, a);
+    const suspendedAtMs = cluster.now();
+    for (const endedAtMs of await Promise.all(ends)) expect(endedAtMs - suspendedAtMs).toBeLessThan(10);
   });
 
   it("does not cause a key to be rewritten on its first read afterwards", async () => {

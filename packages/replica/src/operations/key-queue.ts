@@ -5,7 +5,7 @@ import type { Applied, Change, Current } from "../api/change.ts";
 import type { Command } from "../api/command.ts";
 import { OperationError, notAppliedError } from "../api/error.ts";
 import type { ForwardedOutput } from "../api/frame.ts";
-import type { InDoubtState, WaitingTransactionStep } from "./operation.ts";
+import type { InDoubtState, TransactionStep } from "./operation.ts";
 
 /** The codec with which an operation is forwarded to another node. */
 export interface ForwardingCodec {
@@ -19,9 +19,7 @@ export interface ForwardingCodec {
 export interface Operation {
   readonly kind: "read" | "change";
   readonly change: Change<unknown>;
-  readonly transactionStep: WaitingTransactionStep<unknown> | undefined;
-  /** Receives the tentative output each time an accept phase carries the operation. */
-  readonly onProposed: ((output: unknown) => void) | undefined;
+  readonly transactionStep: TransactionStep<unknown> | undefined;
   /** The forwarding codec, or undefined if the operation cannot be forwarded. */
   readonly codec: ForwardingCodec | undefined;
   readonly deadline: number;
@@ -36,6 +34,13 @@ export interface Operation {
 
 /** The maximum number of earlier forwarded requests per key whose late replies are still accepted. */
 const openForwardsMax = 4;
+
+/** A task that waits for exclusive use of a key. */
+export interface WaitingClaim {
+  onTurn(queue: KeyQueue): void;
+  /** Called instead if a slow change blocks the queue. The claim must remove itself. */
+  onBlocked(): void;
+}
 
 /** The operations of one key, in the order they will be applied. */
 export interface KeyQueue {
@@ -69,7 +74,9 @@ export interface KeyQueue {
   /** The number of consecutive failed rounds. `losses` counts those that failed because of a conflict. */
   failures: number;
   losses: number;
-  /** Called when an operation or a forwarded batch is queued while a round or a `Proposer.runIfIdle` task runs. */
+  /** The tasks that wait for exclusive use of the key, oldest first (R15). */
+  claims: WaitingClaim[] | undefined;
+  /** Called when an operation, a claim or a forwarded batch is queued while a round or a `Proposer.runIfIdle` task runs. */
   onArrival: (() => void) | undefined;
 }
 
@@ -88,6 +95,7 @@ export function createKeyQueue(key: string, operations: Operation[], batches: Re
     awaitedBallot: undefined,
     failures: 0,
     losses: 0,
+    claims: undefined,
     onArrival: undefined,
   };
 }
@@ -125,6 +133,11 @@ export function abandonedError(operation: Operation, why: string): OperationErro
 /** Whether any operation or batch is waiting for a round. */
 export function hasWork({ operations, batches }: KeyQueue): boolean {
   return operations.length > 0 || batches.length > 0;
+}
+
+/** Whether a task is waiting for exclusive use of the key. */
+export function isClaimed({ claims }: KeyQueue): boolean {
+  return claims !== undefined && claims.length > 0;
 }
 
 /** Registers a forwarded request whose replies are awaited. Beyond `openForwardsMax`, the oldest is dropped. */

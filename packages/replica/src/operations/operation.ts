@@ -37,18 +37,6 @@ export type InDoubtState =
 /** A transaction's operation on one register. Unlike a change, it can read and write locks and commit records (R23). */
 export type TransactionStep<Output> = (envelope: Envelope, position: Position) => StepWrite<Output> | StepKeep<Output>;
 
-/** A {@link TransactionStep} that can also delay its round. */
-export type WaitingTransactionStep<Output> = (
-  envelope: Envelope,
-  position: Position,
-) => StepWrite<Output> | StepKeep<Output> | PendingTransactionStep;
-
-/**
- * Returned by a {@link WaitingTransactionStep} to delay its round. Slow-operation reports attribute the wait to a
- * transaction, not to state machine code.
- */
-export class PendingTransactionStep extends PendingDecision {}
-
 /** The result of a {@link TransactionStep} that modifies the register. */
 export interface StepWrite<Output> {
   readonly kind: "mark";
@@ -81,7 +69,7 @@ export interface QueuedOperation {
   /** The change to apply. */
   readonly change: Change<unknown>;
   /** If present, runs instead of `change`. Used by transactions. */
-  readonly transactionStep?: WaitingTransactionStep<unknown> | undefined;
+  readonly transactionStep?: TransactionStep<unknown> | undefined;
   /** The earlier rounds that may have applied the operation. */
   readonly doubt: InDoubtState;
 }

@@ -103,9 +103,10 @@ export function selectBatches(ballot: Ballot, batches: readonly ReceivedBatch[])
  * Whether only the process that forwarded this batch changed the register in the last round that the register records.
  */
 export function isSoleLastWriter({ origin }: Pick<ReceivedBatch, "origin">, found: Envelope | undefined): boolean {
+  // The origin of a process's transactions starts with its id.
   const entries = found?.entries ?? [];
   const newest = entries.reduce((highest, { ballot }) => maxBallot(highest, ballot), zeroBallot);
-  return entries.every((entry) => entry.origin === origin || compareBallots(entry.ballot, newest) < 0);
+  return entries.every((entry) => entry.origin.startsWith(origin) || compareBallots(entry.ballot, newest) < 0);
 }
 
 /** Estimates the encoded size of a result, in bytes. */

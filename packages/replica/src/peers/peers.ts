@@ -1,6 +1,7 @@
 import { BoundedMap } from "@quorate/primitives";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { Message } from "../api/frame.ts";
+import { placementTuning } from "../api/placement-tuning.ts";
 import { leastPeerProtocol, peerProtocol, protocolOf } from "../api/protocol.ts";
 
 /** The minimum sample of the current and the previous time window. */
@@ -13,7 +14,7 @@ class WindowedMinimum {
     if (nowMs >= this.#endMs) {
       this.#previous = this.#current;
       this.#current = sampleMs;
-      this.#endMs = nowMs + windowMs;
+      this.#endMs = nowMs + historyMs;
     } else if (sampleMs < this.#current) {
       this.#current = sampleMs;
     }
@@ -40,14 +41,11 @@ interface Peer {
   typicalMs: number | undefined;
 }
 
-/** The length of a window of `WindowedMinimum`. A minimum is retained for one to two windows. */
-const windowMs = 10_000;
+/** A minimum is retained for one to two windows of `historyMs`. */
+const { historyMs, latencyWeight } = placementTuning;
 
 /** The maximum number of stores that are tracked. A cluster has far fewer. */
-const peersMax = 64;
-
-/** The weight of a new sample in the moving average. */
-const weight = 0.2;
+export const peersMax = 64;
 
 /**
  * Tracks the identity, latency and liveness of other nodes from their frames. These are hints only. Forwarding, the peer
@@ -118,7 +116,7 @@ export class Peers {
     if (peer === undefined) return;
     const tookMs = nowMs - sentAtMs;
     peer.forwarded.add(tookMs, nowMs);
-    peer.typicalMs = peer.typicalMs === undefined ? tookMs : peer.typicalMs + weight * (tookMs - peer.typicalMs);
+    peer.typicalMs = peer.typicalMs === undefined ? tookMs : peer.typicalMs + latencyWeight * (tookMs - peer.typicalMs);
   }
 
   /** Marks a store as unresponsive. Nothing is forwarded to it until it responds to an attempt after `lastAttempt`. */

@@ -53,6 +53,8 @@ export interface PhaseRule<Reply extends ResponseBody, Verdict extends { readonl
 /** The kinds of positive replies, which do not shorten the phase's timeout. */
 const positiveKinds: ReadonlySet<ResponseBody["kind"]> = new Set([
   "promised",
+  "promisedAll",
+  "committed",
   "accepted",
   "observed",
   "collected",

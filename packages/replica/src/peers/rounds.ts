@@ -3,15 +3,25 @@ import {
   type Accepted,
   type Ballot,
   type Collected,
+  type Commit,
+  type CommitVerdict,
+  type Committed,
   type Conflict,
   type Kept,
+  type MultiProposal,
   type Observed,
+  type PrepareAllVerdict,
   type PrepareVerdict,
   type Promised,
+  type PromisedAll,
   type ReadVerdict,
+  type Report,
   type StoreId,
   type Register,
   acceptVerdict,
+  commitVerdict,
+  isZeroBallot,
+  prepareAllVerdict,
   prepareVerdict,
   readVerdict,
 } from "@quorate/synod";
@@ -90,6 +100,25 @@ export class Rounds {
   ): Promise<InTime<AcceptVerdict>> {
     const { ballot, value, next } = proposal;
     return this.#phase(quorumContext, { kind: "accept", key, ballot, value, next }, this.#rules.accept, options);
+  }
+
+  /** Runs one prepare phase for several keys. A recovery names its `transaction` (M5, M6). */
+  prepareAll(
+    quorumContext: QuorumContext,
+    keys: readonly string[],
+    ballot: Ballot,
+    transaction?: string,
+  ): Promise<InTime<PrepareAllVerdict>> {
+    const rule = this.#rules.prepareAll(keys.length, transaction !== undefined);
+    return this.#phase(quorumContext, { kind: "prepareAll", keys, ballot, transaction }, rule, {});
+  }
+
+  acceptAll(quorumContext: QuorumContext, proposal: MultiProposal): Promise<InTime<AcceptVerdict>> {
+    return this.#phase(quorumContext, { kind: "acceptAll", ...proposal }, this.#rules.accept, {});
+  }
+
+  commit(quorumContext: QuorumContext, { id, keys, ballots, next }: Commit): Promise<InTime<CommitVerdict>> {
+    return this.#phase(quorumContext, { kind: "commit", id, keys, ballots, next }, this.#rules.commit, {});
   }
 
   /**
@@ -183,10 +212,11 @@ export class Rounds {
 
   #reportSlowPhase({ quorumContext, responders, responseTimesMs, tookMs }: SlowPhase, body: FencedBody): void {
     const step = stepNameOf(body);
-    if (step === undefined || !("key" in body)) return;
+    const key = "key" in body ? body.key : "keys" in body ? body.keys[0] : undefined;
+    if (step === undefined || key === undefined) return;
     const silent = quorumContext.members.map(({ store }) => store).filter((store) => !responders.includes(store));
     const responses = responseTimesMs?.map((afterMs, at) => ({ store: responders[at] as StoreId, afterMs }));
-    const slowStep = { key: body.key, step, tookMs, last: responders.at(-1), silent };
+    const slowStep = { key, step, tookMs, last: responders.at(-1), silent };
     this.#delays?.onStep(responses === undefined ? slowStep : { ...slowStep, answers: responses });
   }
 
@@ -206,7 +236,15 @@ type SlowPhase = Pick<Phase<never, never>, "quorumContext" | "responders" | "res
 /** Returns a request's step name in slow-operation reports, or undefined if no client waits for it. */
 function stepNameOf({ kind }: FencedBody): SlowStep["step"] | undefined {
   if (kind === "prepare" || kind === "accept" || kind === "read") return kind;
+  if (kind === "prepareAll") return "prepare";
+  if (kind === "acceptAll") return "accept";
   return kind === "confirm" ? "read" : undefined;
+}
+
+/** Whether a report has the values that its request asked for. A transport cannot check this without the request. */
+function isComplete({ accepted, value, record, previous }: Report, isRecovery: boolean): boolean {
+  if (!isRecovery) return value !== undefined || isZeroBallot(accepted);
+  return record === undefined || (value !== undefined && (record.isCommitted || previous !== undefined));
 }
 
 /** The placeholder for `cancel` until the request is sent. */
@@ -229,6 +267,8 @@ interface PhaseRules {
   readonly prepare: PhaseRule<Promised | Conflict, PrepareVerdict>;
   readonly thoroughPrepare: PhaseRule<Promised | Conflict, PrepareVerdict>;
   readonly accept: PhaseRule<Accepted | Conflict, AcceptVerdict>;
+  readonly prepareAll: (keyCount: number, isRecovery: boolean) => PhaseRule<PromisedAll | Conflict, PrepareAllVerdict>;
+  readonly commit: PhaseRule<Committed | Conflict, CommitVerdict>;
   readonly read: PhaseRule<Observed, ReadVerdict>;
   readonly thoroughRead: PhaseRule<Observed, ReadVerdict>;
   readonly collect: PhaseRule<Collected | Kept, CollectVerdict>;
@@ -264,6 +304,18 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
     accept: {
       counts: (body): body is Accepted | Conflict => body.kind === "accepted" || isConflict(body),
       verdict: ({ quorum }, responses) => acceptVerdict(quorum, responses),
+    },
+    prepareAll: (keyCount, isRecovery) => ({
+      counts: (body): body is PromisedAll | Conflict =>
+        body.kind === "promisedAll"
+          ? body.reports.every((report) => isComplete(report, isRecovery) && ballots.observeBallot(report.accepted)) &&
+            ballots.observeBallot(body.floor)
+          : isConflict(body),
+      verdict: ({ quorum }, responses) => prepareAllVerdict(quorum, responses, keyCount),
+    }),
+    commit: {
+      counts: (body): body is Committed | Conflict => body.kind === "committed" || isConflict(body),
+      verdict: ({ quorum }, responses) => commitVerdict(quorum, responses),
     },
     read,
     thoroughRead: {

@@ -1,4 +1,5 @@
 import type { Message } from "../api/frame.ts";
+import { reportsBytes, transactionBytes } from "../encoding/transaction-record.ts";
 import { estimateResultBytes } from "../operations/received-batch.ts";
 
 /** The fixed overhead of a message, excluding its strings and bytes. */
@@ -14,9 +15,18 @@ export function weightOf({ body }: Message): number {
     case "read":
     case "confirm":
       return overheadBytes + 4 * body.key.length;
+    case "acceptAll":
+      return overheadBytes + transactionBytes(body.keys, body.values, body.previous);
+    case "prepareAll":
+    case "commit":
+      return overheadBytes + transactionBytes(body.keys);
+    case "promisedAll":
+      return overheadBytes + reportsBytes(body.reports);
     case "promised":
+      return overheadBytes + (body.value?.length ?? 0) + (body.record ? transactionBytes(body.record.keys) : 0);
     case "observed":
       return overheadBytes + (body.value?.length ?? 0);
+    case "committed":
     case "accepted":
     case "confirmed":
     case "conflict":

@@ -2,8 +2,11 @@ import { backoffMs } from "@quorate/primitives";
 import type { Random } from "../api/ports.ts";
 import type { ReplicaLimits } from "../api/replica.ts";
 
-/** How a round ended: chosen, preempted by a higher ballot, or without enough valid replies. */
-export type RoundEnd = "chosen" | "conflict" | "refused";
+/**
+ * How a round ended: chosen, preempted by a higher ballot, without enough valid replies, or at an unfinished transaction
+ * that must be recovered first (M5).
+ */
+export type RoundEnd = "chosen" | "conflict" | "refused" | "unfinished";
 
 export type BackoffLimits = Pick<ReplicaLimits, "backoffMinMs" | "backoffMaxMs">;
 

@@ -1,11 +1,12 @@
 import type { ConfigurationId } from "@quorate/membership";
-import { type AcceptVerdict, type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
+import { type AcceptVerdict, type Ballot, type RecordSummary, sameBallot, zeroBallot } from "@quorate/synod";
 import { type RoundEnd, countersToSkip } from "./backoff.ts";
 import { type ReceivedBatch, selectBatches, isSoleLastWriter } from "../operations/received-batch.ts";
 import { type Batch, type BaseState, buildBatch, isBlocked, needsRound } from "../operations/round-batch.ts";
 import { reportSlowStep } from "../api/delays.ts";
 import { decodeEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
-import type { DominantOwner } from "./dominant-owner.ts";
+import type { DominantOwner } from "../placement/dominant-owner.ts";
+import type { NodePlacement } from "../placement/placement.ts";
 import { runSpeculatively } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
 import {
@@ -16,7 +17,6 @@ import {
   removeOperations,
   removeRoundOperations,
 } from "../operations/key-queue.ts";
-import { PendingTransactionStep } from "../operations/operation.ts";
 import type { QuorumContext, InTime, FailedVerdict } from "../peers/phase.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
 import type { Settlement } from "./settlement.ts";
@@ -32,9 +32,12 @@ export interface OperationCounter {
 export interface KeyRoundsOptions extends Dependencies {
   readonly promises: PromiseCache;
   readonly settlement: Settlement;
-  readonly forwarder: Pick<Forwarder, "awaitReplies" | "recordLocalRound">;
+  readonly forwarder: Pick<Forwarder, "awaitReplies">;
+  readonly placement: Pick<NodePlacement, "recordWrite">;
   readonly dominantOwner: Pick<DominantOwner, "recordLocalRound">;
   readonly numbers: OperationCounter;
+  /** Schedules the recovery of a transaction that a prepare phase found unfinished (M6). */
+  readonly recover: (record: RecordSummary, losses: number) => void;
   /** The size limit for the results of one forwarded batch. */
   readonly resultsBytesMax: number;
 }
@@ -172,7 +175,6 @@ export class KeyRounds {
    */
   #waitUntilReady(queue: KeyQueue, pending: PendingDecision): Promise<boolean> {
     const { clock, settlement, delays } = this.#options;
-    const step = pending instanceof PendingTransactionStep ? "transaction" : "machine";
     const startedAt = clock.now();
     // A local flag is needed, because another wait for the same change may already have reset `queue.isBlocked`.
     let isLate = false;
@@ -180,6 +182,7 @@ export class KeyRounds {
       const cancel = clock.after(blockedMsMax, () => {
         isLate = true;
         queue.isBlocked = true;
+        for (const claim of queue.claims ?? []) claim.onBlocked();
         if (queue.batches.length === 0) return;
         settlement.decline(queue, () => true);
         resolve(false);
@@ -188,7 +191,7 @@ export class KeyRounds {
       void pending.ready.then(() =>
         clock.defer(() => {
           cancel();
-          reportSlowStep(delays, { key: queue.key, step, tookMs: clock.now() - startedAt });
+          reportSlowStep(delays, { key: queue.key, step: "machine", tookMs: clock.now() - startedAt });
           queue.isBlocked = false;
           resolve(!isLate);
         }),
@@ -216,7 +219,7 @@ export class KeyRounds {
   }
 
   /** Runs the prepare phase, which also returns the register's value. */
-  async #prepare(queue: KeyQueue, quorumContext: QuorumContext): Promise<BaseState | "conflict" | "refused"> {
+  async #prepare(queue: KeyQueue, quorumContext: QuorumContext): Promise<BaseState | Exclude<RoundEnd, "chosen">> {
     const { ballots, rounds, promises } = this.#options;
     const { epoch } = quorumContext.context;
     // Skip ahead after conflicts. A busy competitor keeps generating ballots while this node backs off, and would
@@ -227,7 +230,11 @@ export class KeyRounds {
     const options = needsAllMembers ? { needsAllMembers } : undefined;
     const verdict = await rounds.prepare(quorumContext, queue.key, ballot, options);
     if (verdict.kind !== "won") return this.#recordFailure(queue, "prepare", verdict);
-    const { value, floor } = verdict.found;
+    const { value, floor, unfinished } = verdict.found;
+    if (unfinished !== undefined) {
+      this.#options.recover(unfinished, queue.losses);
+      return "unfinished";
+    }
     return { ballot, envelope: value === undefined ? undefined : decodeEnvelope(value), floor };
   }
 
@@ -241,7 +248,6 @@ export class KeyRounds {
       if (operation === undefined || step?.kind !== "answer") continue;
       // From here on the round may apply the operation, so it stays in doubt even if the round fails (R16, R17).
       operation.doubt = step.doubt;
-      operation.onProposed?.(step.answer.output);
     }
     // Send the results of forwarded operations before the accepts, so that after a crash no store holds a proposal that
     // the forwarding node does not know of.
@@ -305,10 +311,10 @@ export class KeyRounds {
       const step = own.steps[index];
       if (step?.kind === "answer") this.#options.settlement.settle(operation, step.answer);
     });
+    const { placement, process, dominantOwner } = this.#options;
     if (operations.some(({ kind }) => kind === "change")) {
-      const { forwarder, ballots, dominantOwner } = this.#options;
       dominantOwner.recordLocalRound();
-      forwarder.recordLocalRound(batches.length === 0 && isSoleLastWriter({ origin: ballots.proposer }, envelope));
+      placement.recordWrite(queue.key, process);
     }
     if (batches.length === 0) return;
     const applied = new Set(batches.map(({ batch }) => batch));
@@ -318,7 +324,8 @@ export class KeyRounds {
       const { batch } = step;
       if (step.kind === "covered") batch.reply({ kind: "chosen", ballot: step.ballot, alone: false });
       if (step.kind !== "applied") continue;
-      batch.reply({ kind: "chosen", ballot, alone: isOnly && isSoleLastWriter(batch, envelope) });
+      const isSoleUser = placement.recordWrite(queue.key, batch.origin);
+      batch.reply({ kind: "chosen", ballot, alone: isOnly && (isSoleUser ?? isSoleLastWriter(batch, envelope)) });
     }
   }
 

@@ -1,10 +1,12 @@
 import type { Member } from "@quorate/membership";
 import { sleep, messageOf } from "@quorate/primitives";
+import type { RecordSummary } from "@quorate/synod";
 import { type RoundEnd, backoffDelayMs } from "./backoff.ts";
 import type { ReceivedBatch } from "../operations/received-batch.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
 import { reportSlowStep } from "../api/delays.ts";
-import { DominantOwner } from "./dominant-owner.ts";
+import { DominantOwner } from "../placement/dominant-owner.ts";
+import type { NodePlacement } from "../placement/placement.ts";
 import { OperationError, notAppliedError } from "../api/error.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
 import type { Forwarder, Owner, ForwardedBatch } from "../forwarding/forwarder.ts";
@@ -16,14 +18,17 @@ import {
   closeOpenForwards,
   abandonedError,
   hasWork,
+  isClaimed,
   outcomeOf,
   createKeyQueue,
   readCodec,
   removeOperations,
 } from "../operations/key-queue.ts";
 import { type OperationCounter, KeyRounds } from "./key-rounds.ts";
+import { type Claim, claimKeys } from "./claims.ts";
+import { MultiKeyRounds } from "./multi-key-rounds.ts";
 import type { PromiseCache } from "./promise-cache.ts";
-import type { LockedBy, WaitingTransactionStep } from "../operations/operation.ts";
+import type { LockedBy, TransactionStep } from "../operations/operation.ts";
 import { Settlement } from "./settlement.ts";
 import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
@@ -31,6 +36,7 @@ import type { Dependencies } from "../membership/dependencies.ts";
 export interface ProposerOptions extends Dependencies {
   readonly promises: PromiseCache;
   readonly forwarder: Forwarder;
+  readonly placement: Pick<NodePlacement, "recordWrite">;
   /** Whether the members' latest reports leave no quorum with disk space for new data. */
   readonly lacksSpace?: () => boolean;
   /** Called when another proposer's higher ballot has preempted a round. */
@@ -42,8 +48,7 @@ interface Submission {
   readonly deadline: number;
   readonly codec?: ForwardingCodec | undefined;
   readonly needsAllMembers?: boolean;
-  readonly transactionStep?: WaitingTransactionStep<unknown> | undefined;
-  readonly onProposed?: Operation["onProposed"];
+  readonly transactionStep?: TransactionStep<unknown> | undefined;
 }
 
 /** Operations to forward, and the node to forward them to. */
@@ -66,6 +71,8 @@ const sweepMs = 20;
  * operation ends as applied, not applied or unknown (R16), and a retry never applies it twice (R17).
  */
 export class Proposer {
+  /** Runs the rounds of transactions, which cover several keys. */
+  readonly multiKey: MultiKeyRounds;
   readonly #options: ProposerOptions;
   readonly #settlement: Settlement;
   readonly #numbers: OperationCounter = { last: 0 };
@@ -85,7 +92,11 @@ export class Proposer {
     this.#dominantOwner = new DominantOwner(options.clock);
     const resultsBytesMax = options.limits.frameBytesMax / resultsShare;
     const shared = { settlement: this.#settlement, numbers: this.#numbers, resultsBytesMax };
-    this.#rounds = new KeyRounds({ ...options, ...shared, dominantOwner: this.#dominantOwner });
+    this.multiKey = new MultiKeyRounds({ ...options, claim: (keys) => this.claim(keys) });
+    // The recovery claims the key, so the queue's next round follows it, and finds out whether it succeeded.
+    const recover = (record: RecordSummary, losses: number) =>
+      void this.multiKey.recover(record, losses).catch(() => undefined);
+    this.#rounds = new KeyRounds({ ...options, ...shared, recover, dominantOwner: this.#dominantOwner });
   }
 
   /** The member to which this node forwards most of its writes, if any. See `Replica.dominantOwner`. */
@@ -124,18 +135,12 @@ export class Proposer {
    * Applies a transaction's step to a register, at most once (R23). It bypasses the overload check, because other
    * operations wait for the transaction to end.
    */
-  runStep<Output>(
-    key: string,
-    transactionStep: WaitingTransactionStep<Output>,
-    deadline: number,
-    onProposed?: (output: Output) => void,
-  ): Promise<Applied<Output>> {
-    const submission = { deadline, transactionStep, onProposed: onProposed as Operation["onProposed"] };
-    return this.#submit("change", key, identityChange, submission) as Promise<Applied<Output>>;
+  runStep<Output>(key: string, transactionStep: TransactionStep<Output>, deadline: number): Promise<Applied<Output>> {
+    return this.#submit("change", key, identityChange, { deadline, transactionStep }) as Promise<Applied<Output>>;
   }
 
   /** Fails a pending transaction step as if its deadline had passed. A round that is in flight may still apply it. */
-  cancel(key: string, transactionStep: WaitingTransactionStep<unknown>): void {
+  cancel(key: string, transactionStep: TransactionStep<unknown>): void {
     const queue = this.#queues.get(key);
     if (queue === undefined) return;
     for (const operation of removeOperations(queue, (each) => each.transactionStep === transactionStep))
@@ -218,9 +223,21 @@ export class Proposer {
     }
   }
 
+  /** Claims keys for a transaction; see {@link claimKeys}. On each key, claims alternate with the queue's own rounds. */
+  claim(keys: readonly string[]): Promise<Claim | undefined> {
+    return claimKeys(this.#queues, keys, (queue) => (hasWork(queue) ? this.#startQueue(queue) : this.#passOn(queue)));
+  }
+
+  /** Waits before the next attempt, after this many consecutive failed rounds. */
+  backOff(failures: number, end: RoundEnd): Promise<void> {
+    const { clock, random, limits, rounds } = this.#options;
+    return sleep(clock, backoffDelayMs(limits, random, failures, end, rounds.latencyMs));
+  }
+
   /** Stops accepting forwarded operations. */
   close(): void {
     this.#isClosed = true;
+    this.multiKey.close();
   }
 
   /** Rejects every pending operation with its outcome. No later round carries any of them. */
@@ -232,6 +249,7 @@ export class Proposer {
       for (const operation of removeOperations(queue, () => true))
         this.#settlement.abandon(operation, "the node stopped");
     }
+    this.multiKey.stop();
     this.#options.forwarder.stop();
   }
 
@@ -239,7 +257,7 @@ export class Proposer {
     kind: Operation["kind"],
     key: string,
     change: Change<Output>,
-    { deadline, codec, needsAllMembers = false, transactionStep, onProposed }: Submission,
+    { deadline, codec, needsAllMembers = false, transactionStep }: Submission,
   ): Promise<Applied<Output | LockedBy>> {
     if (this.#stopped) return Promise.reject(notAppliedError("NOT_READY", "this node has stopped"));
     return new Promise<Applied<unknown>>((resolve, reject) => {
@@ -250,7 +268,6 @@ export class Proposer {
         kind,
         change,
         transactionStep,
-        onProposed,
         codec,
         deadline,
         startedAt,
@@ -290,8 +307,9 @@ export class Proposer {
     this.#runQueue(queue).catch((error: unknown) => this.#failQueue(queue, error));
   }
 
+  /** Runs rounds until the queue is empty. If the key is claimed, it runs only one. */
   async #runQueue(queue: KeyQueue): Promise<void> {
-    while (hasWork(queue) && !this.#stopped) {
+    for (let isFirst = true; hasWork(queue) && !this.#stopped && (isFirst || !isClaimed(queue)); isFirst = false) {
       const plan = this.#planForward(queue);
       const isDone = plan !== undefined && (await this.#forward(queue, plan));
       if (isDone || !hasWork(queue) || this.#stopped) continue;
@@ -307,16 +325,25 @@ export class Proposer {
         queue.staysWithOwner = false;
         continue;
       }
+      // The first recovery starts immediately. If another is needed, it probably competes with another node's.
+      if (end === "unfinished" && queue.failures++ === 0) continue;
       // Forwarded batches are not retried here. Their senders determine the outcome.
       this.#settlement.decline(queue, () => true);
-      queue.failures++;
-      if (end === "conflict") {
+      if (end !== "unfinished") queue.failures++;
+      if (end !== "refused") {
         queue.losses++;
         this.#options.onLostBallot?.(queue.key);
       }
       // After a conflict, forward to the competing proposer immediately if possible, and otherwise back off.
-      if (end === "refused" || this.#planForward(queue) === undefined) await this.#backoff(queue.failures, end);
+      if (end === "refused" || this.#planForward(queue) === undefined) await this.backOff(queue.failures, end);
     }
+    this.#passOn(queue);
+  }
+
+  /** Gives a key to its oldest claim. Without one, the queue must be empty, and is removed. */
+  #passOn(queue: KeyQueue): void {
+    const claim = queue.claims?.shift();
+    if (claim !== undefined) return claim.onTurn(queue);
     closeOpenForwards(queue);
     this.#queues.delete(queue.key);
   }
@@ -367,11 +394,6 @@ export class Proposer {
     return true;
   }
 
-  #backoff(failures: number, end: RoundEnd): Promise<void> {
-    const { clock, random, limits, rounds } = this.#options;
-    return sleep(clock, backoffDelayMs(limits, random, failures, end, rounds.latencyMs));
-  }
-
   #expireOperations(): void {
     const now = this.#options.clock.now();
     for (const queue of this.#queues.values()) {
@@ -395,13 +417,12 @@ export class Proposer {
 
   /** Handles an undecodable register or a failed assertion: fails this key's operations, but keeps the node running. */
   #failQueue(queue: KeyQueue, error: unknown): void {
-    this.#queues.delete(queue.key);
     this.#options.promises.drop(queue.key);
-    closeOpenForwards(queue);
     this.#settlement.decline(queue, () => true);
     const message = `cannot process the stored value of this key: ${messageOf(error)}`;
-    for (const operation of queue.operations)
+    for (const operation of removeOperations(queue, () => true))
       this.#settlement.settle(operation, new OperationError("INTERNAL", outcomeOf(operation), message));
+    this.#passOn(queue);
   }
 }
 

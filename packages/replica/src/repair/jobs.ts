@@ -57,8 +57,8 @@ export class RepairJobs {
   /** Starts a job that copies registers from a member. */
   copy(member: Member, context: Context, missingRegisters: readonly MissingRegister[]): void {
     // Skip keys that were written locally since the range was read.
-    const keys = missingRegisters.filter((missing) => !this.#isUpToDate(missing)).map(({ key }) => key);
-    if (keys.length > 0) this.#runJob(keys.length, (done) => this.#copy(member, context, keys, done));
+    const wanted = missingRegisters.filter((missing) => !this.#isUpToDate(missing));
+    if (wanted.length > 0) this.#runJob(wanted.length, (done) => this.#copy(member, context, wanted, done));
   }
 
   /** Starts identity rounds, which make every member accept the current values of these keys. */
@@ -99,18 +99,27 @@ export class RepairJobs {
     this.#running.add(running);
   }
 
-  async #copy(member: Member, context: Context, keys: readonly string[], done: (count: number) => void): Promise<void> {
+  async #copy(
+    member: Member,
+    context: Context,
+    wanted: readonly MissingRegister[],
+    done: (count: number) => void,
+  ): Promise<void> {
     const { requests, host, self } = this.#options;
     // A full disk accepts no copies. The remaining keys count as missing until there is space.
-    for (let rest = keys; rest.length > 0 && !host.isFull; ) {
+    for (let rest: readonly string[] = wanted.map(({ key }) => key); rest.length > 0 && !host.isFull; ) {
       const fetched = await requests.fetch(member, context, rest);
       // The member is not responding. Identity rounds need only a quorum.
       if (fetched === undefined) return this.#runIdentityRounds(rest, done);
       const mended = await host.storeRepairCopies({ ...context, to: self }, fetched.copies);
       if (mended === undefined) return;
       this.#copied += mended.taken;
-      done(rest.length - fetched.rest.length - mended.refused.length);
-      await this.#runIdentityRounds(mended.refused, done);
+      // A value with a transaction record is usually in flight, and has arrived by now. Otherwise it needs a round (M9).
+      const recorded = new Set(fetched.recorded);
+      const uncopied = wanted.filter((missing) => recorded.has(missing.key) && !this.#isUpToDate(missing));
+      const needRounds = [...mended.refused, ...uncopied.map(({ key }) => key)];
+      done(rest.length - fetched.rest.length - needRounds.length);
+      await this.#runIdentityRounds(needRounds, done);
       rest = fetched.rest;
     }
   }

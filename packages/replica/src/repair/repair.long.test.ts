@@ -99,10 +99,9 @@ describe(`anti-entropy repair of a member that missed writes (seed ${seed})`, ()
     // A round among the other members finds no value, and leaves promises that reject any copy of it.
     cluster.network.filter((_, from, to) => ([from, to].includes(c.address) ? "drop" : "deliver"));
     await cluster.change(a, "k", () => ({ kind: "keep", output: undefined }));
-    expect([...(await registersOf(a)).values(), ...(await registersOf(c)).values()]).toEqual([
-      "promise 0.0",
-      expect.stringMatching(/^value /),
-    ]);
+    // Promises for an absent key are not written (M13).
+    expect([...(await registersOf(a)).values()]).toEqual([]);
+    expect([...(await registersOf(c)).values()]).toEqual([expect.stringMatching(/^value /)]);
     cluster.network.filter(undefined);
     await cluster.until("all stores are equal", areStoresEqual);
     expect(await cluster.get(a, "k")).toBe("\0");

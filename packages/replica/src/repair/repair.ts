@@ -1,4 +1,4 @@
-import { type Member, suspendedIn, storesIn } from "@quorate/membership";
+import { type Member, suspendedIn, storesIn, supports } from "@quorate/membership";
 import { sleep } from "@quorate/primitives";
 import { type ProposerId, type StoreId, isQuorum, quorumOf } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
@@ -85,6 +85,7 @@ export class Repair {
     this.#requests = new RepairRequests({
       ...options,
       timeoutMs: roundMs,
+      mayHaveRecords: () => supports(currentConfiguration.configuration, "transactionRecords"),
       hasReceivedSince: (store, sinceMs) => this.#lagTracker.hasReceivedSince(store, sinceMs),
       onRetry: (store) => this.#recheck.add(store),
     });

@@ -25,6 +25,8 @@ export interface RepairRequestsOptions {
   readonly exchange: Pick<Exchange, "request">;
   /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */
   readonly supportsDigests: (member: Member) => boolean;
+  /** Whether registers may have transaction records, which a read does not report (M9). */
+  readonly mayHaveRecords?: () => boolean;
   readonly clock: Clock;
   /** How long to wait for a member's response once another member has responded. */
   readonly timeoutMs: number;
@@ -49,6 +51,8 @@ export interface CompareResponse {
 /** The values that a member returned, and the keys that remain to be fetched. */
 export interface Fetched {
   readonly copies: Copies;
+  /** The keys that the member did not copy, because they may have a transaction record (M9). */
+  readonly recorded: readonly string[];
   readonly rest: readonly string[];
 }
 
@@ -91,12 +95,14 @@ export class RepairRequests {
 
   /** Fetches a member's accepted values for these keys, in order. Resolves with undefined if it does not respond. */
   async fetch(member: Member, context: Context, keys: readonly string[]): Promise<Fetched | undefined> {
-    if (!this.#options.supportsDigests(member)) return this.#fetchByReads(member, context, keys);
+    const { supportsDigests, mayHaveRecords } = this.#options;
+    if (!supportsDigests(member))
+      return mayHaveRecords?.() === true ? undefined : this.#fetchByReads(member, context, keys);
     const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys });
     if (response?.kind !== "fetched") return undefined;
-    const { copies } = response;
-    const last = copies.keys.at(-1);
-    return { copies, rest: last === undefined ? [] : keys.slice(keys.indexOf(last) + 1) };
+    const { copies, recorded = [] } = response;
+    const last = Math.max(...[copies.keys, recorded].map((list) => keys.indexOf(list.at(-1) ?? "")));
+    return { copies, recorded, rest: last < 0 ? [] : keys.slice(last + 1) };
   }
 
   stop(): void {
@@ -116,7 +122,7 @@ export class RepairRequests {
       copies.ballots.push(response.accepted);
       copies.values.push(response.value);
     }
-    return { copies, rest: keys.slice(readsMax) };
+    return { copies, recorded: [], rest: keys.slice(readsMax) };
   }
 
   /**

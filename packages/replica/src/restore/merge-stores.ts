@@ -2,30 +2,53 @@ import { type Ballot, isZeroBallot } from "@quorate/synod";
 import type { BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import { reservedEnd } from "../encoding/keys.ts";
 import { type SnapshotPage, mergeSnapshotPages } from "../backup/merge-pages.ts";
+import { type Rollback, createRollbackFilter, findRollbacks } from "../backup/rollbacks.ts";
+import { readRecords } from "../encoding/transaction-record.ts";
 import type { SurvivingStore } from "./survey.ts";
 
 /** The page size per store. One page of every store is in memory at a time. */
-const entriesMax = 1_000;
+const pageEntriesMax = 1_000;
 const bytesMax = 1024 * 1024;
 
 /**
  * Merges the registers of several stores in key order, taking the value with the highest accepted ballot for each key
- * (R6).
+ * (R6). The transactions that {@link findUndecidedTransactions} returns are rolled back (M11).
  */
 export async function* mergeStoreRegisters(
   stores: readonly SurvivingStore[],
 ): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
+  const rollBack = createRollbackFilter(await findStoreRollbacks(stores));
   for (let after: string | undefined = reservedEnd; after !== undefined; ) {
     const parts: SnapshotPage[] = [];
-    for (const store of stores) parts.push(await readPage(store, after));
+    for (const store of stores) parts.push(await readPage(store, after, pageEntriesMax));
     const { entries, end } = mergeSnapshotPages(parts);
-    yield entries;
+    yield rollBack(entries);
     after = end;
   }
 }
 
+/**
+ * Returns the keys of each transaction that is not marked committed and is the latest write to only some of its keys
+ * (M11). If the stores are an intact majority, these transactions never committed. Otherwise they may have, and
+ * {@link mergeStoreRegisters} then omits their writes although it keeps later ones.
+ */
+export async function findUndecidedTransactions(
+  stores: readonly SurvivingStore[],
+): Promise<readonly (readonly string[])[]> {
+  return (await findStoreRollbacks(stores)).map(({ keys }) => keys);
+}
+
+function findStoreRollbacks(stores: readonly SurvivingStore[]): Promise<readonly Rollback[]> {
+  return findRollbacks(
+    stores.map((store) => ({
+      records: readRecords(store.head.meta),
+      readPage: (after, _, entriesMax) => readPage(store, after, Math.min(entriesMax, pageEntriesMax)),
+    })),
+  );
+}
+
 /** Reads the next page of a store, without registers that hold only a promise. */
-async function readPage(store: SurvivingStore, after: string): Promise<SnapshotPage> {
+async function readPage(store: SurvivingStore, after: string, entriesMax: number): Promise<SnapshotPage> {
   const { entries, last } = await store.list(after, entriesMax, bytesMax);
   const [keys, ballots, values]: [string[], Ballot[], Uint8Array[]] = [[], [], []];
   for (const [key, { accepted, value }] of entries) {

@@ -106,7 +106,12 @@ export function createControlledStore(disk: MemoryDisk = createMemoryDisk()): Co
   };
 }
 
-type PageLimits = Pick<AcceptorHostOptions, "pageEntriesMax" | "pageBytesMax">;
+type HostLimits = Partial<
+  Pick<
+    AcceptorHostOptions,
+    "pageEntriesMax" | "pageBytesMax" | "frameBytesMax" | "volatilePromisesBytesMax" | "roundMs"
+  >
+>;
 
 export interface TestHost {
   readonly host: AcceptorHost;
@@ -121,10 +126,10 @@ export interface TestHost {
   request(body: FencedBody | ControlBody, link?: ConfigurationEntry): ResponseBody[];
 }
 
-/** Starts an acceptor on a newly formatted store that belongs to no cluster. */
-async function startAcceptorHost(limits: PageLimits): Promise<TestHost> {
+/** Starts an acceptor, and formats its store if the disk is blank. By default, it writes every promise to the store. */
+export async function startAcceptorHost(limits: HostLimits, disk?: MemoryDisk): Promise<TestHost> {
   const clock = new ManualClock();
-  const store = createControlledStore();
+  const store = createControlledStore(disk);
   let drawn = 0;
   const opened = await loadStoreState({ store, random: { uint32: () => ++drawn } }, await store.open());
   store.batches.length = 0;
@@ -140,6 +145,10 @@ async function startAcceptorHost(limits: PageLimits): Promise<TestHost> {
     clock,
     observe: (event) => events.push(event),
     cachedRegistersBytesMax: 16 * 1024 * 1024,
+    pageEntriesMax: 100,
+    pageBytesMax: 1024,
+    frameBytesMax: 4 * 1024 * 1024,
+    volatilePromisesBytesMax: 0,
     ...limits,
     onAdopted: ({ configuration }) => adopted.push(configuration.epoch),
     onFatal: (error) => fatal.push(error),
@@ -162,9 +171,10 @@ async function startAcceptorHost(limits: PageLimits): Promise<TestHost> {
 
 /** Starts an acceptor whose store is the only member of a cluster. */
 export async function startMember(
-  limits: PageLimits = { pageEntriesMax: 100, pageBytesMax: 1024 },
+  limits: HostLimits = {},
+  disk?: MemoryDisk,
 ): Promise<TestHost & ReturnType<typeof buildGrowthHistory>> {
-  const test = await startAcceptorHost(limits);
+  const test = await startAcceptorHost(limits, disk);
   const growth = buildGrowthHistory([test.self, memberOf("b"), memberOf("c")]);
   const formed = test.host.formCluster(cluster, growth.first, undefined);
   await test.clock.settle();

@@ -28,7 +28,12 @@ export function wrapConnections(
 ): Transport {
   const wrappers = new WeakMap<PeerConnection, PeerConnection>();
   const wrap = (connection: PeerConnection, peer: string): PeerConnection => {
-    const wrapper = wrappers.get(connection) ?? { send: createSend(connection, peer) };
+    const wrapper = wrappers.get(connection) ?? {
+      send: createSend(connection, peer),
+      get protocol() {
+        return connection.protocol;
+      },
+    };
     wrappers.set(connection, wrapper);
     return wrapper;
   };

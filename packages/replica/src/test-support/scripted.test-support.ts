@@ -92,8 +92,8 @@ export async function startScriptedReplica(
     clock,
     random: { uint32: () => ++drawn },
     // Membership monitoring and garbage collection are off by default, because their requests would interfere with the
-    // script.
-    limits: { ...testLimits, watchMs: 1e9, settleMs: 1e9, ...limits },
+    // script. Every promise is written, so that a script can delay the local vote by blocking the store.
+    limits: { ...testLimits, watchMs: 1e9, settleMs: 1e9, volatilePromisesBytesMax: 0, ...limits },
     observe: (event) => events.push(event),
     failpoint: () => Promise.resolve(),
     ...(commands === undefined ? {} : { commands }),

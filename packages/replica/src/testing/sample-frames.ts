@@ -12,7 +12,14 @@ import {
   leaveJoint,
   withSnapshot,
 } from "@quorate/membership";
-import { type Ballot, type ProposerId, type StoreId, counterLimit, zeroBallot } from "@quorate/synod";
+import {
+  type Ballot,
+  type ProposerId,
+  type RecordSummary,
+  type StoreId,
+  counterLimit,
+  zeroBallot,
+} from "@quorate/synod";
 import type { ResponseBody, Frame, Message, RequestBody, Rejection } from "../api/frame.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 
@@ -71,6 +78,13 @@ const announcements: { readonly [Key in Phase]: Announcement } = {
 
 const behind: ReplicationLag = { isBehind: true, missing: Number.MAX_SAFE_INTEGER, comparedMs: undefined };
 const upToDate: ReplicationLag = { isBehind: false, missing: 0, comparedMs: 60_000 };
+
+const id = `${process}.1`;
+const transaction = { id, keys: [keys[0], keys[1]], ballots: [ballot, { ...ballot, counter: 300 }] };
+const highTransaction = { id: `${other}.2`, keys: [keys[3]], ballots: [{ ...highBallot, counter: counterLimit - 1 }] };
+const next: Ballot = { ...ballot, counter: 301 };
+const unmarkedRecord: RecordSummary = { id, keys: transaction.keys, isCommitted: false };
+const committedRecord: RecordSummary = { id: highTransaction.id, keys: highTransaction.keys, isCommitted: true };
 
 const requests: Samples<RequestBody> = {
   compare: [
@@ -150,6 +164,27 @@ const requests: Samples<RequestBody> = {
   reserve: [
     { kind: "reserve", token: "token", list: ["n1=http://a:1", "n2=http://b:2"], former: "store-n1" as StoreId },
   ],
+  prepareAll: [
+    { kind: "prepareAll", keys: transaction.keys, ballot, transaction: id },
+    { kind: "prepareAll", keys: [keys[3]], ballot: highBallot, transaction: undefined },
+  ],
+  acceptAll: [
+    { kind: "acceptAll", ...transaction, values: [value, empty], previous: [empty, value], next },
+    { kind: "acceptAll", ...highTransaction, values: [empty], previous: [empty], next: highBallot },
+    { kind: "acceptAll", ...highTransaction, values: [empty], previous: undefined, next: highBallot },
+  ],
+  commit: [
+    { kind: "commit", ...transaction, next },
+    { kind: "commit", ...highTransaction, next: highBallot },
+  ],
+  forget: [
+    { kind: "forget", ids: [id, highTransaction.id] },
+    { kind: "forget", ids: [] },
+  ],
+  records: [
+    { kind: "records", epoch: 2 ** 33, offset: Number.MAX_SAFE_INTEGER },
+    { kind: "records", epoch: 3, offset: 0 },
+  ],
 };
 
 const probed: ProbeResponse = {
@@ -184,14 +219,52 @@ const answers: Samples<ResponseBody> = {
     { kind: "differs", page: { keys: [], ballots: [], values: undefined, end: undefined, total: 0 }, standing: behind },
   ],
   fetched: [
+    { kind: "fetched", copies, recorded: [keys[3]] },
     { kind: "fetched", copies },
+    { kind: "fetched", copies: { keys: [], ballots: [], values: [] }, recorded: [keys[0], keys[1]] },
     { kind: "fetched", copies: { keys: [], ballots: [], values: [] } },
   ],
   told: [
     { kind: "told", number: 7, after: 0, upTo: Number.MAX_SAFE_INTEGER, keys: copies.keys, ballots: copies.ballots },
     { kind: "told", number: 0, after: 12, upTo: 12, keys: [], ballots: [] },
   ],
+  promisedAll: [
+    {
+      kind: "promisedAll",
+      reports: [
+        { accepted: ballot, value, record: unmarkedRecord, previous: empty },
+        { accepted: highBallot, value: undefined },
+        { accepted: ballot, value: empty, record: unmarkedRecord, previous: value },
+      ],
+      floor: highBallot,
+    },
+    {
+      kind: "promisedAll",
+      reports: [
+        { accepted: zeroBallot, value: undefined },
+        { accepted: ballot, value: empty },
+        { accepted: highBallot, value, record: committedRecord },
+        { accepted: ballot, value, record: unmarkedRecord },
+      ],
+      floor: zeroBallot,
+    },
+    { kind: "promisedAll", reports: [], floor: zeroBallot },
+  ],
+  committed: [{ kind: "committed" }],
+  recordPage: [
+    {
+      kind: "recordPage",
+      records: [
+        { ...transaction, previous: [value, empty] },
+        { ...highTransaction, previous: undefined },
+      ],
+      isLast: false,
+    },
+    { kind: "recordPage", records: [], isLast: true },
+  ],
   promised: [
+    { kind: "promised", accepted: ballot, value, floor: highBallot, record: unmarkedRecord },
+    { kind: "promised", accepted: highBallot, value: empty, floor: zeroBallot, record: committedRecord },
     { kind: "promised", accepted: ballot, value, floor: highBallot },
     { kind: "promised", accepted: ballot, value: empty, floor: zeroBallot },
     { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot },
@@ -214,6 +287,8 @@ const answers: Samples<ResponseBody> = {
     { kind: "page", page: { keys: [], last: true, total: 0 } },
   ],
   scanned: [
+    { kind: "scanned", page: { ...copies, end: undefined, total: 2, recorded: [keys[1]] } },
+    { kind: "scanned", page: { ...copies, values: undefined, end: keys[3], total: 2, recorded: copies.keys } },
     { kind: "scanned", page: { ...copies, end: undefined, total: 2 } },
     { kind: "scanned", page: { ...copies, values: undefined, end: keys[3], total: Number.MAX_SAFE_INTEGER } },
     { kind: "scanned", page: { keys: [], ballots: [], values: [], end: "", total: 0 } },

@@ -1,6 +1,6 @@
 import type { Frame, Message } from "../api/frame.ts";
 import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
-import { isReadableBy, leastPeerProtocol } from "../api/protocol.ts";
+import { isReadableBy, leastPeerProtocol, protocolOf } from "../api/protocol.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { TestRunner } from "./runner.ts";
 import { assertDeepEqual } from "./same.ts";
@@ -104,7 +104,8 @@ function declareDeliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    const frame = frameWith(await supportedSamples(link, mailbox));
+    const messages = await supportedSamples(link, mailbox);
+    const frame = { ...frameWith(messages), ...(supportsTransactions(link) && { floorCounter: 2 ** 40 }) };
     link.send(frame);
     assertDeepEqual((await mailbox.next()).frame, frame, "the frame");
     await expectArrival(bed, probeFrame);
@@ -178,7 +179,17 @@ async function supportedSamples(link: PeerConnection, mailbox: Mailbox): Promise
   link.send(probeFrame);
   await mailbox.next();
   const { protocol = leastPeerProtocol } = link;
-  return sampleMessages.filter((message) => isReadableBy(protocol, message));
+  const readable = sampleMessages.filter((message) => isReadableBy(protocol, message));
+  return supportsTransactions(link) ? readable : readable.filter((message) => !reportsRecords(message));
+}
+
+function supportsTransactions({ protocol = leastPeerProtocol }: PeerConnection): boolean {
+  return protocol >= protocolOf("acceptAll");
+}
+
+/** Whether a response of an older kind has a field that was added for transactions. */
+function reportsRecords({ body }: Message): boolean {
+  return "record" in body || "recorded" in body || (body.kind === "scanned" && "recorded" in body.page);
 }
 
 function numberedFrame(number: number): Frame {

@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
-import { emptyEnvelope } from "../encoding/envelope.ts";
+import { type Envelope, emptyEnvelope } from "../encoding/envelope.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { Transactions } from "./transactions.ts";
+import { outcomeUnknownError } from "./commit-attempt.ts";
+import { createLockingTransactions } from "./stubbed-transactions.test-support.ts";
 
 it("a transaction fails at its deadline even if the rounds that release its locks get no response", async () => {
   const clock = createManualClock();
@@ -23,25 +24,27 @@ it("a transaction fails at its deadline even if the rounds that release its lock
     );
     return { output, revision: undefined, version: 0 };
   };
-  const transactions = new Transactions({
-    proposer: { runStep, cancel: () => {}, checkOverload: () => undefined },
-    currentConfiguration: { configuration: undefined },
-    cachedRegisterOf: () => undefined,
-    registerOf: () => Promise.resolve(undefined),
-    read: () => Promise.resolve(undefined),
-    isMember: () => true,
-    phaseMs: () => 1,
-    latencyMs: () => 0,
-    failpoint: () => Promise.resolve(),
-    clock,
-    random: { uint32: () => 0 },
-    process: "p",
-    bounds: { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true },
-    frameBytesMax: 1_000_000,
-  });
+  const transactions = createLockingTransactions(clock, { runStep, cancel: () => {} });
   let end: unknown;
   const writeNothing = () => ({ writes: new Map(), output: undefined });
   transactions.run(["a", "b"], writeNothing, 1_000).catch((error: unknown) => (end = error));
   await clock.advance(1_010);
   expect(end).toMatchObject({ outcome: "not-applied" });
+});
+
+it("a transaction tries again if the outcome of a lock request is unknown before its deadline", async () => {
+  const clock = createManualClock();
+  const envelopes = new Map<string, Envelope>();
+  let requests = 0;
+  const runStep = async <Output>(key: string, step: TransactionStep<Output>) => {
+    if (++requests === 2) throw outcomeUnknownError("later writes removed the record of this operation");
+    const result = step(envelopes.get(key) ?? emptyEnvelope, emptyEnvelope);
+    const transactionState = result.kind === "mark" ? result.transactionState : envelopes.get(key)?.transactionState;
+    envelopes.set(key, { ...emptyEnvelope, ...(transactionState && { transactionState }) });
+    return { output: result.output, revision: undefined, version: 0 };
+  };
+  const transactions = createLockingTransactions(clock, { runStep, cancel: () => {} });
+  const result = transactions.run(["a", "b"], () => ({ writes: new Map(), output: "done" }), 1_000);
+  await clock.advance(10);
+  expect(await result).toBe("done");
 });

@@ -7,12 +7,13 @@ import type { Locked } from "./steps.ts";
 import { writeBytesOf } from "./resolution.ts";
 
 /**
- * The contents of a group commit's locked keys, as its transactions change them one after another in memory (R23). It
+ * The contents of a group commit's keys, as its transactions change them one after another in memory (R23). It
  * performs no I/O.
  *
- * The n-th write to a key gets the revision n positions after the key's lock, in the round that took the lock. If the
- * group commits, the key stayed locked for the rest of that round, so no other write has that revision, and every later
- * write has a higher one. A transaction therefore sees the final revision of an earlier transaction's write.
+ * The n-th write to a key gets the revision n positions after the one at which the group acquired the key: in the round
+ * that took its lock, or that will carry its proposal. If the group commits, nothing else changed the key in the rest of
+ * that round, so no other write has that revision, and every later write has a higher one. A transaction therefore sees
+ * the final revision of an earlier transaction's write.
  */
 export class Draft {
   readonly #locked: ReadonlyMap<string, Locked>;

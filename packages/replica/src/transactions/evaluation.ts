@@ -19,13 +19,15 @@ export interface EvaluationInput {
   readonly keysBytes: number;
   /** Whether further transactions of the group commit may run after one that writes. */
   readonly isChaining: boolean;
-  /** Whether transactions outside the group wait for its keys. */
+  /** Whether operations outside the group wait for its keys. */
   readonly isAwaited: () => boolean;
 }
 
 /** The result of one transaction, which is valid only if its group commits. */
 export interface EvaluationResult {
   readonly transaction: PendingTransaction;
+  readonly run: TransformRun;
+  /** The outcome of the run, or an error if its writes are invalid. */
   readonly verdict: TransformOutcome;
   readonly isWriting: boolean;
   /** The revision and version of each of the transaction's keys after it has run. */
@@ -74,7 +76,7 @@ export class Evaluation {
       while (run.verdict === undefined && !transaction.isDone() && !this.#isOverdue()) await this.#waitForProgress(run);
       if (transaction.isDone()) continue;
       if (run.verdict === undefined) this.#detachSlowRun(transaction, run, startedAtMs);
-      else if (!this.#tryAddResult(transaction, run.verdict)) {
+      else if (!this.#tryAddResult(transaction, run, run.verdict)) {
         // The commit record is full. Smaller groups avoid locking keys for transactions that will not fit.
         sizeMax = Math.max(1, 2 * this.results.length);
         transaction.groupSizeMax = Math.min(transaction.groupSizeMax, sizeMax);
@@ -97,7 +99,8 @@ export class Evaluation {
       const run = transaction.run(this.draft.contentsOf(transaction.keys));
       while (run.verdict === undefined && !transaction.isDone() && !this.#isOverdue()) await this.#waitForProgress(run);
       // The first result remains valid at its position if the second is late or does not fit.
-      if (run.verdict === undefined || transaction.isDone() || !this.#tryAddResult(transaction, run.verdict)) continue;
+      if (run.verdict === undefined || transaction.isDone() || !this.#tryAddResult(transaction, run, run.verdict))
+        continue;
       this.results.splice(this.results.indexOf(result), 1);
     }
   }
@@ -108,7 +111,7 @@ export class Evaluation {
   }
 
   /** Adds a transaction's result. Returns false, and adds nothing, if its writes do not fit into the commit record. */
-  #tryAddResult(transaction: PendingTransaction, unchecked: TransformOutcome): boolean {
+  #tryAddResult(transaction: PendingTransaction, run: TransformRun, unchecked: TransformOutcome): boolean {
     const { draft } = this;
     const verdict = this.#validateOutcome(transaction, unchecked);
     const isWriting = verdict.kind === "resolved" && verdict.resolution.writes.size > 0;
@@ -123,7 +126,7 @@ export class Evaluation {
       const current = draft.currentOf(key);
       return { revision: current?.revision, version: current?.version ?? 0 };
     });
-    this.results.push({ transaction, verdict, isWriting, after });
+    this.results.push({ transaction, run, verdict, isWriting, after });
     return true;
   }
 

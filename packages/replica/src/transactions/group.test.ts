@@ -1,17 +1,16 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { SlowStep } from "../api/delays.ts";
 import type { Message } from "../api/frame.ts";
 import type { Failpoint, Transport } from "../api/ports.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
-import type { TestNode } from "../test-support/cluster.test-support.ts";
+import type { TestClusterOptions, TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { evaluationMs } from "./evaluation.ts";
 import { groupSizeLimit } from "./group.ts";
 import { transactionFailpoints } from "./lock-resolver.ts";
 
 /** Starts three nodes. Groups are coordinated by `n3`, which calls `hooks.at` at each failpoint. */
-async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
+async function startAt(options: TestClusterOptions) {
   const reached: string[] = [];
   const hooks: { at: Failpoint } = { at: () => Promise.resolve() };
   const failpoint = (name: string): Promise<void> => {
@@ -49,7 +48,12 @@ const isRepair = ({ kind }: Message["body"]): boolean => kind === "compare" || k
 const neverResolve = (): Promise<never> => new Promise(() => {});
 const errorOf = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
 
-describe("a group commit of conflicting transactions", () => {
+describe.each([
+  ["one accept", 5],
+  ["locks", 4],
+])("a group commit of conflicting transactions with %s", (_, firstLevel) => {
+  const start = (options: TestClusterOptions = {}) => startAt({ ...options, firstLevel });
+
   it("commits conflicting transactions with one write, in arrival order", async () => {
     const { append, texts: readTexts, commits: commitCount } = await start();
     const outputs = await Promise.all([append("ab", "1"), append("bc", "2"), append("ac", "3")]);
@@ -234,8 +238,48 @@ describe("a group commit of conflicting transactions", () => {
     expect([(await readTexts("b"))[0]?.length, commitCount()]).toEqual([100_000, 2]);
   });
 
+  it("commits a transaction that sets primaryBytesMax in a group of its own", async () => {
+    const { transact, texts: readTexts, commits: commitCount } = await start({ limits: { payloadBytesMax: 1_000 } });
+    const writes = new Map([["b", encodeText("x".repeat(5_000))]]);
+    const writeLarge = () => ({ writes, primaryBytesMax: 5_000, output: undefined });
+    await Promise.all([transact(["a", "b"], readOnly), transact(["b", "c"], writeLarge)]);
+    expect((await readTexts("b"))[0]).toHaveLength(5_000);
+    expect(commitCount()).toBe(2);
+    await expect(transact(["a", "b"], writeLarge)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
+  });
+
+  it.each(transactionFailpoints)(
+    "stays atomic and releases its keys if its coordinator crashes at %s",
+    async (point) => {
+      const { cluster, n1, n2, n3, hooks, append } = await start();
+      const reached = Promise.withResolvers<void>();
+      hooks.at = (name) => (name === point ? (reached.resolve(), neverResolve()) : Promise.resolve());
+      const calls = [append("ab", "1"), append("bc", "2"), append("ac", "3")].map(errorOf);
+      await reached.promise;
+      n3.crash();
+      hooks.at = () => Promise.resolve();
+      const diedAtMs = cluster.now();
+      const deadline = diedAtMs + 5_000;
+      const [found] = await Promise.all([
+        n1.replica.transact(["a", "b", "c"], readOnly, deadline),
+        n2.replica.transact(["b", "c"], readOnly, deadline),
+      ]);
+      const { version } = await cluster.put(n2, "c", "free");
+      expect(cluster.now() - diedAtMs).toBeLessThan(1_000);
+      const isDecided = point === "txn-decided" || point === "txn-finished";
+      expect(["a", "b", "c"].map((key) => textOf(found, key))).toEqual(isDecided ? ["13", "12", "23"] : ["", "", ""]);
+      expect(version).toBe(isDecided ? 3 : 1);
+      for (const result of await Promise.all(calls)) {
+        if (point === "txn-finished") expect(result).toBeInstanceOf(Array);
+        else expect(result).toMatchObject({ outcome: isDecided ? "unknown" : "not-applied" });
+      }
+    },
+  );
+});
+
+describe("a group commit with locks", () => {
   it("gets a longer lock timeout if it has many keys, so that a reader does not abort it", async () => {
-    const { cluster, n1, hooks, transact, commits: commitCount } = await start();
+    const { cluster, n1, hooks, transact, commits: commitCount } = await startAt({ firstLevel: 4 });
     const keys = Array.from({ length: 256 }, (_, index) => `k${index}`);
     let attempts = 0;
     let read: Promise<unknown> | undefined;
@@ -249,26 +293,12 @@ describe("a group commit of conflicting transactions", () => {
     expect([attempts, commitCount(), await read]).toEqual([1, 1, "."]);
   });
 
-  it("commits a transaction that sets primaryBytesMax in a group of its own", async () => {
-    const { transact, texts: readTexts, commits: commitCount } = await start({ limits: { payloadBytesMax: 1_000 } });
-    const writes = new Map([["b", encodeText("x".repeat(5_000))]]);
-    const writeLarge = () => ({ writes, primaryBytesMax: 5_000, output: undefined });
-    await Promise.all([transact(["a", "b"], readOnly), transact(["b", "c"], writeLarge)]);
-    expect((await readTexts("b"))[0]).toHaveLength(5_000);
-    expect(commitCount()).toBe(2);
-    await expect(transact(["a", "b"], writeLarge)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
-  });
-
   it("keeps its commit record on its lowest key when a transaction with a lower key arrives", async () => {
-    const { cluster, n1, n3, hooks, append } = await start();
+    const { n3, hooks, append } = await startAt({ firstLevel: 4 });
     const records: string[][] = [];
-    let attempts = 0;
     let late: Promise<unknown> | undefined;
     hooks.at = async (name) => {
-      // The put aborts the first attempt. The second locks its keys in order, and admits transactions after its primary
-      // lock.
-      if (name === "txn-home-held" && ++attempts === 1) await cluster.put(n1, "c", "w");
-      else if (name === "txn-home-held") late ??= append("ac", "2");
+      if (name === "txn-home-held") late ??= append("ac", "2");
       if (name !== "txn-decided") return;
       const { registers } = await n3.replica.inspect({ prefix: "", after: undefined, entriesMax: 10 });
       records.push(...registers.flatMap(({ key, note }) => (note === undefined ? [] : [[key, ...note.keys]])));
@@ -281,29 +311,10 @@ describe("a group commit of conflicting transactions", () => {
     ]);
   });
 
-  it("locks all its keys in one round trip", async () => {
-    const { cluster, n1, n3, hooks, append } = await start();
-    for (const key of "abc") await cluster.put(n1, key, "0");
-    const sent: string[][] = [];
-    cluster.network.filter(({ messages }, from, to) => {
-      const phases = messages.flatMap(({ body }) => ("key" in body ? [`${body.kind} ${body.key}`] : []));
-      if (from === n3.address && to === n1.address && phases.length > 0) sent.push(phases);
-      return "deliver";
-    });
-    hooks.at = async (name) => {
-      if (name === "txn-held") cluster.network.filter(undefined);
-    };
-    await append("abc", "1");
-    expect(sent).toEqual([
-      ["prepare a", "prepare b", "prepare c"],
-      ["accept a", "accept b", "accept c"],
-    ]);
-  });
-
   it.each(["prepare", "accept"])(
     "does not rely on a secondary lock while the primary key's %s is lost",
     async (phase) => {
-      const { cluster, n1, n3, append, texts: readTexts } = await start();
+      const { cluster, n1, n3, append, texts: readTexts } = await startAt({ firstLevel: 4 });
       await cluster.put(phase === "prepare" ? n1 : n3, "a", "0");
       await cluster.put(n3, "b", "0");
       // Drop only the messages about the primary key, in both directions, so that the coordinator cannot vote on it
@@ -340,7 +351,7 @@ describe("a group commit of conflicting transactions", () => {
       listen: (receive) => plain.listen(receive),
       close: () => plain.close(),
     });
-    const { cluster, n1, n3, append, texts: readTexts } = await start({ transport });
+    const { cluster, n1, n3, append, texts: readTexts } = await startAt({ transport, firstLevel: 4 });
     await cluster.put(n3, "b", "0");
     // The lookup misses the coordinator's store and skips its accept phase, so only its promises can reject the lock.
     isDelayed = ({ body }, to) =>
@@ -354,21 +365,35 @@ describe("a group commit of conflicting transactions", () => {
     expect(await readTexts("ab")).toEqual(["1", "w1"]);
   });
 
-  it("attributes the wait for the primary key's prepare phase to the transaction in slow-operation reports", async () => {
-    const steps: SlowStep[] = [];
-    const delays = { operationMs: 1, onOperation: () => {}, stepMs: 10, onStep: steps.push.bind(steps) };
-    const { cluster, n3, append } = await start({ delays });
-    await cluster.put(n3, "b", "0");
-    cluster.network.filter(() => "drop");
-    const appended = append("ab", "1");
-    await cluster.until("the secondary lock has stopped waiting", () => steps.some(({ key }) => key === "b"));
+  it("does not overwrite the commit record of a crashed coordinator on its primary key", async () => {
+    const { cluster, n1, n3, hooks, append, texts: readTexts } = await startAt({ firstLevel: 4 });
+    const decided = Promise.withResolvers<void>();
+    hooks.at = (name) => (name === "txn-decided" ? (decided.resolve(), neverResolve()) : Promise.resolve());
+    void errorOf(append("ab", "1"));
+    await decided.promise;
+    n3.crash();
+    hooks.at = () => Promise.resolve();
+    await n1.replica.transact(["a", "c"], appendToAll("2"), cluster.now() + 5_000);
+    expect(await readTexts("abc")).toEqual(["12", "1", "2"]);
+  });
+
+  it("reports an unknown outcome if another node has finished its commit before it times out", async () => {
+    const { cluster, n3, hooks, append, texts: readTexts } = await startAt({ firstLevel: 4 });
+    hooks.at = async (name) => {
+      if (name === "txn-held") cluster.network.filter((_, __, to) => (to === n3.address ? "drop" : "deliver"));
+    };
+    const outcome = errorOf(append("ab", "1", 8_000));
+    await cluster.pause(10);
+    cluster.network.filter((_, from, to) => ([from, to].includes(n3.address) ? "drop" : "deliver"));
+    // Background recovery removes the commit record meanwhile, so the primary key no longer shows the outcome.
+    await cluster.pause(8_000);
     cluster.network.filter(undefined);
-    await appended;
-    expect(steps.find(({ key }) => key === "b")?.step).toBe("transaction");
+    expect(await outcome).toMatchObject({ outcome: "unknown" });
+    expect(await readTexts("ab")).toEqual(["1", "1"]);
   });
 
   it("has at most one writer below format level 4, and stores the commit record that release 0.2.0 reads", async () => {
-    const { cluster, n1, n3, append, transact, commits: commitCount } = await start({ firstLevel: 3 });
+    const { cluster, n1, n3, append, transact, commits: commitCount } = await startAt({ firstLevel: 3 });
     const reported: unknown[] = [];
     const [, , seen] = await Promise.all([
       append("ab", "1"),
@@ -382,32 +407,4 @@ describe("a group commit of conflicting transactions", () => {
     // An assigned revision would follow the position of the lock.
     expect(b).toMatchObject({ version: 2, revision: expect.stringMatching(/\.0$/) });
   });
-
-  it.each(transactionFailpoints)(
-    "stays atomic and releases its keys if its coordinator crashes at %s",
-    async (point) => {
-      const { cluster, n1, n2, n3, hooks, append } = await start();
-      const reached = Promise.withResolvers<void>();
-      hooks.at = (name) => (name === point ? (reached.resolve(), neverResolve()) : Promise.resolve());
-      const calls = [append("ab", "1"), append("bc", "2"), append("ac", "3")].map(errorOf);
-      await reached.promise;
-      n3.crash();
-      hooks.at = () => Promise.resolve();
-      const diedAtMs = cluster.now();
-      const deadline = diedAtMs + 5_000;
-      const [found] = await Promise.all([
-        n1.replica.transact(["a", "b", "c"], readOnly, deadline),
-        n2.replica.transact(["b", "c"], readOnly, deadline),
-      ]);
-      const { version } = await cluster.put(n2, "c", "free");
-      expect(cluster.now() - diedAtMs).toBeLessThan(1_000);
-      const isDecided = point === "txn-decided" || point === "txn-finished";
-      expect(["a", "b", "c"].map((key) => textOf(found, key))).toEqual(isDecided ? ["13", "12", "23"] : ["", "", ""]);
-      expect(version).toBe(isDecided ? 3 : 1);
-      for (const result of await Promise.all(calls)) {
-        if (point === "txn-finished") expect(result).toBeInstanceOf(Array);
-        else expect(result).toMatchObject({ outcome: isDecided ? "unknown" : "not-applied" });
-      }
-    },
-  );
 });

@@ -86,19 +86,22 @@ describe("an atomic read of several keys without locks", () => {
     expect(joinTexts((await reading)!)).toBe("12");
   });
 
-  it("reads the old values of keys that a slow transaction has locked, without aborting it", async () => {
-    const { n3, deadline, read } = await start();
-    let runs = 0;
-    const slowTransform = async (contents: Contents) => {
-      runs++;
-      return { ...writeAll("1")(contents), output: await read("abc") };
-    };
-    expect(await n3.replica.transact(["a", "b"], slowTransform, deadline())).toBe("000");
-    expect(runs).toBe(1);
-  });
+  it.each([4, 5])(
+    "reads the old values of a slow transaction's keys, without aborting it (format level %i)",
+    async (firstLevel) => {
+      const { n3, deadline, read } = await start({ firstLevel });
+      let runs = 0;
+      const slowTransform = async (contents: Contents) => {
+        runs++;
+        return { ...writeAll("1")(contents), output: await read("abc") };
+      };
+      expect(await n3.replica.transact(["a", "b"], slowTransform, deadline())).toBe("000");
+      expect(runs).toBe(1);
+    },
+  );
 
   it("does not read the old values of keys that a committed transaction still has locked", async () => {
-    const { write, read, runAtFailpoint } = await start();
+    const { write, read, runAtFailpoint } = await start({ firstLevel: 4 });
     const [found] = await Promise.all([runAtFailpoint("txn-decided", () => read("b")), write("ab", "1")]);
     expect(found).toBe("1");
   });

@@ -17,7 +17,10 @@ export interface LockResolverOptions extends Pick<Dependencies, "phaseMs" | "clo
   readonly cachedRegisterOf: (key: string) => Register | undefined;
 }
 
-/** The failpoints of a transaction, in the order in which its coordinator reaches them. */
+/**
+ * The failpoints of a transaction, in the order in which its coordinator reaches them: it has its first lock, or has
+ * claimed its keys; it has all locks or promises; it is decided; its keys are updated, or its commit is acknowledged.
+ */
 export const transactionFailpoints = ["txn-home-held", "txn-held", "txn-decided", "txn-finished"] as const;
 export type TransactionFailpoint = (typeof transactionFailpoints)[number];
 
@@ -172,7 +175,8 @@ export class LockResolver {
   async #resolveLock(key: string, { transaction, primaryKey }: Lock): Promise<void> {
     const { proposer, clock } = this.#options;
     const deadline = clock.now() + cleanupTimeoutMs;
-    // A quorum read is not enough: the round's ballot must preempt a primary lock that is still in flight (R23).
+    // A quorum read is not enough: the round's ballot must preempt a primary lock that is still in flight, because
+    // release 0.3.0 requests all locks at once (R23).
     const { output: status } = await proposer.runStep(primaryKey, abortUnlessCommitted(transaction), deadline);
     if (key === primaryKey) return;
     const update =

@@ -65,6 +65,12 @@ export class PendingTransaction {
   readonly onKey: OnKey;
   readonly shouldYield: TransactionRequest["shouldYield"];
   stage: TransactionStage = "queued";
+  /** How often another node has preempted its proposal. */
+  lostBallots = 0;
+  /** The id of the last transaction whose lock prevented its proposal. */
+  lastBlocker: string | undefined;
+  /** Whether it cannot commit in one accept (M14). */
+  needsLocks = false;
   /** How often one of its keys was locked by another transaction. */
   lockFailures = 0;
   /** How often another operation aborted its group. */

@@ -22,8 +22,8 @@ const abandonedAfterMs = 5_000;
 const jitterMs = 1_000;
 
 /** The interval between checks, and the maximum number of registers that are resolved concurrently. */
-const checkIntervalMs = 250;
-const concurrencyMax = 64;
+export const checkIntervalMs = 250;
+export const concurrencyMax = 64;
 
 /** The maximum number of registers tracked. Others are resolved when an operation encounters them. */
 const trackedMax = 65_536;
@@ -73,10 +73,9 @@ export class TransactionRecovery {
     this.#cancel?.();
   }
 
-  /** Schedules a register for resolution. The random delay makes it likely that only one node does the work. */
   #scheduleResolution(key: string, transaction: string): void {
     const { clock, random } = this.#options;
-    const dueAtMs = clock.now() + abandonedAfterMs + (random.uint32() / 2 ** 32) * jitterMs;
+    const dueAtMs = clock.now() + abandonedDelayMs(random);
     this.#tracked.set(key, { transaction, dueAtMs });
   }
 
@@ -109,6 +108,11 @@ export class TransactionRecovery {
     if (state.commitRecord !== undefined) await lockResolver.resolveCommitRecord(key, state.commitRecord);
     else if (state.lock !== undefined) await lockResolver.resolveLock(key, state.lock);
   }
+}
+
+/** Returns how long to leave an unfinished transaction alone. The random part makes it likely that one node resolves it. */
+export function abandonedDelayMs(random: Random): number {
+  return abandonedAfterMs + (random.uint32() / 2 ** 32) * jitterMs;
 }
 
 /** Returns the id of a register's oldest transaction. A commit record is older than a lock on the same register. */

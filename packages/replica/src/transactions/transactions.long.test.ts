@@ -7,6 +7,9 @@ import { transactionFailpoints } from "./lock-resolver.ts";
 
 const names = ["n1", "n2", "n3"];
 
+/** At this format level every transaction takes locks, and so blocks the writes of other nodes. */
+const lockingLevel = 4;
+
 async function start(seed: number, options: Parameters<typeof startVirtualCluster>[2] = {}): Promise<VirtualCluster> {
   const cluster = await startVirtualCluster(names, seed, options);
   onTestFinished(() => cluster.close());
@@ -150,7 +153,7 @@ describe("a transaction", () => {
   });
 
   it("completes before a drain of its node ends", async () => {
-    const cluster = await start(9);
+    const cluster = await start(9, { firstLevel: lockingLevel });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const slowTransform: Transform<string> = async () => {
       await cluster.pause(60);
@@ -168,7 +171,7 @@ describe("a transaction", () => {
   });
 
   it("counts the changes that it blocks towards the limit of pending operations", async () => {
-    const cluster = await start(12, { limits: { pendingOperationsMax: 10 } });
+    const cluster = await start(12, { firstLevel: lockingLevel, limits: { pendingOperationsMax: 10 } });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const slowTransform: Transform<void> = async () => {
       await cluster.pause(60);
@@ -189,7 +192,7 @@ describe("a transaction", () => {
   });
 
   it("does not delay the shutdown of a node whose write it blocks", async () => {
-    const cluster = await start(10);
+    const cluster = await start(10, { firstLevel: lockingLevel });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const slowTransform: Transform<void> = async () => {
       await cluster.pause(90);

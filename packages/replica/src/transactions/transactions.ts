@@ -1,37 +1,35 @@
 import { supports } from "@quorate/membership";
-import { BoundedMap } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
-import { OperationError, notAppliedError } from "../api/error.ts";
+import { type OperationError, notAppliedError } from "../api/error.ts";
 import type { Transform } from "../api/transaction.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { memberOutdatedError } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { type CommitAttemptOptions, inDoubtTimeoutMs, noQuorumError } from "./commit-attempt.ts";
+import { inDoubtTimeoutMs, noQuorumError, outcomeUnknownError } from "./commit-attempt.ts";
 import { Group, type GroupOptions } from "./group.ts";
 import { LockFreeReader, type LockFreeReaderOptions } from "./lock-free-reader.ts";
 import { PendingTransaction } from "./pending-transaction.ts";
 import { TransactionQueue } from "./queue.ts";
 import { TransactionRecovery, type TransactionRecoveryOptions } from "./recovery.ts";
 import { type ResolutionBounds, validateResolution } from "./resolution.ts";
-import { type OnKey, LockResolver, type LockResolverOptions } from "./lock-resolver.ts";
-import { Turns, type TurnsOptions } from "./turns.ts";
+import { type OnKey, LockResolver, type LockResolverOptions, storedTransactionState } from "./lock-resolver.ts";
+import { LockAttempt } from "./lock-attempt.ts";
+import { ProposalAttempt, type ProposalAttemptOptions } from "./proposal-attempt.ts";
+import { RecordSweep, type RecordSweepOptions } from "./record-sweep.ts";
 
 export interface TransactionsOptions
-  extends LockResolverOptions,
-    Omit<TurnsOptions, "lockResolver" | "onForeignTransaction" | "isRouted">,
-    Pick<CommitAttemptOptions, "latencyMs">,
+  extends Omit<LockResolverOptions, "proposer">,
+    Omit<ProposalAttemptOptions, "proposer" | "lockResolver" | "nextNumber" | "onConflict" | "onBlocked">,
     Omit<TransactionRecoveryOptions, "lockResolver">,
+    Omit<RecordSweepOptions, "proposer">,
     Pick<LockFreeReaderOptions, "read">,
     ResolutionBounds {
-  readonly proposer: Pick<Proposer, "runStep" | "cancel" | "checkOverload">;
-  readonly currentConfiguration: Pick<CurrentConfiguration, "configuration">;
+  readonly proposer: ProposalAttemptOptions["proposer"] & Pick<Proposer, "cancel" | "checkOverload">;
   readonly delays?: Delays | undefined;
+  /** Called when a transaction has lost a ballot on a key, or encountered another node's transaction on it. */
+  readonly onContention?: (key: string) => void;
 }
-
-/** The maximum number of keys whose conflicts are remembered. */
-const contendedKeysMax = 4_096;
 
 /** Runs atomic multi-key transactions, and commits those that conflict in groups (R23). */
 export class Transactions {
@@ -39,12 +37,7 @@ export class Transactions {
   readonly #options: TransactionsOptions;
   readonly #lockResolver: LockResolver;
   readonly #recovery: TransactionRecovery;
-  readonly #turns: Turns;
-  /**
-   * When this node's transactions last conflicted with another node on each key, by encountering its lock or by losing
-   * a ballot. On a slow network, competing nodes mostly preempt each other before any lock is stored.
-   */
-  readonly #conflictAtMs = new BoundedMap<string, number>(contendedKeysMax);
+  readonly #sweep: RecordSweep;
   readonly #queue = new TransactionQueue<PendingTransaction, Group>();
   /** The running groups, by transaction id. */
   readonly #groupsById = new Map<string, Group>();
@@ -53,6 +46,7 @@ export class Transactions {
   readonly #running = new Map<PendingTransaction, (() => void) | undefined>();
   #arrivalCounter = 0;
   #groupCounter = 0;
+  #proposalCounter = 0;
   #blockedChanges = 0;
   #isStopped = false;
 
@@ -60,12 +54,14 @@ export class Transactions {
     this.#options = options;
     this.#lockResolver = new LockResolver(options);
     this.#recovery = new TransactionRecovery({ ...options, lockResolver: this.#lockResolver });
-    this.#turns = new Turns({
+    this.#sweep = new RecordSweep(options);
+    const attemptOptions = {
       ...options,
       lockResolver: this.#lockResolver,
-      onForeignTransaction: (key) => this.#recordConflict(key),
-      isRouted: (key) => this.#queue.groupOf(key)?.isRouted === true,
-    });
+      nextNumber: () => ++this.#proposalCounter,
+      onConflict: (keys: readonly string[]) => this.#recordConflict(keys),
+      onBlocked: (key: string, transaction: string) => this.#onBlocked(key, transaction),
+    };
     this.lockFreeReader = new LockFreeReader({
       ...options,
       groupOf: (key) => this.#queue.groupOf(key),
@@ -73,8 +69,10 @@ export class Transactions {
     });
     this.#groupOptions = {
       ...options,
-      lockResolver: this.#lockResolver,
-      turns: this.#turns,
+      createAttempt: (id, primaryKey, needsLocks, isChaining) =>
+        !needsLocks && isChaining && options.proposer.multiKey.isAvailable
+          ? new ProposalAttempt(attemptOptions, id)
+          : new LockAttempt(attemptOptions, id, primaryKey, isChaining),
       queue: this.#queue,
       requeue: (transaction) => this.#enqueue(transaction),
       expire: (transaction) => transaction.reject(this.#timeoutError(transaction)),
@@ -91,26 +89,20 @@ export class Transactions {
     return this.#running.size + this.#blockedChanges;
   }
 
-  /** Whether this node has conflicted with another node on the key since `sinceMs`. See `PeerChannel.isContended`. */
-  isContended(key: string, sinceMs: number): boolean {
-    // A transaction that started here now would encounter this lock.
-    if (this.#turns.blockerOf(key, true) !== undefined) this.#conflictAtMs.set(key, this.#options.clock.now());
-    return (this.#conflictAtMs.get(key) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
+  /** Whether the local store shows the lock of another node's transaction on a key. */
+  isLockedElsewhere(key: string): boolean {
+    const lock = storedTransactionState(this.#options.cachedRegisterOf(key))?.lock;
+    return lock !== undefined && this.#isForeign(lock.transaction);
   }
 
   /** Called when another proposer's higher ballot has preempted a round of this node. */
   onLostBallot(key: string): void {
-    if (this.isInUse(key)) this.#recordConflict(key);
+    if (this.isInUse(key)) this.#recordConflict([key]);
   }
 
   /** Whether a transaction of this node has locked a key or waits for it. */
   isInUse(key: string): boolean {
     return this.#queue.isInUse(key);
-  }
-
-  /** Resolves when the group that is using a key has committed or failed. Undefined if there is no such group. */
-  pendingDecisionOf(key: string): Promise<void> | undefined {
-    return this.isInUse(key) ? this.#queue.groupOf(key)?.decided : undefined;
   }
 
   /** Runs a transaction on keys that are given in sorted order. See `Replica.transact`. */
@@ -148,7 +140,7 @@ export class Transactions {
   /** Like `waitForUnlock`, for a change, which counts as pending while it waits. */
   async waitForUnlockAsChange(key: string, lock: Lock, deadline: number): Promise<void> {
     this.#throwIfOverloaded();
-    this.#turns.onBlocked(key, lock.transaction);
+    this.#onBlocked(key, lock.transaction);
     this.#blockedChanges++;
     try {
       await this.waitForUnlock(key, lock, deadline);
@@ -161,7 +153,11 @@ export class Transactions {
   onWritten(key: string, register: Register | undefined): void {
     this.#lockResolver.onWritten(key, register);
     this.#recovery.track(key, register);
-    if (register !== undefined && this.#queue.isInUse(key)) this.#turns.onWritten(key, register);
+  }
+
+  /** Called when the local store is asked to accept a transaction. */
+  onProposed(): void {
+    this.#sweep.start();
   }
 
   /** Called for each register that a scan of the local store finds. */
@@ -171,11 +167,12 @@ export class Transactions {
 
   /** The number of registers in the local store that belong to an unfinished transaction. */
   get unfinishedCount(): number {
-    return this.#recovery.size;
+    return this.#recovery.size + this.#options.host.records.unfinishedKeyCount;
   }
 
   stop(): void {
     this.#recovery.stop();
+    this.#sweep.stop();
     this.#lockResolver.stop();
     this.#isStopped = true;
     // The proposer reports the outcome of a commit that has been sent.
@@ -186,13 +183,24 @@ export class Transactions {
   /**
    * Records a conflict with another node, and rejects the waiting transactions whose callers prefer to forward them.
    */
-  #recordConflict(key: string): void {
-    this.#conflictAtMs.set(key, this.#options.clock.now());
-    for (const transaction of [...this.#queue.waitersOf(key), ...(this.#queue.groupOf(key)?.transactions ?? [])]) {
+  #recordConflict(keys: readonly string[]): void {
+    for (const key of keys) this.#options.onContention?.(key);
+    const groups = new Set(keys.flatMap((key) => this.#queue.groupOf(key) ?? []));
+    const waiters = keys.flatMap((key) => this.#queue.waitersOf(key));
+    for (const transaction of new Set([...waiters, ...[...groups].flatMap(({ transactions }) => transactions)])) {
       const isWaiting = transaction.stage === "queued" || transaction.stage === "locking";
       if (isWaiting && transaction.shouldYield?.() === true) transaction.reject(contendedError(transaction.keys));
     }
-    this.#queue.groupOf(key)?.dropUnusedKeys();
+    for (const group of groups) group.dropUnusedKeys();
+  }
+
+  #onBlocked(key: string, transaction: string): void {
+    if (this.#isForeign(transaction)) this.#recordConflict([key]);
+  }
+
+  /** Whether another process coordinates the transaction with this id. */
+  #isForeign(transaction: string): boolean {
+    return !transaction.startsWith(`${this.#options.process}.`);
   }
 
   #checkCanStart(): void {
@@ -258,10 +266,7 @@ export class Transactions {
   #timeoutError({ stage, keys }: PendingTransaction): OperationError {
     if (stage === "queued") return contendedError(keys);
     if (stage === "evaluating") return transformTimeoutError();
-    if (stage === "committing") {
-      const detail = "no quorum answered in time; read the keys to see whether the transaction was applied";
-      return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
-    }
+    if (stage === "committing") return outcomeUnknownError("no quorum answered in time");
     if (this.#options.bounds.hasSpace()) return noQuorumError();
     return notAppliedError("NOSPACE", `the members' disks are full: ${noQuorumError().message}`);
   }

@@ -1,35 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { noQuorumError } from "./commit-attempt.ts";
-import { Transactions } from "./transactions.ts";
+import { createLockingTransactions } from "./stubbed-transactions.test-support.ts";
 
 describe("a local transaction that is withdrawn to be forwarded to the coordinator", () => {
   it("cancels its lock requests, and does not unlock keys that it never locked", async () => {
     const clock = createManualClock();
     const requested: string[] = [];
     const pending = new Map<string, (error: unknown) => void>();
-    const transactions = new Transactions({
-      proposer: {
-        runStep: (key) => new Promise((_, reject) => (requested.push(key), pending.set(key, reject))),
-        cancel(key) {
-          pending.get(key)?.(noQuorumError());
-          pending.delete(key);
-        },
-        checkOverload: () => undefined,
+    const transactions = createLockingTransactions(clock, {
+      runStep: (key) => new Promise((_, reject) => (requested.push(key), pending.set(key, reject))),
+      cancel(key) {
+        pending.get(key)?.(noQuorumError());
+        pending.delete(key);
       },
-      currentConfiguration: { configuration: undefined },
-      cachedRegisterOf: () => undefined,
-      registerOf: () => Promise.resolve(undefined),
-      read: () => Promise.resolve(undefined),
-      isMember: () => true,
-      phaseMs: () => 1,
-      latencyMs: () => 0,
-      failpoint: () => Promise.resolve(),
-      clock,
-      random: { uint32: () => 0 },
-      process: "p",
-      bounds: { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true },
-      frameBytesMax: 1_000_000,
     });
     const transform = () => ({ writes: new Map(), output: undefined });
     const outcome = transactions
@@ -40,7 +24,7 @@ describe("a local transaction that is withdrawn to be forwarded to the coordinat
     await clock.advance(10);
     expect(await outcome).toMatchObject({ outcome: "not-applied" });
     expect([...pending.keys()]).toEqual([]);
-    expect(requested).toEqual(["a", "b"]);
+    expect(requested).toEqual(["a"]);
     expect(transactions.isInUse("a")).toBe(false);
   });
 });

@@ -142,6 +142,15 @@ describe("CommitDetector", () => {
     expect(learned).toEqual([4]);
   });
 
+  it("reads a key if repair copied a value from before the last membership change", async () => {
+    const { finder, clock, learned, adopt: adoptConfiguration } = createDetector({ held: 5, readCounter: () => 5 });
+    adoptConfiguration(2, [a, b, c]);
+    for (const store of [a, b]) finder.onAcceptReported(store, "k", ballotAt(5));
+    expect(learned).toEqual([]);
+    await clock.advance(200);
+    expect(learned).toEqual([5]);
+  });
+
   it("ignores accept notifications with ballots from a later epoch", () => {
     const { finder, learned } = createDetector({ held: 5, heldEpoch: 2, readCounter: () => 5 });
     for (const store of [a, b]) finder.onAcceptReported(store, "k", { ...ballotAt(5), epoch: 2 });

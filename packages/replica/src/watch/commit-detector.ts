@@ -86,13 +86,12 @@ export class CommitDetector {
 
   /**
    * Records that a store accepted a ballot. A ballot that a quorum accepted is chosen, if the members have not changed
-   * since.
+   * since. An older ballot, which repair can copy at any time (R29), causes a read.
    */
   onAcceptReported(store: StoreId, key: string, ballot: Ballot): void {
     const { currentConfiguration, ballots, isUnseen, clock } = this.#options;
-    const { since, context } = currentConfiguration.dataQuorumContext();
     // A store may advance to a new epoch while it reports. Its accepts there are found by that epoch's scan.
-    if (ballot.epoch < since || ballot.epoch > context.epoch) return;
+    if (ballot.epoch > currentConfiguration.dataQuorumContext().context.epoch) return;
     if (!isUnseen(key, ballot) || !ballots.observeBallot(ballot)) return;
     const unresolved = this.#trackKey(key, clock.now() + timeoutMs);
     const order = compareBallots(ballot, unresolved.ballot);

@@ -1,9 +1,9 @@
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { Frame } from "../api/frame.ts";
 import { keyAfter } from "../encoding/ranges.ts";
 import { encodeText } from "../encoding/text.ts";
 import { type TestNode, reconfigure, seededRandom } from "../test-support/cluster.test-support.ts";
-import { unreliableTransport } from "../test-support/unreliable.test-support.ts";
+import { wrapConnections } from "../test-support/latency.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { type WatchRecorder, recordWatch } from "./watching.test-support.ts";
 
@@ -209,13 +209,40 @@ describe("watch", () => {
   });
 });
 
+describe("watch on a node that receives accepts at once, but their notifications in bursts", () => {
+  it("keeps advancing although it skips transactions in every burst (M8)", async () => {
+    const burstMs = 20;
+    const bursty = await startVirtualCluster(["a", "b", "c"], 24, {
+      transport: (transport, clock) =>
+        wrapConnections(transport, (connection, peer) => (frame) => {
+          const isDelayed = peer === "c" && frame.messages.some(({ kind }) => kind === "answer");
+          if (isDelayed) clock.after(burstMs - (clock.now() % burstMs), () => connection.send(frame));
+          else connection.send(frame);
+        }),
+    });
+    onTestFinished(() => bursty.close());
+    const seen = recordWatch(bursty.node("c"), "x");
+    await bursty.until("the synced event", () => seen.eventLog.includes("synced"));
+    for (let count = 1; count <= 60; count++) {
+      const writes = new Map(["x01", "x02"].map((key) => [key, encodeText(String(count))]));
+      await bursty
+        .node("a")
+        .replica.transact([...writes.keys()], () => ({ writes, output: undefined }), bursty.now() + 5_000);
+      if (count % 3 === 0) await bursty.pause(burstMs - (bursty.now() % burstMs) + 1);
+    }
+    expect(Number(seen.state.get("x01") ?? 0)).toBeGreaterThan(30);
+  });
+});
+
 describe("watch on a cluster of 0.1.0 members, which send no accept notifications", () => {
   it("still delivers changes, by polling", async () => {
-    const random = seededRandom(1);
-    const faults = { lossPercent: 0, repeatPercent: 0, delayMsMax: 1, syncMsMax: 0 };
     // This transport does not report the peers' protocol versions, so they are treated as release 0.1.0.
     const old = await startVirtualCluster(["a", "b", "c"], 23, {
-      transport: (transport, clock) => unreliableTransport(transport, { clock, random, faults }),
+      transport: (transport) => ({
+        connect: (address) => transport.connect(address),
+        listen: (receive) => transport.listen((frame, from) => receive(frame, { send: (reply) => from.send(reply) })),
+        close: () => transport.close(),
+      }),
     });
     const sentKinds = new Set<string>();
     old.network.filter((frame) => {

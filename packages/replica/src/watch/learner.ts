@@ -4,7 +4,7 @@ import { OperationError, notAppliedError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
 import { hasTransactionState, hasLastTransaction } from "../encoding/envelope.ts";
-import { tryDecodeContent } from "./contents.ts";
+import { isLocked, tryDecodeContent } from "./contents.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
 import { PayloadCache } from "./payload-cache.ts";
 import { ProposalCache } from "./proposal-cache.ts";
@@ -114,14 +114,15 @@ export class Learner {
     return watcher;
   }
 
-  /** Called for each value that the local store is asked to accept. */
-  onProposed(key: string, ballot: Ballot, value: Uint8Array): void {
+  /** Called for each value that the local store is asked to accept. `previous` is the one that a transaction replaces. */
+  onProposed(key: string, ballot: Ballot, value: Uint8Array, previous?: Uint8Array): void {
     if (this.#coveringRange === undefined || !(hasLastTransaction(value) || hasTransactionState(value))) return;
     const rangeLearners = this.#index.valuesFor(key).filter(({ range }) => !isSingleKeyRange(range));
     const content = rangeLearners.length === 0 ? undefined : tryDecodeContent(value);
     if (content === undefined) return;
-    // A transaction can only replace a content that it has locked.
-    if (content.transactionState?.lock !== undefined) this.#proposals.add(key, content);
+    // A transaction replaces the content that it has locked, or the one that its proposal names (M8).
+    const replaced = isLocked(content) ? content : previous && tryDecodeContent(previous);
+    if (replaced !== undefined) this.#proposals.add(key, replaced);
     for (const { staging } of rangeLearners) staging.onProposed(key, ballot, content);
   }
 

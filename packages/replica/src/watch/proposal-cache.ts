@@ -3,7 +3,7 @@ import { copyOf } from "../encoding/slab.ts";
 import type { Revision } from "./view.ts";
 
 /**
- * Caches the contents that transactions recently locked, as proposed to the local store. A proposal need not be chosen,
+ * Caches the contents that transactions recently locked or built on, as proposed to the local store. A proposal need not be chosen,
  * but a chosen content records the revision that its transaction replaced, which proves that this revision was chosen
  * (R32).
  */
@@ -18,8 +18,8 @@ export class ProposalCache {
     this.#bytesMax = bytesMax;
   }
 
-  add(key: string, locked: Content): void {
-    const { transactionState: _, ...content } = locked;
+  add(key: string, replaced: Content): void {
+    const { transactionState: _, ...content } = replaced;
     const { payload } = content;
     this.#bytes += 400 + 2 * key.length + (payload?.length ?? 0) + (content.tag?.length ?? 0);
     // Copy the payload, because it is a view that would keep the entire frame in memory.

@@ -36,7 +36,7 @@ import { runForwardedTxn } from "../idempotency/coordinator.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../locks/commands.ts";
 import { leasePrefix, timePrefix } from "../leases/content.ts";
-import { deleteExpired } from "../leases/delete-expired.ts";
+import { createExpiredDeleter } from "../leases/delete-expired.ts";
 import { createExpiryRanker } from "../leases/expiry-rank.ts";
 import { LeaseExpiry } from "../leases/expiry.ts";
 import { rankOf } from "../leases/lease.ts";
@@ -354,7 +354,7 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
 function startSchedulers(node: RequestContext): void {
   node.leaseExpiry.begin({
     rankOf: createExpiryRanker(node),
-    end: (register, renewal) => deleteExpired(node, register, renewal),
+    end: createExpiredDeleter(node),
   });
   node.lockMaintenance.begin(node);
   node.messages.begin(node, () => rankOf(node, "messages"));

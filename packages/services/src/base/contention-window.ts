@@ -1,9 +1,6 @@
-import type { PeerChannel } from "@quorate/replica";
+import { type PeerChannel, placementTuning } from "@quorate/replica";
 
-const windowMsMin = 1_000;
-const windowPhases = 50;
-
-/** How long contention on a register is remembered. It must span several transactions, however slow the network is. */
-export function contentionWindowMs(peers: Pick<PeerChannel, "phaseMs"> | undefined): number {
-  return Math.max(windowMsMin, windowPhases * (peers?.phaseMs ?? 0));
+/** How long contention on a register is remembered. It spans several transactions, however slow the network is. */
+export function contentionWindowMs(peers: Pick<PeerChannel, "placement"> | undefined): number {
+  return peers?.placement?.windowMs ?? placementTuning.windowMsMin;
 }

@@ -1,8 +1,8 @@
 import { featureLevels } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
 import { ForwardedCaller } from "../auth/forwarded-caller.ts";
 import { withCaller } from "../auth/context.ts";
-import { contentionWindowMs } from "../base/contention-window.ts";
 import { ServiceError, toSessionFailure } from "../base/error.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { type Plan, type TxnContext, planTransaction, registersOf } from "../txn/plan.ts";
@@ -27,7 +27,7 @@ const unavailableReasons: ReadonlySet<string> = new Set(["DRAINING", "NOT_READY"
 export async function runForwardedTxn(
   services: Omit<TxnContext, "caller">,
   request: Uint8Array,
-  origin: string,
+  origin: StoreId,
   deadline: number,
 ): Promise<Uint8Array> {
   const { txn, ...header } = decodeRequest(request);
@@ -36,13 +36,11 @@ export async function runForwardedTxn(
   // The sender has validated the request. If this node's limits differ, it declines, so that the sender's limits apply.
   const plan = hasSameCode ? await planTransaction(node, txn, deadline).catch(() => undefined) : undefined;
   if (plan === undefined) return Uint8Array.of(forwardingStatus.declined);
-  const windowMs = contentionWindowMs(node.replica().relay);
-  const isShared = node.router.users.relayed(registersOf(plan), origin, node.clock.now(), windowMs);
-  const done = node.router.busyNodes.ran(origin, node.clock.now()) ? forwardingStatus.done : forwardingStatus.doneAlone;
+  const sharing = node.replica().relay?.placement?.recordUse(registersOf(plan), origin) ?? "shared";
   const result = await runAndEncode(node, plan, header, deadline);
   if (typeof result === "number") return Uint8Array.of(result);
   if (result.length > resultBytesMax) return Uint8Array.of(forwardingStatus.declined);
-  return Buffer.concat([Uint8Array.of(isShared ? forwardingStatus.doneShared : done), result]);
+  return Buffer.concat([Uint8Array.of(forwardingStatus[sharing]), result]);
 }
 
 /** Runs the plan. Returns the encoded result, or a status that makes the sender run the transaction itself. */

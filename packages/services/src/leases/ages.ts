@@ -6,6 +6,11 @@ export interface ObservedRenewal {
   readonly renewal: string;
   readonly ttlMs: number;
   readonly atMs: number;
+  /**
+   * Whether the register's latest local value may be deleted in a batch. It can change without a renewal. It is not
+   * saved, so after a restart it is false until the store reports the register.
+   */
+  isBatchable: boolean;
 }
 
 /**
@@ -77,7 +82,7 @@ export class LeaseAges {
     for (const line of lines) {
       for (const [register, renewal, atMs, ttlMs] of parseLine(line)?.[1] ?? []) {
         if (renewal === undefined || atMs === undefined || ttlMs === undefined) this.forget(register);
-        else this.#set(register, { renewal, ttlMs, atMs: nowMs - (lastMs - atMs) });
+        else this.#set(register, { renewal, ttlMs, atMs: nowMs - (lastMs - atMs), isBatchable: false });
       }
     }
     this.#log = log;
@@ -98,12 +103,17 @@ export class LeaseAges {
   }
 
   /** Records a renewal. One that was seen before keeps its time. */
-  see(register: string, renewal: string, ttlMs: number): ObservedRenewal {
+  see(register: string, renewal: string, ttlMs: number, isBatchable = false): ObservedRenewal {
     const known = this.#seen.get(register);
-    const seen = { renewal, ttlMs, atMs: known?.renewal === renewal ? known.atMs : this.#clock.now() };
+    const seen = { renewal, ttlMs, atMs: known?.renewal === renewal ? known.atMs : this.#clock.now(), isBatchable };
     this.#set(register, seen);
     if (this.#log !== undefined) this.#unsaved.add(register);
     return seen;
+  }
+
+  setBatchable(register: string, isBatchable: boolean): void {
+    const seen = this.#seen.get(register);
+    if (seen !== undefined) seen.isBatchable = isBatchable;
   }
 
   forget(register: string): void {

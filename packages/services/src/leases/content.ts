@@ -111,6 +111,11 @@ export function withRegister(lease: Lease, register: string): Lease {
   return { ...lease, registers: [...lease.registers, register] };
 }
 
+/** Whether ending the lease only deletes its own register. */
+export function isSelfContained({ registers, successor }: Lease): boolean {
+  return registers.length === 0 && successor === undefined;
+}
+
 /** Identifies the grant or keep-alive from which the TTL counts, by the revision that it produced (R24). */
 export function renewalOf(current: Current, { renewal }: Lease = parseLease(current)): string {
   // A keep-alive copies the field but raises the version, also on a node that does not know the field.

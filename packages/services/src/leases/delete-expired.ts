@@ -1,18 +1,80 @@
-import type { Change, Current } from "@quorate/replica";
+import type { Change, Contents, Current, Resolution } from "@quorate/replica";
 import { requestDeadline } from "../base/deadline.ts";
-import { leasePrefix } from "./content.ts";
+import { clusterSupports } from "../base/features.ts";
+import { leasePrefix, parseLease, renewalOf, isSelfContained } from "./content.ts";
+import type { EndLease } from "./expiry.ts";
 import { endLease } from "./lease.ts";
 import type { LeaseContext } from "./permissions.ts";
 
+// Deletes the leases, idempotency records and keys whose TTL has elapsed (R24).
+
+/** The maximum number of registers that are deleted in one transaction. Each of them is small. */
+const batchSizeMax = 64;
+
+/** For each expired register, the renewal from which its TTL was counted. */
+type Renewals = ReadonlyMap<string, string>;
+
+interface Batch {
+  readonly renewals: Map<string, string>;
+  /** Resolves with the registers that no longer exist. */
+  readonly gone: Promise<ReadonlySet<string>>;
+}
+
 /**
- * Deletes a lease or a key whose TTL has elapsed since `renewal` (R24). Resolves with undefined if it is gone, or with
- * its current value if it was renewed or overwritten.
+ * Returns the function that deletes an expired register. The batchable registers of one tick of the event loop share a
+ * transaction. Any that it leaves, because the register has changed or the transaction has failed, is then tried alone,
+ * so that it cannot keep the others from expiring.
  */
-export async function deleteExpired(
-  node: LeaseContext,
-  register: string,
-  renewal: string,
-): Promise<Current | undefined> {
+export function createExpiredDeleter(node: LeaseContext): EndLease {
+  let open: Batch | undefined;
+  const openBatch = (): Batch => {
+    const renewals = new Map<string, string>();
+    const gone = new Promise<void>((resolve) => node.clock.defer(resolve)).then(() => {
+      if (open?.renewals === renewals) open = undefined;
+      return deleteTogether(node, renewals).catch(() => new Set<string>());
+    });
+    return { renewals, gone };
+  };
+  return async (register, renewal, isBatchable) => {
+    if (isBatchable) {
+      if (open === undefined || open.renewals.size === batchSizeMax) open = openBatch();
+      open.renewals.set(register, renewal);
+      if ((await open.gone).has(register)) return undefined;
+    }
+    return await deleteAlone(node, register, renewal);
+  };
+}
+
+async function deleteTogether(node: LeaseContext, renewals: Renewals): Promise<ReadonlySet<string>> {
+  // A transaction that takes locks costs more than separate deletes.
+  if (renewals.size === 1 || !clusterSupports(node, "transactionRecords")) return new Set();
+  const transform = (contents: Contents) => resolveBatch(renewals, contents);
+  // After a conflict, further attempts would preempt the clients that use one of the registers, and then lock them all.
+  const shouldYield = (): boolean => true;
+  const deadline = requestDeadline(node);
+  return await node.replica().transact([...renewals.keys()], transform, deadline, undefined, undefined, shouldYield);
+}
+
+function resolveBatch(renewals: Renewals, contents: Contents): Resolution<ReadonlySet<string>> {
+  const writes = new Map<string, undefined>();
+  const gone = new Set<string>();
+  for (const [register, renewal] of renewals) {
+    const current = contents.get(register);
+    if (current !== undefined && !mayDeleteInBatch(register, renewal, current)) continue;
+    if (current !== undefined) writes.set(register, undefined);
+    gone.add(register);
+  }
+  return { writes, output: gone };
+}
+
+function mayDeleteInBatch(register: string, renewal: string, current: Current): boolean {
+  if (!register.startsWith(leasePrefix)) return current.revision === renewal;
+  const lease = parseLease(current);
+  // Attaching a key or a successor is not a renewal, and the local store may have missed it.
+  return renewalOf(current, lease) === renewal && isSelfContained(lease);
+}
+
+async function deleteAlone(node: LeaseContext, register: string, renewal: string): Promise<Current | undefined> {
   if (register.startsWith(leasePrefix)) {
     const ended = await endLease(node, register, renewal);
     return ended.kind === "renewed" ? ended.current : undefined;

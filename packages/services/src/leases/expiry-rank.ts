@@ -1,12 +1,10 @@
 import { crc32 } from "node:zlib";
 import type { Configuration } from "@quorate/membership";
 import { getOrInsert } from "@quorate/primitives";
+import { placementTuning } from "@quorate/replica";
 import { leasePrefix } from "./content.ts";
 import { rankOf } from "./lease.ts";
 import type { LeaseContext } from "./permissions.ts";
-
-/** Keys are ranked by shard, because {@link rankOf} is too slow for 100,000 keys that expire together. */
-const shards = 256;
 
 /**
  * Returns a function that gives this node's position in the order in which voters try to expire a register. The order
@@ -20,7 +18,7 @@ export function createExpiryRanker(node: LeaseContext): (register: string) => nu
     const { configuration } = node.replica().status();
     if (configuration !== cachedConfiguration) ranks.clear();
     cachedConfiguration = configuration;
-    const shard = crc32(register) % shards;
+    const shard = crc32(register) % placementTuning.rankShards;
     const rank = getOrInsert(ranks, shard, () => rankOf(node, String(shard)));
     return rank;
   };

@@ -1,14 +1,14 @@
 import type { Clock, Current } from "@quorate/replica";
 import { parseTtlTag } from "../kv/ttl.ts";
 import { LeaseAges, type ObservedRenewal } from "./ages.ts";
-import { parseLease, leasePrefix, renewalOf } from "./content.ts";
+import { isSelfContained, parseLease, leasePrefix, renewalOf } from "./content.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /**
- * Deletes an expired lease or key. Resolves with undefined if it is gone, or with its current value if it was renewed or
- * overwritten.
+ * Deletes a lease or key whose TTL has elapsed since `renewal`. Resolves with undefined if it is gone, or with its current
+ * value if it was renewed or overwritten. `isBatchable` is a hint that it may share a transaction with others.
  */
-export type EndLease = (register: string, renewal: string) => Promise<Current | undefined>;
+export type EndLease = (register: string, renewal: string, isBatchable: boolean) => Promise<Current | undefined>;
 
 export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf"> {
   readonly end: EndLease;
@@ -68,6 +68,7 @@ export class LeaseExpiry {
     const countdown = countdownOf(register, current);
     if (countdown === undefined) this.#stopCountdown(register);
     else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#startCountdown(register, countdown);
+    else this.ages.setBatchable(register, countdown.isBatchable);
   }
 
   /** The remaining TTL according to this node; undefined if it has not seen this renewal. */
@@ -77,8 +78,8 @@ export class LeaseExpiry {
     return Math.max(0, seen.atMs + seen.ttlMs - this.#clock.now());
   }
 
-  #startCountdown(register: string, { renewal, ttlMs }: Countdown): void {
-    this.#scheduleExpiry(register, this.ages.see(register, renewal, ttlMs));
+  #startCountdown(register: string, { renewal, ttlMs, isBatchable }: Countdown): void {
+    this.#scheduleExpiry(register, this.ages.see(register, renewal, ttlMs, isBatchable));
   }
 
   #scheduleExpiry(register: string, { atMs, ttlMs }: ObservedRenewal): void {
@@ -93,7 +94,7 @@ export class LeaseExpiry {
   async #expireRegister(register: string, expireRegister: EndLease): Promise<void> {
     const seen = this.ages.get(register);
     if (seen === undefined) return;
-    const countdown = countdownOf(register, await expireRegister(register, seen.renewal));
+    const countdown = countdownOf(register, await expireRegister(register, seen.renewal, seen.isBatchable));
     // The local store has reported a write meanwhile, which may be newer than this response.
     if (this.ages.get(register) !== seen) return;
     if (countdown === undefined) this.#stopCountdown(register);
@@ -105,16 +106,20 @@ export class LeaseExpiry {
 /** If the deletion of a lease makes no progress for this long, another member resumes it. */
 const resumeMs = 5_000;
 
-type Countdown = Pick<ObservedRenewal, "renewal" | "ttlMs">;
+/** A larger value is deleted alone, because a transaction sends and stores the values that it replaces (M2). */
+const batchableBytesMax = 1_024;
+
+type Countdown = Omit<ObservedRenewal, "atMs">;
 
 /** Returns the renewal and TTL of a register, or undefined if it does not expire by itself. */
 function countdownOf(register: string, current: Current | undefined): Countdown | undefined {
   if (current === undefined) return undefined;
+  const isBatchable = current.payload.length <= batchableBytesMax;
   if (register.startsWith(leasePrefix)) {
     const lease = parseLease(current);
     const ttlMs = lease.isEnding === true ? Math.min(lease.ttlMs, resumeMs) : lease.ttlMs;
-    return { renewal: renewalOf(current, lease), ttlMs };
+    return { renewal: renewalOf(current, lease), ttlMs, isBatchable: isBatchable && isSelfContained(lease) };
   }
   const ttlMs = parseTtlTag(current.tag);
-  return ttlMs === undefined ? undefined : { renewal: current.revision, ttlMs };
+  return ttlMs === undefined ? undefined : { renewal: current.revision, ttlMs, isBatchable };
 }

@@ -192,10 +192,13 @@ describe("R24: the expiry of a key", () => {
     const keys = Array.from({ length: 60 }, (_, index) => `k${index}`);
     const expectExpirySpread = async (members: readonly string[]): Promise<void> => {
       await Promise.all(keys.map((key) => write(cluster.node("n1"), key, { expiry: { ttlMs: 1_000 } })));
-      const spies = members.map((name) => vi.spyOn(cluster.node(name).replica(), "change"));
+      const spies = members.map((name) => vi.spyOn(cluster.node(name).replica(), "transact"));
       await cluster.sleep(3_000);
-      const deleted = spies.map(({ mock }) => mock.calls.map(([register]) => register.slice("kv/".length)));
-      expect([deleted.flat().length, new Set(deleted.flat())]).toEqual([keys.length, new Set(keys)]);
+      const deleted = spies.map(({ mock }) => mock.calls.flatMap(([registers]) => registers));
+      expect([deleted.flat().length, new Set(deleted.flat())]).toEqual([
+        keys.length,
+        new Set(keys.map((key) => `kv/${key}`)),
+      ]);
       expect(Math.min(...deleted.map(({ length }) => length))).toBeGreaterThan(5);
       for (const spy of spies) spy.mockRestore();
     };

@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { roleIn, votersOf } from "@quorate/membership";
 import { keyAfter, type Change } from "@quorate/replica";
 import { requirePermission } from "../auth/context.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
@@ -180,13 +179,11 @@ export function checkTtl(ttlMs: number): void {
 
 /** This node's rank among the voters that run the scheduled task of a register; undefined if it is not a voter (R24). */
 export function rankOf(node: LeaseContext, register: string): number | undefined {
-  const { configuration, store, stage } = node.replica().status();
-  if (configuration === undefined || stage.kind !== "member") return undefined;
-  // A suspended voter that is being restored runs no tasks until that change is committed, so no other voter waits for
-  // it.
-  const voters = votersOf(configuration).filter((member) => roleIn(configuration, member.store) === "voter");
-  if (!voters.some((member) => member.store === store)) return undefined;
-  const rendezvousHash = (name: string): string => createHash("sha256").update(`${register} ${name}`).digest("hex");
-  const own = rendezvousHash(store);
-  return voters.filter((member) => rendezvousHash(member.store) < own).length;
+  const placement = node.replica().relay?.placement;
+  return placement === undefined ? 0 : placement.rankOf(register, rankScoreOf);
+}
+
+/** Mixed clusters rely on this order, which is that of release 0.2.0. */
+function rankScoreOf(register: string, store: string): string {
+  return createHash("sha256").update(`${register} ${store}`).digest("hex");
 }

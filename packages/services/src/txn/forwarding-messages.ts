@@ -8,6 +8,7 @@ import {
   writeRequest,
   writeResponse,
 } from "@quorate/protos/codecs";
+import type { KeySharing } from "@quorate/replica";
 import { decodeJson, encodeJson } from "../base/commands.ts";
 import { peerProtocol } from "../base/peer-protocols.ts";
 import type { Slot } from "./forwarding-session.ts";
@@ -40,22 +41,23 @@ const format = peerProtocol.transaction;
 
 /** The first byte of a response. `declined` and `unavailable` guarantee that the transaction had no effect, and never will. */
 export const forwardingStatus = {
-  /** A result follows. */
-  done: 1,
-  /** A result follows, and other nodes use the same registers. */
-  doneShared: 2,
+  /** A result follows, and another node has recently used one of the registers. */
+  shared: 1,
+  /** A result follows, and another node is using one of the registers. */
+  contended: 2,
   /** The sender must run this transaction itself. */
   declined: 3,
   /** The sender must run this transaction itself, and choose another coordinator for later ones. */
   unavailable: 4,
-  /** A result follows, and no other node is busy, so forwarding gains nothing. */
-  doneAlone: 5,
+  /** A result follows, and no other node has recently used the registers. */
+  alone: 5,
 } as const;
 
-/** Whether a result follows this status. */
-export function hasResult(status: number | undefined): boolean {
-  const { done, doneShared, doneAlone } = forwardingStatus;
-  return status === done || status === doneShared || status === doneAlone;
+const sharings: readonly KeySharing[] = ["alone", "shared", "contended"];
+
+/** Returns what a status reports about the registers, or undefined if no result follows it. */
+export function sharingOf(status: number | undefined): KeySharing | undefined {
+  return sharings.find((sharing) => forwardingStatus[sharing] === status);
 }
 
 /** The writer is shared, because each one allocates a large buffer. */

@@ -1,6 +1,6 @@
 import { waitForCallback } from "@quorate/primitives";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
-import type { Clock } from "@quorate/replica";
+import { type Clock, placementTuning } from "@quorate/replica";
 
 /** Identifies the attempts of one read-modify-write. */
 export type Retry = NonNullable<Txn<TxnStep>["retry"]>;
@@ -21,16 +21,7 @@ interface Reservation {
   readonly waiters: Set<(isReleased: true) => void>;
 }
 
-/** The limit on a reservation between two attempts, and on the total delay of one transaction. */
-const waitMsMax = 1_000;
-
-/** On a slow network, a transaction may be delayed for this many Paxos phases instead. */
-const waitPhases = 25;
-
-/**
- * The number of Paxos phases allowed for the round trip of a forwarded retry between the coordinator and its sender.
- */
-const forwardingPhases = 2;
+const { windowMsMin, windowPhases, waitFraction, slowFactor } = placementTuning;
 
 /** The maximum number of reservations. Further retries run without one. */
 const reservationsMax = 4_096;
@@ -69,7 +60,9 @@ export class Reservations {
   ): Promise<Result> {
     const nowMs = this.#clock.now();
     const own = retry && this.#reserve(retry, compared, nowMs);
-    const untilMs = nowMs + Math.min(Math.max(waitMsMax, waitPhases * phaseMs), (deadline - nowMs) / 2);
+    // The delay must leave time to run the transaction before its deadline, or before its sender stops waiting.
+    const waitMsMax = Math.max(windowMsMin, waitFraction * windowPhases * phaseMs);
+    const untilMs = nowMs + Math.min(waitMsMax, waitFraction * (deadline - nowMs));
     let keepMs = 0;
     try {
       for (;;) {
@@ -77,8 +70,9 @@ export class Reservations {
         if (older === undefined || !(await this.#waitForRelease(older, untilMs))) break;
       }
       const result = await attempt();
+      // A forwarded retry also needs a round trip between this node and its sender.
       if (retry !== undefined && hasConflicted(result))
-        keepMs = Math.min(waitMsMax, retry.reserveMs) + forwardingPhases * phaseMs;
+        keepMs = Math.min(windowMsMin, retry.reserveMs) + slowFactor * phaseMs;
       return result;
     } finally {
       if (own !== undefined) this.#retainFor(own, keepMs);

@@ -1,5 +1,6 @@
 import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
 import type { Frame, Message } from "@quorate/replica";
+import { streamOf } from "@quorate/simulator/services";
 import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { getKey } from "../kv/kv.ts";
@@ -54,16 +55,20 @@ function withholdFrames(cluster: RoutedCluster, kind: Kind, isCopy = false): () 
   };
 }
 
-/** Runs callers on the nodes for a time, and returns the numbers of transactions and of forwarded requests. */
+/** Runs callers on the nodes for a time, and counts the transactions and the messages between the nodes. */
 async function runLoad(
   cluster: RoutedCluster,
   nodes: readonly RequestContext[],
   forMs: number,
   act: (node: RequestContext, count: number) => Promise<unknown> = (node) => send(node),
 ) {
-  const counts = { done: 0, relayed: 0 };
+  const counts = { done: 0, relayed: 0, prepares: 0, conflicts: 0 };
   cluster.route = (frame, deliver) => {
-    counts.relayed += frame.messages.filter(({ body }) => body.kind === "relay").length;
+    for (const { body } of frame.messages) {
+      if (body.kind === "relay") counts.relayed++;
+      if (body.kind === "prepareAll") counts.prepares++;
+      if (body.kind === "conflict") counts.conflicts++;
+    }
     deliver();
   };
   const untilMs = cluster.clock.now() + forMs;
@@ -80,8 +85,10 @@ describe("transaction routing", () => {
     const cluster = await startRoutedCluster();
     const { nodes, clock } = cluster;
     const first = await runLoad(cluster, [...nodes, ...nodes], 300);
-    const second = await runLoad(cluster, [...nodes, ...nodes], 100);
-    expect(second.relayed).toBeGreaterThan(second.done / 2);
+    const sendFrom = vi.fn<(node: RequestContext) => Promise<unknown>>((node) => send(node));
+    const second = await runLoad(cluster, [...nodes, ...nodes], 100, sendFrom);
+    const fromOthers = sendFrom.mock.calls.filter(([node]) => node !== nodes[0]).length;
+    expect(second).toMatchObject({ relayed: fromOthers, prepares: 0, conflicts: 0 });
     expect(await countWrites(cluster, nodes[0])).toEqual([first.done + second.done, first.done + second.done]);
     const sendAndPause = (node: RequestContext) => send(node).then(() => clock.sleep(100));
     await runLoad(cluster, [nodes[1]], 2_500, sendAndPause);
@@ -95,29 +102,83 @@ describe("transaction routing", () => {
     expect((await runLoad(cluster, cluster.nodes, 100, writeOwnKeys)).relayed).toBe(0);
   });
 
-  /** Writes the next two of 400 keys, so that concurrent transactions never conflict. */
-  const writeNextKeys = (node: RequestContext, count: number) =>
-    send(node, txnOf([0, 1].map((index) => ({ kind: "put", key: `k${(2 * count + index) % 400}`, value }))));
+  /** Writes two random keys of the `count` that start with `prefix`. */
+  function writeRandomKeys(count: number, prefixOf: (node: RequestContext) => string = () => "k") {
+    const keys = Array.from({ length: count }, (_, index) => index);
+    const stream = streamOf(1);
+    return (node: RequestContext) => {
+      const pair = stream.shuffled(keys).slice(0, 2);
+      return send(node, txnOf(pair.map((key) => ({ kind: "put", key: prefixOf(node) + key, value }))));
+    };
+  }
 
-  it("sends transactions that do not conflict to one node while several nodes are busy with the same keys", async () => {
+  it("gathers the keys that several nodes use at one node, which then needs no prepare phases", async () => {
     const cluster = await startRoutedCluster();
     const { nodes, clock } = cluster;
-    await runLoad(cluster, [...nodes, ...nodes], 400, writeNextKeys);
-    const busy = await runLoad(cluster, [...nodes, ...nodes], 200, writeNextKeys);
-    expect(busy.relayed).toBeGreaterThan(busy.done / 3);
-    await clock.run(clock.sleep(2_000));
-    const sendAndPause = (node: RequestContext, count: number) =>
-      writeNextKeys(node, count).then(() => clock.sleep(100));
-    expect((await runLoad(cluster, nodes, 2_000, sendAndPause)).relayed).toBe(0);
+    const write = writeRandomKeys(30);
+    // The transactions never overlap, so no key is contended.
+    const writeInTurns = (_: RequestContext, count: number) => write(nodes.at(count % 3)!).then(() => clock.sleep(40));
+    await runLoad(cluster, [nodes[0]], 6_000, writeInTurns);
+    const { done, relayed, prepares } = await runLoad(cluster, [nodes[0]], 1_000, writeInTurns);
+    expect(relayed).toBeGreaterThan(done / 2);
+    expect(prepares).toBe(0);
   });
 
-  it("stops forwarding the transactions of the only busy node", async () => {
+  it("sends a transaction to the node that holds the promises of its keys, even if another is preferred", async () => {
     const cluster = await startRoutedCluster();
-    const [, sender, other] = cluster.nodes;
-    await runLoad(cluster, [other, other, other], 400, writeNextKeys);
-    const alone = await runLoad(cluster, [sender], 600, writeNextKeys);
-    expect(alone.relayed).toBe(32);
-    expect(alone.done).toBeGreaterThan(100);
+    const [preferred, , holder] = cluster.nodes;
+    await runLoad(cluster, [holder], 10);
+    const ranThere = vi.spyOn(holder.replica(), "transact");
+    await cluster.clock.run(send(preferred));
+    expect(ranThere).toHaveBeenCalledOnce();
+  });
+
+  it("lets the only user of some keys take them over after three transactions", async () => {
+    const cluster = await startRoutedCluster();
+    const [preferred, sender] = cluster.nodes;
+    await runLoad(cluster, [preferred], 10);
+    expect(await runLoad(cluster, [sender], 100)).toMatchObject({ relayed: 3, conflicts: 0 });
+  });
+
+  it("moves partitioned keys to their users without conflicts, although each has concurrent callers", async () => {
+    const cluster = await startRoutedCluster();
+    const { nodes, clock } = cluster;
+    const keys = nodes.flatMap(({ name }) => Array.from({ length: 20 }, (_, index) => name + index));
+    await clock.run(Promise.all(keys.map((key, at) => put(nodes.at(at % 3)!, { key, value }, clock.now() + 5_000))));
+    const [callers, write] = [
+      nodes.flatMap((node) => [node, node, node, node]),
+      writeRandomKeys(20, ({ name }) => name),
+    ];
+    expect(await runLoad(cluster, callers, 100, write)).toMatchObject({ conflicts: 0 });
+    expect(await runLoad(cluster, callers, 30, write)).toMatchObject({ relayed: 0, prepares: 0 });
+  });
+
+  it.each([0, 1, 2])("keeps contended keys away from node %i if only that one is far from the others", async (at) => {
+    const cluster = await startRoutedCluster();
+    const { nodes, clock } = cluster;
+    const remote = nodes.at(at)!;
+    cluster.route = (frame, deliver) =>
+      frame.to === storeOf(remote) || frame.from.store === storeOf(remote) ? void clock.after(130, deliver) : deliver();
+    await clock.run(clock.sleep(21_000));
+    const untilMs = clock.now() + 4_000;
+    const runCaller = async (node: RequestContext): Promise<void> => {
+      while (clock.now() < untilMs) await send(node).then(() => clock.sleep(50));
+    };
+    await clock.run(Promise.all(nodes.map(runCaller)));
+    const expected = storeOf(nodes[at === 0 ? 1 : 0]);
+    expect(nodes.map((node) => node.replica().relay?.placement?.preferred())).toEqual([expected, expected, expected]);
+    expect(remote.router.forwarded).toBeGreaterThan(5);
+  });
+
+  it("runs an occasional transaction locally if the owner of its keys is distant", async () => {
+    const cluster = await startRoutedCluster();
+    const { nodes, clock } = cluster;
+    await clock.run(send(nodes[0]));
+    cluster.route = (_, deliver) => void clock.after(50, deliver);
+    await clock.run(clock.sleep(21_000));
+    const startedAtMs = clock.now();
+    await clock.run(send(nodes[1]));
+    expect(clock.now() - startedAtMs).toBeLessThan(210);
   });
 
   it("forwards idempotent writes to one key, and applies each idempotency key once", async () => {

@@ -1,22 +1,19 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
-import type { PeerChannel } from "@quorate/replica";
+import { type PeerChannel, placementTuning } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { contentionWindowMs } from "../base/contention-window.ts";
 import type { BaseContext } from "../base/context.ts";
 import { phaseLatencyMs } from "../base/deadline.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
-import { HotRegisters, RegisterUsers } from "./contention.ts";
-import { ForwardingLatency } from "./latency.ts";
-import { BusyNodes, OwnLoad } from "./load.ts";
 import {
   type ForwardingHeader,
   decodeResult,
   encodeRequest,
-  hasResult,
   forwardingStatus,
+  sharingOf,
 } from "./forwarding-messages.ts";
 import { type Slot, closeSlot, openSession, sessionPrefix, sessionTtlMs } from "./forwarding-session.ts";
+import { RunningTransactions } from "./running-transactions.ts";
 
 type TxnResult = TxnAnswer<TxnStepAnswer>;
 
@@ -45,79 +42,68 @@ interface OpenSession {
  */
 const windowMax = 128;
 
-/** A larger transaction runs locally, so that it does not delay the other messages to the coordinator. */
-const requestBytesMax = 64 * 1024;
+const { requestBytesMax, transactionPhases, waitFraction, windowMsMin } = placementTuning;
 
 /**
- * An uncontended transaction with less time than this runs locally, because it could not recover from a failure of the
- * coordinator in time.
- */
-const takeoverMs = 500;
-
-/** A network with a higher phase latency counts as slow. */
-const slowPhaseMs = 20;
-
-/** The number of Paxos phases that a transaction takes if it waits for one other to finish. */
-const transactionPhases = 8;
-
-/**
- * Sends transactions to one coordinator, where they commit in groups, if their registers are contended or several nodes
- * are busy. If the coordinator does not respond, this node finds out whether the transaction was applied, and otherwise
+ * Sends transactions to the owner of their registers, the coordinator, where they commit in groups and on cached
+ * promises. If the coordinator does not respond, this node finds out whether the transaction was applied, and otherwise
  * runs it itself.
  */
 export class Router {
-  /** Which nodes have recently used each register. Used while this node is the coordinator. */
-  readonly users: RegisterUsers = new RegisterUsers();
-  /** Which nodes are running many transactions. Used while this node is the coordinator. */
-  readonly busyNodes: BusyNodes = new BusyNodes();
-  readonly latency: ForwardingLatency = new ForwardingLatency();
   /** The number of transactions whose result came from a coordinator. */
   forwarded = 0;
-  readonly #hot = new HotRegisters();
-  readonly #load = new OwnLoad();
   /** The open sessions, one per coordinator, so that coordinators do not compete for a session register. */
   readonly #sessions = new Map<StoreId, OpenSession>();
+  readonly #running = new RunningTransactions();
+  /** When a coordinator last ran a transaction of this node, and when one last declined. */
+  #forwardedAtMs = Number.NEGATIVE_INFINITY;
+  #declinedAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * Returns the member that should run a transaction on these registers; undefined for this node. `gainsFromGroup` is
-   * true if the transaction benefits from group commit, so that it is worth forwarding even without a conflict.
+   * Returns the member that should run a transaction on these registers; undefined for this node. Unless `followsOwner`
+   * is true, the transaction is forwarded only if a register is contended.
    */
   coordinatorFor(
     node: BaseContext,
     registers: readonly string[],
-    gainsFromGroup: boolean,
+    followsOwner: boolean,
     deadline: number,
   ): StoreId | undefined {
     const { relay } = node.replica();
+    const placement = relay?.placement;
+    if (relay === undefined || placement === undefined) return undefined;
+    if (registers.some((register) => placement.isContended(register))) return placement.ownerOf(registers);
     const nowMs = node.clock.now();
-    this.users.local(registers, nowMs);
-    if (relay === undefined) return undefined;
-    const isBusy = gainsFromGroup && this.#load.recordStart(nowMs);
-    const isHot = this.#hot.hasAny(registers, relay, nowMs);
-    // On a slow network, conflicts cost too much to discover the contended registers one by one.
-    const expectsConflict = gainsFromGroup && phaseLatencyMs(node) > slowPhaseMs && this.#hot.wasAnyHot(relay, nowMs);
-    if (!isBusy && !isHot && !expectsConflict) return undefined;
-    const coordinator = relay.coordinator();
-    if (coordinator === undefined && isBusy) this.busyNodes.ran("", nowMs);
-    if (coordinator === undefined || isHot) return coordinator;
-    if (deadline - nowMs < takeoverMs) return undefined;
-    if (!expectsConflict && (this.#load.isPaused(nowMs) || this.latency.isSlow(nowMs) || !relay.isNear(coordinator)))
+    // With less time, the transaction could not recover from a failure of the coordinator.
+    if (!followsOwner || deadline - nowMs < Math.max(waitFraction * windowMsMin, placement.transactionMs))
       return undefined;
-    // Registers that only this node writes stay here, so that partitioned workloads use the CPUs of all nodes.
-    return registers.some((register) => relay.isOwnedElsewhere(register)) ? coordinator : undefined;
+    // The coordinator would probably decline the next transactions too, for example because their results are large.
+    if (nowMs - this.#declinedAtMs < placement.windowMs) return undefined;
+    const owner = placement.ownerOf(registers);
+    // The first transaction must open a session, which across a distance takes longer than running it here.
+    const isForwarding = nowMs - this.#forwardedAtMs < placement.windowMs;
+    return owner !== undefined && (isForwarding || relay.isNear(owner)) ? owner : undefined;
   }
 
   /** The member that should take over a local transaction because its registers have become contended. */
   coordinatorIfContended(node: BaseContext, registers: readonly string[]): StoreId | undefined {
-    const { relay } = node.replica();
-    return relay && this.#hot.hasAny(registers, relay, node.clock.now()) ? relay.coordinator() : undefined;
+    return this.coordinatorFor(node, registers, false, Number.POSITIVE_INFINITY);
   }
 
-  /** Whether this node has recently conflicted with transactions of other nodes on any of the registers. */
-  meetsLocks(node: BaseContext, registers: readonly string[]): boolean {
-    const { relay } = node.replica();
-    const sinceMs = node.clock.now() - contentionWindowMs(relay);
-    return relay !== undefined && registers.some((register) => relay.isContended(register, sinceMs));
+  /** Runs a transaction that may write, after this node's transactions on its registers at other members have ended. */
+  runAt<Result>(
+    node: BaseContext,
+    coordinator: StoreId | undefined,
+    registers: readonly string[],
+    deadline: number,
+    transaction: () => Promise<Result>,
+  ): Promise<Result> {
+    const placement = node.replica().relay?.placement;
+    if (placement === undefined) return transaction();
+    if (coordinator === undefined) placement.recordUse(registers);
+    const nowMs = node.clock.now();
+    const untilMs = nowMs + Math.min(placement.transactionMs, waitFraction * (deadline - nowMs));
+    return this.#running.run(node.clock, coordinator, registers, untilMs, transaction);
   }
 
   /** Runs a transaction on the coordinator. Resolves with undefined if it was not applied there, and never will be. */
@@ -132,14 +118,12 @@ export class Router {
     const { register, pending, opened } = session;
     const number = session.next++;
     pending.add(number);
-    const startedAtMs = node.clock.now();
     try {
       if (!session.isOpen && !(await node.deadlines.within(deadline, opened, noQuorumError))) return undefined;
       const slot = { register, number, floor: lowestPendingSlot(session) };
       return await this.#sendRequest(node, coordinator, forwardedTxn, slot, deadline);
     } finally {
       pending.delete(number);
-      this.latency.relayed(startedAtMs, node.clock.now());
     }
   }
 
@@ -153,9 +137,6 @@ export class Router {
     const relay = node.replica().relay as PeerChannel;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
-    // Shared registers must not be marked as contended (hot) without a conflict, or they would be forwarded even to a
-    // slow coordinator.
-    const isHot = this.#hot.hasAny(registers, relay, node.clock.now());
     const forwardedBefore = this.forwarded;
     const timeoutMs = deadline - node.clock.now();
     const response = await relay.send(coordinator, request, deadline);
@@ -163,14 +144,12 @@ export class Router {
     // A timeout at the coordinator shows a fault only if it had enough time, and completed no other request either.
     const isStalled = this.forwarded === forwardedBefore && timeoutMs >= transactionPhases * phaseLatencyMs(node);
     if (status === forwardingStatus.unavailable && (node.clock.now() < deadline || isStalled)) relay.avoid(coordinator);
-    // The coordinator would probably decline the next transactions too, for example because their results are large.
-    if (status === forwardingStatus.declined) this.#load.pause(node.clock.now());
+    if (status === forwardingStatus.declined) this.#declinedAtMs = node.clock.now();
     if (status === forwardingStatus.unavailable || status === forwardingStatus.declined) return undefined;
-    if (response === undefined || !hasResult(status)) {
-      return slot && (await this.#takeOver(node, slot, deadline));
-    }
-    if (isHot && status === forwardingStatus.doneShared) this.#hot.recordShared(registers, relay, node.clock.now());
-    this.#load.recordForwarded(status === forwardingStatus.doneAlone, node.clock.now());
+    const sharing = sharingOf(status);
+    if (response === undefined || sharing === undefined) return slot && (await this.#takeOver(node, slot, deadline));
+    relay.placement?.recordReport(registers, sharing);
+    this.#forwardedAtMs = node.clock.now();
     this.forwarded++;
     return parseResult(response.subarray(1));
   }

@@ -3,7 +3,7 @@ import type { TxnStep } from "@quorate/protos/codecs";
 import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { type RoutedCluster, startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
-import { runTxn } from "../writes/write.ts";
+import { put, runTxn } from "../writes/write.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -15,8 +15,8 @@ const value = Buffer.from("v");
 const storeOf = (node: RequestContext) => node.replica().status().store;
 
 /**
- * Starts a cluster whose second node forwards transactions that do not conflict, because the third is busy with the
- * same keys.
+ * Starts a cluster whose second node forwards transactions that do not conflict, because the first holds the promises
+ * of their keys and the third uses them too.
  */
 async function startBusyCluster() {
   const cluster = await startRoutedCluster({ machines: [counter] });
@@ -48,29 +48,40 @@ async function startBusyCluster() {
     return latencies.reduce((sum, ms) => sum + ms) / latencies.length;
   }
 
+  const keys = Array.from({ length: 11 }, (_, index) => [`a${index}`, `b${index}`]).flat();
+  await clock.run(Promise.all(keys.map((key) => put(cluster.nodes[0], { key, value }, clock.now() + 5_000))));
   await measureLatency(1_200);
   expect(sender.router.forwarded).toBeGreaterThan(0);
   return { cluster, sender, load: measureLatency };
 }
 
-/** Each entry injects a fault and returns a function that ends it. */
-const faults: Record<string, (cluster: RoutedCluster) => () => void> = {
-  "receives its messages late": (cluster) => {
-    const slow = storeOf(cluster.nodes[0]);
-    cluster.route = (frame, deliver) => (frame.to === slow ? void cluster.clock.after(10, deliver) : deliver());
-    return () => (cluster.route = (_, deliver) => deliver());
+/** `begin` injects a fault and returns a function that ends it. The senders must react within `withinMs`. */
+const faults: readonly { what: string; withinMs: number; begin: (cluster: RoutedCluster) => () => void }[] = [
+  {
+    what: "becomes distant",
+    // The shortest round trip is remembered for up to 20 s, and the voters exchange it every second.
+    withinMs: 21_000,
+    begin: (cluster) => {
+      const slow = storeOf(cluster.nodes[0]);
+      cluster.route = (frame, deliver) => (frame.to === slow ? void cluster.clock.after(10, deliver) : deliver());
+      return () => (cluster.route = (_, deliver) => deliver());
+    },
   },
-  "responds to probes but runs no transactions": ({ nodes }) => {
-    const stuck = vi.spyOn(nodes[0].replica(), "transact").mockReturnValue(new Promise(() => {}));
-    return () => stuck.mockRestore();
+  {
+    what: "responds to probes but runs no transactions",
+    withinMs: 2_000,
+    begin: ({ nodes }) => {
+      const stuck = vi.spyOn(nodes[0].replica(), "transact").mockReturnValue(new Promise(() => {}));
+      return () => stuck.mockRestore();
+    },
   },
-};
+];
 
 describe("transactions that do not conflict", () => {
-  it.each(Object.entries(faults))("avoid a coordinator that %s, until it recovers", async (_, begin) => {
+  it.each(faults)("avoid a coordinator that $what, until it recovers", async ({ begin, withinMs }) => {
     const { cluster, sender, load: measureLatency } = await startBusyCluster();
     const end = begin(cluster);
-    await measureLatency(2_000);
+    await measureLatency(withinMs);
     expect(await measureLatency(400)).toBeLessThan(6);
     end();
     await cluster.clock.run(cluster.clock.sleep(30_000));

@@ -1,5 +1,6 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer, SessionResult } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution, type Transform } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
 import { type DueBy, runAfterDueAlarms, throwIfAlarmsDue } from "../actors/alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { phaseLatencyMs } from "../base/deadline.ts";
@@ -46,7 +47,7 @@ export async function transact(node: TxnContext, txn: Txn<TxnStep>, deadline: nu
 
 /**
  * Runs a validated transaction, storing its result through `recorder` if one is given. The transaction may be forwarded
- * to the cluster's transaction coordinator.
+ * to the owner of its registers.
  */
 export async function runPlan(
   node: TxnContext,
@@ -57,23 +58,16 @@ export async function runPlan(
   const { txn } = plan;
   const registers = registersOf(plan);
   const mayWrite = !isReadOnly(plan, recorder);
-  // A write of one register is an ordinary change, which takes no locks. It is forwarded only while it conflicts with
-  // the locks of other nodes, because it would otherwise bypass their reservations.
-  const takesLocks = mayWrite && (recorder !== undefined || registers.length > 1);
-  const isPlain = mayWrite && !takesLocks && !node.router.meetsLocks(node, registers);
-  // Group commit evaluates transactions one by one, so state machine code would delay unrelated transactions.
-  const gainsFromGroup = takesLocks && txn !== undefined && ![...txn.success, ...txn.failure].some(isMachineStep);
-  let coordinator =
-    txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, gainsFromGroup, deadline);
-  const runOnThisNode = async (local: Plan): Promise<TxnResult> => {
-    const startedAtMs = node.clock.now();
-    const result = await runLocally(node, local, recorder, deadline);
-    if (gainsFromGroup) node.router.latency.local(startedAtMs, node.clock.now());
-    return result;
-  };
+  const runAt = <Result>(store: StoreId | undefined, run: () => Promise<Result>): Promise<Result> =>
+    mayWrite ? node.router.runAt(node, store, registers, deadline, run) : run();
+  const runOnThisNode = (local: Plan) => runAt(undefined, () => runLocally(node, local, recorder, deadline));
   // Attaching a key to a lease needs the caller's permissions, which are not forwarded.
   if (txn === undefined || operationsOf(plan).some(({ lease }) => lease !== undefined))
     return await runOnThisNode(plan);
+  // A read needs no promises. Group commit evaluates transactions one by one, so state machine code would delay
+  // unrelated transactions.
+  const followsOwner = mayWrite && ![...txn.success, ...txn.failure].some(isMachineStep);
+  let coordinator = node.router.coordinatorFor(node, registers, followsOwner, deadline);
   if (coordinator === undefined) {
     // Yield to the coordinator on contention, because nodes that compete for the keys preempt each other's ballots.
     const shouldYield = () => (coordinator = node.router.coordinatorIfContended(node, registers)) !== undefined;
@@ -85,7 +79,10 @@ export async function runPlan(
     }
   }
   const header = { actor: node.caller.actor, record: recorder?.record, machines: machineFingerprintsOf(node, txn) };
-  const result = await node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
+  const store = coordinator;
+  const result = await runAt(store, () =>
+    node.router.send(node, store, { txn, header, registers, mayWrite }, deadline),
+  );
   return result ?? (await runOnThisNode(plan));
 }
 

@@ -61,8 +61,8 @@ export interface TransactionScope {
   /** Non-transactional writes: a key and the letter to append to it. */
   readonly writes: readonly (readonly [key: string, letter: string])[];
   /**
-   * Whether the primary key is locked before the other keys (R23). If false, all lock requests are sent together, which
-   * is safe only with `isLookupPreempting`.
+   * Whether the primary key is locked before the other keys (R23). If false, all lock requests are sent together, as
+   * nodes of release 0.3.0 do during an upgrade. That is safe only with `isLookupPreempting`.
    */
   readonly isHomeFirst?: boolean;
   /**

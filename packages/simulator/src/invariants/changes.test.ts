@@ -123,6 +123,14 @@ describe("invariant: after a committed change, every new member stores every reg
     expect(harness.problems).toEqual([]);
   });
 
+  it("ignores a key that was deleted and created again during the change", () => {
+    const harness = createHarness({ b: ["k", "l"], c: ["k"] });
+    for (const node of ["a", "b"]) harness.write(node, { l: binaryRegister(ballot(2, 7), ballot(2, 7), tombstone) });
+    for (const node of ["a", "b"]) harness.write(node, { l: register(ballot(2, 8), ballot(2, 8), "w") });
+    harness.adopt("a", [stable]);
+    expect(harness.problems).toEqual([]);
+  });
+
   it("ignores a key that was deleted during the change", () => {
     const harness = createHarness({ b: ["k", "l"], c: ["k"] });
     for (const node of ["a", "b"]) harness.write(node, { l: binaryRegister(ballot(2, 7), ballot(2, 7), tombstone) });

@@ -1,4 +1,5 @@
 import { type ConfigurationId, type ConfigurationEntry, enterJoint } from "@quorate/membership";
+import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { InvariantHarness, ballot, buildHistory, register } from "./invariant-harness.test-support.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
@@ -42,4 +43,15 @@ describe("ClusterObserver: a value stored while its store adopts a joint configu
     harness.write("b", write);
     expect(harness.observer.possiblyChosen("k")).toBeUndefined();
   });
+});
+
+it("ClusterObserver counts a proposer's own vote that was overwritten within its batch, once a read reports it", () => {
+  const harness = new InvariantHarness(onlyMembersVote());
+  for (const node of ["a", "b", "c"]) harness.adopt(node, buildHistory("a", "b", "c"));
+  const vote = { ...ballot(3, 9), proposer: "process-a" as ProposerId };
+  harness.write("b", { k: register(vote, vote, "x") });
+  harness.send("asker", { question: { kind: "confirm", key: "k", ballot: vote } }, { epoch: 3 });
+  expect(harness.observer.chosen.get("k")).toBeUndefined();
+  harness.send("a", { answer: { kind: "confirmed" } }, { epoch: 3 });
+  expect(harness.observer.chosen.get("k")).toEqual(vote);
 });

@@ -1,11 +1,12 @@
 import { getOrInsert } from "@quorate/primitives";
-import { decodeConfiguration, isTombstone } from "@quorate/replica/steps";
+import { decodeConfiguration, isTombstone, readRecords } from "@quorate/replica/steps";
 import { type Configuration, type ConfigurationEntry, findMember, membersUnchangedSince } from "@quorate/membership";
 import type { Frame, RequestBody } from "@quorate/replica";
 import {
   type Ballot,
   type Register,
   type StoreId,
+  type TransactionRecord,
   compareBallots,
   formatBallot,
   isQuorum,
@@ -15,6 +16,8 @@ import {
 import type { Disk, DurableBatch, Image, Write } from "../world/disk.ts";
 import { textOf } from "../text.ts";
 import { expectedDataQuorum, expectedRegisterQuorum, survivorOf } from "./layout.ts";
+import { proposedValuesOf } from "./proposed-values.ts";
+import { TransactionLedger } from "./transaction-ledger.ts";
 
 /** The register that holds the configuration. */
 export const configurationKey = "\u0000configuration";
@@ -25,6 +28,10 @@ export interface StoreView {
   readonly node: string;
   readonly image: Image;
   floor: Ballot;
+  /** The ballot that covers the promises for absent keys that the store keeps only in memory (M13). */
+  ceiling: Ballot;
+  /** The transaction records by id (M2). */
+  readonly records: Map<string, TransactionRecord>;
   cluster: string | undefined;
   /** The token of the bootstrapping node that reserved the store. */
   token: string | undefined;
@@ -39,7 +46,17 @@ export interface DurableStep {
   readonly writes: readonly Write[];
   /** The configuration entries that the batch adopted. */
   readonly links: readonly ConfigurationEntry[];
-  readonly before: { readonly floor: Ballot; readonly epoch: number };
+  /** Whether the batch wrote or deleted a configuration entry. */
+  readonly changesHistory: boolean;
+  readonly records: readonly RecordChange[];
+  readonly before: { readonly floor: Ballot; readonly ceiling: Ballot; readonly epoch: number };
+}
+
+/** A transaction record before and after a batch. */
+export interface RecordChange {
+  readonly id: string;
+  readonly before: TransactionRecord | undefined;
+  readonly after: TransactionRecord | undefined;
 }
 
 /** A value of the configuration register that some store was asked to accept. */
@@ -64,7 +81,9 @@ interface StoredIdentity {
 /** The names of a store's metadata records (see durable-state.ts in `@quorate/replica`). */
 const identityName = "identity";
 const floorName = "floor";
+const ceilingName = "ceiling";
 const linkPrefix = "link/";
+const recordPrefix = "txn/";
 
 /**
  * A global view of all disks and messages: the durable state of each store, the chosen configurations and the chosen
@@ -78,6 +97,17 @@ export class ClusterObserver {
   readonly proposals: Map<string, Proposal> = new Map();
   /** The highest ballot that was certainly chosen, by key. See also {@link possiblyChosen}. */
   readonly chosen: Map<string, Ballot> = new Map();
+  readonly transactions: TransactionLedger = new TransactionLedger({
+    links: this.links,
+    chosen: this.chosen,
+    hasReached: (id, key, ballot) => {
+      const store = this.stores.get(id);
+      return store !== undefined && this.holds(store, key, ballot);
+    },
+    recordOn: (store, id) => this.stores.get(store)?.records.get(id),
+  });
+  /** The nodes whose running process behaves like an earlier release. */
+  readonly earlierNodes: Set<string> = new Set();
   readonly #byDisk = new Map<Disk, StoreView>();
   /** The highest ballot of a tombstone that any store removed, by key. */
   readonly #collected = new Map<string, Ballot>();
@@ -90,6 +120,8 @@ export class ClusterObserver {
   readonly #ambiguous = new Map<string, { readonly ballot: Ballot; readonly store: StoreId }[]>();
   /** Target sets, as node names, for which a change may commit with a lagging new member (R31). */
   readonly #degradable = new Set<string>();
+  /** The store of each process that has sent a request. */
+  readonly #proposerStores = new Map<string, StoreId>();
   /** The requests of each process, by attempt. */
   readonly #requests = new Map<string, (RequestBody | undefined)[]>();
 
@@ -111,6 +143,7 @@ export class ClusterObserver {
     const isSame = store?.image === disk.image;
     const before = {
       floor: (isSame ? store?.floor : undefined) ?? zeroBallot,
+      ceiling: (isSame ? store?.ceiling : undefined) ?? zeroBallot,
       epoch: (isSame ? store?.configuration?.epoch : undefined) ?? 0,
     };
     const links: ConfigurationEntry[] = [];
@@ -118,10 +151,12 @@ export class ClusterObserver {
       if (value === undefined) continue;
       if (name === identityName) store = this.#recordIdentity(disk, textOf(value));
       else if (name === floorName && store !== undefined) store.floor = JSON.parse(textOf(value)) as Ballot;
+      else if (name === ceilingName && store !== undefined) store.ceiling = JSON.parse(textOf(value)) as Ballot;
       else if (name.startsWith(linkPrefix)) links.push(JSON.parse(textOf(value)) as ConfigurationEntry);
     }
     if (store === undefined) throw new Error(`${disk.node}: a store without an identity was written`);
     for (const link of links) this.#recordAdoption(store, link);
+    const records = this.#updateRecords(store, meta);
     for (const [key, previous, current] of writes) {
       if (current?.value !== undefined) this.#classifyStoredValue(store, key, current.accepted, before.epoch);
       else if (previous?.value !== undefined && isTombstone(previous.value))
@@ -130,7 +165,8 @@ export class ClusterObserver {
         this.#recordProposal(current.value, store.id);
     }
     if (links.some(({ configuration }) => survivorOf(configuration) === store.id)) this.#recordFailover(store);
-    return { store, writes, links, before };
+    const changesHistory = meta.some(([name]) => name.startsWith(linkPrefix));
+    return { store, writes, links, changesHistory, records, before };
   }
 
   /** Records that a change to these nodes may commit with a lagging new member. */
@@ -145,11 +181,29 @@ export class ClusterObserver {
 
   /** Records the requests in a sent frame, so that responses can be matched to them. */
   asked({ from, messages }: Frame): void {
+    this.#proposerStores.set(from.process, from.store);
     for (const message of messages) {
       if (message.kind !== "question") continue;
       const { body } = message;
+      this.transactions.onRequest(body, from.store);
       if (body.kind === "accept" && body.key === configurationKey) this.#recordProposal(body.value, from.store);
       getOrInsert(this.#requests, from.process, () => [])[message.attempt] = body;
+    }
+  }
+
+  /** Records the votes in a sent frame. A disk does not show a vote that was overwritten within its batch. */
+  answered({ from, epoch, messages }: Frame): void {
+    for (const message of messages) {
+      const { body } = message;
+      if (message.kind !== "answer") continue;
+      const request = this.questionOf(message.process, message.attempt);
+      if (body.kind === "observed" && (request?.kind === "read" || request?.kind === "confirm"))
+        this.#recordReported(request.key, body.accepted, from.store, epoch);
+      if (body.kind === "confirmed" && request?.kind === "confirm")
+        this.#recordReported(request.key, request.ballot, from.store, epoch);
+      if (request === undefined || (body.kind !== "accepted" && body.kind !== "committed")) continue;
+      this.transactions.onResponse(request, body, from.store);
+      for (const { key, ballot } of proposedValuesOf(request)) this.accepted(key, ballot, from.store);
     }
   }
 
@@ -166,7 +220,7 @@ export class ClusterObserver {
     stores.add(store);
     const highest = this.chosen.get(key);
     if (highest !== undefined && compareBallots(ballot, highest) <= 0) return;
-    if (this.#isQuorum(key, ballot, stores)) this.chosen.set(key, ballot);
+    if (this.#isQuorum(key, ballot, stores)) this.#choose(key, ballot);
   }
 
   /**
@@ -203,6 +257,27 @@ export class ClusterObserver {
     return compareBallots(accepted, ballot) >= 0 || compareBallots(floor, ballot) >= 0;
   }
 
+  #choose(key: string, ballot: Ballot): void {
+    this.transactions.onChosen(key, ballot);
+    this.chosen.set(key, ballot);
+  }
+
+  #updateRecords({ id: store, records }: StoreView, meta: DurableBatch["meta"]): readonly RecordChange[] {
+    const changes: RecordChange[] = [];
+    for (const [name, value] of meta) {
+      if (!name.startsWith(recordPrefix)) continue;
+      const id = name.slice(recordPrefix.length);
+      const after = value && readRecords(new Map([[name, value]]))[0];
+      changes.push({ id, before: records.get(id), after });
+      if (after === undefined) records.delete(id);
+      else {
+        records.set(id, after);
+        this.transactions.onRecordWritten(after, store);
+      }
+    }
+    return changes;
+  }
+
   #recordProposal(value: Uint8Array, by: StoreId): void {
     const configuration = decodeConfiguration(value);
     if (!this.proposals.has(configuration.id)) this.proposals.set(configuration.id, { configuration, by });
@@ -213,7 +288,7 @@ export class ClusterObserver {
     const since = lastMembershipChangeEpoch(store, store.configuration?.epoch ?? 0);
     for (const [key, { accepted, value }] of store.image.registers) {
       if (key === configurationKey || value === undefined || accepted.epoch < since) continue;
-      if (compareBallots(accepted, this.chosen.get(key) ?? zeroBallot) > 0) this.chosen.set(key, accepted);
+      if (compareBallots(accepted, this.chosen.get(key) ?? zeroBallot) > 0) this.#choose(key, accepted);
     }
   }
 
@@ -227,6 +302,16 @@ export class ClusterObserver {
     // A new member was not a member before this batch, so it cannot have voted.
     if (epochBefore === 0 || ballot.epoch < since) return;
     this.#ambiguous.set(key, [...(this.#ambiguous.get(key) ?? []), { ballot, store: store.id }]);
+  }
+
+  /**
+   * Records a value that a store reported to a read. If it is a vote for the store's own proposal, and was overwritten
+   * within its batch, neither the disk nor a response to an accept shows it.
+   */
+  #recordReported(key: string, ballot: Ballot, store: StoreId, epoch: number): void {
+    // A value from an earlier epoch may be a catch-up copy.
+    if (ballot.epoch !== epoch || compareBallots(ballot, this.chosen.get(key) ?? zeroBallot) <= 0) return;
+    if (this.#proposerStores.get(ballot.proposer) === store) this.accepted(key, ballot, store);
   }
 
   #isQuorum(key: string, ballot: Ballot, stores: ReadonlySet<StoreId>): boolean {
@@ -254,7 +339,7 @@ export class ClusterObserver {
     const store: StoreView =
       present?.id === id && present.image === disk.image
         ? present
-        : { ...blankStore, id, node: disk.node, image: disk.image, chain: new Map() };
+        : { ...blankStore, id, node: disk.node, image: disk.image, chain: new Map(), records: new Map() };
     store.cluster = cluster;
     store.token = reservation?.token;
     this.#byDisk.set(disk, store);
@@ -281,7 +366,13 @@ function keyOfNodeNames(nodes: readonly Named[]): string {
     .join();
 }
 
-const blankStore = { floor: zeroBallot, cluster: undefined, token: undefined, configuration: undefined };
+const blankStore = {
+  floor: zeroBallot,
+  ceiling: zeroBallot,
+  cluster: undefined,
+  token: undefined,
+  configuration: undefined,
+};
 
 /** A store's effective promise for a register. It must not promise this or a lower ballot again. */
 export function promiseOf(register: Register | undefined, floor: Ballot): Ballot {

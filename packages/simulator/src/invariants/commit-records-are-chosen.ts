@@ -4,6 +4,7 @@ import { type Ballot, type StoreId, formatBallot, isQuorum } from "@quorate/syno
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum } from "./layout.ts";
 import type { ClusterObserver } from "./cluster-observer.ts";
+import { proposedValuesOf } from "./proposed-values.ts";
 import { firstProblem } from "../collections.ts";
 
 /** A value of a key that a store has proposed or accepted. */
@@ -63,7 +64,11 @@ export function commitRecordsAreChosen(): Invariant {
       firstProblem(messages, (message) => {
         const isAccepted = message.kind === "answer" && message.body.kind === "accepted";
         const body = isAccepted ? observer.questionOf(message.process, message.attempt) : message.body;
-        return body?.kind === "accept" ? checkVote({ ...body, store: from.store }, observer) : undefined;
+        if (body?.kind !== "accept" && body?.kind !== "acceptAll") return undefined;
+        // A proposal keeps the commit records of its keys, so it may be what gets one chosen.
+        return firstProblem(proposedValuesOf(body), (proposed) =>
+          checkVote({ ...proposed, store: from.store }, observer),
+        );
       }),
   };
 }

@@ -1,9 +1,11 @@
 import type { ResponseBody, Copies, RequestBody, PeerResponse } from "@quorate/replica";
-import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
+import { type Ballot, type Commit, compareBallots, formatBallot, maxBallot, zeroBallot } from "@quorate/synod";
+import { firstProblem } from "../collections.ts";
 import { type StoreView, type ClusterObserver, configurationKey, promiseOf } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
+import { proposedValuesOf, requestedBallotsOf } from "./proposed-values.ts";
 
-/** R18: all state that a response depends on is durable on the store's disk before the response is sent. */
+/** R18, M3, M13: all state that a response depends on is durable on the store's disk before the response is sent. */
 export function durableBeforeResponse(): Invariant {
   return {
     name: "no answer before its sync",
@@ -35,25 +37,35 @@ function findUnsyncedState(
   observer: ClusterObserver,
 ): string | undefined {
   const key = "key" in request ? request.key : configurationKey;
-  const register = store.image.registers.get(key);
-  const lacksPromise = (ballot: Ballot) =>
-    compareBallots(promiseOf(register, store.floor), ballot) < 0
-      ? `the promise of ${formatBallot(ballot)} for ${key}`
-      : undefined;
-  const lacksAccepted = (ballot: Ballot) =>
-    observer.holds(store, key, ballot) ? undefined : `the acceptance of ${formatBallot(ballot)} of ${key}`;
+  const lacksAccepted = (ballot: Ballot) => findUnsyncedValue(store, key, ballot, observer);
   switch (response.kind) {
     case "promised":
-      return (
-        (request.kind === "prepare" ? lacksPromise(request.ballot) : undefined) ?? lacksAccepted(response.accepted)
-      );
-    case "accepted": {
-      if (request.kind !== "accept") return undefined;
-      const next = response.nextPromised && request.next !== undefined ? lacksPromise(request.next) : undefined;
-      return next ?? lacksAccepted(request.ballot);
+    case "promisedAll": {
+      const reports = response.kind === "promised" ? [response] : response.reports;
+      return firstProblem(requestedBallotsOf(request).entries(), ([at, asked]) => {
+        const accepted = reports[at]?.accepted ?? zeroBallot;
+        return (
+          findUnsyncedPromise(store, asked.key, asked.ballot) ?? findUnsyncedValue(store, asked.key, accepted, observer)
+        );
+      });
     }
-    case "conflict":
-      return lacksPromise(response.highest);
+    case "accepted": {
+      const next = response.nextPromised && "next" in request ? request.next : undefined;
+      return firstProblem(
+        proposedValuesOf(request),
+        (asked) =>
+          (next && findUnsyncedPromise(store, asked.key, next)) ??
+          findUnsyncedValue(store, asked.key, asked.ballot, observer),
+      );
+    }
+    case "committed":
+      return request.kind === "commit" ? findUnsyncedMark(store, request, observer) : undefined;
+    case "conflict": {
+      // The reported promise may be that of any key of the request.
+      const keys = "keys" in request ? request.keys : [key];
+      const lacking = keys.map((each) => findUnsyncedPromise(store, each, response.highest));
+      return lacking.includes(undefined) ? undefined : lacking[0];
+    }
     case "observed":
       return lacksAccepted(response.accepted);
     case "confirmed":
@@ -71,6 +83,30 @@ function findUnsyncedState(
     default:
       return findUnsyncedMembershipState(store, request, response);
   }
+}
+
+/** The ceiling stands in for the promise of a key that has no register (M13). */
+function findUnsyncedPromise({ image, floor, ceiling }: StoreView, key: string, ballot: Ballot): string | undefined {
+  const durable = promiseOf(image.registers.get(key), maxBallot(floor, ceiling));
+  return compareBallots(durable, ballot) < 0 ? `the promise of ${formatBallot(ballot)} for ${key}` : undefined;
+}
+
+function findUnsyncedValue(
+  store: StoreView,
+  key: string,
+  ballot: Ballot,
+  observer: ClusterObserver,
+): string | undefined {
+  return observer.holds(store, key, ballot) ? undefined : `the acceptance of ${formatBallot(ballot)} of ${key}`;
+}
+
+/** A store that acknowledges a commit must have accepted the proposal, and marked or deleted its record (M3). */
+function findUnsyncedMark(store: StoreView, commit: Commit, observer: ClusterObserver): string | undefined {
+  const { transactions } = observer;
+  const record = store.records.get(commit.id);
+  const isUnmarked =
+    record?.previous !== undefined && transactions.proposalOf(record) === transactions.proposalOf(commit);
+  return isUnmarked ? `the committed mark of ${commit.id}` : findUnsyncedCopy(store, commit, [], observer);
 }
 
 function findUnsyncedCopy(

@@ -3,17 +3,31 @@ import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
 import { configurationsAreChosen } from "./configurations-are-chosen.ts";
+import { onlyFinishedTransactionsAreCopied } from "./copies-are-finished.ts";
 import { durableBeforeResponse } from "./durable-before-response.ts";
 import { framesAreValid } from "./frames-are-valid.ts";
 import type { Invariant } from "./invariant.ts";
+import { recordsNeedTheirFormatLevel } from "./mixed-versions.ts";
 import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
 import { oneClusterInvariant } from "./one-cluster.ts";
 import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 import { promisesNeverDecrease } from "./promises-never-decrease.ts";
+import { reportedPromisesAreKept } from "./reported-promises-are-kept.ts";
 import { revisionsIncrease } from "./revisions-increase.ts";
 import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
+import {
+  commitsFollowTheChoice,
+  keysAreReusedOnlyWhenFinished,
+  proposalsAreAcceptedAtomically,
+  recordsAreKeptUntilFinished,
+} from "./transaction-phases.ts";
+import {
+  chosenTransactionsAreNotRolledBack,
+  rolledBackTransactionsAreNotChosen,
+  valuesBuildOnFinishedTransactions,
+} from "./transaction-recovery.ts";
 import {
   historiesAreBounded,
   lineageMatchesHistory,
@@ -48,5 +62,15 @@ export function allInvariants(retainedLinks: number): readonly Invariant[] {
     rolesChangeLegally(),
     survivorProposesFailover(),
     commitRecordsAreChosen(),
+    reportedPromisesAreKept(),
+    onlyFinishedTransactionsAreCopied(),
+    proposalsAreAcceptedAtomically(),
+    commitsFollowTheChoice(),
+    chosenTransactionsAreNotRolledBack(),
+    keysAreReusedOnlyWhenFinished(),
+    recordsAreKeptUntilFinished(),
+    valuesBuildOnFinishedTransactions(),
+    rolledBackTransactionsAreNotChosen(),
+    recordsNeedTheirFormatLevel(),
   ];
 }

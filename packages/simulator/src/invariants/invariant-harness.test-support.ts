@@ -10,8 +10,8 @@ import {
   leaveJoint,
 } from "@quorate/membership";
 import type { ResponseBody, Frame, Message, RequestBody, Register } from "@quorate/replica";
-import { type Envelope, encodeEnvelope } from "@quorate/replica/steps";
-import { type Ballot, type ProposerId, type StoreId, zeroBallot } from "@quorate/synod";
+import { type Envelope, encodeEnvelope, encodeRecord, recordName } from "@quorate/replica/steps";
+import { type Ballot, type ProposerId, type StoreId, type TransactionRecord, zeroBallot } from "@quorate/synod";
 import { Disk, type DurableBatch } from "../world/disk.ts";
 import { bytesOf } from "../text.ts";
 import { type DurableStep, ClusterObserver, configurationKey } from "./cluster-observer.ts";
@@ -34,6 +34,12 @@ export function binaryRegister(promised: Ballot, accepted: Ballot = zeroBallot, 
 /** The stored values of a deleted key and of a live key. */
 export const tombstone: Uint8Array = encodeEnvelope(envelopeWith(undefined));
 export const live: Uint8Array = encodeEnvelope(envelopeWith(Uint8Array.of(1)));
+
+/** Returns a live value that includes the transactions that were first proposed at these ballots (M7). */
+export function valueAfter(...transactions: readonly Ballot[]): Uint8Array {
+  const entries = transactions.map((at) => ({ origin: `${at.proposer}+` as ProposerId, number: 1, ballot: at }));
+  return encodeEnvelope({ ...envelopeWith(Uint8Array.of(1)), ballot: ballot(1, 1), entries });
+}
 
 function envelopeWith(payload: Uint8Array | undefined): Envelope {
   return { ballot: zeroBallot, index: 0, version: 0, payload, entries: [], forgotten: zeroBallot };
@@ -130,6 +136,17 @@ export class InvariantHarness {
     this.#write(node, Object.entries(registers), [...metas, ...floors]);
   }
 
+  /** Writes registers and a transaction record on a node, in one batch. An id in place of the record deletes it. */
+  writeRecord(
+    node: string,
+    record: TransactionRecord | string,
+    registers: Readonly<Record<string, Register | undefined>> = {},
+  ): void {
+    const isDeleted = typeof record === "string";
+    const meta = [recordName(isDeleted ? record : record.id), isDeleted ? undefined : encodeRecord(record)] as const;
+    this.#write(node, Object.entries(registers), [meta]);
+  }
+
   /** Makes a node adopt a configuration history, and stores the last configuration in its configuration register. */
   adopt(node: string, links: readonly ConfigurationEntry[]): void {
     const last = links.at(-1);
@@ -154,13 +171,17 @@ export class InvariantHarness {
     const frame = frameOf(from, { messages: [sent], ...more });
     this.observer.asked(frame);
     this.#recordProblem(this.#invariant.onSent?.(frame, this.observer, isOlder));
+    this.observer.answered(frame);
   }
 
-  /** Delivers a read request from the node `asker` to a node. */
-  deliverRequest(node: string, { epoch }: { readonly epoch: number }): void {
+  /** Delivers a request, by default a read, from the node `asker` to a node. */
+  deliverRequest(
+    node: string,
+    { epoch }: { readonly epoch: number },
+    body: RequestBody = { kind: "read", key: "k" },
+  ): void {
     const store = this.observer.storeOn(this.diskOf(node));
     const from = { node: "asker", store: "store-asker" as StoreId, process: "process-asker" as ProposerId };
-    const body: RequestBody = { kind: "read", key: "k" };
     const frame = frameOf(from, { epoch, messages: [{ kind: "question", attempt: 1, body }] });
     if (store !== undefined) this.#invariant.onArrived?.(frame, store);
   }
@@ -173,7 +194,7 @@ export class InvariantHarness {
   #write(
     node: string,
     registers: readonly (readonly [string, Register | undefined])[],
-    meta: readonly (readonly [string, Uint8Array])[],
+    meta: readonly (readonly [string, Uint8Array | undefined])[],
   ): void {
     this.diskOf(node).apply({ registers, meta, counter: 0, registersTotal: 0 });
   }

@@ -1,7 +1,7 @@
 import type { Joint, Member } from "@quorate/membership";
 import { isTombstone } from "@quorate/replica/steps";
-import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
-import { type StoreView, type ClusterObserver, configurationKey } from "./cluster-observer.ts";
+import { type Ballot, compareBallots, formatBallot, maxBallot, zeroBallot } from "@quorate/synod";
+import { type ClusterObserver, configurationKey } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { voterStores } from "./layout.ts";
 
@@ -12,12 +12,18 @@ import { voterStores } from "./layout.ts";
 export function newVotersHaveAllData(): Invariant {
   /** The chosen ballots at the start of each joint epoch. */
   const chosenAtJointStart = new Map<number, ReadonlyMap<string, Ballot>>();
+  /** The highest ballot at which any store held a tombstone, by key. */
+  const deletedAt = new Map<string, Ballot>();
   /** The latest epoch checked. Stores that adopt earlier epochs afterwards need no new check. */
   let lastEpoch = 0;
   return {
     name: "a committed change leaves every newcomer holding every register, unless asked otherwise",
     rule: "R31",
-    onDurable: ({ links }, observer) => {
+    onDurable: ({ links, writes }, observer) => {
+      for (const [key, , current] of writes) {
+        if (current?.value === undefined || !isTombstone(current.value)) continue;
+        deletedAt.set(key, maxBallot(current.accepted, deletedAt.get(key) ?? zeroBallot));
+      }
       for (const { configuration } of links) {
         const { epoch } = configuration;
         if (epoch <= lastEpoch) continue;
@@ -31,7 +37,7 @@ export function newVotersHaveAllData(): Invariant {
         if (joint?.kind !== "joint" || chosen === undefined) continue;
         const isCommit = newVotersOf(joint).some(({ store }) => voterStores(configuration.members).includes(store));
         if (!isCommit || observer.mayDegrade(joint.new)) continue;
-        const problem = findMissingValue(joint, chosen, observer);
+        const problem = findMissingValue(joint, chosen, deletedAt, observer);
         if (problem !== undefined) return `at epoch ${epoch} ${problem}`;
       }
       return undefined;
@@ -46,30 +52,19 @@ function newVotersOf({ old, new: members }: Joint): readonly Member[] {
 function findMissingValue(
   joint: Joint,
   chosen: ReadonlyMap<string, Ballot>,
+  deletedAt: ReadonlyMap<string, Ballot>,
   observer: ClusterObserver,
 ): string | undefined {
   for (const { node, store: id } of newVotersOf(joint)) {
     const store = observer.stores.get(id);
     for (const [key, ballot] of chosen) {
       if (key === configurationKey || observer.isCollected(key, ballot)) continue;
-      if (
-        store !== undefined &&
-        (observer.holds(store, key, ballot) || isAbsentAfterDelete(store, key, ballot, observer))
-      )
-        continue;
+      if (store !== undefined && observer.holds(store, key, ballot)) continue;
+      // Having no value is as good as having the tombstone, even if the key was created again since.
+      const isAbsent = store !== undefined && store.image.registers.get(key)?.value === undefined;
+      if (isAbsent && compareBallots(deletedAt.get(key) ?? zeroBallot, ballot) >= 0) continue;
       return `${node} is missing ballot ${formatBallot(ballot)} of ${key}`;
     }
   }
   return undefined;
-}
-
-/** Whether a store has no record of a key that has since been deleted. */
-function isAbsentAfterDelete({ image }: StoreView, key: string, ballot: Ballot, observer: ClusterObserver): boolean {
-  if (image.registers.get(key)?.value !== undefined) return false;
-  return [...observer.stores.values()].some((other) => {
-    const register = other.image.registers.get(key);
-    return (
-      register?.value !== undefined && compareBallots(register.accepted, ballot) >= 0 && isTombstone(register.value)
-    );
-  });
 }

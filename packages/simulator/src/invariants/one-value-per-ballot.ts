@@ -1,5 +1,6 @@
 import { type Ballot, formatBallot, isZeroBallot, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
+import { proposedValuesOf } from "./proposed-values.ts";
 import { firstProblem } from "../collections.ts";
 
 /** R15, R1: each ballot of a key has exactly one value, both in messages and on disks. */
@@ -25,7 +26,8 @@ export function oneValuePerBallot(): Invariant {
       firstProblem(writes, ([key, , after]) => after && checkValue(key, after.accepted, after.value)),
     onSent: ({ messages }) =>
       firstProblem(messages, ({ body }) => {
-        if (body.kind === "accept") return checkValue(body.key, body.ballot, body.value);
+        if (body.kind === "accept" || body.kind === "acceptAll")
+          return firstProblem(proposedValuesOf(body), ({ key, ballot, value }) => checkValue(key, ballot, value));
         if (body.kind !== "fill") return undefined;
         const { keys, ballots, values: copies } = body.copies;
         return firstProblem(keys.entries(), ([index, key]) =>

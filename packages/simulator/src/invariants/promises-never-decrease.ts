@@ -2,14 +2,17 @@ import { compareBallots, formatBallot, maxBallot, zeroBallot } from "@quorate/sy
 import { promiseOf } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** The acceptor's rule and R14: a store's promises, accepted ballots and floor never decrease. */
+/** The acceptor's rule, R14 and M13: a store's promises, accepted ballots, floor and ceiling never decrease. */
 export function promisesNeverDecrease(): Invariant {
   return {
     name: "promises and floors never fall",
-    rule: "Acceptor, R14",
+    rule: "Acceptor, R14, M13",
     onDurable: ({ store, writes, before }) => {
       if (compareBallots(store.floor, before.floor) < 0) {
         return `the floor of ${store.node} fell from ${formatBallot(before.floor)} to ${formatBallot(store.floor)}`;
+      }
+      if (compareBallots(store.ceiling, before.ceiling) < 0) {
+        return `the ceiling of ${store.node} fell from ${formatBallot(before.ceiling)} to ${formatBallot(store.ceiling)}`;
       }
       for (const [key, previous, current] of writes) {
         const [promised, now] = [promiseOf(previous, before.floor), promiseOf(current, store.floor)];

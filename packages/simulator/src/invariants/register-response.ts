@@ -17,6 +17,8 @@ const exemptKinds: ReadonlySet<Message["body"]["kind"]> = new Set<ResponseBody["
   "declined",
   "refused",
   "released",
+  // The records of a backup snapshot belong to the snapshot's epoch (M11).
+  "recordPage",
 ]);
 
 /** Whether a message is a response that a store may send only as a member, in its adopted epoch. */

@@ -16,6 +16,10 @@ const bulkKinds: ReadonlySet<RequestBody["kind"]> = new Set<RequestBody["kind"]>
   "fetch",
   "follow",
   "relay",
+  "prepareAll",
+  "acceptAll",
+  "commit",
+  "forget",
 ]);
 
 /**

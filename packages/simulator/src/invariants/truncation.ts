@@ -70,9 +70,9 @@ export function historiesAreBounded(retainedLinks: number): Invariant {
   return {
     name: "the stored chain is contiguous and bounded",
     rule: "T4",
-    onDurable: ({ store }) => {
+    onDurable: ({ store, changesHistory }) => {
       const { configuration, node } = store;
-      if (configuration === undefined) return undefined;
+      if (configuration === undefined || !changesHistory) return undefined;
       const epochs = storedEpochs(store);
       const first = configuration.epoch - epochs.length + 1;
       if (epochs.length === 0 || epochs.some((epoch, index) => epoch !== first + index)) {

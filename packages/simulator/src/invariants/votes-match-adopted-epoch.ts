@@ -1,7 +1,22 @@
-import { compareBallots, formatBallot, isZeroBallot, sameBallot, zeroBallot } from "@quorate/synod";
+import {
+  type Ballot,
+  type Register,
+  compareBallots,
+  formatBallot,
+  isZeroBallot,
+  sameBallot,
+  zeroBallot,
+} from "@quorate/synod";
 import type { Write } from "../world/disk.ts";
-import { type DurableStep, type ClusterObserver, configurationKey, promiseOf } from "./cluster-observer.ts";
+import {
+  type DurableStep,
+  type StoreView,
+  type ClusterObserver,
+  configurationKey,
+  promiseOf,
+} from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
+import { requestedBallotsOf } from "./proposed-values.ts";
 
 /**
  * R1, R2, R4, R7: a requested ballot belongs to its frame's epoch, and a store promises or accepts only ballots of its
@@ -39,13 +54,19 @@ export function votesMatchAdoptedEpoch(): Invariant {
     },
     onSent: ({ epoch, messages, from }) => {
       for (const { body } of messages) {
-        if (body.kind !== "prepare" && body.kind !== "accept") continue;
-        if (body.ballot.epoch === epoch) continue;
-        return `${from.node} sent ballot ${formatBallot(body.ballot)} of ${body.key} in a frame of epoch ${epoch}`;
+        for (const { key, ballot } of requestedBallotsOf(body)) {
+          if (ballot.epoch === epoch) continue;
+          return `${from.node} sent ballot ${formatBallot(ballot)} of ${key} in a frame of epoch ${epoch}`;
+        }
       }
       return undefined;
     },
   };
+}
+
+/** Whether a new register may have inherited its promise from memory, where it can outlast an epoch (M13). */
+function isPromiseFromMemory({ ceiling }: StoreView, previous: Register | undefined, promised: Ballot): boolean {
+  return previous === undefined && compareBallots(promised, ceiling) <= 0;
 }
 
 /** Whether a write repaired a missed value without making a new promise. */
@@ -71,6 +92,7 @@ function isCatchUpCopy(
   // A copy may be in the same batch that adopts the joint configuration.
   const epoch = configuration?.kind === "joint" ? configuration.epoch : before.epoch;
   if (isZeroBallot(accepted) || accepted.epoch >= epoch || !observer.wasAccepted(key, accepted)) return false;
+  if (isPromiseFromMemory(store, previous, promised)) return true;
   const kept = [promiseOf(previous, before.floor), store.floor, accepted];
   return promised.epoch >= before.epoch || kept.some((ballot) => sameBallot(promised, ballot));
 }

@@ -3,17 +3,19 @@ import { OperationError } from "@quorate/replica";
 import { runOperation } from "../operations.ts";
 import { type ActorOptions, outcomeOf } from "../cluster.ts";
 import { compareRevisions } from "../invariants/revisions-increase.ts";
-import { checkKeyHistory } from "../watching/history-check.ts";
-import { type Input, type Output, describeInput } from "../watching/model.ts";
+import type { Output } from "../watching/model.ts";
 import type { SimNode } from "../world/node.ts";
 import type { Command } from "./command.ts";
+import { type ClientRequest, checkClientHistory, describeRequest, keysOf } from "./history.ts";
+import { runTransfer } from "./transfer.ts";
 
-type Operate = Extract<Command, { readonly kind: "operate" }>;
+type ClientCommand = Extract<Command, { readonly kind: "operate" | "transfer" }>;
 
 /** A client operation and its outcome, as seen by the client. */
 export interface OperationView {
   readonly id: number;
   readonly node: string;
+  /** The key, or `FROM → TO` for a transfer. */
   readonly key: string;
   /** A description of the request. */
   readonly asked: string;
@@ -29,7 +31,7 @@ const timeoutMs = 5_000;
 export class Clients {
   readonly #options: ActorOptions;
   readonly #operations: OperationView[] = [];
-  readonly #history: Operation<Input, Output>[] = [];
+  readonly #history: Operation<ClientRequest, Output>[] = [];
   readonly #newest = new Map<string, string>();
   #timestamp = 0;
 
@@ -46,34 +48,46 @@ export class Clients {
   }
 
   /** Starts an operation without waiting for it. The outcome is recorded when it arrives. */
-  startOperation(node: SimNode, { key, operation, value }: Operate): void {
-    const { cluster, trace, watch } = this.#options;
-    const input = inputOf(operation, value);
+  startOperation(node: SimNode, command: ClientCommand): void {
+    const { trace } = this.#options;
+    const input = requestOf(command);
     const id = this.#operations.length + 1;
     const call = this.#timestamp++;
-    const since = this.#newest.get(key);
     const client = `client ${id}`;
-    this.#operations.push({ id, node: node.name, key, asked: describeInput(input), state: "waiting", answer: "" });
-    trace.note("call", client, call, () => `${describeInput(input)} of ${key} through ${node.name}`);
-    cluster
-      .call(node, (replica, nowMs) => runOperation(replica, key, input, undefined, nowMs + timeoutMs))
-      .then(
-        ({ output, revision, content, isNew }) => {
-          this.#history.push({ client, key, input, output, call, return: this.#timestamp++, outcome: "applied" });
-          watch.told({ key, revision, content, since, isNew });
-          const newest = this.#newest.get(key);
-          if (revision !== undefined && (newest === undefined || compareRevisions(revision, newest) > 0)) {
-            this.#newest.set(key, revision);
-          }
-          this.#recordOutcome(id, client, output.done ? "applied" : "refused", output.content ?? "absent");
-        },
-        (error: unknown) => {
-          const outcome = outcomeOf(error);
-          this.#history.push({ client, key, input, call, outcome });
-          const detail = error instanceof OperationError ? error.message : "the node crashed";
-          this.#recordOutcome(id, client, outcome, detail);
-        },
-      );
+    const [key, asked] = [keysOf(input).join(" → "), describeRequest(input)];
+    this.#operations.push({ id, node: node.name, key, asked, state: "waiting", answer: "" });
+    // Other clients may see the effect of an operation before its own client gets the response.
+    this.#history.push({ client, input, call, outcome: "unknown" });
+    trace.note("call", client, call, () => `${asked} of ${key} through ${node.name}`);
+    this.#send(node, input).then(
+      (output) => {
+        this.#history[id - 1] = { client, input, output, call, return: this.#timestamp++, outcome: "applied" };
+        this.#recordOutcome(id, client, output.done ? "applied" : "refused", output.content ?? "absent");
+      },
+      (error: unknown) => {
+        const outcome = outcomeOf(error);
+        this.#history[id - 1] = { client, input, call, outcome };
+        const detail = error instanceof OperationError ? error.message : "the node crashed";
+        this.#recordOutcome(id, client, outcome, detail);
+      },
+    );
+  }
+
+  async #send(node: SimNode, request: ClientRequest): Promise<Output> {
+    const { cluster, watch } = this.#options;
+    if (request.kind === "transfer")
+      return await cluster.call(node, (replica, nowMs) => runTransfer(replica, request, nowMs + timeoutMs));
+    const { key } = request;
+    const since = this.#newest.get(key);
+    const { output, revision, content, isNew } = await cluster.call(node, (replica, nowMs) =>
+      runOperation(replica, key, request, undefined, nowMs + timeoutMs),
+    );
+    watch.told({ key, revision, content, since, isNew });
+    const newest = this.#newest.get(key);
+    if (revision !== undefined && (newest === undefined || compareRevisions(revision, newest) > 0)) {
+      this.#newest.set(key, revision);
+    }
+    return output;
   }
 
   #recordOutcome(id: number, client: string, state: OperationView["state"], answer: string): void {
@@ -81,20 +95,22 @@ export class Clients {
     const operation = this.#operations[id - 1] as OperationView;
     this.#operations[id - 1] = { ...operation, state, answer };
     trace.note("return", client, id, () => `${operation.asked} of ${operation.key}: ${state}, ${answer}`);
-    const failure = checkKeyHistory(this.#history);
+    const failure = checkClientHistory(this.#history);
     if (failure === undefined) return;
     watch.reportViolation("every history is linearizable", "R8, R15, R16, R17", failure.detail);
   }
 }
 
-function inputOf(operation: Operate["operation"], value: string): Input {
+function requestOf(command: ClientCommand): ClientRequest {
+  if (command.kind === "transfer") return command;
+  const { operation, key, value } = command;
   switch (operation) {
     case "put":
-      return { kind: "put", value };
+      return { kind: "put", key, value };
     case "get":
-      return { kind: "read" };
+      return { kind: "read", key };
     case "increment":
     case "delete":
-      return { kind: operation };
+      return { kind: operation, key };
   }
 }

@@ -27,6 +27,14 @@ export type Command =
       /** The value for a put. Empty for other operations. */
       readonly value: string;
     }
+  /** Moves an amount from the key `from` to the key `to` in one transaction. An absent key counts as 0. */
+  | {
+      readonly kind: "transfer";
+      readonly node: string;
+      readonly from: string;
+      readonly to: string;
+      readonly amount: number;
+    }
   | { readonly kind: "kill"; readonly node: string }
   | { readonly kind: "start"; readonly node: string; readonly disk: "kept" | "wiped" }
   | { readonly kind: "pause"; readonly node: string }
@@ -95,12 +103,13 @@ const isText =
   (lengthMax: number) =>
   (value: unknown): boolean =>
     typeof value === "string" && value.length <= lengthMax && /^[ -~]*$/.test(value);
+const isKey = (value: unknown): boolean => isText(stageLimits.keyLength)(value) && value !== "";
 
 const commandValidators: Readonly<Record<Command["kind"], FieldValidators>> = {
   operate: {
     node: isName,
     operation: isOneOf("put", "get", "increment", "delete"),
-    key: (value) => isText(stageLimits.keyLength)(value) && value !== "",
+    key: isKey,
     value: isText(stageLimits.valueLength),
   },
   kill: { node: isName },
@@ -115,6 +124,7 @@ const commandValidators: Readonly<Record<Command["kind"], FieldValidators>> = {
   duplicate: { frame: isId },
   change: { node: isName, target: areNames, replace: areNames },
   abort: { node: isName },
+  transfer: { node: isName, from: isKey, to: isKey, amount: (value) => isId(value) && value !== 0 },
 };
 
 const optionValidators: FieldValidators = {

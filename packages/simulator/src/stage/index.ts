@@ -22,6 +22,7 @@ export type {
   MessageView,
   NodeStage,
   NodeView,
+  RecordView,
   RegisterView,
   StageView,
 } from "./view.ts";

@@ -47,6 +47,14 @@ describe("Stage (interactive cluster simulation)", () => {
     expect(view.violation).toBeUndefined();
   });
 
+  it("shows the promise for an absent key on the disk", async () => {
+    const playback = await openPlayback({ seed: 1, mode: "held" });
+    await applyCommand(playback, put("n1", "colour", "blue"));
+    await playback.advance({ kind: "consequences" });
+    const register = playback.view.nodes[0]?.registers.find(({ key }) => key === "colour");
+    expect(register).toMatchObject({ promised: { by: "n1" }, accepted: undefined });
+  });
+
   it("keeps each frame in flight and shows its messages until a command delivers it, if delivery is manual", async () => {
     const playback = await openPlayback({ mode: "held" });
     await applyCommand(playback, put("n1", "colour", "blue"));

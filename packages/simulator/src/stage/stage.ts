@@ -1,7 +1,7 @@
 import { getOrInsert } from "@quorate/primitives";
 import type { Frame, Progress } from "@quorate/replica";
 import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
-import { type ActorOptions, actorOptionsFor, createRun } from "../cluster.ts";
+import { type ActorOptions, actorOptionsFor, createRun, limitsOf } from "../cluster.ts";
 import type { Carry } from "../world/network.ts";
 import { type CompletePlan, generatePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
@@ -57,7 +57,10 @@ export class Stage {
       this.#processes.set(flight.frame.from.process, flight.from.node);
       this.#flights.sendFrame(flight);
     };
-    this.#run = createRun(plan, stream, { carry, traceEvents: 10_000 });
+    // Views show only durable state, so a promise that is kept in memory would be invisible (M13).
+    const limits = { ...limitsOf(plan), volatilePromisesBytesMax: 0 };
+    const guestOf = () => ({ limits, opened: () => {} });
+    this.#run = createRun(plan, stream, { carry, guestOf, traceEvents: 10_000 });
     this.#flights = new StageNetwork(this.#run.time, () => this.#step);
     this.#clients = new Clients(this.#run);
     this.#changes = new MembershipChanges(this.#run);
@@ -225,6 +228,9 @@ export class Stage {
         this.#run.time.resume(owner);
         return undefined;
       case "operate":
+      case "transfer":
+        if (command.kind === "transfer" && command.from === command.to)
+          return `a transfer must have two different keys, got ${command.from} twice`;
         if (node.replica === undefined) return `${name} is starting`;
         if (this.#clients.count >= stageLimits.operations)
           return `a run can have at most ${stageLimits.operations} operations`;

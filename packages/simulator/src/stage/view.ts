@@ -1,6 +1,6 @@
 import { type Configuration, type Member, type Message, type Progress, isReserved } from "@quorate/replica";
-import { configurationKey, decodeConfiguration, decodeEnvelope } from "@quorate/replica/steps";
-import { type Ballot, type Register, compareBallots, isZeroBallot } from "@quorate/synod";
+import { configurationKey, decodeConfiguration, decodeEnvelope, readRecords } from "@quorate/replica/steps";
+import { type Ballot, type Register, type TransactionRecord, compareBallots, isZeroBallot } from "@quorate/synod";
 import type { SimNode } from "../world/node.ts";
 import { textOf } from "../text.ts";
 import type { TraceEvent } from "../trace.ts";
@@ -30,6 +30,15 @@ export interface RegisterView {
   readonly version: number;
   /** Whether this is the highest ballot of the key that a quorum accepted. */
   readonly isChosen: boolean;
+}
+
+/** A transaction record on a node's disk (M2). */
+export interface RecordView {
+  readonly id: string;
+  readonly keys: readonly string[];
+  readonly isCommitted: boolean;
+  /** The value that the transaction replaced on each key, undefined for an absent one. Empty once it is committed. */
+  readonly previous: readonly (string | undefined)[];
 }
 
 /** A chosen configuration: one member set if stable, two if joint. */
@@ -62,6 +71,8 @@ export interface NodeView {
   readonly isStranger: boolean;
   /** Registers by key, the reserved ones first. */
   readonly registers: readonly RegisterView[];
+  /** The transaction records. Absent if there are none. */
+  readonly records?: readonly RecordView[];
   /** The number of batches that are written but not yet synced. */
   readonly pendingBatches: number;
   readonly pendingOperations: number;
@@ -73,6 +84,8 @@ export interface MessageView {
   readonly what: string;
   /** The key of the request. For a response, the key of the corresponding request. */
   readonly key: string | undefined;
+  /** Like `key`, for a request on all keys of a transaction. Absent for other requests. */
+  readonly keys?: readonly string[];
   readonly ballot: BallotView | undefined;
   /** The reason, if the message is a rejection. */
   readonly why: string | undefined;
@@ -140,6 +153,7 @@ export function nodeView(node: SimNode, context: ViewContext): NodeView {
   const present = store?.image === disk.image ? store : undefined;
   const { latest } = observer;
   const isNamed = latest !== undefined && configurationView(latest).members.includes(node.name);
+  const records = readRecords(disk.image.meta).map(recordView);
   return {
     name: node.name,
     stage: owner.alive ? (replica?.status().stage.kind ?? "opening") : "down",
@@ -150,6 +164,7 @@ export function nodeView(node: SimNode, context: ViewContext): NodeView {
     registers: [...disk.image.registers]
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .map(([key, register]) => registerView(key, register, context)),
+    ...(records.length > 0 && { records }),
     pendingBatches: disk.pending.length,
     pendingOperations: replica?.status().pendingOperations ?? 0,
   };
@@ -170,6 +185,7 @@ export function messageView(message: Message, { observer, nodeOf }: ViewContext)
     isAnswer: message.kind === "answer",
     what: body.kind,
     key: request !== undefined && "key" in request ? request.key : undefined,
+    ...(request !== undefined && "keys" in request && { keys: request.keys }),
     ballot: ballot === undefined ? undefined : ballotView(ballot, nodeOf),
     why: body.kind === "refused" ? body.why : undefined,
   };
@@ -194,6 +210,11 @@ function registerView(
     version: envelope?.version ?? 0,
     isChosen: chosen !== undefined && !isZeroBallot(accepted) && compareBallots(chosen, accepted) === 0,
   };
+}
+
+function recordView({ id, keys, previous }: TransactionRecord): RecordView {
+  const payloads = (previous ?? []).map((value) => decodeEnvelope(value).payload);
+  return { id, keys, isCommitted: previous === undefined, previous: payloads.map((each) => each && textOf(each)) };
 }
 
 function configurationText(value: Uint8Array): string {

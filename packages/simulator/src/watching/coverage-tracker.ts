@@ -4,6 +4,7 @@ import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
 import { MultiMap } from "@quorate/primitives";
 import type { Situation } from "./situations.ts";
+import { TransactionCoverage } from "./transaction-coverage.ts";
 import {
   type DurableStep,
   type ClusterObserver,
@@ -15,6 +16,7 @@ import {
 export class CoverageTracker {
   readonly reached: Set<Situation> = new Set();
   readonly #observer: ClusterObserver;
+  readonly #transactions: TransactionCoverage;
   /** The stores that acknowledged an accept, by requesting process and attempt. */
   readonly #accepts = new MultiMap<string, StoreId>();
   /** The ballot that each quorum read last observed. */
@@ -28,13 +30,16 @@ export class CoverageTracker {
 
   constructor(observer: ClusterObserver) {
     this.#observer = observer;
+    this.#transactions = new TransactionCoverage(observer, (situation) => this.markReached(situation));
   }
 
   markReached(situation: Situation): void {
     this.reached.add(situation);
   }
 
-  onDurable({ store, writes, links, before }: DurableStep): void {
+  onDurable(step: DurableStep): void {
+    const { store, writes, links, before } = step;
+    this.#transactions.onDurable(step);
     for (const [key, previous, current] of writes) {
       if (current === undefined && previous?.value === undefined)
         this.markReached("a promise without a value was dropped");
@@ -124,10 +129,13 @@ export class CoverageTracker {
     for (const message of frame.messages) {
       if (message.kind === "question") {
         this.#onRequest(message.body, frame.epoch);
+        this.#transactions.onRequest(message.body, frame);
         continue;
       }
       const request = this.#observer.questionOf(message.process, message.attempt);
-      if (request !== undefined) this.#onResponse(frame, message, request);
+      if (request === undefined) continue;
+      this.#onResponse(frame, message, request);
+      this.#transactions.onResponse(message.body, request, frame);
     }
   }
 

@@ -1,4 +1,5 @@
-import type { Configuration, Frame } from "@quorate/replica";
+import type { Configuration, Frame, Message } from "@quorate/replica";
+import type { Report } from "@quorate/synod";
 import type { Disk, DurableBatch } from "../world/disk.ts";
 import { allInvariants } from "../invariants/index.ts";
 import type { Invariant, ClientResult } from "../invariants/invariant.ts";
@@ -22,6 +23,10 @@ export class InvariantMonitor {
   readonly witness: ClusterObserver = new ClusterObserver();
   readonly faults: Map<string, number> = new Map();
   readonly #invariants: readonly Invariant[];
+  /** The invariants that check each kind of event. Most check only one, and these events are frequent. */
+  readonly #onSent: readonly Invariant[];
+  readonly #onDurable: readonly Invariant[];
+  readonly #onArrived: readonly Invariant[];
   readonly #coverage: CoverageTracker = new CoverageTracker(this.witness);
   readonly #trace: Trace;
   readonly #now: () => number;
@@ -29,6 +34,9 @@ export class InvariantMonitor {
 
   constructor(trace: Trace, now: () => number, retainedLinks: number) {
     this.#invariants = allInvariants(retainedLinks);
+    this.#onSent = this.#invariants.filter(({ onSent }) => onSent !== undefined);
+    this.#onDurable = this.#invariants.filter(({ onDurable }) => onDurable !== undefined);
+    this.#onArrived = this.#invariants.filter(({ onArrived }) => onArrived !== undefined);
     this.#trace = trace;
     this.#now = now;
   }
@@ -60,7 +68,7 @@ export class InvariantMonitor {
     const step = this.witness.durable(disk, batch);
     if (step === undefined) return;
     this.#coverage.onDurable(step);
-    this.#check(({ onDurable }) => onDurable?.(step, this.witness));
+    this.#check(({ onDurable }) => onDurable?.(step, this.witness), this.#onDurable);
   }
 
   sent(frame: Frame, from: Endpoint, to: string, isOlder: boolean): void {
@@ -74,12 +82,8 @@ export class InvariantMonitor {
     );
     this.witness.asked(frame);
     this.#coverage.onSent(frame);
-    this.#check(({ onSent }) => onSent?.(frame, this.witness, isOlder));
-    for (const message of frame.messages) {
-      if (message.kind !== "answer" || message.body.kind !== "accepted") continue;
-      const request = this.witness.questionOf(message.process, message.attempt);
-      if (request?.kind === "accept") this.witness.accepted(request.key, request.ballot, frame.from.store);
-    }
+    this.#check(({ onSent }) => onSent?.(frame, this.witness, isOlder), this.#onSent);
+    this.witness.answered(frame);
   }
 
   arrived(frame: Frame, to: Endpoint, disk: Disk): void {
@@ -88,7 +92,7 @@ export class InvariantMonitor {
     this.#coverage.onArrived(frame, to.owner.name);
     const store = this.witness.storeOn(disk);
     if (store === undefined) return;
-    for (const invariant of this.#invariants) invariant.onArrived?.(frame, store);
+    for (const invariant of this.#onArrived) invariant.onArrived?.(frame, store);
   }
 
   reconfigured(configuration: Configuration): void {
@@ -124,8 +128,8 @@ export class InvariantMonitor {
     this.reportViolation(invariant, rule, detail);
   }
 
-  #check(findProblem: (invariant: Invariant) => string | undefined): void {
-    for (const invariant of this.#invariants) {
+  #check(findProblem: (invariant: Invariant) => string | undefined, invariants = this.#invariants): void {
+    for (const invariant of invariants) {
       const problem = findProblem(invariant);
       if (problem !== undefined) this.reportViolation(invariant.name, invariant.rule, problem);
     }
@@ -147,18 +151,33 @@ function describeFrame({ epoch, messages }: Frame): string {
     const key = "key" in body ? ` ${printableKey(body.key)}` : "";
     const ballot = "ballot" in body ? ` ${body.ballot.epoch}.${body.ballot.counter}` : "";
     const why = body.kind === "refused" ? ` ${body.why}` : "";
-    return `${body.kind}#${attempt}${key}${ballot}${why}`;
+    return `${body.kind}#${attempt}${key}${describeTransaction(body)}${ballot}${why}`;
   });
   return `@${epoch} ${texts.join(", ")}`;
 }
 
+function describeTransaction(body: Message["body"]): string {
+  if (body.kind === "forget") return ` ${body.ids.join(" ")}`;
+  if (body.kind === "prepareAll") return `${body.transaction ? ` ${body.transaction}` : ""} ${body.keys.join(" ")}`;
+  if (body.kind !== "acceptAll" && body.kind !== "commit") return "";
+  const keys = body.ballots.map(({ epoch, counter }, at) => `${body.keys[at]}=${epoch}.${counter}`);
+  return ` ${body.id} ${keys.join(" ")}`;
+}
+
 /** Returns a frame's data for the trace, with each value replaced by its length. */
 function traceDataOf({ messages, ...header }: Frame, to: string): unknown {
-  const bodies = messages.map((message) => {
-    const { value, ...body } = { value: undefined, ...message.body } as { readonly value?: Uint8Array };
-    return { ...message, body: { ...body, valueBytes: value?.length } };
-  });
+  const bodies = messages.map((message) => ({ ...message, body: withoutValues(message.body) }));
   return { ...header, address: to, messages: bodies };
+}
+
+function withoutValues(body: Message["body"] | Report): object {
+  if ("kind" in body && body.kind === "promisedAll") return { ...body, reports: body.reports.map(withoutValues) };
+  if ("kind" in body && body.kind === "acceptAll") {
+    const { values, previous, ...rest } = body;
+    return { ...rest, valueBytes: values.map(({ length }) => length), isCommitted: previous === undefined };
+  }
+  const { value, previous: _, ...rest } = body as Partial<Report>;
+  return { ...rest, valueBytes: value?.length };
 }
 
 function printableKey(key: string): string {

@@ -60,9 +60,11 @@ export function generateBindingId(): Buffer {
  */
 export async function eraseAll(database: Database, binding: Buffer): Promise<OpenedStore> {
   await writeFormat(database, binding, true);
-  for (;;) {
-    const keys = await database.keys({ gt: formatKey, limit: eraseBatchMax }).all();
+  // Continue after the last key, because LevelDB steps over every deleted key that it has not compacted away yet.
+  for (let after = formatKey; ; ) {
+    const keys = await database.keys({ gt: after, limit: eraseBatchMax }).all();
     if (keys.length === 0) break;
+    after = keys.at(-1) as Buffer;
     await database.batch(
       keys.map((key) => ({ type: "del" as const, key })),
       { sync: true },

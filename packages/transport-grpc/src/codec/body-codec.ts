@@ -4,6 +4,9 @@ import type { ProcessTable, Processes } from "./process-table.ts";
 
 type Body = Message["body"];
 
+/** The body of one kind of request or response. */
+export type BodyOf<Kind> = Extract<Body, { readonly kind: Kind }>;
+
 /** The wire format of one message kind: a nested message in the `PeerMessage` field of the same name. */
 export interface BodyCodec<Own extends Body> {
   /** Estimates the encoded size in bytes, so that the writer need not move the fields to fit the length prefix. */
@@ -18,5 +21,5 @@ export interface BodyCodec<Own extends Body> {
 
 /** The codecs for a set of kinds, each of which has a field in peer.proto. */
 export type BodyCodecs<Kind extends Body["kind"] & keyof PeerMessage> = {
-  readonly [Own in Kind]: BodyCodec<Extract<Body, { readonly kind: Own }>>;
+  readonly [Own in Kind]: BodyCodec<BodyOf<Own>>;
 };

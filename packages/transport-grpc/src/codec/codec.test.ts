@@ -38,8 +38,8 @@ describe("peer frame codec", () => {
     },
   );
 
-  it("preserves the shutdown and full-disk flags", () => {
-    const frame = { ...frameWith([]), isLeaving: true, isFull: true } as const;
+  it("preserves the shutdown and full-disk flags, and the floor counter", () => {
+    const frame = { ...frameWith([]), isLeaving: true, isFull: true, floorCounter: 2 ** 52 } as const;
     expect(decodeFrame(encodeFrame(frame))).toStrictEqual(frame);
   });
 
@@ -174,6 +174,7 @@ describe("decoding a malformed frame", () => {
   const cases: readonly (readonly [fault: string, bytes: Buffer, message: string])[] = [
     ["a fractional epoch", serializeRawFrame({ epoch: 1.5 }), notInteger],
     ["a negative durable batch number", serializeRawFrame({ durable: -1 }), notInteger],
+    ["a fractional floor counter", serializeRawFrame({ floorCounter: 0.5 }), notInteger],
     ["an epoch that is NaN", serializeRawFrame({ epoch: Number.NaN }), notInteger],
     ["an attempt above the safe integers", frameBytesWith({ attempt: 2 ** 53, probe: {} }), notInteger],
     ["a message without a body", frameBytesWith({ attempt: 1 }), "no body"],

@@ -2,19 +2,33 @@ import { peerFields } from "@quorate/protos/contract";
 import type { Message } from "@quorate/replica";
 import type { BodyCodec } from "./body-codec.ts";
 import { forwardingCodecs } from "./forward-codec.ts";
+import { prepareAllCodecs } from "./prepare-all-codec.ts";
+import { proposalCodecs } from "./proposal-codec.ts";
 import { relayCodecs } from "./relay-codec.ts";
 import { replicationCodecs } from "./replication-codec.ts";
 import { roundCodecs } from "./round-codec.ts";
 
 type Body = Message["body"];
 
-type Codecs = typeof roundCodecs & typeof forwardingCodecs & typeof replicationCodecs & typeof relayCodecs;
+type Codecs = typeof roundCodecs &
+  typeof prepareAllCodecs &
+  typeof proposalCodecs &
+  typeof forwardingCodecs &
+  typeof replicationCodecs &
+  typeof relayCodecs;
 
 /**
  * The codecs that write directly into the frame. Sequences of similar messages are encoded in run-codec.ts, and the
  * infrequent kinds by the schema-driven codec of @quorate/protos.
  */
-const codecs: Codecs = { ...roundCodecs, ...forwardingCodecs, ...replicationCodecs, ...relayCodecs };
+const codecs: Codecs = {
+  ...roundCodecs,
+  ...prepareAllCodecs,
+  ...proposalCodecs,
+  ...forwardingCodecs,
+  ...replicationCodecs,
+  ...relayCodecs,
+};
 
 /** The bodies that have a codec here. */
 export type CodedBody = Extract<Body, { readonly kind: keyof Codecs }>;

@@ -13,10 +13,13 @@ export interface Copies {
   readonly keys: readonly string[];
   readonly ballots: readonly Ballot[];
   readonly values?: readonly Uint8Array[] | undefined;
+  /** The keys that may have a transaction record (M9, M10). This is not one of the parallel arrays. */
+  readonly recorded?: readonly string[] | undefined;
 }
 
 export interface CopiesReceived extends Copies {
   readonly values: readonly Uint8Array[];
+  readonly recorded?: readonly string[];
 }
 
 /** Estimates the encoded size of the copies, in bytes. */
@@ -25,7 +28,8 @@ export function estimateCopiesSize({ keys, values }: Copies): number {
 }
 
 /** Writes the fields of `Copies`. */
-export function writeCopies(writer: WireWriter, { keys, ballots, values }: Copies, processes: ProcessTable): void {
+export function writeCopies(writer: WireWriter, copies: Copies, processes: ProcessTable): void {
+  const { keys, ballots, values, recorded } = copies;
   for (const [index, key] of keys.entries()) {
     const ballot = ballots[index];
     if (ballot === undefined)
@@ -39,6 +43,7 @@ export function writeCopies(writer: WireWriter, { keys, ballots, values }: Copie
     const value = values?.[index];
     if (value !== undefined) writer.bytes(5, value);
   }
+  for (const key of recorded ?? []) writer.text(6, key);
 }
 
 /** Reads what {@link writeCopies} writes, with or without values. */
@@ -46,6 +51,7 @@ export function readCopies(reader: WireReader, processes: Processes): CopiesRece
   const keys: string[] = [];
   const ballots: Ballot[] = [];
   const values: Uint8Array[] = [];
+  const recorded: string[] = [];
   const epochs: number[] = [];
   const counters: number[] = [];
   const outer = reader.enter();
@@ -60,11 +66,12 @@ export function readCopies(reader: WireReader, processes: Processes): CopiesRece
     } else if (field === 5) {
       // Copy, because a view would retain the whole frame for the lifetime of the value.
       values.push(copyShortLived(reader.bytes()));
-    } else reader.skip();
+    } else if (field === 6) recorded.push(reader.text());
+    else reader.skip();
   }
   reader.leave(outer);
   for (const column of [epochs, counters, ballots]) checkLength(column, keys);
-  return { keys, ballots, values };
+  return recorded.length === 0 ? { keys, ballots, values } : { keys, ballots, values, recorded };
 }
 
 /** Returns the copies. Throws unless each key has a value. */
@@ -88,7 +95,8 @@ function ballotOf(
   throw new DecodeError(`a peer sent a key with the invalid ballot ${epoch}.${counter} (proposer index ${position})`);
 }
 
-function checkLength(column: readonly unknown[], keys: readonly string[]): void {
+/** Throws unless the column has one entry per key. */
+export function checkLength(column: readonly unknown[], keys: readonly string[]): void {
   if (column.length === keys.length) return;
   throw new DecodeError(
     `malformed peer message: it has ${keys.length} keys, but a per-key field has ${column.length} entries`,

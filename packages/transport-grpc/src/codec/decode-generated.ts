@@ -75,6 +75,10 @@ function decodeRequest(message: wire.PeerMessageReceived, processes: Processes):
       };
       return { kind: "cut", after, end, entriesMax, ...counts };
     }
+    case "records": {
+      const { epoch, offset } = requireField(message.records, "records");
+      return { kind: "records", epoch: checkUint(Number(epoch), "epoch"), offset: checkUint(Number(offset), "offset") };
+    }
     case "release":
       return { kind: "release", epoch: checkUint(Number(requireField(message.release, "release").epoch), "epoch") };
     default:

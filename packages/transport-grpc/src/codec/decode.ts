@@ -28,12 +28,14 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   let [epoch, durable] = [0, 0];
   let [isFull, isLeaving] = [false, false];
   let [wallMs, agreedMs] = [Number.NaN, Number.NaN];
+  let floorCounter: number | undefined;
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 11) readMessages(reader, processes, messages, unread);
     else if (field === 12) isFull = reader.varint() !== 0;
     else if (field === 13) wallMs = reader.double();
     else if (field === 14) agreedMs = reader.double();
     else if (field === 15) isLeaving = reader.varint() !== 0;
+    else if (field === 16) floorCounter = checkUint(reader.double(), "floorCounter");
     else if (field === 10) processes.push(intern(reader.text()));
     else if (field === 9) seen.push(readSeenBatch(reader));
     else if (field === 8) durable = reader.double();
@@ -50,7 +52,8 @@ export function decodeFrame(bytes: Uint8Array): Frame {
     durable: seenDurable,
   }));
   const frame: Frame = { cluster, from, to: to as StoreId | "", configuration, ...counts, seen: seenBatches, messages };
-  const withLeaving = isLeaving ? { ...frame, isLeaving } : frame;
+  const withFloor = floorCounter === undefined ? frame : { ...frame, floorCounter };
+  const withLeaving = isLeaving ? { ...withFloor, isLeaving } : withFloor;
   const withDiskState = isFull ? { ...withLeaving, isFull } : withLeaving;
   // Ignore a timestamp that is not a number.
   const withWallTime = Number.isFinite(wallMs) ? { ...withDiskState, wallMs } : withDiskState;

@@ -59,6 +59,7 @@ function writeFrame(frame: Frame): Buffer {
   if (frame.wallMs !== undefined) bodies.double(13, frame.wallMs);
   if (frame.agreedMs !== undefined) bodies.double(14, frame.agreedMs);
   if (frame.isLeaving === true) bodies.varint(15, 1);
+  if (frame.floorCounter !== undefined) bodies.double(16, checkUint(frame.floorCounter));
   return bodies.finish();
 }
 
@@ -162,6 +163,8 @@ function encodeRequest(body: GeneratedRequest, processes: ProcessTable): wire.Pe
         },
       };
     }
+    case "records":
+      return { records: { epoch: checkUint(body.epoch), offset: checkUint(body.offset) } };
     case "release":
       return { release: { epoch: checkUint(body.epoch) } };
   }

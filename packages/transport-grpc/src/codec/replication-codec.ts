@@ -55,8 +55,11 @@ export const replicationCodecs: BodyCodecs<CatchUpKind | RepairKind | "told"> = 
   },
   fetched: {
     bytes: ({ copies }) => estimateCopiesSize(copies),
-    write: (writer, { copies }, processes) => writeCopies(writer, copies, processes),
-    read: (reader, processes) => ({ kind: "fetched", copies: requireValues(readCopies(reader, processes)) }),
+    write: (writer, { copies, recorded }, processes) => writeCopies(writer, { ...copies, recorded }, processes),
+    read: (reader, processes) => {
+      const { recorded, ...copies } = requireValues(readCopies(reader, processes));
+      return recorded === undefined ? { kind: "fetched", copies } : { kind: "fetched", copies, recorded };
+    },
   },
   told: {
     bytes: (body) => 50 + estimateCopiesSize(body),

@@ -1,10 +1,9 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type Ballot, type Message, copyShortLived, isBallot } from "@quorate/replica";
-import type { BodyCodecs } from "./body-codec.ts";
+import { type Ballot, type RecordSummary, copyShortLived, isBallot } from "@quorate/replica";
+import type { BodyCodecs, BodyOf } from "./body-codec.ts";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
+import { readRecordSummary, writeRecordSummary } from "./record-summary-codec.ts";
 import { retainValue } from "./retained.ts";
-
-type BodyOf<Kind> = Extract<Message["body"], { readonly kind: Kind }>;
 
 /** Codecs for the prepare phase and for conflicts. */
 export const roundCodecs: BodyCodecs<"prepare" | "promised" | "conflict"> = {
@@ -18,10 +17,11 @@ export const roundCodecs: BodyCodecs<"prepare" | "promised" | "conflict"> = {
   },
   promised: {
     bytes: ({ value }) => 60 + (value?.length ?? 0),
-    write: (writer, { accepted, value, floor }, processes) => {
+    write: (writer, { accepted, value, floor, record }, processes) => {
       writeBallot(writer, 1, accepted, processes);
       if (value !== undefined) writer.bytes(2, value);
       writeBallot(writer, 3, floor, processes);
+      if (record !== undefined) writeRecordSummary(writer, 4, record);
     },
     read: readPromised,
   },
@@ -68,15 +68,24 @@ function readPromised(reader: WireReader, processes: Processes): BodyOf<"promise
   let accepted: Ballot | undefined;
   let value: Uint8Array | undefined;
   let floor: Ballot | undefined;
+  let record: RecordSummary | undefined;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) accepted = readBallot(reader, processes);
     else if (field === 2) value = retainValue(reader.bytes(), copyShortLived);
     else if (field === 3) floor = readBallot(reader, processes);
+    else if (field === 4) record = readRecordSummary(reader);
     else reader.skip();
   }
   reader.leave(outer);
-  return { kind: "promised", ...checkAcceptedValue(accepted, value), floor: requireField(floor, "floor") };
+  const promised = {
+    kind: "promised",
+    ...checkAcceptedValue(accepted, value),
+    floor: requireField(floor, "floor"),
+  } as const;
+  if (record === undefined) return promised;
+  requireField(value, "value");
+  return { ...promised, record };
 }
 
 /** Reads a ballot. Throws if it is out of range. */
@@ -98,6 +107,12 @@ export function checkBallot(ballot: Ballot): Ballot {
   if (isBallot(ballot)) return ballot;
   const { epoch, counter } = ballot;
   throw new DecodeError(`malformed peer message: ballot ${epoch}.${counter} is out of range`);
+}
+
+/** Returns a ballot that a process may have drawn. Throws if it has no proposer or its counter is 0. */
+export function checkDrawnBallot(ballot: Ballot): Ballot {
+  if (ballot.counter > 0 && ballot.proposer !== "") return ballot;
+  throw new DecodeError("malformed peer message: a transaction's ballot must have a proposer and a counter above 0");
 }
 
 /** A value must be present if and only if the accepted ballot is above zero (see `Register` in synod). */

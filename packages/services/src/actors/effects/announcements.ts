@@ -1,4 +1,6 @@
+import { placementTuning } from "@quorate/replica";
 import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
+import { phaseLatencyMs } from "../../base/deadline.ts";
 import { askOtherVoters, peerProtocol } from "../../base/peer-protocols.ts";
 import type { EffectContext } from "./context.ts";
 import type { Offer } from "./ready-queues.ts";
@@ -7,7 +9,7 @@ import { readEffects } from "./store.ts";
 // A node whose store missed a write does not know its effects, and may be the only one with a worker. The nodes that
 // know them therefore announce the effects that stay unclaimed (R34). An announcement only prompts a read.
 
-const timeoutMs = 2_000;
+const { windowMsMin, transactionPhases, waitFraction } = placementTuning;
 
 type Announced = readonly (readonly [register: string, topic: string])[];
 
@@ -20,9 +22,10 @@ export function isAnnouncement(request: Uint8Array): boolean {
 export async function announceEffects(node: EffectContext, offers: readonly Offer[]): Promise<void> {
   if (node.replica().status().stage.kind !== "member") return;
   const announced: Announced = offers.map(({ register, topic }) => [register, topic]);
+  const timeoutMs = readTimeoutMs(node) / waitFraction;
   const responses = await askOtherVoters(node, encodeTagged(peerProtocol.announcement, announced), timeoutMs);
   const stale = responses.flatMap((response) => (response.length > 0 ? decodeJson<readonly string[]>(response) : []));
-  await readInstances(node, stale, node.clock.now() + timeoutMs);
+  await readInstances(node, stale);
 }
 
 /**
@@ -35,10 +38,15 @@ export async function serveAnnouncement(node: EffectContext, request: Uint8Array
     effects.ready.isWanted(topic) && !effects.hasOffer({ register, topic });
   const missing = decodeJson<Announced>(request.subarray(1)).filter(isMissing);
   const registers = missing.map(([register]) => register);
-  await readInstances(node, registers, node.clock.now() + timeoutMs / 2);
+  await readInstances(node, registers);
   return encodeJson(missing.filter(isMissing).map(([register]) => register));
 }
 
-async function readInstances(node: EffectContext, registers: readonly string[], deadline: number): Promise<void> {
+function readTimeoutMs(node: EffectContext): number {
+  return Math.max(windowMsMin, transactionPhases * phaseLatencyMs(node));
+}
+
+async function readInstances(node: EffectContext, registers: readonly string[]): Promise<void> {
+  const deadline = node.clock.now() + readTimeoutMs(node);
   await Promise.allSettled([...new Set(registers)].map((register) => readEffects(node, register, deadline)));
 }

@@ -1,5 +1,6 @@
 import { MultiMap, backoffMs } from "@quorate/primitives";
-import { type Clock, type Current, OperationError } from "@quorate/replica";
+import { type Clock, type Current, OperationError, placementTuning } from "@quorate/replica";
+import { phaseLatencyMs } from "../../base/deadline.ts";
 import { ServiceError } from "../../base/error.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
 import { Scheduler } from "../../base/scheduler.ts";
@@ -26,17 +27,8 @@ const retryMsMax = 5_000;
 /** The longest pause between two batches of a sender. */
 const pauseMsMax = 50;
 
-/** The takeover delay of other members starts when a message has been undelivered for this long. */
-const overdueMs = 200;
-/**
- * A member waits for this fraction of a message's age before it checks again whether another member is delivering it.
- */
-const inquiryFraction = 1 / 4;
-/**
- * After this many attempts without progress, a node no longer reports that it is delivering a route, so that other
- * nodes try too.
- */
-const attemptsMax = 3;
+const { refreshMs, transactionPhases, inquiryFraction, inquiryMsMax, deliveryAttemptsMax, handoversMax } =
+  placementTuning;
 
 /** A deadlock that has lasted this long, although outboxes may exceed their limit, is resolved by failing messages. */
 const deadlockMs = 5_000;
@@ -119,8 +111,8 @@ export class MessageDispatcher {
     const isServing = !this.#isStopped && this.#isVoter();
     if (request[0] === peerProtocol.inquiry)
       return serveInquiry(request, (name) => isServing && isDelivering(this.#routes.findByName(name)));
-    if (!isServing || this.#node?.machines.size === 0) return handoverResponse(false);
-    for (const route of this.#handovers.adopt(request, this.#clock.now())) {
+    if (!isServing || this.#node === undefined || this.#node.machines.size === 0) return handoverResponse(false);
+    for (const route of this.#handovers.adopt(this.#node, request)) {
       if (route.isOwn) continue;
       route.isOwn = true;
       if (route.stage === "waiting") this.#enqueue(route);
@@ -149,9 +141,14 @@ export class MessageDispatcher {
     this.#unblockRoute(route);
   }
 
+  /** The takeover delay of other members starts when a message has been undelivered for this long. */
+  #overdueMs(): number {
+    return Math.max(refreshMs, transactionPhases * (this.#node === undefined ? 0 : phaseLatencyMs(this.#node)));
+  }
+
   #scheduleRoute(route: Route): void {
     if (route.isOwn) this.#enqueue(route);
-    else this.#retryAfter(route, overdueMs);
+    else this.#retryAfter(route, this.#overdueMs());
   }
 
   async #onRouteDue(node: MachineContext, route: Route | undefined): Promise<void> {
@@ -164,7 +161,7 @@ export class MessageDispatcher {
     // Any change of the route meanwhile has scheduled it again.
     if (route.stage !== "waiting" || route.isOwn || route.head !== head) return;
     const ageMs = this.#clock.now() - route.sinceMs;
-    if (isDelivered) return this.#retryAfter(route, Math.min(retryMsMax, inquiryFraction * ageMs));
+    if (isDelivered) return this.#retryAfter(route, Math.min(inquiryMsMax, inquiryFraction * ageMs));
     route.isOwn = true;
     route.takeovers++;
     route.flow = takenOverFlow;
@@ -191,13 +188,13 @@ export class MessageDispatcher {
 
   /**
    * Hands the route over to the transaction coordinator if it is contended, and returns whether it did. After this node
-   * has taken the route back twice, it no longer does.
+   * has taken the route back `handoversMax` times, it no longer does.
    */
   #tryHandOver(route: Route): boolean {
-    if (this.#node === undefined || route.takeovers > 1 || !this.#handovers.isHandedOver(this.#node, route))
+    if (this.#node === undefined || route.takeovers >= handoversMax || !this.#handovers.isHandedOver(this.#node, route))
       return false;
     route.isOwn = false;
-    this.#retryAfter(route, overdueMs);
+    this.#retryAfter(route, this.#overdueMs());
     return true;
   }
 
@@ -262,7 +259,7 @@ export class MessageDispatcher {
   #handleOutcome(node: MachineContext, route: Route, outcome: Outcome): void {
     if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
     route.isWaitingForReceiver = outcome.kind === "full" || outcome.kind === "later";
-    if (!route.isOwn) return this.#retryAfter(route, overdueMs);
+    if (!route.isOwn) return this.#retryAfter(route, this.#overdueMs());
     if (outcome.kind === "full") return this.#waitForSpace(node, route, outcome);
     if (outcome.kind === "later") return this.#retryAfter(route, outcome.retryMs);
     if (outcome.kind === "error") return this.#backOff(route);
@@ -318,7 +315,7 @@ export class MessageDispatcher {
 
 /** A route that waits for code or for space is not being delivered: another node may have the code, or see a deadlock. */
 function isDelivering(route: Route | undefined): boolean {
-  if (route === undefined || route.isWaitingForReceiver || route.attempts > attemptsMax) return false;
+  if (route === undefined || route.isWaitingForReceiver || route.attempts > deliveryAttemptsMax) return false;
   return route.isOwn || route.isInquiring;
 }
 

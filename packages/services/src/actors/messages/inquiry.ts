@@ -1,12 +1,13 @@
+import { placementTuning } from "@quorate/replica";
 import { decodeJson, encodeTagged } from "../../base/commands.ts";
 import type { BaseContext } from "../../base/context.ts";
+import { phaseLatencyMs } from "../../base/deadline.ts";
 import { askOtherVoters, peerProtocol } from "../../base/peer-protocols.ts";
 
 /** The maximum number of routes (sender and receiver pairs) in one request. Their names must fit into a frame. */
 const namesMax = 128;
 
-/** A voter that has not responded after this long is assumed to have failed. */
-const responseTimeoutMs = 500;
+const { waitFraction, windowMsMin, timeoutFactor } = placementTuning;
 
 /** Responds to an inquiry with one byte for each route, which is 1 if this node is delivering it. */
 export function serveInquiry(request: Uint8Array, isDelivering: (name: string) => boolean): Uint8Array {
@@ -28,7 +29,9 @@ export class Inquiries {
       const names: string[] = [];
       const responses = new Promise<void>((resolve) => node.clock.defer(resolve)).then(() => {
         if (this.#next?.names === names) this.#next = undefined;
-        return askOtherVoters(node, encodeTagged(peerProtocol.inquiry, names), responseTimeoutMs);
+        // A voter that has not responded by then is assumed to have failed.
+        const timeoutMs = Math.max(waitFraction * windowMsMin, timeoutFactor * phaseLatencyMs(node));
+        return askOtherVoters(node, encodeTagged(peerProtocol.inquiry, names), timeoutMs);
       });
       this.#next = { names, responses };
     }

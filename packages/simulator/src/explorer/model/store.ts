@@ -134,7 +134,7 @@ function applyBatch(batch: PendingBatch, store: Store): Store {
 }
 
 /** A store's own ballot counter does not affect its responses. No event is expected, because nothing is forged. */
-function strictObservers(): Parameters<typeof adopt>[1] {
+export function strictObservers(): Parameters<typeof adopt>[1] {
   const observe: Observer = (event) => {
     throw new Error(`a store reported ${JSON.stringify(event)}`);
   };

@@ -1,7 +1,7 @@
 import type { TransactionScope } from "../transactions.ts";
 import type { NamedScope } from "./scope.ts";
 
-/** Scopes that check transactions using the production step functions (R23), each explored to a fixpoint. */
+/** Scopes that check transactions with locks using the production step functions (R23), each explored to a fixpoint. */
 export const transactionScopes: readonly (TransactionScope & NamedScope)[] = [
   {
     name: "S9",
@@ -23,7 +23,7 @@ export const transactionScopes: readonly (TransactionScope & NamedScope)[] = [
   },
   {
     name: "S9 locks together",
-    about: "two transactions that each send all lock requests together, and a concurrent write to a shared key",
+    about: "two transactions that send all lock requests together, as release 0.3.0 does, and a write to a shared key",
     statesMax: 1_000_000,
     transactions: { "1": "abc", "2": "bc" },
     writes: [["b", "w"]],

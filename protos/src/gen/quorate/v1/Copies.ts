@@ -8,6 +8,7 @@ export interface Copies {
   'counters'?: (number | string | Long)[];
   'proposers'?: (number)[];
   'values'?: (Buffer | Uint8Array | string)[];
+  'recorded'?: (string)[];
 }
 
 export interface Copies__Output {
@@ -16,4 +17,5 @@ export interface Copies__Output {
   'counters': (string)[];
   'proposers': (number)[];
   'values': (Buffer)[];
+  'recorded': (string)[];
 }

@@ -19,8 +19,10 @@ export interface Frame {
   'wallMs'?: (number | string);
   'agreedMs'?: (number | string);
   'leaving'?: (boolean);
+  'floorCounter'?: (number | string);
   '_wallMs'?: "wallMs";
   '_agreedMs'?: "agreedMs";
+  '_floorCounter'?: "floorCounter";
 }
 
 export interface Frame__Output {
@@ -39,6 +41,8 @@ export interface Frame__Output {
   'wallMs'?: (number);
   'agreedMs'?: (number);
   'leaving': (boolean);
+  'floorCounter'?: (number);
   '_wallMs'?: "wallMs";
   '_agreedMs'?: "agreedMs";
+  '_floorCounter'?: "floorCounter";
 }

@@ -36,6 +36,12 @@ import type { Cut as _quorate_v1_Cut, Cut__Output as _quorate_v1_Cut__Output } f
 import type { CutEpoch as _quorate_v1_CutEpoch, CutEpoch__Output as _quorate_v1_CutEpoch__Output } from '../../quorate/v1/CutEpoch.ts';
 import type { Relay as _quorate_v1_Relay, Relay__Output as _quorate_v1_Relay__Output } from '../../quorate/v1/Relay.ts';
 import type { Relayed as _quorate_v1_Relayed, Relayed__Output as _quorate_v1_Relayed__Output } from '../../quorate/v1/Relayed.ts';
+import type { PrepareAll as _quorate_v1_PrepareAll, PrepareAll__Output as _quorate_v1_PrepareAll__Output } from '../../quorate/v1/PrepareAll.ts';
+import type { PromisedAll as _quorate_v1_PromisedAll, PromisedAll__Output as _quorate_v1_PromisedAll__Output } from '../../quorate/v1/PromisedAll.ts';
+import type { Proposal as _quorate_v1_Proposal, Proposal__Output as _quorate_v1_Proposal__Output } from '../../quorate/v1/Proposal.ts';
+import type { Forget as _quorate_v1_Forget, Forget__Output as _quorate_v1_Forget__Output } from '../../quorate/v1/Forget.ts';
+import type { ListRecords as _quorate_v1_ListRecords, ListRecords__Output as _quorate_v1_ListRecords__Output } from '../../quorate/v1/ListRecords.ts';
+import type { RecordPage as _quorate_v1_RecordPage, RecordPage__Output as _quorate_v1_RecordPage__Output } from '../../quorate/v1/RecordPage.ts';
 
 export interface PeerMessage {
   'attempt'?: (number | string);
@@ -89,7 +95,15 @@ export interface PeerMessage {
   'released'?: (_quorate_v1_Nothing | null);
   'relay'?: (_quorate_v1_Relay | null);
   'relayed'?: (_quorate_v1_Relayed | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed";
+  'prepareAll'?: (_quorate_v1_PrepareAll | null);
+  'promisedAll'?: (_quorate_v1_PromisedAll | null);
+  'acceptAll'?: (_quorate_v1_Proposal | null);
+  'commit'?: (_quorate_v1_Proposal | null);
+  'committed'?: (_quorate_v1_Nothing | null);
+  'forget'?: (_quorate_v1_Forget | null);
+  'records'?: (_quorate_v1_ListRecords | null);
+  'recordPage'?: (_quorate_v1_RecordPage | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage";
 }
 
 export interface PeerMessage__Output {
@@ -144,5 +158,13 @@ export interface PeerMessage__Output {
   'released'?: (_quorate_v1_Nothing__Output | null);
   'relay'?: (_quorate_v1_Relay__Output | null);
   'relayed'?: (_quorate_v1_Relayed__Output | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed";
+  'prepareAll'?: (_quorate_v1_PrepareAll__Output | null);
+  'promisedAll'?: (_quorate_v1_PromisedAll__Output | null);
+  'acceptAll'?: (_quorate_v1_Proposal__Output | null);
+  'commit'?: (_quorate_v1_Proposal__Output | null);
+  'committed'?: (_quorate_v1_Nothing__Output | null);
+  'forget'?: (_quorate_v1_Forget__Output | null);
+  'records'?: (_quorate_v1_ListRecords__Output | null);
+  'recordPage'?: (_quorate_v1_RecordPage__Output | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage";
 }

@@ -1,0 +1,54 @@
+import type { ChurnMap } from "../encoding/churn-map.ts";
+import { type KeyQueue, type WaitingClaim, createKeyQueue, hasWork, isClaimed } from "../operations/key-queue.ts";
+
+/** Exclusive use of some keys within this process (R15, M1). */
+export interface Claim {
+  /** Whether other operations of this process are waiting for any of the keys. */
+  isAwaited(): boolean;
+  /** Returns the keys to their queues. It may be called more than once. */
+  release(): void;
+}
+
+/**
+ * Resolves when the caller has exclusive use of all keys. `resume` is called for each queue that the claim releases.
+ *
+ * A claim joins all its queues in one step, so any two claims have the same order in every queue, and cannot deadlock.
+ * It resolves with undefined if a slow change blocks one of the keys, because the others would be blocked with it.
+ */
+export function claimKeys(
+  queues: ChurnMap<string, KeyQueue>,
+  keys: readonly string[],
+  resume: (queue: KeyQueue) => void,
+): Promise<Claim | undefined> {
+  if (keys.some((key) => queues.get(key)?.isBlocked === true)) return Promise.resolve(undefined);
+  return new Promise((resolve) => {
+    const held: KeyQueue[] = [];
+    const busy: KeyQueue[] = [];
+    const claim: Claim = {
+      isAwaited: () => held.some((queue) => hasWork(queue) || isClaimed(queue)),
+      release: () => held.splice(0).forEach(resume),
+    };
+    const waiting: WaitingClaim = {
+      onTurn: (queue) => {
+        if (held.push(queue) === keys.length) resolve(claim);
+      },
+      onBlocked: () => {
+        for (const queue of busy) queue.claims = queue.claims?.filter((other) => other !== waiting);
+        claim.release();
+        resolve(undefined);
+      },
+    };
+    for (const key of keys) {
+      const queue = queues.get(key);
+      if (queue === undefined) {
+        const created = createKeyQueue(key, [], []);
+        queues.set(key, created);
+        waiting.onTurn(created);
+      } else {
+        busy.push(queue);
+        (queue.claims ??= []).push(waiting);
+        queue.onArrival?.();
+      }
+    }
+  });
+}

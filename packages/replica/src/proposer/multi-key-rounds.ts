@@ -1,0 +1,273 @@
+import { type ConfigurationId, supports, storesIn } from "@quorate/membership";
+import { backoffMs, sleep, withJitter } from "@quorate/primitives";
+import {
+  type Ballot,
+  type MultiProposal,
+  type RecordSummary,
+  type StoreId,
+  isQuorum,
+  planRecovery,
+  sameBallot,
+} from "@quorate/synod";
+import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
+import type { FailedVerdict, QuorumContext } from "../peers/phase.ts";
+import { Timer } from "../peers/timer.ts";
+import { type RoundEnd, countersToSkip } from "./backoff.ts";
+import type { Claim } from "./claims.ts";
+import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
+
+export interface MultiKeyRoundsOptions extends Dependencies {
+  readonly promises: PromiseCache;
+  readonly claim: (keys: readonly string[]) => Promise<Claim | undefined>;
+}
+
+type RecordName = Pick<RecordSummary, "id" | "keys">;
+
+/** A promise for one key, with the value to build on. An absent key has an empty envelope. */
+export type Base = Pick<CachedPromise, "ballot" | "value">;
+
+/** The result of {@link MultiKeyRounds.obtainPromises}. */
+export type Promises =
+  | { readonly kind: "promised"; readonly bases: readonly Base[] }
+  /** These transactions must be recovered first. `keys` are the requested keys that have their records. */
+  | { readonly kind: "unfinished"; readonly records: readonly RecordSummary[]; readonly keys: readonly string[] }
+  /** `keys` are those that needed the prepare phase. */
+  | { readonly kind: "conflict" | "refused"; readonly keys: readonly string[] }
+  | { readonly kind: "too-large" };
+
+/** How long the ids of finished transactions are collected, so that one notice carries many. */
+const forgetDelayMs = 20;
+
+/** The number of Paxos phases that a recovery must run undisturbed, with a margin, and how often it is repeated. */
+const recoveryPhases = 4;
+const recoveryRetriesMax = 4;
+
+/** The maximum number of ids in one notice. */
+const forgetIdsMax = 1_024;
+
+/**
+ * Runs the Paxos phases of transactions, each of which covers several keys (M1 to M6). Except for `recover`, the caller
+ * must hold a claim on the keys from `obtainPromises` until the transaction has failed or `finish` has ended.
+ */
+export class MultiKeyRounds {
+  readonly #options: MultiKeyRoundsOptions;
+  /** The recoveries that are running or waiting for their keys, by transaction id. */
+  readonly #recoveries = new Map<string, Promise<RoundEnd>>();
+  #finishedIds: string[] = [];
+  readonly #forgetTimer: Timer;
+  #isClosed = false;
+
+  constructor(options: MultiKeyRoundsOptions) {
+    this.#options = options;
+    this.#forgetTimer = new Timer(options.clock, () => this.#sendForgetNotice());
+  }
+
+  /**
+   * Whether transactions can commit in one accept (M14). Besides the format level, this needs transports that carry the
+   * messages: a member behind an older one would not see transaction records. Members that have not sent a frame yet are
+   * probably down.
+   */
+  get isAvailable(): boolean {
+    const { currentConfiguration, peers } = this.#options;
+    if (!supports(currentConfiguration.configuration, "transactionRecords")) return false;
+    const { quorum, members } = currentConfiguration.dataQuorumContext();
+    const capable = storesIn(members).filter((store) => peers.supports(store, "acceptAll"));
+    if (capable.length === members.length) return true;
+    const isOlder = (store: StoreId) => !capable.includes(store) && peers.processOf(store) !== undefined;
+    return isQuorum(quorum, capable) && !storesIn(members).some(isOlder);
+  }
+
+  /**
+   * Obtains a promise for each key: from the cache or the local store if possible, and all others with one prepare phase
+   * (M1). `losses` is the number of ballots that the caller has lost so far.
+   */
+  async obtainPromises(quorumContext: QuorumContext, keys: readonly string[], losses: number): Promise<Promises> {
+    const { promises, rounds } = this.#options;
+    const { epoch, configuration } = quorumContext.context;
+    let bases: (Base | undefined)[] = keys.map((key) => promises.take(key, configuration as ConfigurationId));
+    if (bases.includes(undefined))
+      bases = await Promise.all(bases.map(async (base, at) => base ?? this.#recoverPromise(keys[at] as string, epoch)));
+    const missing = keys.filter((_, at) => bases[at] === undefined);
+    if (missing.length === 0) return { kind: "promised", bases: bases as Base[] };
+    const ballot = this.#drawPrepareBallot(epoch, missing, losses);
+    const verdict = await rounds.prepareAll(quorumContext, missing, ballot);
+    if (verdict.kind === "too-large") return verdict;
+    if (verdict.kind !== "won") return { kind: this.#recordFailure("prepare", verdict), keys: missing };
+    const { found } = verdict;
+    const records = found.flatMap(({ unfinished }) => unfinished ?? []);
+    if (records.length > 0)
+      return { kind: "unfinished", records, keys: missing.filter((_, at) => found[at]?.unfinished !== undefined) };
+    const prepared = found.map(({ value, floor }) => ({
+      ballot,
+      value: value ?? encodeEnvelope(absentEnvelope({ floor, epoch })),
+    }));
+    let next = 0;
+    return { kind: "promised", bases: bases.map((base) => base ?? (prepared[next++] as Base)) };
+  }
+
+  /** Runs the accept phase. Unless the proposal is chosen, its outcome is unknown (R16). */
+  async accept(quorumContext: QuorumContext, proposal: MultiProposal): Promise<RoundEnd> {
+    const verdict = await this.#options.rounds.acceptAll(quorumContext, proposal);
+    if (verdict.kind === "won") return "chosen";
+    // The ballots must not be reused (R15).
+    this.#dropPromises(proposal.keys);
+    return this.#recordFailure("accept", verdict);
+  }
+
+  /**
+   * Finishes a chosen proposal (M3, M4). Only then are its keys' next promises cached. If the commit fails, the next
+   * round on any of the keys recovers the transaction.
+   */
+  async finish(quorumContext: QuorumContext, proposal: MultiProposal): Promise<RoundEnd> {
+    const { id, keys, values, next } = proposal;
+    const verdict = await this.#options.rounds.commit(quorumContext, proposal);
+    if (verdict.kind !== "won") {
+      this.#dropPromises(keys);
+      return this.#recordFailure("accept", verdict);
+    }
+    this.#forget(id);
+    keys.forEach((key, at) => this.#cachePromise(quorumContext, key, next, values[at] as Uint8Array));
+    return "chosen";
+  }
+
+  /**
+   * Completes or rolls back an unfinished transaction (M6). It claims the transaction's keys, so a caller must release
+   * its own claim before it waits for the result. The promises that it obtains are cached for the caller's next attempt.
+   */
+  recover(record: RecordName, losses: number): Promise<RoundEnd> {
+    const running = this.#recoveries.get(record.id);
+    if (running !== undefined) return running;
+    const recovery = this.#options.claim(record.keys).then(async (claim) => {
+      try {
+        return claim === undefined ? "refused" : await this.#recoverWithRetries(record, losses);
+      } finally {
+        this.#recoveries.delete(record.id);
+        claim?.release();
+      }
+    });
+    this.#recoveries.set(record.id, recovery);
+    return recovery;
+  }
+
+  /** Sends forget notices without delay from now on, because the node is about to stop. */
+  close(): void {
+    this.#isClosed = true;
+    this.#sendForgetNotice();
+  }
+
+  stop(): void {
+    this.#forgetTimer.stop();
+  }
+
+  /**
+   * Keeps the claim between attempts. Otherwise the operations on every key would prepare again at once, and preempt the
+   * recovery of the node that has just preempted this one.
+   */
+  async #recoverWithRetries(record: RecordName, losses: number): Promise<RoundEnd> {
+    const { clock, random, limits, latencyMs, host } = this.#options;
+    // A key loses its record when another node has resolved the transaction. This is a hint: callers prepare again.
+    let keysMax = host.records.unfinishedKeysOf(record.id).length;
+    const isResolved = (): boolean => {
+      const { length } = host.records.unfinishedKeysOf(record.id);
+      keysMax = Math.max(keysMax, length);
+      return length < keysMax;
+    };
+    for (let retries = 0; ; retries++) {
+      const end = await this.#recover(record, losses + retries);
+      if (end !== "conflict" || retries === recoveryRetriesMax) return end;
+      const phaseMs = Math.max(limits.backoffMinMs, latencyMs());
+      const delayMs = withJitter(backoffMs(recoveryPhases * phaseMs, retries), 1, random.uint32() / 2 ** 32);
+      for (let leftMs = delayMs; leftMs > 0 && !isResolved(); leftMs -= phaseMs)
+        await sleep(clock, Math.min(leftMs, phaseMs));
+      if (isResolved()) return end;
+    }
+  }
+
+  async #recover({ id, keys }: RecordName, losses: number): Promise<RoundEnd> {
+    const { currentConfiguration, rounds, ballots } = this.#options;
+    const quorumContext = currentConfiguration.dataQuorumContext();
+    const { epoch } = quorumContext.context;
+    // All keys are prepared in one step. A cached promise says nothing about what a minority has accepted.
+    const ballot = this.#drawPrepareBallot(epoch, keys, losses);
+    const verdict = await rounds.prepareAll(quorumContext, keys, ballot, id);
+    if (verdict.kind === "too-large") return "refused";
+    if (verdict.kind !== "won") return this.#recordFailure("prepare", verdict);
+    const plan = planRecovery(id, verdict.selected);
+    const next = ballots.draw(epoch);
+    if (plan.kind === "complete") {
+      const proposal = {
+        id,
+        keys,
+        ballots: keys.map(() => ballot),
+        values: plan.values,
+        previous: plan.previous,
+        next,
+      };
+      const end = await this.accept(quorumContext, proposal);
+      return end === "chosen" ? await this.finish(quorumContext, proposal) : end;
+    }
+    const rewrites = keys.flatMap((key, at) => {
+      const value = plan.values[at];
+      return value === undefined ? [] : [this.#rewrite(quorumContext, key, { ballot, value, next })];
+    });
+    return (await Promise.all(rewrites)).find((end) => end !== "chosen") ?? "chosen";
+  }
+
+  /** Writes one key without a record. */
+  async #rewrite(
+    quorumContext: QuorumContext,
+    key: string,
+    proposal: Base & { readonly next: Ballot },
+  ): Promise<RoundEnd> {
+    const verdict = await this.#options.rounds.accept(quorumContext, key, proposal);
+    if (verdict.kind === "won" && verdict.nextPromised)
+      this.#cachePromise(quorumContext, key, proposal.next, proposal.value);
+    else this.#dropPromises([key]);
+    return verdict.kind === "won" ? "chosen" : this.#recordFailure("accept", verdict);
+  }
+
+  async #recoverPromise(key: string, epoch: number): Promise<Base | undefined> {
+    const { host, promises } = this.#options;
+    return promises.isRecoverable(key) ? promises.recover(key, await host.loadRegister(key), epoch) : undefined;
+  }
+
+  #drawPrepareBallot(epoch: number, keys: readonly string[], losses: number): Ballot {
+    const ballot = this.#options.ballots.draw(epoch, countersToSkip(losses));
+    this.#dropPromises(keys);
+    return ballot;
+  }
+
+  #cachePromise({ context }: QuorumContext, key: string, ballot: Ballot, value: Uint8Array): void {
+    const { host, promises } = this.#options;
+    const localPromise = host.cachedPromiseOf(key);
+    const isOnDisk = localPromise !== undefined && sameBallot(localPromise, ballot);
+    promises.put(key, { configuration: context.configuration as ConfigurationId, ballot, value }, isOnDisk);
+  }
+
+  #dropPromises(keys: readonly string[]): void {
+    for (const key of keys) this.#options.promises.drop(key);
+  }
+
+  #recordFailure(phase: "prepare" | "accept", verdict: FailedVerdict): "conflict" | "refused" {
+    if (verdict.kind === "late" || verdict.highest.counter === 0) return "refused";
+    this.#options.observe({ kind: "conflict", phase, highest: verdict.highest });
+    return "conflict";
+  }
+
+  #forget(id: string): void {
+    if (this.#finishedIds.push(id) >= forgetIdsMax || this.#isClosed) this.#sendForgetNotice();
+    else this.#forgetTimer.start(forgetDelayMs);
+  }
+
+  /** A store that misses the notice removes the records itself (M9). */
+  #sendForgetNotice(): void {
+    const { currentConfiguration, exchange } = this.#options;
+    const ids = this.#finishedIds;
+    if (ids.length === 0) return;
+    this.#finishedIds = [];
+    const { members, context } = currentConfiguration.dataQuorumContext();
+    const cancel = exchange.request(members, context, { kind: "forget", ids }, () => {});
+    cancel();
+  }
+}

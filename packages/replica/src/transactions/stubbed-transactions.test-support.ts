@@ -1,0 +1,30 @@
+import type { Clock } from "../api/ports.ts";
+import { Transactions, type TransactionsOptions } from "./transactions.ts";
+
+/** Returns transactions that take locks, through a proposer whose steps the test supplies. */
+export function createLockingTransactions(
+  clock: Clock,
+  proposer: Pick<TransactionsOptions["proposer"], "runStep" | "cancel">,
+  overrides: Partial<TransactionsOptions> = {},
+): Transactions {
+  // Without a configuration the format level is the lowest, so the parts that propose several keys are never used.
+  const options = {
+    proposer: { ...proposer, checkOverload: () => undefined },
+    currentConfiguration: { configuration: undefined },
+    host: { records: { unfinishedKeyCount: 0 } },
+    cachedRegisterOf: () => undefined,
+    registerOf: () => Promise.resolve(undefined),
+    read: () => Promise.resolve(undefined),
+    isMember: () => true,
+    phaseMs: () => 1,
+    latencyMs: () => 0,
+    failpoint: () => Promise.resolve(),
+    clock,
+    random: { uint32: () => 0 },
+    process: "p",
+    bounds: { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true },
+    frameBytesMax: 1_000_000,
+    ...overrides,
+  };
+  return new Transactions(options as TransactionsOptions);
+}

@@ -1,0 +1,66 @@
+import { getOrInsert, waitForCallback } from "@quorate/primitives";
+import type { Clock } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
+
+/** The transactions that use one register. */
+interface Users {
+  /** The member that runs the latest one, or undefined for this node. */
+  store: StoreId | undefined;
+  count: number;
+  waiters: Set<(hasEnded: true) => void> | undefined;
+}
+
+/**
+ * Keeps the transactions of this node from running on two nodes at once while a register changes its owner. They would
+ * preempt each other, which looks like contention and would move the register back.
+ */
+export class RunningTransactions {
+  readonly #byRegister = new Map<string, Users>();
+
+  /** Runs a transaction at `store`, once those that use its registers elsewhere have ended, or at `untilMs`. */
+  async run<Result>(
+    clock: Clock,
+    store: StoreId | undefined,
+    registers: readonly string[],
+    untilMs: number,
+    transaction: () => Promise<Result>,
+  ): Promise<Result> {
+    for (let other = this.#findElsewhere(store, registers); other; other = this.#findElsewhere(store, registers)) {
+      if (!(await waitForEnd(clock, other, untilMs))) break;
+    }
+    for (const register of registers) {
+      const users = getOrInsert(this.#byRegister, register, () => ({ store, count: 0, waiters: undefined }));
+      users.store = store;
+      users.count++;
+    }
+    try {
+      return await transaction();
+    } finally {
+      for (const register of registers) this.#release(register);
+    }
+  }
+
+  #findElsewhere(store: StoreId | undefined, registers: readonly string[]): Users | undefined {
+    for (const register of registers) {
+      const users = this.#byRegister.get(register);
+      if (users !== undefined && users.store !== store) return users;
+    }
+    return undefined;
+  }
+
+  #release(register: string): void {
+    const users = this.#byRegister.get(register) as Users;
+    if (--users.count > 0) return;
+    this.#byRegister.delete(register);
+    for (const wake of users.waiters ?? []) wake(true);
+  }
+}
+
+/** Resolves with undefined if the transactions are still running at `untilMs`. */
+function waitForEnd(clock: Clock, users: Users, untilMs: number): Promise<true | undefined> {
+  return waitForCallback<true>(clock, Math.max(0, untilMs - clock.now()), (wake) => {
+    const waiters = (users.waiters ??= new Set());
+    waiters.add(wake);
+    return () => void waiters.delete(wake);
+  });
+}

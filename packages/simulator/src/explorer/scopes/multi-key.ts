@@ -1,0 +1,143 @@
+import type { Operation } from "../multi-key/proposer.ts";
+import type { MultiKeyScope } from "../multi-key/system.ts";
+import type { NamedScope } from "./scope.ts";
+
+const transaction = (keys: string): Operation => ({ kind: "transaction", keys });
+const write = (keys: string): Operation => ({ kind: "write", keys });
+
+const statesMax = 200_000;
+
+/** Scopes that check transactions in one accept using the production functions, each explored to a fixpoint. */
+export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
+  {
+    name: "M owner",
+    about: "a transaction and a write on cached promises, and a write that recovers it with two or three promises",
+    statesMax,
+    owned: "xy",
+    waitsForAll: true,
+    proposers: [
+      { operations: [transaction("xy"), write("y")], prepares: 0 },
+      { operations: [write("x")], prepares: 2 },
+    ],
+  },
+  {
+    name: "M overtaken",
+    about: "a transaction, and writes from another node to both of its keys",
+    statesMax,
+    owned: "xy",
+    proposers: [
+      { operations: [transaction("xy")], prepares: 0 },
+      { operations: [write("y"), write("x")], prepares: 3 },
+    ],
+  },
+  {
+    name: "M lagging",
+    about: "a transaction that builds on a write that one store has missed, and writes to both keys",
+    statesMax,
+    owned: "xy",
+    proposers: [
+      { operations: [write("x"), transaction("xy")], prepares: 0 },
+      { operations: [write("y"), write("x")], prepares: 3 },
+    ],
+  },
+  {
+    name: "M three keys",
+    about: "a transaction on three keys, whose recovery rewrites two of them concurrently",
+    statesMax,
+    owned: "xyz",
+    proposers: [
+      { operations: [transaction("xyz")], prepares: 0 },
+      { operations: [write("z"), write("x")], prepares: 3 },
+    ],
+  },
+  {
+    name: "M write skew",
+    about: "two transactions that each read the key that the other writes",
+    statesMax,
+    owned: "xy",
+    proposers: [
+      { operations: [{ kind: "transaction", keys: "xy", readOnly: "y" }], prepares: 0 },
+      { operations: [{ kind: "transaction", keys: "xy", readOnly: "x" }], prepares: 2 },
+    ],
+  },
+  {
+    name: "M in doubt",
+    about: "a transaction that times out, is checked on either key and retried, and a recovery by another node",
+    statesMax,
+    owned: "xy",
+    proposers: [
+      { operations: [transaction("xy")], prepares: 2, retries: true },
+      { operations: [{ kind: "recover", keys: "xy", id: "P1" }], prepares: 1 },
+    ],
+  },
+  {
+    name: "M lost in doubt",
+    about: "a transaction that times out and is checked on either key, while another node writes one of them",
+    statesMax,
+    owned: "xy",
+    proposers: [
+      { operations: [transaction("xy")], prepares: 2, retries: true },
+      { operations: [write("y")], prepares: 1 },
+    ],
+  },
+  {
+    name: "M repeated recovery",
+    about: "a transaction, and a write whose recovery of it times out and starts again",
+    statesMax,
+    owned: "xy",
+    proposers: [
+      { operations: [transaction("xy")], prepares: 0 },
+      { operations: [write("x")], prepares: 4, retries: true },
+    ],
+  },
+  {
+    name: "M write in doubt",
+    about: "a node that writes a key of its own transaction before it checks the outcome",
+    statesMax,
+    owned: "xy",
+    proposers: [{ operations: [{ kind: "transaction", keys: "xy", writesInDoubt: "x" }], prepares: 3, retries: true }],
+  },
+  {
+    name: "M repair",
+    about: "a transaction and a write that recovers it, while stores copy registers from each other",
+    statesMax,
+    owned: "xy",
+    repairs: true,
+    proposers: [
+      { operations: [transaction("xy"), write("y")], prepares: 0 },
+      { operations: [write("x")], prepares: 2 },
+    ],
+  },
+  {
+    name: "M restart",
+    about: "a transaction and a write on absent keys, while stores restart and lose what they kept in memory",
+    statesMax: 1_000_000,
+    owned: "xy",
+    restarts: true,
+    proposers: [
+      { operations: [transaction("xy")], prepares: 0 },
+      { operations: [write("x")], prepares: 2 },
+    ],
+  },
+  {
+    name: "M rival recoveries",
+    about: "a transaction, its recovery by a second node, and writes to both keys from a third",
+    statesMax: 1_000_000,
+    owned: "xy",
+    proposers: [
+      { operations: [transaction("xy")], prepares: 0 },
+      { operations: [write("y"), write("x")], prepares: 3 },
+      { operations: [{ kind: "recover", keys: "xy", id: "P1" }], prepares: 1 },
+    ],
+  },
+  {
+    name: "M chain",
+    about: "two overlapping transactions on cached promises, and a third that shares a key with each",
+    statesMax: 1_000_000,
+    owned: "xyz",
+    proposers: [
+      { operations: [transaction("xy"), transaction("yz")], prepares: 0 },
+      { operations: [transaction("xz")], prepares: 2 },
+    ],
+  },
+];

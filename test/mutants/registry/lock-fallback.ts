@@ -1,0 +1,78 @@
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
+
+const attempt = "packages/replica/src/transactions/proposal-attempt.ts";
+const attemptTests = "packages/replica/src/transactions/proposal-attempt.test.ts";
+
+/** Mutants of the choice between one accept and locks (M14). */
+export const lockFallback: readonly Mutant[] = [
+  {
+    name: "records-before-level",
+    rule: "M14, R26",
+    breaks: "transactions commit in one accept at a format level whose releases ignore records",
+    rewrites: [
+      { file: "packages/membership/src/level.ts", from: "transactionRecords: 5,", to: "transactionRecords: 4," },
+    ],
+    killer: bySimulator(100),
+  },
+  {
+    name: "records-over-older-transport",
+    rule: "M14, R26",
+    breaks: "transactions commit in one accept although the members' transports cannot carry the messages",
+    rewrites: [
+      {
+        file: "packages/replica/src/proposer/multi-key-rounds.ts",
+        from: "if (capable.length === members.length) return true;",
+        to: "return true;",
+      },
+    ],
+    killer: byTest("packages/replica/src/backup/rollbacks.test.ts", "on transports with peer protocol 5"),
+  },
+  {
+    name: "no-locks-after-lost-ballots",
+    rule: "M14",
+    breaks: "a transaction never takes locks, however many ballots it loses",
+    rewrites: [{ file: attempt, from: "const lostBallotsMax = 3;", to: "const lostBallotsMax = Infinity;" }],
+    killer: byTest(attemptTests, "after three lost ballots"),
+  },
+  {
+    name: "proposal-size-unbounded",
+    rule: "M14",
+    breaks: "a proposal is sent although its old and new values exceed half a frame",
+    rewrites: [
+      {
+        file: attempt,
+        from: "transactionBytes(keys, values, previous) > proposalBytesMax(this.#options)",
+        to: "false",
+      },
+    ],
+    killer: byTest(attemptTests, "exceed half a frame"),
+  },
+  {
+    name: "claim-waits-for-slow-change",
+    rule: "M14",
+    breaks: "a transaction holds its other keys while a slow change blocks one",
+    rewrites: [
+      { file: "packages/replica/src/proposer/claims.ts", from: "queues.get(key)?.isBlocked === true", to: "false" },
+      {
+        file: "packages/replica/src/proposer/claims.ts",
+        from: "onBlocked: () => {",
+        to: "onBlocked: () => {\n        return;",
+      },
+    ],
+    killer: byTest(attemptTests, "if a slow change blocks one of its keys"),
+  },
+  {
+    name: "proposal-ignores-lock",
+    rule: "M14, R23",
+    breaks: "a proposal builds on a key that another transaction has locked",
+    rewrites: [
+      { file: attempt, from: "if (lock !== undefined) return await", to: "if (false) return await" },
+      {
+        file: "packages/replica/src/encoding/envelope.ts",
+        from: '  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
+        to: "",
+      },
+    ],
+    killer: byTest(attemptTests, "a later transaction waits for the locks"),
+  },
+];
