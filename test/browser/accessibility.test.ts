@@ -17,6 +17,7 @@ const pages = [
   ["#lessons", undefined],
   ["#lesson=joint", "Lesson"],
   ["#lesson=witness", "Cluster diagram"],
+  ["#lesson=transactions", "Cluster diagram"],
   ["#cluster", "Membership"],
   ["#trace", undefined],
 ] as const;

@@ -5,7 +5,7 @@ import { CodePage } from "./code/CodePage.tsx";
 import { LessonList } from "./code/lesson/LessonList.tsx";
 import { LandingPage } from "./code/panels/LandingPage.tsx";
 import { Page } from "./code/page.ts";
-import { witnessLesson } from "./lessons/index.ts";
+import { type ClusterLessonEntry, clusterLessons } from "./lessons/index.ts";
 import { Lazy } from "./ui/Lazy.tsx";
 import { HelpSheet, Shell } from "./ui/Shell.tsx";
 import { showToast } from "./ui/announce.ts";
@@ -14,7 +14,7 @@ import { copyShareLink } from "./ui/share.ts";
 import { labels } from "./ui/labels.ts";
 
 const loadCluster = async () => (await import("./cluster/index.tsx")).ClusterPage;
-const loadWitnessLesson = async () => (await import("./cluster/index.tsx")).WitnessLesson;
+const loadClusterLesson = async () => (await import("./cluster/index.tsx")).ClusterLesson;
 const loadTrace = async () => (await import("./cluster/index.tsx")).TracePage;
 const loadLive = async () => (await import("./live/index.tsx")).LivePage;
 
@@ -47,7 +47,8 @@ interface SectionProps {
 }
 
 function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
-  if (isWitnessLesson(route)) return <Lazy key={witnessLesson.id} load={loadWitnessLesson} props={{}} />;
+  const lesson = clusterLessonOf(route);
+  if (lesson !== undefined) return <Lazy key={lesson.id} load={loadClusterLesson} props={{ lesson }} />;
   switch (route.kind) {
     case "start":
       // When a node serves the page, the visitor is probably an operator.
@@ -68,8 +69,8 @@ function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
   }
 }
 
-function isWitnessLesson(route: Route): boolean {
-  return route.kind === "lesson" && route.id === witnessLesson.id;
+function clusterLessonOf(route: Route): ClusterLessonEntry | undefined {
+  return route.kind === "lesson" ? clusterLessons.find(({ id }) => id === route.id) : undefined;
 }
 
 function showCluster(state: string): void {
@@ -77,7 +78,7 @@ function showCluster(state: string): void {
 }
 
 async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<void> {
-  if (isWitnessLesson(route)) return copyShareLink(location.hash);
+  if (clusterLessonOf(route) !== undefined) return copyShareLink(location.hash);
   switch (route.kind) {
     case "code":
     case "run":

@@ -24,6 +24,7 @@ export const defaultOptions: StageOptions = { seed: 1, nodes: 3, birth: "form", 
 const commandsWithEffects: ReadonlySet<Command["kind"]> = new Set([
   "deliver",
   "operate",
+  "transfer",
   "change",
   "abort",
   "start",

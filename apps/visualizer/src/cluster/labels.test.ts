@@ -36,6 +36,23 @@ describe("cluster page labels", () => {
     expect(descriptions.some((description) => description.startsWith("change confirm"))).toBe(false);
   });
 
+  it("describe the messages and the record of a transaction", async () => {
+    const playback = await runCommands([{ kind: "transfer", node: "n1", from: "a", to: "b", amount: 1 }], { seed: 1 });
+    await playback.advance({ kind: "time", ms: 100 });
+    const { paths, entries } = playback.chronicle;
+    const requests = paths
+      .filter(({ to }) => to === "n2")
+      .map((path) => `${frameStyleOf(path)}: ${describeFrame(path)}`);
+    expect(requests).toEqual([
+      expect.stringMatching(/^prepare: prepareAll a, b \d+\.\d+ n1$/),
+      "accept: acceptAll a, b",
+      "commit: commit a, b",
+      "forget: forget",
+    ]);
+    expect(entries.map(describeEvent)).toContain("n2 synced to disk: transaction record (R18)");
+    expect(playback.view.nodes.map(describeNode)).toContain("n2: member, epoch 3, record: committed");
+  });
+
   it("include an explanation of every cited rule and every membership change phase", async () => {
     const playback = await runCommands([put]);
     await playback.do({ kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] });

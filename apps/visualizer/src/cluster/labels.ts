@@ -6,6 +6,7 @@ import type {
   MessageView,
   NodeView,
   OperationView,
+  RecordView,
 } from "@quorate/simulator/stage";
 import { pluralize } from "../ui/labels.ts";
 
@@ -49,6 +50,7 @@ export const labels = {
   pendingText: (batches: number, operations: number): string =>
     `${pluralize(batches, "batch", "batches")} waiting for disk sync, ${pluralize(operations, "operation")}`,
   registers: "Registers on disk",
+  record: "Transaction record",
   noRegisters: "No registers on disk.",
   key: "Key",
   value: "Value",
@@ -152,10 +154,30 @@ function formatMemberSet(names: readonly string[], roles: ConfigurationView["rol
 }
 
 /** Describes a node's status, for its label and for screen readers. */
-export function describeNode({ name, stage, isPaused, isStranger, adopted }: NodeView): string {
+export function describeNode({ name, stage, isPaused, isStranger, adopted, records }: NodeView): string {
   const state = isPaused ? "paused" : stageLabels[stage];
   const epoch = adopted === undefined ? "" : `, epoch ${adopted.epoch}`;
-  return `${name}: ${state}${epoch}${isStranger ? ", lost its data and must be replaced" : ""}`;
+  const stored = records === undefined ? "" : `, ${summarizeRecords(records)}`;
+  return `${name}: ${state}${epoch}${stored}${isStranger ? ", lost its data and must be replaced" : ""}`;
+}
+
+/** Summarizes a node's transaction records in a few words. */
+export function summarizeRecords(records: readonly RecordView[]): string {
+  const [first] = records;
+  return first !== undefined && records.length === 1
+    ? `record: ${stateOf(first)}`
+    : pluralize(records.length, "record");
+}
+
+/** Describes a transaction record: its state, its keys and, until it is committed, their old values. */
+export function describeRecord(record: RecordView): string {
+  const { keys, previous, isCommitted } = record;
+  const parts = isCommitted ? keys : keys.map((key, index) => `${key} was ${previous[index] ?? "absent"}`);
+  return `${stateOf(record)}: ${parts.join(", ")}`;
+}
+
+function stateOf({ isCommitted }: RecordView): string {
+  return isCommitted ? "committed" : "accepted";
 }
 
 /** The display names of node stages. */
@@ -169,9 +191,10 @@ export const stageLabels: Readonly<Record<NodeView["stage"], string>> = {
   down: "down",
 };
 
-/** Describes one message of a frame: its request or response type, key and ballot. */
-export function describeMessage({ what, key, ballot, why, isAnswer }: MessageView): string {
-  const parts = [why === undefined ? what : `${what} as ${why}`, key && formatKey(key), ballot && formatBallot(ballot)];
+/** Describes one message of a frame: its request or response type, keys and ballot. */
+export function describeMessage({ what, key, keys, ballot, why, isAnswer }: MessageView): string {
+  const names = (keys ?? (key === undefined ? [] : [key])).map(formatKey).join(", ");
+  const parts = [why === undefined ? what : `${what} as ${why}`, names, ballot && formatBallot(ballot)];
   return `${isAnswer ? "↩ " : ""}${parts.filter(Boolean).join(" ")}`;
 }
 
@@ -183,31 +206,46 @@ export function describeFrame({ messages, isCopy }: Pick<FrameView, "messages" |
 }
 
 /** The category of a frame, which determines its colour and letter. */
-export type FrameStyle = "prepare" | "accept" | "read" | "answer" | "refusal" | "change";
+export type FrameStyle = "prepare" | "accept" | "commit" | "forget" | "read" | "answer" | "refusal" | "change";
+
+/** The style of each request kind that is not part of a membership change. */
+const requestStyles: Readonly<Record<string, FrameStyle>> = {
+  prepare: "prepare",
+  prepareAll: "prepare",
+  accept: "accept",
+  acceptAll: "accept",
+  commit: "commit",
+  forget: "forget",
+  read: "read",
+  confirm: "read",
+};
 
 /** The style of a frame, determined by its first message. */
 export function frameStyleOf({ messages: [first] }: Pick<FrameView, "messages">): FrameStyle {
   if (first === undefined) return "change";
   const { what, isAnswer } = first;
   if (isAnswer) return what === "refused" || what === "conflict" || what === "kept" ? "refusal" : "answer";
-  if (what === "confirm") return "read";
-  return what === "prepare" || what === "accept" || what === "read" ? what : "change";
+  return requestStyles[what] ?? "change";
 }
 
 /** The letter drawn on a frame of each style. */
 export const letters: Readonly<Record<FrameStyle, string>> = {
   prepare: "P",
   accept: "A",
+  commit: "C",
+  forget: "F",
   read: "R",
   answer: "✓",
   refusal: "✕",
-  change: "C",
+  change: "M",
 };
 
 /** The legend of the frame letters. */
 export const frameStyleLabels: Readonly<Record<FrameStyle, string>> = {
   prepare: "prepare",
   accept: "accept",
+  commit: "commit",
+  forget: "forget",
   read: "read",
   answer: "response",
   refusal: "refusal",
@@ -247,11 +285,19 @@ const changeSteps: Readonly<Record<string, string>> = {
   "reconfig-adopt-abort": "reactivates the old set (R3)",
 };
 
+/** Lists the contents of a synced batch, with readable names for its metadata records. */
+function describeBatch(detail: string): string {
+  return detail
+    .split(" ")
+    .map((name) => name.replace(/^link\/0+/, "configuration of epoch ").replace(/^txn\/[^=]+$/, "transaction record"))
+    .join(", ");
+}
+
 /** Describes an event in one sentence. */
 export function describeEvent({ kind, where, detail }: FeedEntry): string {
   switch (kind) {
     case "durable":
-      return `${where} synced to disk: ${detail.replaceAll(" ", ", ").replaceAll(/link\/0+/g, "configuration of epoch ")} (R18)`;
+      return `${where} synced to disk: ${describeBatch(detail)} (R18)`;
     case "adopted":
       return `${where} adopted ${detail} (R3, R4)`;
     case "retired":

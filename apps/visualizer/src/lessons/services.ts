@@ -88,7 +88,7 @@ const swaps: Lesson = {
       }),
   },
   takeaway:
-    "A transaction locks its registers, commits with a single write to one of them, and then updates the others. It is built on top of Paxos and needs no change to the protocol.",
+    "A transaction locks its registers, commits with a single write to one of them, and then updates the others. It is built on top of Paxos and needs no change to the protocol. quorate uses locks only as a fallback: see “Transactions in one round”.",
 };
 
 const fence: Lesson = {

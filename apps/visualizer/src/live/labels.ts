@@ -43,7 +43,7 @@ export const labels = {
     machines: "Machines",
     registers: "Registers, including internal",
     pending: "Pending operations",
-    held: "Keys locked by transactions",
+    held: "Keys in unfinished transactions",
     alarms: "Machines with a pending alarm",
     batch: "Last durable batch",
     deleted: "Tombstones awaiting collection",

@@ -16,16 +16,18 @@ const stepMsMax = 60_000;
 export async function playStep(controller: Controller, step: Step, draw: (ms: number) => Promise<void>): Promise<void> {
   const { playback } = controller;
   if (playback === undefined) throw new Error("the cluster has not started");
-  for (const command of step.commands) {
-    if (!(await controller.execute(command))) throw new Error(controller.message.value);
-  }
-  const startMs = playback.view.nowMs;
-  for (let clockMs = startMs; !step.isDone(playback.view); ) {
-    if (clockMs > startMs + stepMsMax) throw new Error(`the step "${step.action}" did not finish`);
-    const isIdle = playback.view.frames.every(isHeartbeat);
-    if (!isIdle) await draw(clockMs);
-    clockMs += isIdle ? idleSliceMs : sliceMs;
-    await playback.advance({ kind: "time", ms: clockMs - playback.view.nowMs });
+  for (const { commands, isDone } of step.setup === undefined ? [step] : [step.setup, step]) {
+    for (const command of commands) {
+      if (!(await controller.execute(command))) throw new Error(controller.message.value);
+    }
+    const startMs = playback.view.nowMs;
+    for (let clockMs = startMs; !isDone(playback.view); ) {
+      if (clockMs > startMs + stepMsMax) throw new Error(`the step "${step.action}" did not finish`);
+      const isIdle = playback.view.frames.every(isHeartbeat);
+      if (!isIdle) await draw(clockMs);
+      clockMs += isIdle ? idleSliceMs : sliceMs;
+      await playback.advance({ kind: "time", ms: clockMs - playback.view.nowMs });
+    }
   }
   controller.refreshDisplay();
 }

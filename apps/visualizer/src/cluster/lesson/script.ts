@@ -1,86 +1,45 @@
-import type { Command, StageOptions, StageView } from "@quorate/simulator/stage";
-import { roleOf } from "../roles.ts";
+import type { Command, RegisterView, StageOperation, StageOptions, StageView } from "@quorate/simulator/stage";
 
-/** One step of a lesson: commands for the simulated cluster, and the state at which the cluster is stopped again. */
-export interface Step {
-  /** Describes the state before the step. */
-  readonly text: string;
-  /** The label of the button that runs the step. */
-  readonly action: string;
+/** Commands for the simulated cluster, and the state at which the cluster is stopped again. */
+export interface Phase {
   readonly commands: readonly Command[];
   readonly isDone: (view: StageView) => boolean;
 }
 
-/** The key that the lesson reads and writes. */
-export const lessonKey = "fruit";
-
-/** Two voters, n1 and n2, and the witness n3. */
-export const lessonOptions: StageOptions = { seed: 1, nodes: 3, birth: "form", mode: "flow", hasWitness: true };
-
-/** The value of the lesson's key on a node's disk; undefined if it has none. */
-export function storedValue({ nodes }: StageView, name: string): string | undefined {
-  return nodes.find((node) => node.name === name)?.registers.find(({ key }) => key === lessonKey)?.value;
+/** One step of a lesson. */
+export interface Step extends Phase {
+  /** Describes the state before the step. */
+  readonly text: string;
+  /** The label of the button that runs the step. */
+  readonly action: string;
+  /** Runs first, if the step's commands must wait for something, such as a restart. */
+  readonly setup?: Phase;
 }
 
-const put = (node: string, value: string): Command => ({
-  kind: "operate",
-  node,
-  operation: "put",
-  key: lessonKey,
-  value,
-});
-const get = (node: string): Command => ({ kind: "operate", node, operation: "get", key: lessonKey, value: "" });
-const allOperationsFinished = ({ operations }: StageView): boolean =>
-  operations.every(({ state }) => state !== "waiting");
-const hasAdoptedLatestEpoch = ({ nodes, chain }: StageView, ...names: readonly string[]): boolean =>
-  nodes.every(({ name, adopted }) => !names.includes(name) || adopted?.epoch === chain.at(-1)?.epoch);
+/** A lesson that runs on a simulated cluster of three nodes. */
+export interface Script {
+  readonly options: StageOptions;
+  readonly steps: readonly Step[];
+  /** The text that follows the last step. */
+  readonly summary: string;
+}
 
-/** The steps of the lesson on the witness. */
-export const steps: readonly Step[] = [
-  {
-    text: "n1 and n2 are voters: they store the data. n3 is a witness: it stores only the configuration, which says who the voters are. All three exchange heartbeats, which are not drawn.",
-    action: "Write apple through n1",
-    commands: [put("n1", "apple")],
-    isDone: allOperationsFinished,
-  },
-  {
-    text: "A majority of two voters is both, so both stored apple before the write was acknowledged. The witness took no part. Now the network cuts off n2.",
-    action: "Isolate n2 and write pear",
-    commands: [{ kind: "wall", from: ["n2"], to: ["n1", "n3"], isOneWay: false }, put("n1", "pear")],
-    isDone: (view) => storedValue(view, "n1") === "pear",
-  },
-  {
-    text: "n1 has stored pear, but the client is still waiting: a write needs both voters, and the witness cannot take the place of n2. n1 cannot tell whether n2 has crashed or is still serving, so it must not continue on its own authority.",
-    action: "Wait for the failover",
-    commands: [],
-    isDone: (view) => allOperationsFinished(view) && hasAdoptedLatestEpoch(view, "n3"),
-  },
-  {
-    text: "n1 and the witness, a majority of the three nodes, chose a new epoch in which n2 is suspended. Nothing was copied, because n1 already had every acknowledged write. n1 is now the only voter and has acknowledged pear. n2 still has apple, and does not know about the new epoch.",
-    action: "Read through n2",
-    commands: [get("n2")],
-    isDone: allOperationsFinished,
-  },
-  {
-    text: "The read failed instead of returning apple. In the old epoch a read needs a response from n1, and n1 refuses that epoch even when it is reachable. No lease or clock is involved. Meanwhile pear has only one copy.",
-    action: "Heal the partition",
-    commands: [{ kind: "heal", wall: 0 }],
-    isDone: ({ chain }) => chain.at(-1)?.kind === "joint",
-  },
-  {
-    text: "n1 can reach n2 again and has started its return. n2 has missed writes, so this is an ordinary membership change through a joint configuration. Until n2 has all the data, it cannot take over from n1.",
-    action: "Copy the data to n2",
-    commands: [],
-    isDone: (view) => roleOf(view, "n2") === "voter" && hasAdoptedLatestEpoch(view, "n1", "n2", "n3"),
-  },
-  {
-    text: "The copy is complete, and n2 is a voter again. The cluster can tolerate the next failure.",
-    action: "Read through n2",
-    commands: [get("n2")],
-    isDone: allOperationsFinished,
-  },
-];
+/** The command for a client operation through a node. */
+export function operate(node: string, operation: StageOperation, key: string, value: string = ""): Command {
+  return { kind: "operate", node, operation, key, value };
+}
 
-/** The summary that follows the last step. */
-export const summary: string =
-  "This is Vertical Paxos: three nodes decide the configuration, and two store the data. The costs are a pause at each failover, and a single copy until the suspended voter returns. Prefer three voters if the third machine can store the data.";
+/** The command that cuts a node off from the other two. */
+export function isolate(node: string): Command {
+  return { kind: "wall", from: [node], to: ["n1", "n2", "n3"].filter((name) => name !== node), isOneWay: false };
+}
+
+/** Whether every client has its response. */
+export function allOperationsFinished({ operations }: StageView): boolean {
+  return operations.every(({ state }) => state !== "waiting");
+}
+
+/** A key's register on a node's disk; undefined if it has none. */
+export function registerOn({ nodes }: StageView, name: string, key: string): RegisterView | undefined {
+  return nodes.find((node) => node.name === name)?.registers.find((register) => register.key === key);
+}

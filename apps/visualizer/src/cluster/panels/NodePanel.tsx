@@ -5,7 +5,15 @@ import { dataKeys, formatValue } from "../registers.ts";
 import type { PageState } from "../state.ts";
 import { CommandButton } from "./CommandButton.tsx";
 import { selectCoordinator, proposeRemove, proposeReplace, membersOf } from "../membership-commands.ts";
-import { formatBallot, formatConfiguration, formatKey, describeNode, stageLabels, labels } from "../labels.ts";
+import {
+  formatBallot,
+  formatConfiguration,
+  formatKey,
+  describeNode,
+  describeRecord,
+  stageLabels,
+  labels,
+} from "../labels.ts";
 import { RegisterTable } from "./RegisterTable.tsx";
 
 /** Shows the selected node's status, controls and disk contents. */
@@ -37,7 +45,7 @@ interface DetailsProps {
 }
 
 function NodeDetails({ node, view, state }: DetailsProps): JSX.Element {
-  const { adopted, store } = node;
+  const { adopted, store, records } = node;
   return (
     <div class="panel-body">
       <p class={`node-words ${node.isStranger ? "is-bad" : ""}`}>{describeNode(node)}</p>
@@ -47,6 +55,12 @@ function NodeDetails({ node, view, state }: DetailsProps): JSX.Element {
         <dd class="mono">{store === "" ? labels.nothing : `${store}…`}</dd>
         <dt>{labels.adopted}</dt>
         <dd>{adopted === undefined ? labels.nothing : formatConfiguration(adopted)}</dd>
+        {records !== undefined && (
+          <>
+            <dt>{labels.record}</dt>
+            <dd>{records.map(describeRecord).join("; ")}</dd>
+          </>
+        )}
         {(node.pendingBatches > 0 || node.pendingOperations > 0) && (
           <>
             <dt>{labels.pending}</dt>

@@ -25,6 +25,7 @@ import {
   frameStyleLabels,
   describeNode,
   stageLabels,
+  summarizeRecords,
   labels,
 } from "../labels.ts";
 import { Badge } from "./Badge.tsx";
@@ -32,6 +33,8 @@ import "../stage.css";
 
 /** The distance of each ring from its nodes' centres. In a joint configuration, the new set is the outer ring. */
 const ringDistance = { only: nodeRadius + 13, old: nodeRadius + 10, new: nodeRadius + 21 } as const;
+/** The distance from a node's centre to the label of its transaction records, which is outside the rings. */
+const recordDistance = ringDistance.new + 4;
 /** The maximum number of keys shown under a node. */
 const keysMax = 8;
 
@@ -169,7 +172,7 @@ function drawRings({ chain }: StageView, positions: Positions): readonly JSX.Ele
 }
 
 function drawNode(node: NodeView, view: StageView, positions: Positions, { viewState }: PageState): JSX.Element {
-  const { name, stage, isPaused, isStranger, adopted } = node;
+  const { name, stage, isPaused, isStranger, adopted, records } = node;
   const { x, y } = positions.get(name) ?? { x: 0, y: 0 };
   const select = () => (viewState.node.value = name);
   const keys = dataKeys(view);
@@ -195,6 +198,11 @@ function drawNode(node: NodeView, view: StageView, positions: Positions, { viewS
       {!isPlain && (
         <text class="node-state" y="13">
           {isRunning ? role : isPaused ? "paused" : stageLabels[stage]}
+        </text>
+      )}
+      {records !== undefined && (
+        <text class="node-record" y={y < stageSize.height / 2 ? -recordDistance : recordDistance + 10}>
+          {summarizeRecords(records)}
         </text>
       )}
       {stage === "down" && <path class="node-cross" d="M-23 -23L23 23M-23 23L23 -23" />}

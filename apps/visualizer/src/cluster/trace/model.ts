@@ -88,7 +88,7 @@ export function filterEvents(events: readonly TraceRecord[], { node, key, kinds 
       event.kind === "violation" ||
       (kinds.includes(groupOf[event.kind] ?? otherGroup) &&
         (node === "" || event.where === node || eventMentions(event, node)) &&
-        (key === "" || eventMentions(event, key)));
+        (key === "" || eventMentions(event, key) || carriesKey(event, key)));
     if (isKept) kept.push(index);
   }
   return kept;
@@ -216,7 +216,12 @@ interface FrameData {
     readonly kind?: string;
     readonly attempt?: number;
     readonly process?: string;
-    readonly body?: { readonly kind?: string; readonly number?: number; readonly after?: string | number };
+    readonly body?: {
+      readonly kind?: string;
+      readonly number?: number;
+      readonly after?: string | number;
+      readonly keys?: unknown;
+    };
   }[];
 }
 
@@ -233,6 +238,13 @@ function frameIdentity(data: unknown): string {
 /** The node that a frame goes to, by its address. */
 function destinationNode(data: unknown): string {
   return ((data ?? {}) as FrameData).address?.replace(/^sim:\/\//, "") ?? "";
+}
+
+/** Whether a frame has a message for several keys that include this one. An event's text does not list them. */
+function carriesKey({ kind, data }: TraceRecord, key: string): boolean {
+  if (groupOf[kind] !== "frames") return false;
+  const { messages = [] } = (data ?? {}) as FrameData;
+  return messages.some(({ body }) => Array.isArray(body?.keys) && body.keys.includes(key));
 }
 
 function eventMentions({ detail, data }: TraceRecord, text: string): boolean {

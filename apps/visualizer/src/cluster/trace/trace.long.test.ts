@@ -73,6 +73,13 @@ describe("trace viewer", () => {
     }
   });
 
+  it("finds a key in the messages of a transaction", () => {
+    const data = { messages: [{ body: { kind: "acceptAll", keys: ["alice", "bob"] } }] };
+    const events = [{ atMs: 0, kind: "send", where: "n1", detail: "to sim://n2: @3 acceptAll#7", data }];
+    expect(filterEvents(events, { ...all, key: "bob" })).toEqual([0]);
+    expect(filterEvents(events, { ...all, key: "carol" })).toEqual([]);
+  });
+
   it("draws one row per displayed event and maps events to their rows", async () => {
     const { events } = await simulateTraceFile({ loss: 0.1 });
     const transmissions = matchTransmissions(events);

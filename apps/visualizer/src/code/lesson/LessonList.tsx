@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { lessons, witnessLesson } from "../../lessons/index.ts";
+import { clusterLessons, lessons } from "../../lessons/index.ts";
 import { labels } from "../labels.ts";
 
 /** The index of all lessons. */
@@ -20,12 +20,14 @@ export function LessonList(): JSX.Element {
       </ol>
       <h2>{labels.productionLessons}</h2>
       <ul>
-        <li>
-          <a href={`#lesson=${witnessLesson.id}`}>
-            <strong>{witnessLesson.title}</strong>
-            <span>{witnessLesson.goal}</span>
-          </a>
-        </li>
+        {clusterLessons.map(({ id, title, goal }) => (
+          <li key={id}>
+            <a href={`#lesson=${id}`}>
+              <strong>{title}</strong>
+              <span>{goal}</span>
+            </a>
+          </li>
+        ))}
       </ul>
     </main>
   );

@@ -1,13 +1,12 @@
 import type { StageView } from "@quorate/simulator/stage";
 import { beforeAll, describe, expect, it } from "vitest";
-import { Controller } from "../controller.ts";
 import { roleOf } from "../roles.ts";
-import { playStep } from "./play.ts";
-import { lessonOptions, steps, storedValue } from "./script.ts";
+import { playScript } from "./play.test-support.ts";
+import { storedValue, witnessScript } from "./witness.ts";
 
 const nodes = ["n1", "n2", "n3"];
 /** The view after each step, starting with the initial one. */
-const views: StageView[] = [];
+let views: readonly StageView[] = [];
 const viewAfter = (step: number): StageView => views[step] ?? expect.unreachable();
 const valuesAfter = (step: number) => nodes.map((name) => storedValue(viewAfter(step), name));
 const rolesAfter = (step: number) => nodes.map((name) => roleOf(viewAfter(step), name));
@@ -16,13 +15,7 @@ const firstEpoch = (): number => viewAfter(0).chain.at(-1)?.epoch ?? expect.unre
 
 describe("witness lesson", () => {
   beforeAll(async () => {
-    const controller = new Controller();
-    await controller.startRun(lessonOptions);
-    views.push(controller.view.value ?? expect.unreachable());
-    for (const step of steps) {
-      await playStep(controller, step, () => Promise.resolve());
-      views.push(controller.view.value ?? expect.unreachable());
-    }
+    views = await playScript(witnessScript);
   });
 
   it("stores an acknowledged write on both voters", () => {
@@ -58,6 +51,6 @@ describe("witness lesson", () => {
   });
 
   it("violates no invariant", () => {
-    expect(viewAfter(steps.length).violation).toBeUndefined();
+    expect(viewAfter(witnessScript.steps.length).violation).toBeUndefined();
   });
 });

@@ -3,29 +3,43 @@ import type { StageView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { messageOf } from "@quorate/primitives";
-import { witnessLesson } from "../../lessons/index.ts";
+import type { ClusterLessonEntry } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import { hashOf } from "../../ui/routes.ts";
 import type { Controller } from "../controller.ts";
 import { Operations } from "../panels/ClientPanel.tsx";
 import { FrameLegend, RingLegend, Stage } from "../panels/Stage.tsx";
-import { roleOf } from "../roles.ts";
 import { newPageState } from "../state.ts";
 import { labels } from "../labels.ts";
 import { playStep } from "./play.ts";
-import { lessonKey, lessonOptions, steps, storedValue, summary } from "./script.ts";
+import type { Script } from "./script.ts";
+import { TransactionDisks, WitnessDisks } from "./tables.tsx";
+import { transactionsScript } from "./transactions.ts";
+import { witnessScript } from "./witness.ts";
 import "../../code/lesson/lesson.css";
 import "../parts.css";
-import "./witness-lesson.css";
-import { RegisterTable } from "../panels/RegisterTable.tsx";
+import "./cluster-lesson.css";
 
 const text = labels.lesson;
 
-/** The lesson on the witness: a script that drives the production replica in the simulator. */
-export function WitnessLesson(): JSX.Element {
+interface LessonContent {
+  readonly script: Script;
+  /** Shows what each node has on its disk. */
+  readonly Disks: (props: { readonly view: StageView }) => JSX.Element;
+}
+
+const contents: Readonly<Record<ClusterLessonEntry["id"], LessonContent>> = {
+  witness: { script: witnessScript, Disks: WitnessDisks },
+  transactions: { script: transactionsScript, Disks: TransactionDisks },
+};
+
+/** A lesson whose script drives the production replica in the simulator. */
+export function ClusterLesson({ lesson }: { readonly lesson: ClusterLessonEntry }): JSX.Element {
+  const { script, Disks } = contents[lesson.id];
+  const { steps, summary } = script;
   const state = useMemo(newPageState, []);
   const { controller } = state;
-  const progress = useLessonProgress(controller);
+  const progress = useLessonProgress(controller, script);
   const view = controller.view.value;
   if (view === undefined) return <p class="notice">{labels.loading}</p>;
   const { done, isPlaying } = progress;
@@ -33,8 +47,8 @@ export function WitnessLesson(): JSX.Element {
   const openClusterPage = async () =>
     (location.hash = hashOf({ kind: "cluster", state: await controller.createLink() }));
   return (
-    <main class="lesson-page witness-lesson">
-      <section class="panel witness-stage" aria-label={labels.stage}>
+    <main class="lesson-page cluster-lesson">
+      <section class="panel cluster-stage" aria-label={labels.stage}>
         <RingLegend view={view} />
         <Stage state={state} isScripted />
         <FrameLegend />
@@ -42,7 +56,7 @@ export function WitnessLesson(): JSX.Element {
       <section class={`panel lesson ${step === undefined ? "is-reached" : ""}`} aria-label={text.panel}>
         <header class="lesson-head">
           <p class="lesson-number">{text.production}</p>
-          <h1>{witnessLesson.title}</h1>
+          <h1>{lesson.title}</h1>
           <ol class="lesson-progress" aria-label={text.progress(done, steps.length)}>
             {steps.map((_, index) => (
               <li key={index} class={index < done ? "is-done" : index === done ? "is-now" : ""} />
@@ -52,7 +66,7 @@ export function WitnessLesson(): JSX.Element {
         <div key={done} class="lesson-body" tabIndex={0}>
           {step === undefined && (
             <p class="lesson-reached">
-              <strong>{text.reached}</strong> {witnessLesson.goal}
+              <strong>{text.reached}</strong> {lesson.goal}
             </p>
           )}
           <p class="lesson-words">{step?.text ?? summary}</p>
@@ -100,7 +114,7 @@ interface LessonProgress {
   readonly goTo: (done: number) => void;
 }
 
-function useLessonProgress(controller: Controller): LessonProgress {
+function useLessonProgress(controller: Controller, { options, steps }: Script): LessonProgress {
   const done = useSignal(0);
   const isPlaying = useSignal(false);
   const isAnimated = useRef(false);
@@ -114,7 +128,7 @@ function useLessonProgress(controller: Controller): LessonProgress {
     if (isPlaying.peek()) return;
     isPlaying.value = true;
     try {
-      if (from === 0) await controller.startRun(lessonOptions);
+      if (from === 0) await controller.startRun(options);
       for (const step of steps.slice(from, to)) await playStep(controller, step, drawAt);
       done.value = to;
     } catch (error) {
@@ -137,20 +151,4 @@ function useLessonProgress(controller: Controller): LessonProgress {
     return skip;
   }, []);
   return { done: done.value, isPlaying: isPlaying.value, next: playNextStep, skip, goTo };
-}
-
-/** What each node has on its disk. */
-function Disks({ view }: { readonly view: StageView }): JSX.Element {
-  return (
-    <RegisterTable label={text.disks} columns={[labels.node, text.role, text.epoch, text.valueOf(lessonKey)]}>
-      {view.nodes.map(({ name, adopted }) => (
-        <tr key={name}>
-          <th scope="row">{name}</th>
-          <td>{roleOf(view, name)}</td>
-          <td>{adopted?.epoch}</td>
-          <td>{storedValue(view, name) ?? labels.nothing}</td>
-        </tr>
-      ))}
-    </RegisterTable>
-  );
 }

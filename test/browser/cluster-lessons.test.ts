@@ -55,6 +55,44 @@ it("the witness lesson animates a step, skips the animation on request, and step
   await expectNodes(page, "n1 voter none", "n2 voter none", "n3 witness none");
 });
 
+it("the transaction lesson commits, completes and rolls back a transfer, and its run opens in cluster mode", async () => {
+  const page = await browserFixture.visit("#lessons");
+  await page.getByRole("link", { name: /^Transactions in one round/ }).click();
+
+  await clickLessonButton(page, "Write both accounts through n1");
+  await clickLessonButton(page, "Transfer 10 from alice to bob");
+  await expectAccounts(page, "n1", "90 110 accepted: alice was 100, bob was 100");
+  await expectText(page, "Cluster diagram", "record: accepted");
+  expect(await latestResult(page)).toMatch(/alice 90, bob 110$/);
+  await clickLessonButton(page, "Commit and forget");
+  await expectAccounts(page, "n1", "90 110 committed: alice, bob");
+
+  await clickLessonButton(page, "Transfer 20 and drop the responses");
+  await clickLessonButton(page, "Crash n1 and increment bob through n2");
+  await expectAccounts(page, "n2", "70 131 committed: alice, bob");
+
+  await clickLessonButton(page, "Restart n1 and reset the accounts");
+  await clickLessonButton(page, "Isolate n1 and transfer 30");
+  await clickLessonButton(page, "Crash n1 and increment bob through n2");
+  await expectAccounts(page, "n1", "70 130 accepted: alice was 100, bob was 100");
+  await clickLessonButton(page, "Restart n1, isolate n3 and read both");
+  await expectText(page, "Lesson", "Goal reached");
+  await expectAccounts(page, "n1", "100 101 none");
+
+  await clickLessonButton(page, "Open in cluster mode");
+  await expectText(page, "Request", "transfer 30 alice → bob", STEP_MS);
+});
+
+/** Waits until a node's row shows these balances and this transaction record. */
+async function expectAccounts(page: Page, node: string, expected: string): Promise<void> {
+  const cells = page
+    .getByRole("table", { name: "State of each node" })
+    .getByRole("row", { name: new RegExp(`^${node} `) })
+    .getByRole("cell");
+  const withoutBallots = async () => (await cells.allInnerTexts()).map((cell) => cell.split("\n")[0]).join(" ");
+  await expectEventually(withoutBallots, STEP_MS).toBe(expected);
+}
+
 async function clickLessonButton(page: Page, name: string): Promise<void> {
   await button(page, "Lesson", name).click({ timeout: STEP_MS });
 }
