@@ -183,7 +183,7 @@ describe("watches over HTTP and the CLI", () => {
       const ended = once(watch, "close");
       await eventually("what there is", EVENT_MS, () => printed.length === 20 || undefined);
       await client.delete("w/a");
-      await eventually("the change", EVENT_MS, () => printed.includes("DELETE") || undefined);
+      await eventually("the change", EVENT_MS, () => printed.endsWith("\n\n") || undefined);
       expect(printed).toMatch(/^(PUT\nw\/a\n1\nPUT\nw\/b\n2|PUT\nw\/b\n2\nPUT\nw\/a\n1)\nDELETE\nw\/a\n\n$/);
       watch.kill("SIGINT");
       expect(await withTimeout("its end", EVENT_MS, ended)).toEqual([null, "SIGINT"]);
