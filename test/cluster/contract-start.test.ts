@@ -89,7 +89,8 @@ describe("quorate start", () => {
       const port = await freePort();
       flags[3] = `http://0.0.0.0:${port}`;
       const node = await cluster.start("n1", [...flags, `http://127.0.0.1:${port}`]);
-      expect(node.logs().some((line) => line.includes("--insecure") && line.includes('"level":40'))).toBe(true);
+      const isWarning = (line: string) => line.includes("--insecure") && line.includes('"level":40');
+      await expect.poll(() => node.logs().some(isWarning)).toBe(true);
       const status = await quorate(["endpoint", "status", "-w", "json", "--endpoints", node.info.grpcUrl]);
       expect(JSON.parse(status.stdout)).toMatchObject([{ member: "n1", insecure: true }]);
     });

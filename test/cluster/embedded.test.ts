@@ -25,6 +25,8 @@ const example = join(
 interface Service {
   readonly url: string;
   readonly child: ChildProcess;
+  /** Resolves when the process has exited and all its output has been read. */
+  readonly closed: Promise<unknown>;
   readonly stdout: () => string;
   readonly stderr: () => string;
 }
@@ -57,8 +59,8 @@ describe("a web service of three processes with embedded nodes", () => {
   it("exits cleanly on SIGTERM", { timeout: 150_000 }, async () => {
     await withServices(async (services) => {
       for (const { child } of services) child.kill("SIGTERM");
-      for (const { child, url, stdout, stderr } of services) {
-        if (child.exitCode === null) await withTimeout(`the end of ${url}`, END_MS, once(child, "exit"));
+      for (const { child, closed, url, stdout, stderr } of services) {
+        await withTimeout(`the end of ${url}`, END_MS, closed);
         expect([child.exitCode, stdout(), stderr()]).toEqual([0, `orders at ${url}\n`, ""]);
       }
     });
@@ -80,7 +82,8 @@ async function withServices(
     let [stdout, stderr] = ["", ""];
     child.stdout.setEncoding("utf8").on("data", (part: string) => void (stdout += part));
     child.stderr.setEncoding("utf8").on("data", (part: string) => void (stderr += part));
-    const service = { url: `http://127.0.0.1:${port}`, child, stdout: () => stdout, stderr: () => stderr };
+    const closed = once(child, "close");
+    const service = { url: `http://127.0.0.1:${port}`, child, closed, stdout: () => stdout, stderr: () => stderr };
     started.push(service);
     await eventually(`the first word of ${name}`, READY_MS, () => stdout.includes("\n") || undefined);
     return service;

@@ -15,6 +15,7 @@ const WIDTH = 256;
  * could include a promise left by the first readiness check.
  */
 const REGISTERS_LEFT = 1;
+const REPLICATED_MS = 20_000;
 const COLLECTED_MS = 40_000;
 const BLOCKED_MS = 20_000;
 
@@ -24,7 +25,11 @@ describe.concurrent("garbage collection of deleted keys", () => {
       const startedAt = performance.now();
       const client = (key: string): Client => clientAt(clients, key.length);
       await mapConcurrently(KEYS, WIDTH, async (key) => void (await client(key).put(key, "value")));
-      expect(Math.min(...(await countRegisters(cluster, clients)))).toBeGreaterThanOrEqual(KEYS.length);
+      // A write is acknowledged once a quorum has it, so the third store may be behind.
+      await eventually("the replication of all keys", REPLICATED_MS, async () => {
+        expect(Math.min(...(await countRegisters(cluster, clients)))).toBeGreaterThanOrEqual(KEYS.length);
+        return true;
+      });
       await mapConcurrently(KEYS, WIDTH, async (key) => void (await client(`${key}.`).delete(key)));
       const missing = KEYS.slice(0, 500).map((key) => `missing/${key}`);
       await mapConcurrently(missing, WIDTH, async (key) => {

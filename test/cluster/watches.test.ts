@@ -94,6 +94,8 @@ async function checkFinalState(
   checker: WatchChecker,
 ): Promise<void> {
   const written = await writing.stop();
+  // Events are ordered only per key, so the end marker could overtake the last writes.
+  await expect.poll(() => checker.held, { timeout: EVENT_MS }).toEqual(written);
   await writer.put("w/end", "");
   await withTimeout("the last event", EVENT_MS, checker.over);
   expect(checker.wrong).toEqual([]);

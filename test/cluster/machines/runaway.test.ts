@@ -27,7 +27,9 @@ describe("isolation of state machine code (R30)", () => {
       expect(responses).toMatchObject(NODES.flatMap(() => ENDLESS.map(transitionFailure)));
       // A request queued behind an endless transition waits until that transition times out.
       expect(await stopBackgroundLoad()).toEqual([]);
-      for (const name of NODES) expect(loggedTransitions(cluster, name).toSorted()).toEqual(ENDLESS.toSorted());
+      for (const name of NODES) {
+        await expect.poll(() => loggedTransitions(cluster, name).toSorted()).toEqual(ENDLESS.toSorted());
+      }
       expect(await execute(cluster, "n1", "n2-loop", "add")).toMatchObject({ output: 1, version: 1 });
     });
   });
@@ -38,7 +40,7 @@ describe("isolation of state machine code (R30)", () => {
         for (const id of ["a", "a"])
           expect(await execute(cluster, "n1", id, transitionName)).toMatchObject(transitionFailure(transitionName));
       }
-      expect(loggedTransitions(cluster, "n1")).toEqual(OTHERS);
+      await expect.poll(() => loggedTransitions(cluster, "n1")).toEqual(OTHERS);
       expect(await execute(cluster, "n1", "a", "add")).toMatchObject({ output: 1, version: 1 });
     });
   });

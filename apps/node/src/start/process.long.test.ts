@@ -155,7 +155,7 @@ describe("a node that has not joined a cluster", () => {
     const registers = await fetch(`${httpUrl}/v1/registers`);
     expect(await registers.json()).toEqual({ storeId, registers: [], next: null });
     expect(await (await fetch(`${httpUrl}/v1/status`)).json()).toMatchObject({ stage: "blank", change: null });
-    expect(one.stderr()).toContain(`"url":"${httpUrl}/ui/"`);
+    await expect.poll(one.stderr).toContain(`"url":"${httpUrl}/ui/"`);
   });
 });
 
@@ -164,6 +164,7 @@ describe("a node that listens beyond loopback", () => {
     const open = ["--listen-http-url", "http://0.0.0.0:0", "--insecure", "--log-level", "silent"];
     const one = startNamedNode("n1", ["--form", ...open]);
     await one.ready();
+    await expect.poll(one.stderr).toMatch(/\n$/);
     const lines = one.stderr().trimEnd().split("\n");
     expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
       { level: 40, msg: expect.stringContaining("--insecure") },

@@ -59,7 +59,7 @@ describe("observability of a node process", () => {
     const { host, room, unreached } = await client.examine(ready.grpcUrl);
     expect([host?.problem, room, unreached]).toEqual(["", "ample", []]);
     expect(host?.syncUs).toBeGreaterThan(0);
-    expect(node.stderr()).toMatch(/slow operation: .*kv\/greeting.* in accept/);
+    await expect.poll(node.stderr).toMatch(/slow operation: .*kv\/greeting.* in accept/);
     client.close();
   });
 
