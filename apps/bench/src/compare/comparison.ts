@@ -20,7 +20,7 @@ export interface Comparison {
 
 /** The numbers of repetitions are even, so that both orders count equally. */
 const quickTiming: Timing = { repetitions: 2, jitWarmUpMs: 6_000, warmUpMs: 1_000, measureMs: 2_000 };
-const normalTiming: Timing = { repetitions: 6, jitWarmUpMs: 20_000, warmUpMs: 3_000, measureMs: 5_000 };
+const normalTiming: Timing = { repetitions: 6, jitWarmUpMs: 20_000, warmUpMs: 8_000, measureMs: 5_000 };
 
 /** Builds the comparison for a command line. Throws a `UsageError` if it selects no cell. */
 export function buildComparison({ mode, compare, only, repetitions }: Arguments): Comparison {

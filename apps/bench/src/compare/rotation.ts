@@ -69,5 +69,5 @@ function durationsFor(
     return { warmUpMs: jitWarmUpMs + 2 * RECORD_TTL_MS, measureMs: 2 * Math.max(measureMs, RECORD_TTL_MS) };
   }
   const factor = environment === "distant" && callers > 1 ? DISTANT_TIME_FACTOR : 1;
-  return { warmUpMs: factor * warmUpMs, measureMs: factor * measureMs };
+  return { warmUpMs, measureMs: factor * measureMs };
 }
