@@ -100,7 +100,11 @@ export class NodePlacement implements Placement {
     if (holder === undefined || holder === self) return undefined;
     const timing = this.#timing();
     if (this.#keys.isSoleUser(key, true, timing)) return undefined;
-    const isContended = this.#keys.isContended(key, timing.nowMs - timing.windowMs);
+    const sinceMs = timing.nowMs - timing.windowMs;
+    // Among many shared keys, this node rarely writes the same one twice within a window.
+    const isContended = this.distances.isNear(holder)
+      ? this.#competesFor(key, sinceMs)
+      : this.#keys.isContended(key, sinceMs);
     let owner = this.distances.isWorthForwardingTo(holder) ? holder : self;
     if (isContended && (owner === self || !staysWithHolder)) owner = this.#gatherAt([holder]);
     const member = owner === self ? undefined : this.#currentVoters().get(owner);
@@ -149,8 +153,7 @@ export class NodePlacement implements Placement {
   recordWriteReport(key: string, isAlone: boolean): void {
     const nowMs = this.#options.clock.now();
     if (!isAlone && this.#keys.wasAlone(key)) this.#interruptedAtMs = nowMs;
-    const sinceMs = nowMs - this.windowMs;
-    const competes = this.#interruptedAtMs >= sinceMs || this.#keys.isContended(key, sinceMs);
+    const competes = this.#competesFor(key, nowMs - this.windowMs);
     this.#keys.record(key, isAlone ? "alone" : competes ? "contended" : "shared", nowMs);
   }
 
@@ -179,6 +182,11 @@ export class NodePlacement implements Placement {
   /** Keeps all further transactions on this node. */
   close(): void {
     this.#isClosed = true;
+  }
+
+  /** Whether this node has competed for this key, or for the keys of its single-key writes in general. */
+  #competesFor(key: string, sinceMs: number): boolean {
+    return this.#interruptedAtMs >= sinceMs || this.#keys.isContended(key, sinceMs);
   }
 
   #ownerOfUncontended(keys: readonly string[], holders: readonly (StoreId | undefined)[]): StoreId {
