@@ -75,4 +75,13 @@ export const lockFallback: readonly Mutant[] = [
     ],
     killer: byTest(attemptTests, "a later transaction waits for the locks"),
   },
+  {
+    name: "slow-transaction-proposed-again",
+    rule: "M14",
+    breaks: "the second run of a slow transaction blocks the writes of its keys",
+    rewrites: [
+      { file: "packages/replica/src/transactions/evaluation.ts", from: "transaction.needsLocks = true;", to: "" },
+    ],
+    killer: byTest(attemptTests, "if its slow function must run again"),
+  },
 ];

@@ -6,7 +6,7 @@ import { MultiKeyRounds, type MultiKeyRoundsOptions } from "./multi-key-rounds.t
 const phaseMs = 300;
 
 /** Starts the recovery of a transaction on a and b, which another node preempts every time. */
-async function startPreemptedRecovery(storedKeys: readonly string[]) {
+function startRecovery(storedKeys: readonly string[]) {
   const clock = createManualClock();
   const store = { keys: storedKeys };
   const release = vi.fn<() => void>();
@@ -27,9 +27,15 @@ async function startPreemptedRecovery(storedKeys: readonly string[]) {
     claim: () => Promise.resolve({ release }),
   } as unknown as MultiKeyRoundsOptions);
   void rounds.recover({ id: "t", keys: ["a", "b"] }, 0);
-  await clock.advance(13 * phaseMs);
-  expect(prepareAll).toHaveBeenCalledTimes(3);
   return { clock, store, release, prepareAll };
+}
+
+/** Starts such a recovery, and advances the time into its third backoff. */
+async function startPreemptedRecovery(storedKeys: readonly string[]) {
+  const recovery = startRecovery(storedKeys);
+  await recovery.clock.advance(13 * phaseMs);
+  expect(recovery.prepareAll).toHaveBeenCalledTimes(3);
+  return recovery;
 }
 
 describe("a recovery that backs off after a conflict (M6)", () => {
@@ -40,6 +46,13 @@ describe("a recovery that backs off after a conflict (M6)", () => {
     await clock.advance(phaseMs);
     expect(release).toHaveBeenCalledOnce();
     expect(prepareAll).toHaveBeenCalledTimes(3);
+  });
+
+  it("releases its keys at once if the transaction was resolved while it waited for them", async () => {
+    const { clock, store, release } = startRecovery(["a", "b"]);
+    store.keys = [];
+    await clock.settle();
+    expect(release).toHaveBeenCalledOnce();
   });
 
   it("keeps waiting if the local store never had the record", async () => {

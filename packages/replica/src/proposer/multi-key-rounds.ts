@@ -138,9 +138,10 @@ export class MultiKeyRounds {
   recover(record: RecordName, losses: number): Promise<RoundEnd> {
     const running = this.#recoveries.get(record.id);
     if (running !== undefined) return running;
+    const isResolved = this.#trackResolution(record.id);
     const recovery = this.#options.claim(record.keys).then(async (claim) => {
       try {
-        return claim === undefined ? "refused" : await this.#recoverWithRetries(record, losses);
+        return claim === undefined ? "refused" : await this.#recoverWithRetries(record, losses, isResolved);
       } finally {
         this.#recoveries.delete(record.id);
         claim?.release();
@@ -161,18 +162,25 @@ export class MultiKeyRounds {
   }
 
   /**
-   * Keeps the claim between attempts. Otherwise the operations on every key would prepare again at once, and preempt the
-   * recovery of the node that has just preempted this one.
+   * Returns a test for whether another node has resolved a transaction since this call, in which case a key has lost
+   * its record in the local store. This is a hint: callers prepare again.
    */
-  async #recoverWithRetries(record: RecordName, losses: number): Promise<RoundEnd> {
-    const { clock, random, limits, latencyMs, host } = this.#options;
-    // A key loses its record when another node has resolved the transaction. This is a hint: callers prepare again.
-    let keysMax = host.records.unfinishedKeysOf(record.id).length;
-    const isResolved = (): boolean => {
-      const { length } = host.records.unfinishedKeysOf(record.id);
+  #trackResolution(id: string): () => boolean {
+    const { records } = this.#options.host;
+    let keysMax = records.unfinishedKeysOf(id).length;
+    return () => {
+      const { length } = records.unfinishedKeysOf(id);
       keysMax = Math.max(keysMax, length);
       return length < keysMax;
     };
+  }
+
+  /**
+   * Keeps the claim between attempts. Otherwise the operations on every key would prepare again at once, and preempt the
+   * recovery of the node that has just preempted this one.
+   */
+  async #recoverWithRetries(record: RecordName, losses: number, isResolved: () => boolean): Promise<RoundEnd> {
+    const { clock, random, limits, latencyMs } = this.#options;
     for (let retries = 0; ; retries++) {
       const end = await this.#recover(record, losses + retries);
       if (end !== "conflict" || retries === recoveryRetriesMax) return end;

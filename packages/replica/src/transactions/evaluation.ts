@@ -171,6 +171,8 @@ export class Evaluation {
         // If its input has changed, it must run again. It then runs alone, and gets enough time to finish.
         transaction.groupSizeMax = 1;
         transaction.allowanceMs = 2 * Math.max(tookMs, transaction.allowanceMs);
+        // A waiting write can abort a lock, but not a claim (M14).
+        transaction.needsLocks = true;
       }
       transaction.lateRun = run;
       requeue(transaction);

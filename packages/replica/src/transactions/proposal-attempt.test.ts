@@ -326,6 +326,25 @@ describe("M14: a transaction takes locks", () => {
     expect(await read(n1, "ab")).toEqual(["01", "w1"]);
   });
 
+  it("if its slow function must run again, so that writes need not wait for the whole run", async () => {
+    const { cluster, n1, read } = await start();
+    const secondRun = Promise.withResolvers<void>();
+    let [started, ended] = [0, 0];
+    const slow = async (contents: Contents) => {
+      if (++started === 1) await cluster.put(n1, "a", "v");
+      else secondRun.resolve();
+      await cluster.pause(2_000);
+      ended++;
+      return appendToAll("1")(contents);
+    };
+    const committed = n1.replica.transact(["a", "b"], slow, cluster.now() + 20_000);
+    await secondRun.promise;
+    await cluster.put(n1, "b", "w");
+    expect(ended).toBe(1);
+    await committed;
+    expect(await read(n1, "ab")).toEqual(["v1", "w1"]);
+  });
+
   it("only for itself: a later transaction waits for the locks, and then commits in one accept", async () => {
     const limits = { frameBytesMax: 600_000, payloadBytesMax: 100_000 };
     const locked = Promise.withResolvers<void>();

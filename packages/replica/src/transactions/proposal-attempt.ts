@@ -279,7 +279,8 @@ function lostBallotsOf(transactions: readonly PendingTransaction[]): number {
 }
 
 function countLostBallot(transactions: readonly PendingTransaction[]): void {
-  for (const transaction of transactions) transaction.needsLocks = ++transaction.lostBallots >= lostBallotsMax;
+  for (const transaction of transactions)
+    if (++transaction.lostBallots >= lostBallotsMax) transaction.needsLocks = true;
 }
 
 function requireLocks(transactions: readonly PendingTransaction[]): void {
