@@ -5,7 +5,8 @@ import { defineCommand } from "../command.ts";
 import { type ChangeFlags, runChange, addCommonChangeFlags } from "./membership-change.ts";
 
 const phases = {
-  PROBING: "checking that every member supports the latest format level, and recording it in each store",
+  PROBING:
+    "checking that every member supports the latest format level; unless this is a dry run, each store records it",
   COMMITTING: "committing the new format level",
 };
 
