@@ -1,9 +1,9 @@
 import type { Expected } from "@quorate/machine";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
-import type { Current } from "@quorate/replica";
+import { type Current, OperationError } from "@quorate/replica";
 import { system } from "../auth/caller.ts";
-import { invalidArgument } from "../base/error.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { type Condition, checkText, quoteForMessage, describeKey, conditionFailedError } from "../kv/kv.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { visibleContent } from "../actors/transitions/tag.ts";
@@ -111,9 +111,15 @@ function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, 
     const { level = 1 } = node.replica().status().configuration ?? {};
     return withRecorder(record, { level, checkLimit: () => checkCountdownLimit(node) }, run);
   };
+  const reject = (error: unknown) => runRecorded((recorder) => recordRejection(node, recorder, error, deadline));
+  // The replica checks the size of the writes after the recorder has run.
+  const rejectIfTooLarge = (error: unknown) => {
+    if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") throw error;
+    return reject(new ServiceError(error.reason, error.message, error.metadata));
+  };
   return planning.then(
-    (plan) => runRecorded((recorder) => runPlan(node, plan, recorder, deadline)),
-    (error: unknown) => runRecorded((recorder) => recordRejection(node, recorder, error, deadline)),
+    (plan) => runRecorded((recorder) => runPlan(node, plan, recorder, deadline)).catch(rejectIfTooLarge),
+    reject,
   );
 }
 
