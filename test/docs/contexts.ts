@@ -321,7 +321,9 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     },
   },
   "docs/operations/upgrading.md": { setup: "start_node" },
-  "docs/reference/performance.md": { blocks: { "npm run bench": listsWorkloads } },
+  "docs/reference/performance.md": {
+    blocks: { "npm run bench": { ...listsWorkloads, prints: /^core\/transfers-3000/m } },
+  },
   "apps/bench/README.md": { blocks: { "npm run bench": listsWorkloads } },
   "apps/demo/README.md": {
     setup: `mkdir -p node_modules/@quorate; ln -s "$REPOSITORY/apps/demo" node_modules/@quorate/demo`,
