@@ -73,11 +73,4 @@ export const volatilePromises: readonly Mutant[] = [
     rewrites: [{ file: "packages/membership/src/level.ts", from: "volatilePromises: 5,", to: "volatilePromises: 4," }],
     killer: bySimulator(100),
   },
-  {
-    name: "floor-overrides-volatile-promise",
-    rule: "M13, R14",
-    breaks: "garbage collection of another key invalidates a promise in memory",
-    rewrites: [{ file: promises, from: "return this.#promises.has(key);", to: "return false;" }],
-    killer: byTest(promiseTests, "remains valid after garbage collection"),
-  },
 ];

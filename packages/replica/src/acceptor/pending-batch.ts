@@ -101,8 +101,7 @@ export class PendingBatch {
     const [register, floor] = [this.get(key), this.#floor];
     if (register !== undefined) return { register, floor };
     const promised = this.#promises.promiseOf(key);
-    // Like a promise on disk, the key's own promise is not affected by the garbage collection of other keys.
-    if (compareBallots(promised, floor) <= 0 && !this.#promises.has(key)) return { register, floor };
+    if (compareBallots(promised, floor) <= 0) return { register, floor };
     return { register: { promised, accepted: zeroBallot, value: undefined }, floor };
   }
 

@@ -1,7 +1,6 @@
 import { zeroBallot } from "@quorate/synod";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { FencedBody } from "../api/frame.ts";
-import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { createMemoryDisk } from "../memory/index.ts";
 import { type TestHost, ballotOf, startAcceptorHost, startMember } from "../test-support/acceptor.test-support.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
@@ -37,15 +36,6 @@ describe("M13: a promise for an absent key", () => {
     expect(await send(accept("k", 9))).toEqual({ kind: "conflict", highest: ballotOf(10) });
     expect(await send(prepare("other", 5))).toMatchObject({ kind: "promised" });
     expect(member.store.batches).toEqual([]);
-    expect(await send(accept("k", 10))).toMatchObject({ kind: "accepted" });
-  });
-
-  it("remains valid after garbage collection of another key has raised the floor (R14)", async () => {
-    const { send } = await start();
-    await send(prepare("k", 10));
-    await send({ ...accept("deleted", 20), value: encodeEnvelope(emptyEnvelope) });
-    expect(await send({ kind: "collect", key: "deleted", ballot: ballotOf(20) })).toEqual({ kind: "collected" });
-    expect(await send(accept("other", 10))).toMatchObject({ kind: "conflict" });
     expect(await send(accept("k", 10))).toMatchObject({ kind: "accepted" });
   });
 

@@ -62,11 +62,6 @@ export class VolatilePromises {
     return this.#ceiling;
   }
 
-  /** Whether a key has a promise of its own. */
-  has(key: string): boolean {
-    return this.#promises.has(key);
-  }
-
   /** Returns the promise of a key that has no register. */
   promiseOf(key: string): Ballot {
     return this.#promises.get(key)?.ballot ?? this.#floor;
