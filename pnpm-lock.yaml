@@ -96,6 +96,9 @@ catalogs:
     commander:
       specifier: 15.1.0
       version: 15.1.0
+    croner:
+      specifier: 11.2.0
+      version: 11.2.0
     esbuild:
       specifier: 0.28.2
       version: 0.28.2
@@ -255,6 +258,30 @@ importers:
       '@quorate/node':
         specifier: workspace:*
         version: link:../node
+
+  apps/etcd:
+    dependencies:
+      '@quorate/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@quorate/log':
+        specifier: workspace:*
+        version: link:../../packages/log
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../../packages/primitives
+      commander:
+        specifier: 'catalog:'
+        version: 15.1.0
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
+      prom-client:
+        specifier: 'catalog:'
+        version: 15.1.3
+      protobufjs:
+        specifier: 'catalog:'
+        version: 7.6.6
 
   apps/node:
     dependencies:
@@ -479,6 +506,10 @@ importers:
         version: 4.6.7
 
   packages/machine:
+    dependencies:
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
     devDependencies:
       valibot:
         specifier: 'catalog:'
@@ -533,6 +564,9 @@ importers:
       '@quorate/synod':
         specifier: workspace:*
         version: link:../synod
+      croner:
+        specifier: 'catalog:'
+        version: 11.2.0
     devDependencies:
       '@quorate/simulator':
         specifier: workspace:*
@@ -699,6 +733,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
+      etcd3:
+        specifier: 'catalog:'
+        version: 1.1.2
       grpc-health-check:
         specifier: 'catalog:'
         version: 2.1.0
@@ -2429,6 +2466,10 @@ packages:
 
   crelt@1.0.7:
     resolution: {integrity: sha512-aK6BbWfhf4U/wCcLHKPJl/xa6VkVstRaPywWtMKGwuOLc/wZTyQYuoxgvZnNsBvv7Kg3YTBQYYBCggcviQczuA==}
+
+  croner@11.2.0:
+    resolution: {integrity: sha512-+Aq6/3KuXdJLKVS7sjykUMyqgfIOogCJwcaqhB/6QU/toTrOnEWNhr5EPblhms5Wx+rlOr63N9m7al6lQR0NrQ==}
+    engines: {node: '>=18.0'}
 
   depd@2.0.0:
     resolution: {integrity: sha512-g7nH6P6dyDioJogAAGprGpCtVImJhpPk/roCzdb3fIh61/s/nPsfR6onyMwkCAR/OlC3yBC0lESvUoQEAssIrw==}
@@ -4714,6 +4755,8 @@ snapshots:
   cookie@2.0.2: {}
 
   crelt@1.0.7: {}
+
+  croner@11.2.0: {}
 
   depd@2.0.0: {}
 

@@ -64,6 +64,7 @@ catalog:
   acorn: 8.19.0
   amaro: 1.3.0
   commander: 15.1.0
+  croner: 11.2.0
   esbuild: 0.28.2
   etcd3: 1.1.2
   fast-check: 4.10.2

@@ -13,7 +13,7 @@ const externals: Plugin = {
   name: "externals",
   setup(bundler) {
     // The server locates files relative to its own modules, so those modules must not be bundled.
-    bundler.onResolve({ filter: /\/run-(node|dev)\.js$/ }, ({ path }) => ({
+    bundler.onResolve({ filter: /\/run-(node|dev|check)\.js$/ }, ({ path }) => ({
       path: `./${basename(path)}`,
       external: true,
     }));

@@ -186,3 +186,11 @@ groups:
         annotations:
           summary: "{{ $value }} failures of kind {{ $labels.kind }} have been neither retried nor discarded."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateunresolvedfailures
+      - alert: QuorateEffectsNotStarting
+        expr: max without (instance, pod) (quorate_machine_effect_wait_seconds{waits_for="worker"}) > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: An effect of type {{ $labels.type }} of {{ $labels.machine }} has waited {{ $value | humanizeDuration }} for a worker.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateeffectsnotstarting

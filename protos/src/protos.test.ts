@@ -28,6 +28,7 @@ describe("the service definitions", () => {
       "Auth",
       "Autopilot",
       "Cluster",
+      "Deployment",
       "Effect",
       "Failure",
       "KV",

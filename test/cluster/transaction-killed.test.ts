@@ -3,8 +3,9 @@ import { withTimeout } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { transactionFailpoints } from "@quorate/replica";
 import { expect, it } from "vitest";
-import { withEmptyCluster } from "./support/cluster-fixture.ts";
+import { sameUrlFlags, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { connectRawNode } from "./support/raw.ts";
+import { readGauges } from "./support/resources.ts";
 
 const STEP_MS = 20_000;
 const REACHED_MS = 10_000;
@@ -19,28 +20,33 @@ const decidedAt: readonly string[] = ["txn-decided", "txn-finished"];
 
 it("locks are released and keys stay consistent when the coordinator of a transaction group is killed at any step", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
-    // Test the last step first, because a node that resolves the locks left by an earlier step would also reach it.
-    const steps = transactionFailpoints.toReversed();
-    const [first = ""] = steps;
-    await cluster.form({ name: "n1" }, { name: "n2" }, { name: "n3", env: exitAtFailpoint(first) });
-    const client = connect({
-      endpoints: cluster.endpoints("n1").filter((url) => url !== cluster.node("n3").info.grpcUrl),
-    });
+    await cluster.form({ name: "n1" }, { name: "n2" }, { name: "n3" });
+    // After a single lost ballot, any other node would forward its transactions to the voter with the lowest store id.
+    const { name } = cluster.runningNodes().reduce((a, b) => (a.info.storeId < b.info.storeId ? a : b));
+    await cluster.node(name).stop();
+    const client = connect({ endpoints: cluster.endpoints(), discovery: false });
     try {
-      for (const step of steps) {
-        if (step !== first) await cluster.start("n3", [], { env: exitAtFailpoint(step) });
-        const coordinator = cluster.node("n3");
-        // The coordinator would forward transactions on contended keys, so it gets fresh keys and writes them first.
+      // Test the last step first, because a node that resolves the locks left by an earlier step would also reach it.
+      for (const step of transactionFailpoints.toReversed()) {
+        // A new address would start a membership change, which competes with the transactions.
+        const coordinator = await cluster.start(name, sameUrlFlags(cluster, name), { env: exitAtFailpoint(step) });
+        // Transactions follow the owner of their keys, so the coordinator gets fresh keys and writes them first.
         const shared = [`a/${step}`, `b/${step}`] as const;
         const direct = connect({ endpoints: [coordinator.info.grpcUrl], discovery: false });
         const before = await Promise.all(shared.map((key) => direct.put(key, "old"))).finally(() => direct.close());
         const node = connectRawNode(coordinator.info.grpcUrl);
         const ownKeys = Array.from({ length: groupSize }, (_, member) => `own/${step}/${member}`);
-        for (const own of ownKeys) {
+        const responses = ownKeys.map((own) => {
           const puts = [...shared, own].map((key) => ({ put: { key, value: Buffer.from("new") } }));
-          void node.call(services.KV.Txn, { success: puts });
-        }
-        const { signal } = await withTimeout(`the coordinator to reach ${step}`, STEP_MS, coordinator.exited);
+          return node.call(services.KV.Txn, { success: puts });
+        });
+        const { signal } = await withTimeout(`the coordinator to reach ${step}`, STEP_MS, coordinator.exited).catch(
+          async (cause: unknown) => {
+            const [forwarded] = await readGauges(cluster, coordinator.name, ["quorate_transactions_forwarded_total"]);
+            const results = JSON.stringify(await Promise.all(responses));
+            throw new Error(`the coordinator forwarded ${forwarded} transactions and responded ${results}`, { cause });
+          },
+        );
         expect(signal).toBe("SIGKILL");
         const diedAtMs = performance.now();
         const found = await Promise.all(shared.map((key) => client.get(key, { timeoutMs: REACHED_MS })));

@@ -35,6 +35,14 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "POST /v1/failures/:failureId/retry",
     "DELETE /v1/failures/:failureId",
   ],
+  "test/cluster/reload.test.ts": [
+    "Deployment/Status",
+    "Deployment/Stage",
+    "Deployment/Activate",
+    "Deployment/Discard",
+    "GET /v1/deployment",
+  ],
+  "apps/node/src/integration/results.long.test.ts": ["GET /v1/machines/:machine/:id/wait"],
   "test/cluster/witness/operations.long.test.ts": ["Cluster/MemberChange"],
   "test/released/upgrade.long.test.ts": ["Cluster/Upgrade"],
   "apps/node/src/integration/effects.long.test.ts": [

@@ -237,7 +237,8 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     const restored = clientOf((await node.ready()).grpcUrl);
     onTestFinished(() => restored.close());
     expect(await contentsOf(restored)).toEqual(contents);
-    expect(await restored.leases.revoke(lease)).toBe(true);
+    expect((await restored.leases.status(lease)).keys).toHaveLength(1_000);
+    await restored.leases.revoke(lease);
     expect(await collect(restored.listKeys({ prefix: "restored/" }), (key) => key)).toEqual([]);
   },
 };

@@ -48,7 +48,10 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
       "TxnStep",
       "TxnOperation",
       "TxnOperation__Output",
-      // A session gained the operations `txn_once` and `write`.
+      // A session gained the operations `txn_once`, `write` and those of effect workers.
+      "SessionOperation",
+      "SessionAnswer",
+      "SessionResponse__Output",
       "SessionRequest__Output",
       "PeerMessage__Output",
     ],
@@ -61,13 +64,23 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/membership": ["newestLevel", "AutopilotReason", "Obstacle", "Voters", "Deciders"],
     // Unchanged or extended by optional fields, but the compiler cannot compare two copies of a conditional type.
     "@quorate/client": ["ExecuteArguments"],
-    "@quorate/machine": ["StateOf", "message", "defineMachine"],
-    // Programs get their contexts from `createServices` and do not construct them.
-    "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
+    // A transition may return recurring alarms.
+    "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
+    // Programs get their contexts from `createServices` and do not construct them. Waiting added error reasons.
+    "@quorate/services": ["ErrorReason", "FailureLog", "Services", "Caller", "TxnContext"],
     // The peer protocol gained the messages for transactions.
     "@quorate/replica": ["Marks", "QuestionBody", "AnswerBody"],
     "@quorate/simulator": ["Core", "Situation", "Simulation", "VirtualTime", "Network", "Owner", "Command"],
-    "@quorate/protos": ["WireReader", "WireWriter", "PeerMessage__Output"],
+    // A session gained the operations of effect workers.
+    "@quorate/protos": [
+      "WireReader",
+      "WireWriter",
+      "PeerMessage__Output",
+      "SessionOperation",
+      "SessionAnswer",
+      "SessionRequest__Output",
+      "SessionResponse__Output",
+    ],
   },
 };
 

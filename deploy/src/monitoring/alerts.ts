@@ -206,6 +206,14 @@ export const alerts: readonly Alert[] = [
     for: "5m",
     summary: "{{ $value }} failures of kind {{ $labels.kind }} have been neither retried nor discarded.",
   },
+  {
+    name: "QuorateEffectsNotStarting",
+    severity: "warning",
+    expr: `${perCluster} (quorate_machine_effect_wait_seconds{waits_for="worker"}) > 300`,
+    for: "5m",
+    summary:
+      "An effect of type {{ $labels.type }} of {{ $labels.machine }} has waited {{ $value | humanizeDuration }} for a worker.",
+  },
 ];
 
 const manual = "https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md";

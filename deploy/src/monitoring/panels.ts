@@ -99,6 +99,11 @@ const dedicatedRows: readonly Row[] = [
       gaugePanel("quorate_machine_messages_pending", "Undelivered messages"),
       ratePanel("quorate_machine_effect_attempts_total", "Effect attempts", "{{outcome}}"),
       gaugePanel("quorate_machine_effects_pending", "Pending effects"),
+      gaugePanel(
+        "quorate_machine_effect_wait_seconds",
+        "Longest wait of an effect",
+        "{{machine}} {{type}} {{waits_for}}",
+      ),
       ratePanel("quorate_machine_failures_total", "New failures", "{{kind}}"),
       gaugePanel("quorate_machine_failures_stored", "Unresolved failures", "{{kind}}"),
       gaugePanel("quorate_machine_failures_expiring", "Rejected alarms"),

@@ -1,7 +1,7 @@
 import type { Client } from "@quorate/client";
 import { type SimulatedCluster, type TestCluster, simulate, testCluster } from "@quorate/testing";
 import { describe, expect, it } from "vitest";
-import { type Payments, orderHandlers } from "./handlers.ts";
+import { type Payments, RateLimitError, orderHandlers } from "./handlers.ts";
 import { article, order } from "./shop.ts";
 
 const machines = [article, order];
@@ -56,7 +56,7 @@ describe("an order", () => {
     cluster.crash("n1");
     cluster.crash(worker);
     await payOrder(client, "1");
-    await cluster.advance("1h");
+    await cluster.advance("9m");
     expect(await statusOf(client, "1")).toBe("paying");
     cluster.restart(worker);
     await cluster.settle();
@@ -82,12 +82,65 @@ describe("an order", () => {
     await expect(payOrder(client, "1")).rejects.toMatchObject({ refusal: { code: "WRONG_STATUS" } });
   });
 
-  it("is marked as sold out if it exceeds the stock", async () => {
+  it("is deleted with a final result if it exceeds the stock", async () => {
     await using cluster = await testCluster({ machines });
     await openShop(cluster);
     await placeOrder(cluster.client, "1", 6);
     await cluster.settle();
-    expect([await statusOf(cluster.client, "1"), await stockOf(cluster.client)]).toEqual(["sold-out", 5]);
+    const { state, isFinal } = await cluster.client.machine(order, "1").waitFor(({ status }) => status !== "reserving");
+    expect([state.status, isFinal, await stockOf(cluster.client)]).toEqual(["sold-out", true, 5]);
+  });
+});
+
+describe("a charge", () => {
+  it("reopens its order if no worker starts it within 10 minutes", async () => {
+    await using cluster = await testCluster({ machines });
+    const { worker } = await openShop(cluster);
+    await placeOrder(cluster.client, "1", 2);
+    await cluster.settle();
+
+    await worker.close();
+    await payOrder(cluster.client, "1");
+    await cluster.advance("11m");
+    expect(await statusOf(cluster.client, "1")).toBe("open");
+  });
+
+  it("is retried after the delay that the provider asks for", async () => {
+    await using cluster = await testCluster({ machines });
+    let requests = 0;
+    await openShop(cluster, (payments) => ({
+      charge: (...request) =>
+        ++requests === 1 ? Promise.reject(new RateLimitError(120)) : payments.charge(...request),
+    }));
+    await placeOrder(cluster.client, "1", 2);
+    await cluster.settle();
+
+    await payOrder(cluster.client, "1");
+    await cluster.advance("110s");
+    expect(requests).toBe(1);
+    await cluster.advance("20s");
+    expect(await statusOf(cluster.client, "1")).toBe("paid");
+  });
+
+  it("waits while 10 others are running", async () => {
+    await using cluster = await testCluster({ machines });
+    let [running, peak] = [0, 0];
+    const { charges } = await openShop(cluster, (payments) => ({
+      async charge(...request) {
+        peak = Math.max(peak, ++running);
+        await cluster.sleep("2s");
+        running--;
+        return payments.charge(...request);
+      },
+    }));
+    await cluster.client.machine(article, "tea").execute("supply", { count: 10, priceCents: 450 });
+    const ids = Array.from({ length: 15 }, (_, index) => String(index));
+    await Promise.all(ids.map((id) => placeOrder(cluster.client, id, 1)));
+    await cluster.settle();
+
+    await Promise.all(ids.map((id) => payOrder(cluster.client, id)));
+    await cluster.settle();
+    expect([peak, charges.size]).toEqual([10, 15]);
   });
 });
 
@@ -122,7 +175,7 @@ describe("the shop under simulated faults", { timeout: 120_000 }, () => {
   it("charges a card twice if the effect ID is not used as the idempotency key", async () => {
     const withoutIdempotency = (payments: Payments): Payments => {
       let requests = 0;
-      return { charge: (card, cents) => payments.charge(card, cents, `request-${++requests}`) };
+      return { charge: (card, cents, _key, signal) => payments.charge(card, cents, `request-${++requests}`, signal) };
     };
     const simulation = simulate({
       machines,

@@ -75,7 +75,11 @@ export const order = defineMachine({
         };
       },
     },
-    soldOut: { internal: true, apply: (state) => ({ state: { ...state, status: "sold-out" } }) },
+    soldOut: {
+      internal: true,
+      // The shop needs no record of this order, but the buyer may still ask for its outcome.
+      apply: (state) => ({ state: { ...state, status: "sold-out" }, delete: true, keepResultMs: 60 * 60_000 }),
+    },
     reserved: {
       internal: true,
       input: z.object({ totalCents: z.number() }),
@@ -99,6 +103,10 @@ export const order = defineMachine({
             charge: {
               type: "charge",
               input: { card, cents: state.totalCents },
+              // The payment provider's limits apply to all orders and workers together.
+              limit: { concurrency: 10, rate: { count: 100, perMs: 1_000 } },
+              // Without a worker, the order would otherwise hold its stock forever.
+              startTimeoutMs: 10 * 60_000,
               onDone: "charged",
               onError: "declined",
             },

@@ -52,9 +52,10 @@ const rejectedBeforeRunCodes: ReadonlySet<number> = new Set([
   status.PERMISSION_DENIED,
 ]);
 
-/** The exact messages with which releases 0.1.0 and 0.2.0 reject an operation that was added later. */
+/** The exact messages with which earlier releases reject an operation that was added later. */
 const unknownOperation: ReadonlySet<string> = new Set([
   "the request has no operation that this node knows",
+  "the request has no operation that this node supports",
   "the transaction has an operation that this node does not know",
 ]);
 

@@ -14,6 +14,7 @@ import {
   type ReconfigurationStatus,
 } from "./cluster.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
+import { type Deployment, createDeploymentApi } from "./deployment.ts";
 import { type Failures, createFailuresApi } from "./failures.ts";
 import { type WorkOptions, parseWorkSettings } from "./effects/options.ts";
 import { PollingWorker, type Worker } from "./effects/worker.ts";
@@ -52,6 +53,7 @@ import { Runner, type CallOptions, type Operator } from "./operations/runner.ts"
 import { type Follow, createFollow } from "./watching/followed.ts";
 import { NetworkSource } from "./watching/network.ts";
 import type { Source } from "./watching/source.ts";
+import { createWaitFor } from "./watching/wait-for.ts";
 import { type Watch, createWatch } from "./watching/watches.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
@@ -153,6 +155,8 @@ export interface Client {
   pending(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<PendingWork>;
   /** Lists, retries and discards failed alarms, messages and effects. */
   readonly failures: Failures;
+  /** Reports and reloads the state machine code of the nodes. */
+  readonly machines: Deployment;
   /**
    * Starts a worker that runs the effects of a state machine, each at least once. `handlers` add to or replace those of
    * the definition. The worker claims only the effect types that it has a handler for. If the state machine is given by
@@ -270,7 +274,8 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
   const locks = new Locks(runner);
   const machine = (definition: AnyMachine | string, id: string, options: unknown = {}): UntypedMachine => {
     requireOnly(options, [], []);
-    return createMachineHandle(operator, nameOf(definition), id);
+    const name = nameOf(definition);
+    return createMachineHandle(operator, name, id, createWaitFor(runner, source, name, id));
   };
   return {
     get endpoints() {
@@ -288,6 +293,7 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     machine,
     alarms: (definition, id, options) => fetchAlarms(runner, nameOf(definition), id, options),
     pending: (definition, id, options) => fetchPendingWork(runner, nameOf(definition), id, options),
+    machines: createDeploymentApi(runner, operator !== runner),
     failures: createFailuresApi(runner),
     work: (definition: AnyMachine | string, handlers?: unknown, options?: WorkOptions) =>
       new PollingWorker(runner, parseWorkSettings(definition, handlers, options)),

@@ -87,6 +87,7 @@ const factsByReason = {
   CLIENT_CLOSED: { statusName: "CANCELLED", retryable: false },
   CLUSTER_ID_MISMATCH: { statusName: "FAILED_PRECONDITION", retryable: false },
   DEADLINE: { statusName: "DEADLINE_EXCEEDED", retryable: true },
+  INSTANCE_DELETED: { statusName: "NOT_FOUND", retryable: false },
   INTERNAL: { statusName: "INTERNAL", retryable: false },
   INVALID_ARGUMENT: { statusName: "INVALID_ARGUMENT", retryable: false },
   KEY_EXISTS: { statusName: "ALREADY_EXISTS", retryable: false },

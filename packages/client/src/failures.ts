@@ -20,6 +20,8 @@ export interface Failure {
   readonly message: string;
   /** The code that the transition or handler passed to `reject`. */
   readonly code?: string;
+  /** The stack trace of the error that the transition or handler threw, followed by its causes. At most 4000 characters. */
+  readonly stack?: string;
   /** The time of the latest occurrence. */
   readonly failedAt: Date;
   /** The number of occurrences. Repeated failures of an alarm with the same name share one entry, which shows the latest. */
@@ -116,6 +118,7 @@ function decodeFailure(listed: ListedFailureReceived): Failure {
     reason,
     message,
     ...(code !== "" && { code }),
+    ...(listed.stack !== "" && { stack: listed.stack }),
     failedAt: new Date(Number(listed.failedAtMs)),
     count: parseUint64(listed.count),
     ...(name !== "" && { name }),

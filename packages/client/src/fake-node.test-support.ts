@@ -330,6 +330,8 @@ const methodOf = {
   deleteState: "Machine.Delete",
   list: "List",
   listStates: "Machine.List",
+  completeEffect: "Effect.Complete",
+  pollEffects: "Effect.Poll",
   txn: "Txn",
 } as const;
 

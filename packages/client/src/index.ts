@@ -41,6 +41,8 @@ export type {
   TypedMachine,
   UntypedMachine,
 } from "./machines.ts";
+export type { Deployment, MachineVersion, NodeMachines, ReloadOptions } from "./deployment.ts";
+export type { ObservedState, WaitForOptions, Waitable } from "./watching/wait-for.ts";
 export type { Failure, Failures, ListFailuresOptions } from "./failures.ts";
 export type { PendingEffect, PendingMessage, PendingWork } from "./pending.ts";
 export type { CollectionStatus, MemberStanding, NodeStatus } from "./nodes.ts";

@@ -7,6 +7,7 @@ import { type DeleteOptions, parseIfRevision } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { significant } from "./input/options.ts";
 import { type OnceOptions, runDelete, runStepAsTxn } from "./operations/idempotency.ts";
+import type { Waitable } from "./watching/wait-for.ts";
 
 /** Options for a transition. */
 export interface ExecuteOptions extends CallOptions, OnceOptions {
@@ -42,7 +43,7 @@ export type ExecuteArguments<Input> = undefined extends Input
   : [input: Input, options?: ExecuteOptions];
 
 /** A handle for one state machine instance, typed by the machine's definition. */
-export interface TypedMachine<Machine extends AnyMachine> {
+export interface TypedMachine<Machine extends AnyMachine> extends Waitable<StateOf<Machine>> {
   /**
    * Atomically runs a transition. Rejects with `REJECTED_BY_TRANSITION` if the machine rejects it (see the error's
    * `refusal`), or with `TRANSITION_FAILED` if the machine's code fails. In both cases the state is unchanged.
@@ -54,13 +55,14 @@ export interface TypedMachine<Machine extends AnyMachine> {
   /** Reads the state. Returns the machine's initial state if the instance has no stored state. */
   get(options?: CallOptions): Promise<MachineState<StateOf<Machine>>>;
   /**
-   * Deletes the stored state, resetting the instance to the initial state. `deleted` is 0 if there was no stored state.
+   * Deletes the stored state or the final result, resetting the instance to the initial state. `deleted` is 0 if there
+   * was neither.
    */
   delete(options?: DeleteOptions): Promise<{ readonly deleted: number }>;
 }
 
 /** A handle for one state machine instance whose inputs, outputs and state are untyped JSON. */
-export interface UntypedMachine {
+export interface UntypedMachine extends Waitable<Json> {
   /** Atomically runs a transition; see {@link TypedMachine.execute}. */
   execute(transition: string, input?: unknown, options?: ExecuteOptions): Promise<Executed<Json>>;
   /** Reads the state. Returns the machine's initial state if the instance has no stored state. */
@@ -76,6 +78,12 @@ export interface PendingAlarm {
   readonly at: Date;
   readonly transition: string;
   readonly input: Json | undefined;
+  /** The interval of a recurring alarm. */
+  readonly everyMs?: number;
+  /** The cron expression of a recurring alarm. */
+  readonly cron?: string;
+  /** The time zone of `cron`. */
+  readonly timeZone?: string;
 }
 
 /** Lists the pending alarms of an instance, ordered by due time. */
@@ -97,8 +105,16 @@ export async function fetchAlarms(
 }
 
 /** Converts an alarm from its wire form. */
-export function decodeAlarm({ name, atMs, transition, inputJson }: PendingAlarmReceived): PendingAlarm {
-  return { name, at: new Date(Number(atMs)), transition, input: decodeInput(inputJson) };
+export function decodeAlarm(alarm: PendingAlarmReceived): PendingAlarm {
+  const { name, atMs, transition, inputJson, everyMs, cron, timeZone } = alarm;
+  return {
+    name,
+    at: new Date(Number(atMs)),
+    transition,
+    input: decodeInput(inputJson),
+    ...(Number(everyMs) > 0 && { everyMs: Number(everyMs) }),
+    ...(cron !== "" && { cron, timeZone }),
+  };
 }
 
 type StateResponse = Extract<SessionAnswer, { readonly kind: "readState" }>;
@@ -115,8 +131,14 @@ export function decodeInput(inputJson: string): Json | undefined {
 }
 
 /** Creates a handle for the instance `id` of the named state machine. */
-export function createMachineHandle(operator: Operator, name: string, id: string): UntypedMachine {
+export function createMachineHandle(
+  operator: Operator,
+  name: string,
+  id: string,
+  waitFor: UntypedMachine["waitFor"],
+): UntypedMachine {
   return {
+    waitFor,
     async execute(transition, input, options = {}) {
       requireOptionsWith(significant.write, options, "ifRevision", "idempotencyKey");
       const expected = parseIfRevision(options.ifRevision);

@@ -1,4 +1,4 @@
-import type { Json } from "@quorate/machine";
+import type { EffectLimit, Json } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
 import { requireOptions, requireInstance } from "./input/validate.ts";
 import { type PendingAlarm, decodeAlarm, decodeInput } from "./machines.ts";
@@ -27,6 +27,8 @@ export interface PendingEffect {
   /** The deadline of the running attempt, or the earliest start of the next one. */
   readonly at: Date;
   readonly queue?: string;
+  /** The limit under which its attempts run. */
+  readonly limit?: EffectLimit;
   /** The error of the previous attempt. */
   readonly error?: string;
 }
@@ -64,12 +66,13 @@ export async function fetchPendingWork(
       input: decodeInput(inputJson),
       sentAt: new Date(Number(sentAtMs)),
     })),
-    effects: effects.map(({ inputJson, running, atMs, queue, error, ...others }) => ({
+    effects: effects.map(({ inputJson, running, atMs, queue, error, limitJson, ...others }) => ({
       ...others,
       input: decodeInput(inputJson),
       status: running ? "running" : "waiting",
       at: new Date(Number(atMs)),
       ...(queue !== "" && { queue }),
+      ...(limitJson !== "" && { limit: JSON.parse(limitJson) as EffectLimit }),
       ...(error !== "" && { error }),
     })),
   };

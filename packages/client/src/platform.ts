@@ -14,6 +14,8 @@ export interface Platform {
   random(): number;
   uuid(): string;
   setTimeout(callback: () => void, delayMs: number): Timer;
+  /** Like `setTimeout`, but also counts the idle periods that a simulation skips. Default: `setTimeout`. */
+  readonly setWaitTimeout?: (callback: () => void, delayMs: number) => Timer;
   setInterval(callback: () => void, delayMs: number): Timer;
   /** Cancels a timeout or an interval. */
   clear(timer: Timer | undefined): void;

@@ -49,13 +49,11 @@ describe("checkHistory: statesMax", () => {
     expect(checkHistory(register, reads, { statesMax: 50 }).kind).toBe("undecided");
   });
 
-  it("returns undecided for 100,000 concurrent reads and writes of one key", { timeout: 60_000 }, () => {
+  it("returns undecided for 100,000 concurrent reads and writes of one key", () => {
     expect(checkHistory(register, createConcurrentOps(100_000), { statesMax: 1_000_000 }).kind).toBe("undecided");
   });
 
-  it("decides 100,000 concurrent operations in one step each if all are reads or all are writes", {
-    timeout: 60_000,
-  }, () => {
+  it("decides 100,000 concurrent operations in one step each if all are reads or all are writes", () => {
     const count = 100_000;
     const reads = Array.from({ length: count }, (_, index) => read(0, 1 + ((index * 7919) % count)));
     const writes = Array.from({ length: count }, (_, index) => write(index, 1 + ((index * 7919) % count)));

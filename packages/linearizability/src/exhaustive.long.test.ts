@@ -59,12 +59,12 @@ function isSymmetricDuplicate(history: readonly Operation<RegisterInput<number>,
 }
 
 describe("checkHistory on all small histories", () => {
-  it("enumerates exactly one arrangement of operations per interval order", { timeout: 60_000 }, () => {
+  it("enumerates exactly one arrangement of operations per interval order", () => {
     const counts = [1, 2, 3, 4, 5, 6].map((count) => [...enumerateArrangements(count, 0)].length);
     expect(counts).toEqual([1, 2, 5, 15, 53, 217]);
   });
 
-  it("agrees with brute force for a register, up to 6 operations", { timeout: 600_000 }, () => {
+  it("agrees with brute force for a register, up to 6 operations", () => {
     const tallies = [1, 2, 3, 4, 5, 6].flatMap((count) =>
       [0, 1, 2]
         .filter((unknown) => unknown <= count)
@@ -78,9 +78,7 @@ describe("checkHistory on all small histories", () => {
     expect(total).toBeGreaterThan(500_000);
   });
 
-  it("agrees with brute force for a compare-and-set register, up to 4 operations", {
-    timeout: 60_000,
-  }, () => {
+  it("agrees with brute force for a compare-and-set register, up to 4 operations", () => {
     const set = (expected: number, value: number) => ({ kind: "compare-and-set", expected, value }) as const;
     const labels = [
       { input: write(1), output: null },
@@ -102,9 +100,7 @@ describe("checkHistory on all small histories", () => {
     }
   });
 
-  it("agrees with brute force for a counter, up to 5 operations including 3 identical unknown adds", {
-    timeout: 60_000,
-  }, () => {
+  it("agrees with brute force for a counter, up to 5 operations including 3 identical unknown adds", () => {
     const add: CounterInput = { kind: "add", amount: 1 };
     const labels: Label<CounterInput, number | null>[] = [
       { input: add, output: 1 },
@@ -120,9 +116,7 @@ describe("checkHistory on all small histories", () => {
     }
   });
 
-  it("agrees with brute force for a nondeterministic model, up to 4 operations", {
-    timeout: 60_000,
-  }, () => {
+  it("agrees with brute force for a nondeterministic model, up to 4 operations", () => {
     // Models a coin: "throw" leads to either side, and "look" returns the side that is up.
     const coin: Model<number, "throw" | "look", number> = {
       name: "coin",
@@ -153,9 +147,7 @@ describe("counterexample shrinking", () => {
     return { client, input, call, outcome: "unknown" };
   };
 
-  it("returns a minimal counterexample that fails regardless of the other operations, for all histories of 5 operations", {
-    timeout: 60_000,
-  }, () => {
+  it("returns a minimal counterexample that fails regardless of the other operations, for all histories of 5 operations", () => {
     const model = registerModel<number>(0);
     let violations = 0;
     for (const unknown of [0, 1]) {
@@ -188,9 +180,7 @@ describe("counterexample shrinking", () => {
     expect(violations).toBeGreaterThan(20_000);
   });
 
-  it("reports the shortest failing prefix, which is linearizable without its last operation", {
-    timeout: 60_000,
-  }, () => {
+  it("reports the shortest failing prefix, which is linearizable without its last operation", () => {
     const model = registerModel<number>(0);
     for (const spans of enumerateArrangements(4, 0)) {
       for (const history of enumerateHistories(spans, registerLabels)) {

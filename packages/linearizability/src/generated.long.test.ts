@@ -97,14 +97,14 @@ const kinds = [
 ];
 
 describe(`checkHistory on generated histories (SEED=${firstSeed})`, () => {
-  it("accepts 10,000 histories produced by sequential reference objects", { timeout: 120_000 }, () => {
+  it("accepts 10,000 histories produced by sequential reference objects", () => {
     for (let index = 0; index < historiesPerTest; index++) {
       const seed = firstSeed + index;
       expect(itemAtModulo(kinds, index).good(seed), `SEED=${seed}, kind ${index % kinds.length}`).toBe("linearizable");
     }
   });
 
-  it("rejects 10,000 histories that each contain one injected violation", { timeout: 120_000 }, () => {
+  it("rejects 10,000 histories that each contain one injected violation", () => {
     const injectors = kinds.flatMap(({ planted }) => planted);
     for (let index = 0; index < historiesPerTest; index++) {
       const seed = firstSeed + index;

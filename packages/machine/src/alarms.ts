@@ -1,5 +1,7 @@
 import { checkFields, isRecord, warnOnce, isObject } from "./fields.ts";
 import { encodeJson } from "./json.ts";
+import { type Schedule, parseSchedule } from "./schedule.ts";
+import { describeThrown } from "./text.ts";
 
 /**
  * A durable timer that calls a transition, either after `afterMs` milliseconds or at the Unix time `at` in
@@ -12,26 +14,42 @@ export type Alarm = {
   readonly input?: unknown;
 } & ({ readonly afterMs: number } | { readonly at: number });
 
-/** Alarms by name. An alarm replaces a pending one with the same name, and `null` cancels it. */
-export type Alarms = Readonly<Record<string, Alarm | null>>;
+/**
+ * An alarm that calls a transition on a schedule until it is cancelled. Runs that were missed, for example during an
+ * outage, are combined into one. Setting the same schedule again does not move the next run.
+ */
+export type RecurringAlarm = Pick<Alarm, "transition" | "input"> & Schedule;
+
+/**
+ * Alarms by name. An alarm replaces a pending one with the same name, and `null` cancels it. `Alarms<RecurringAlarm>`
+ * includes recurring alarms. The default omits them, so that code that reads `at` or `afterMs` still compiles.
+ */
+export type Alarms<Recurring extends RecurringAlarm = never> = Readonly<Record<string, Alarm | Recurring | null>>;
 
 /** The stored form of an alarm. */
 export interface SetAlarm {
-  /** When the alarm fires, as Unix time in milliseconds. */
+  /**
+   * When the alarm fires, as Unix time in milliseconds. For a recurring alarm in a transition's result, it is the time
+   * of the transition, from which the node computes the first run.
+   */
   readonly at: number;
   /** The name of the transition to call. */
   readonly transition: string;
   /** The transition's input, encoded as JSON. */
   readonly input?: string;
+  /** Set if the alarm recurs. */
+  readonly schedule?: Schedule;
 }
 
 /** The alarms that a transition set, by name. `null` marks a cancelled alarm. */
 export type AlarmChanges = Readonly<Record<string, SetAlarm | null>>;
 
 /** An alarm that has not been validated yet. */
-type GivenAlarm = Partial<Alarm & { afterMs: number; at: number }>;
+type GivenAlarm = Partial<Alarm & { afterMs: number; at: number; everyMs: unknown; cron: unknown }>;
 
-const alarmFields = ["transition", "input", "afterMs", "at"];
+const callFields = ["transition", "input"];
+const timeFields = ["afterMs", "at", "everyMs", "cron"];
+const alarmFields = [...callFields, ...timeFields];
 const nameLengthMax = 512;
 /** The largest timestamp that a Date can represent. */
 const atMax = 8.64e15;
@@ -42,7 +60,7 @@ export function resemblesAlarms(value: unknown): boolean {
 }
 
 function resemblesAlarm(value: unknown): boolean {
-  return isRecord(value) && typeof value["transition"] === "string" && ("afterMs" in value || "at" in value);
+  return isRecord(value) && typeof value["transition"] === "string" && timeFields.some((field) => field in value);
 }
 
 /** Returns the alarm changes in a transition's result, or an error message. `owner` is "machine.transition". */
@@ -63,14 +81,10 @@ export function parseAlarmChanges(
     }
     if (typeof alarm !== "object")
       return `the alarm ${JSON.stringify(name)} must be an object or null, got ${typeof alarm}`;
-    // A missing input is reported when the alarm fires, if its transition takes one.
-    const lacksTime = (meant: string): boolean => meant === "afterMs" && alarm.at === undefined;
-    const misspelt = checkFields(alarm, alarmFields, () => `an alarm of ${owner}`, {}, lacksTime);
-    if (misspelt !== undefined) return misspelt;
-    if (alarm.at !== undefined && alarm.afterMs !== undefined) {
-      warnOnce(`an alarm of ${owner} has both at and afterMs; afterMs is ignored`);
-    }
-    const { transition, input, afterMs, at = now() + parseDelayMs(afterMs) } = alarm;
+    const timing = parseTiming(name, alarm, owner, now);
+    if (typeof timing === "string") return timing;
+    const { transition, input } = alarm;
+    const { at } = timing;
     if (typeof transition !== "string" || !isTransition(transition)) {
       return `the alarm ${JSON.stringify(name)} must name a transition of the machine, got ${String(transition)}`;
     }
@@ -80,10 +94,41 @@ export function parseAlarmChanges(
     const encoded = input === undefined ? undefined : encodeJson(input, `the input of the alarm ${name}`);
     if (encoded?.kind === "not-json") return encoded.message;
     const given = encoded === undefined ? {} : { input: encoded.text };
-    changes.push([name, { at: Math.round(at), transition, ...given }]);
+    changes.push([name, { ...timing, at: Math.round(at), transition, ...given }]);
   }
   // Plain assignment would drop an alarm named "__proto__".
   return Object.fromEntries(changes);
+}
+
+function parseTiming(
+  name: string,
+  alarm: GivenAlarm,
+  owner: string,
+  now: () => number,
+): Pick<SetAlarm, "at" | "schedule"> | string {
+  const hasTime = alarm.at !== undefined || alarm.afterMs !== undefined;
+  const hasSchedule = alarm.everyMs !== undefined || alarm.cron !== undefined;
+  if (hasSchedule && !hasTime) {
+    try {
+      return { at: now(), schedule: parseSchedule(alarm, callFields) };
+    } catch (error) {
+      return `the alarm ${JSON.stringify(name)} is invalid: ${describeThrown(error)}`;
+    }
+  }
+  // Releases up to 0.3.0 ignored these fields, so a program that has them beside a time expects a single run.
+  if (hasSchedule) {
+    const advice = "use startAt for the first run of a recurring alarm";
+    warnOnce(`an alarm of ${owner} has at or afterMs, so it fires once and everyMs and cron are ignored; ${advice}`);
+  }
+  // A missing input is reported when the alarm fires, if its transition takes one.
+  const lacksTime = (meant: string): boolean => !hasTime && timeFields.includes(meant);
+  const misspelt = checkFields(alarm, alarmFields, () => `an alarm of ${owner}`, {}, lacksTime);
+  if (misspelt !== undefined) return misspelt;
+  if (alarm.at !== undefined && alarm.afterMs !== undefined) {
+    warnOnce(`an alarm of ${owner} has both at and afterMs; afterMs is ignored`);
+  }
+  const { afterMs, at = now() + parseDelayMs(afterMs) } = alarm;
+  return { at };
 }
 
 /**

@@ -19,6 +19,20 @@ export interface InstanceContext extends TransitionContext {
   readonly machine: string;
   /** The effect whose result is the input, if the transition runs as its `onDone` or `onError`. */
   readonly effect?: FinishedEffect;
+  /** Set if a recurring alarm calls the transition. */
+  readonly alarm?: AlarmRun;
+}
+
+/** One run of a recurring alarm. The times are Unix times in milliseconds. */
+export interface AlarmRun {
+  /** The alarm's name. */
+  readonly name: string;
+  /** When this run was due. If runs were missed, it is the earliest of their times. */
+  readonly scheduledAt: number;
+  /** The number of later runs that were also due, and that this one replaces. For `cron`, counting stops at 100. */
+  readonly missed: number;
+  /** When the next run is due. */
+  readonly nextAt: number;
 }
 
 /** Identifies the effect whose result a transition receives. */
@@ -43,6 +57,8 @@ export interface Moment {
   readonly id?: string | undefined;
   /** The effect whose result is the transition's input. Its `meta` is encoded as JSON, as in a `StartedEffect`. */
   readonly effect?: (Omit<FinishedEffect, "meta"> & { readonly meta?: string | undefined }) | undefined;
+  /** The run of the recurring alarm that calls the transition. */
+  readonly alarm?: AlarmRun | undefined;
 }
 
 /** The time, random seed and instance ID for a transition, or only the ID if the caller has no time or seed. */
@@ -58,6 +74,7 @@ export function createContext(machine: string, given: ContextSource | undefined)
       : { now: moment.now, random: createRandom(moment.seed), machine, id };
   // Not enumerable, so that a transition can still copy its context.
   if (id === undefined) Object.defineProperty(context, "id", { enumerable: false, get: throwMissingId });
+  if (moment?.alarm !== undefined) Object.assign(context, { alarm: { ...moment.alarm } });
   if (moment?.effect === undefined) return context as InstanceContext;
   const { meta, ...source } = moment.effect;
   const effect = { ...source, ...(meta === undefined ? {} : { meta: JSON.parse(meta) as Json }) };

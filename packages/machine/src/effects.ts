@@ -15,12 +15,29 @@ export interface Effect {
   readonly onError?: string | undefined;
   /** The time limit of one attempt, up to 24 hours. Default: 30,000. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * How long the effect may wait for an attempt to start, up to 24 hours. It then fails with the code `START_TIMEOUT`,
+   * without further attempts. The delay before a retry does not count. Default: no limit.
+   */
+  readonly startTimeoutMs?: number | undefined;
+  /** Limits the attempts of this type across all instances, workers and nodes. */
+  readonly limit?: EffectLimit | undefined;
   /** How failed attempts are repeated. */
   readonly retry?: EffectRetry | undefined;
   /** An instance's effects with the same queue run one at a time, in the order in which they were started. */
   readonly queue?: string | undefined;
   /** JSON that `onDone` and `onError` receive as `effect.meta` in their context. The handler does not receive it. */
   readonly meta?: unknown;
+}
+
+/** A cluster-wide limit, which the effects with the same machine, type and key share. */
+export interface EffectLimit {
+  /** Each key, such as a tenant, has its own limit. Keys take turns when workers are busy. At most 512 characters. */
+  readonly key?: string | undefined;
+  /** The maximum number of running attempts, up to 1,000. */
+  readonly concurrency?: number | undefined;
+  /** At most `count` attempts, up to 1,000,000, start in any period of `perMs`, up to 24 hours. */
+  readonly rate?: { readonly count: number; readonly perMs: number } | undefined;
 }
 
 /** The retry policy of an effect: exponential backoff with jitter. */
@@ -48,6 +65,10 @@ export interface StartedEffect {
   readonly onError?: string;
   /** The time limit of one attempt. */
   readonly timeoutMs: number;
+  /** How long the effect may wait for an attempt to start. */
+  readonly startTimeoutMs?: number;
+  /** The limit under which its attempts run. */
+  readonly limit?: EffectLimit;
   /** The number of attempts, including the first. */
   readonly attempts: number;
   /** The delay before the second attempt. */
@@ -91,10 +112,15 @@ export const effectError: StandardSchema<EffectError> = {
 };
 
 const effectFields = ["type", "input", "onDone", "onError", "timeoutMs", "retry", "queue", "meta"];
+/** Listed separately, because `{ type, limit: 10 }` must remain unrelated data for `resemblesEffect`. */
+const laterFields = ["startTimeoutMs", "limit"];
+const limitFields = ["key", "concurrency", "rate"];
 const retryFields = ["attempts", "delayMs", "maxDelayMs"];
 const nameLengthMax = 512;
 const durationMax = 24 * 60 * 60 * 1_000;
 const attemptsMax = 1_000_000;
+const concurrencyMax = 1_000;
+const rateCountMax = 1_000_000;
 
 /** Whether a value is meant as effects by name, even if they are not valid ones. */
 export function resemblesEffects(value: unknown): boolean {
@@ -123,10 +149,22 @@ function resemblesEffect(value: unknown): boolean {
   if (!isObject(value)) return false;
   const fields = Object.keys(value);
   const likely = [...effectFields, ...retryFields, "timeout", "retries"];
+  const isLikely = (field: string): boolean =>
+    likely.some((known) => isSimilarName(field, known)) || isLaterField(field, value[field]);
   return (
     fields.some((field) => isSimilarName(field, "type")) &&
-    (["input", "timeoutMs", "retry"].some((field) => field in value) ||
-      fields.every((field) => likely.some((known) => isSimilarName(field, known))))
+    (["input", "timeoutMs", "retry"].some((field) => field in value) || fields.every(isLikely))
+  );
+}
+
+/** Release 0.3.0 ignored an object with these fields as unrelated data, so they count only if they have the right shape. */
+function isLaterField(field: string, value: unknown): boolean {
+  if (value === undefined) return laterFields.includes(field);
+  if (field === "startTimeoutMs") return typeof value === "number";
+  return (
+    field === "limit" &&
+    isObject(value) &&
+    Object.keys(value).some((name) => limitFields.some((known) => isSimilarName(name, known)))
   );
 }
 
@@ -149,7 +187,7 @@ function parseEffect(effect: unknown, where: string, machine: MachineNames): Sta
   if (!isObject(effect)) {
     throw new TypeError(`${where} must be an object or null, got ${describeValue(effect)}`);
   }
-  checkExactFields(effect, effectFields, where);
+  checkExactFields(effect, [...effectFields, ...laterFields], where);
   const { type, input, onDone, onError, queue, meta } = effect;
   return {
     type: checkName(`${where}.type`, type),
@@ -163,28 +201,47 @@ function parseEffect(effect: unknown, where: string, machine: MachineNames): Sta
 }
 
 /**
- * Validates the `timeoutMs` and `retry` of an effect, and returns them with their defaults. Throws a TypeError if they
- * are invalid. `where` names the object in messages.
+ * Validates the `timeoutMs`, `startTimeoutMs`, `limit` and `retry` of an effect, and returns them with their defaults.
+ * Throws a TypeError if they are invalid. `where` names the object in messages.
  */
 export function checkEffectTiming(
-  effect: { readonly timeoutMs?: unknown; readonly retry?: unknown },
+  effect: {
+    readonly timeoutMs?: unknown;
+    readonly startTimeoutMs?: unknown;
+    readonly limit?: unknown;
+    readonly retry?: unknown;
+  },
   where: string,
-): Pick<StartedEffect, "timeoutMs" | "attempts" | "delayMs" | "maxDelayMs"> {
-  const { timeoutMs = 30_000, retry = {} } = effect;
-  return { timeoutMs: checkDuration(`${where}.timeoutMs`, timeoutMs, 1), ...parseRetryPolicy(retry, `${where}.retry`) };
+): Pick<StartedEffect, "timeoutMs" | "startTimeoutMs" | "limit" | "attempts" | "delayMs" | "maxDelayMs"> {
+  const { timeoutMs = 30_000, startTimeoutMs, limit, retry = {} } = effect;
+  return {
+    timeoutMs: checkDuration(`${where}.timeoutMs`, timeoutMs, 1),
+    ...(startTimeoutMs !== undefined && {
+      startTimeoutMs: checkDuration(`${where}.startTimeoutMs`, startTimeoutMs, 1),
+    }),
+    ...(limit !== undefined && { limit: parseLimit(limit, `${where}.limit`) }),
+    ...parseRetryPolicy(retry, `${where}.retry`),
+  };
 }
 
-function parseRetryPolicy(retry: unknown, where: string): Pick<StartedEffect, "attempts" | "delayMs" | "maxDelayMs"> {
-  if (!isObject(retry)) {
-    throw new TypeError(`${where} must be an object { ${retryFields.join(", ")} }, got ${describeValue(retry)}`);
-  }
-  checkExactFields(retry, retryFields, where);
-  const { attempts = 5 } = retry;
-  if (typeof attempts !== "number" || !Number.isInteger(attempts) || attempts < 1 || attempts > attemptsMax) {
-    throw new TypeError(
-      `${where}.attempts must be an integer between 1 and ${attemptsMax}, got ${describeValue(attempts)}`,
-    );
-  }
+function parseLimit(limit: unknown, where: string): EffectLimit {
+  const { key, concurrency, rate } = checkObject(where, limit, limitFields);
+  return {
+    ...(key !== undefined && { key: checkLabel(`${where}.key`, key) }),
+    ...(concurrency !== undefined && { concurrency: checkCount(`${where}.concurrency`, concurrency, concurrencyMax) }),
+    ...(rate !== undefined && { rate: parseRate(rate, `${where}.rate`) }),
+  };
+}
+
+function parseRate(rate: unknown, where: string): EffectLimit["rate"] {
+  const { count, perMs } = checkObject(where, rate, ["count", "perMs"]);
+  return { count: checkCount(`${where}.count`, count, rateCountMax), perMs: checkDuration(`${where}.perMs`, perMs, 1) };
+}
+
+function parseRetryPolicy(given: unknown, where: string): Pick<StartedEffect, "attempts" | "delayMs" | "maxDelayMs"> {
+  const retry = checkObject(where, given, retryFields);
+  const attempts =
+    retry["attempts"] === undefined ? 5 : checkCount(`${where}.attempts`, retry["attempts"], attemptsMax);
   const [first, longest] = ["delayMs", "maxDelayMs"].map((field) =>
     retry[field] === undefined ? undefined : checkDuration(`${where}.${field}`, retry[field], 0),
   );
@@ -194,6 +251,18 @@ function parseRetryPolicy(retry: unknown, where: string): Pick<StartedEffect, "a
     throw new TypeError(`${where}.maxDelayMs must be at least delayMs (${delayMs}), got ${maxDelayMs}`);
   }
   return { attempts, delayMs, maxDelayMs };
+}
+
+function checkObject(what: string, value: unknown, fields: readonly string[]): Readonly<Record<string, unknown>> {
+  if (!isObject(value))
+    throw new TypeError(`${what} must be an object { ${fields.join(", ")} }, got ${describeValue(value)}`);
+  checkExactFields(value, fields, what);
+  return value;
+}
+
+function checkCount(what: string, value: unknown, max: number): number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= max) return value;
+  throw new TypeError(`${what} must be an integer between 1 and ${max}, got ${describeValue(value)}`);
 }
 
 function checkDuration(what: string, value: unknown, min: number): number {

@@ -19,7 +19,8 @@ export interface EffectContext {
 
 /**
  * Runs an effect in a worker, possibly more than once. The result must be JSON or undefined. A thrown error fails the
- * attempt; `reject` fails the effect without further attempts.
+ * attempt, and its `retryAfterMs` property, if any, sets the delay before the next one.
+ * `reject` fails the effect without further attempts.
  */
 // oxlint-disable-next-line typescript/no-explicit-any -- a handler of an untyped effect declares its own input type
 export type EffectHandler<Input = any, Output = unknown> = (

@@ -1,9 +1,18 @@
 export { inexactNumber } from "./exact-number.ts";
-export type { Alarm, AlarmChanges, Alarms, SetAlarm } from "./alarms.ts";
-export type { FinishedEffect, InstanceContext, Moment, TransitionContext } from "./context.ts";
+export type { Alarm, AlarmChanges, Alarms, RecurringAlarm, SetAlarm } from "./alarms.ts";
+export { type Schedule, parseSchedule } from "./schedule.ts";
+export type { AlarmRun, FinishedEffect, InstanceContext, Moment, TransitionContext } from "./context.ts";
 export type { Change, Current, Decision } from "./change.ts";
 export { checkEffectTiming, effectError } from "./effects.ts";
-export type { Effect, EffectChanges, EffectError, EffectRetry, Effects, StartedEffect } from "./effects.ts";
+export type {
+  Effect,
+  EffectChanges,
+  EffectError,
+  EffectLimit,
+  EffectRetry,
+  Effects,
+  StartedEffect,
+} from "./effects.ts";
 export type { AnyHandlers, EffectContext, EffectHandler } from "./handlers.ts";
 export type { EffectHandlers } from "./inferred-handlers.ts";
 export { message } from "./message.ts";

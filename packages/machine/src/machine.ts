@@ -1,4 +1,4 @@
-import type { Alarms } from "./alarms.ts";
+import type { Alarms, RecurringAlarm } from "./alarms.ts";
 import type { Checked, NoKeys } from "./checks.ts";
 import type { InstanceContext, TransitionContext } from "./context.ts";
 import type { Effect, Effects } from "./effects.ts";
@@ -9,20 +9,25 @@ import type { Message } from "./send.ts";
 import { checkName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
 
-/** The result of a transition's `apply` function. */
-export interface TransitionStep<State = unknown> {
+/** The result of a transition's `apply` function. `TransitionStep<State, RecurringAlarm>` allows recurring alarms. */
+export interface TransitionStep<State = unknown, Recurring extends RecurringAlarm = never> {
   /** The next state. */
   readonly state: State;
   /** The value returned to the caller. Default: `null`. */
   readonly output?: unknown;
   /** Alarms to set or cancel. Pending alarms that are not listed are unchanged. */
-  readonly alarms?: Alarms;
+  readonly alarms?: Alarms<Recurring>;
   /** Messages to other instances. Each is applied exactly once, in order per sender and receiver. */
   readonly send?: readonly Message[] | undefined;
   /** Effects to start or cancel. Pending effects that are not listed are unchanged. */
   readonly effects?: Effects | undefined;
   /** Deletes the instance and cancels its alarms and effects. Its messages are still delivered. */
   readonly delete?: boolean | undefined;
+  /**
+   * With `delete: true`, keeps the final state and the output for this long, at most 30 days, so that `waitFor` still
+   * returns them. Default: 0, which keeps nothing.
+   */
+  readonly keepResultMs?: number | undefined;
 }
 
 /** The result of a transition that deletes its instance, and therefore needs no state. */
@@ -37,7 +42,9 @@ export interface DeletingStep extends Omit<TransitionStep, "state" | "delete"> {
  * A transition result in which `send`, `effects` and `delete` are unconstrained, because older programs may use these
  * names for other data. {@link Checked} checks them instead.
  */
-type AnyStep<State = unknown> = Pick<TransitionStep<State>, "state" | "output" | "alarms"> | DeletingStep;
+type AnyStep<State = unknown> =
+  | Pick<TransitionStep<State, RecurringAlarm>, "state" | "output" | "alarms">
+  | DeletingStep;
 
 /** A transition with any state, input and output types. */
 export interface AnyTransition {

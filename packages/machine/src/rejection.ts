@@ -1,3 +1,4 @@
+import { formatStack } from "@quorate/primitives";
 import { encodeJsonOrThrow, type Json } from "./json.ts";
 import { describeThrown } from "./text.ts";
 
@@ -13,14 +14,13 @@ export interface Rejection {
   readonly details?: Json;
   /** Set if the rejection comes from a bug in the machine, such as a TypeError, rather than a deliberate decision. */
   readonly isMistake?: true;
-  /** The stack trace of an error that did not come from {@link reject}, for logging. */
+  /** The stack trace of an error that did not come from {@link reject}, followed by its causes. */
   readonly stack?: string;
 }
 
 const codeLengthMax = 64;
 /** Details are sent in size-limited headers, with non-ASCII characters escaped. */
 const detailsLengthMax = 1024;
-const stackLengthMax = 4000;
 
 /**
  * Rejects the current transition by throwing. The state does not change, and the caller receives `code`, the JSON
@@ -77,13 +77,13 @@ export function toRejection(thrown: unknown): Rejection {
     const { code, details } = thrown;
     return { kind: "rejected", message, code, ...(details === undefined ? {} : { details }) };
   }
-  const rejection = { kind: "rejected", message, stack: stackOf(thrown) } as const;
+  const rejection = { kind: "rejected", message, stack: formatStack(thrown) } as const;
   return isBugError(thrown) ? { ...rejection, isMistake: true } : rejection;
 }
 
 /** Converts an error to a rejection that is always marked as a bug, for code such as `migrate` that may not reject. */
 export function toBugRejection(thrown: unknown, where: string): Rejection {
-  return { ...createBugRejection(`${where}: ${describeThrown(thrown)}`), stack: stackOf(thrown) };
+  return { ...createBugRejection(`${where}: ${describeThrown(thrown)}`), stack: formatStack(thrown) };
 }
 
 /** Returns a rejection that reports a bug in the machine. */
@@ -104,13 +104,5 @@ function isBugError(thrown: unknown): boolean {
     return thrown instanceof Error && bugErrorClasses.has(thrown.constructor);
   } catch {
     return true;
-  }
-}
-
-function stackOf(thrown: unknown): string {
-  try {
-    return String((thrown as Error).stack ?? thrown).slice(0, stackLengthMax);
-  } catch {
-    return "an error without a stack";
   }
 }

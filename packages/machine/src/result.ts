@@ -18,6 +18,8 @@ export interface TransitionWork {
   readonly effects?: EffectChanges;
   /** Set if the transition deletes its instance. */
   readonly isDeleted?: true;
+  /** How long the final state and output are kept. Positive, and only set with `isDeleted`. */
+  readonly keepResultMs?: number;
 }
 
 /**
@@ -40,6 +42,8 @@ type Result = Readonly<Record<string, unknown>>;
 
 const resultFields = ["state", "output", "alarms"];
 
+const keepResultMsMax = 30 * 24 * 3_600_000;
+
 const addedFields: AddedFields = {
   send: {
     form: "an array of messages",
@@ -57,6 +61,12 @@ const addedFields: AddedFields = {
     accepts: (value) => typeof value === "boolean",
     // `deleted: true` is a common way to describe an outcome.
     isMisspelt: (value, field) => value === true && !/^deleted$/i.test(field),
+  },
+  keepResultMs: {
+    form: "a number of milliseconds, at least 0",
+    accepts: isRetention,
+    // Older programs may use a similar name for their own data, so it only causes a warning.
+    isMisspelt: () => false,
   },
 };
 
@@ -85,6 +95,9 @@ export function encodeResult(
   if (misspelt !== undefined) {
     if (!source.isReplay) return createBugRejection(misspelt);
     warnOnce(misspelt);
+  }
+  if (result["keepResultMs"] !== undefined && !("delete" in result)) {
+    warnOnce(`"keepResultMs" in ${describeSource()} is ignored without "delete: true"`);
   }
   const isOmitted = result["delete"] === true && result["state"] === undefined;
   const state = isOmitted ? ({ kind: "ok", text: before } as const) : encodeJson(result["state"], "state");
@@ -132,8 +145,19 @@ function parseActorWork(result: Result, machine: AnyMachine): TransitionWork {
   return {
     ...(send.length > 0 ? { send } : {}),
     ...(Object.keys(changes).length > 0 ? { effects: changes } : {}),
-    ...(result["delete"] === true ? { isDeleted: true } : {}),
+    ...(result["delete"] === true ? { isDeleted: true, ...parseRetention(result["keepResultMs"], machine) } : {}),
   };
+}
+
+function isRetention(ms: unknown): ms is number {
+  return typeof ms === "number" && ms >= 0;
+}
+
+/** Release 0.3.0 ignored the field, so an invalid value causes only a warning. */
+function parseRetention(ms: unknown, { name }: AnyMachine): Pick<TransitionWork, "keepResultMs"> {
+  if (!isRetention(ms) || ms === 0) return {};
+  if (ms > keepResultMsMax) warnOnce(`"keepResultMs" in a result of ${name} is reduced to the maximum of 30 days`);
+  return { keepResultMs: Math.min(Math.ceil(ms), keepResultMsMax) };
 }
 
 function findDeleteConflict({ alarms = {}, effects = {} }: TransitionWork): string | undefined {

@@ -43,6 +43,14 @@ export const featureLevels = {
   transactionRecords: 5,
   /** Promises for absent keys that are kept in memory (M13). Older releases would ignore the ceiling after a restart. */
   volatilePromises: 5,
+  /** The final result of a deleted instance. Older releases would drop it, or never remove its register. */
+  finalResults: 5,
+  /** Alarms that repeat. Older releases would fire them once. */
+  recurringAlarms: 5,
+  /** Limits and start timeouts of effects. Older releases would ignore them. */
+  effectLimits: 5,
+  /** The trace context in messages and effects. Older releases would refuse to restore such an instance. */
+  workTraces: 5,
 } as const;
 
 export type Feature = keyof typeof featureLevels;

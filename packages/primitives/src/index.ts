@@ -7,3 +7,4 @@ export { getOrInsert } from "./get-or-insert.ts";
 export { finalizeHash, fnv1a, mixBits } from "./hash.ts";
 export { MultiMap } from "./multi-map.ts";
 export { Semaphore, mapConcurrently } from "./semaphore.ts";
+export { formatStack, stackLengthMax } from "./stack.ts";

@@ -115,6 +115,11 @@ class OpenReplica implements Replica {
     return () => this.#roleListeners.delete(listener);
   }
 
+  membership(): Pick<ReplicaStatus, "cluster" | "configuration"> {
+    const { host, currentConfiguration } = this.#core;
+    return { cluster: host.state.identity.cluster, configuration: currentConfiguration.configuration };
+  }
+
   status(): ReplicaStatus {
     const { host, currentConfiguration, proposer, reader, reconfigurations, collection, repair, self } = this.#core;
     const { transactions, ballots, channelSender, peers, isFull } = this.#core;

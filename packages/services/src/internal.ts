@@ -1,5 +1,7 @@
 // What @quorate/node needs besides the public API. These exports may change in any release.
 
+export { freePermits, limiterRegister, nextExpiry } from "./actors/effects/limiter.ts";
+export { waitingAges } from "./actors/effects/waiting-ages.ts";
 export {
   type RequestContext,
   type Services,
@@ -28,6 +30,9 @@ export { peerProtocol } from "./base/peer-protocols.ts";
 export { isSurvey } from "./cluster/autopilot/survey.ts";
 export type { AutopilotStatus } from "./cluster/autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
+export { deploymentStatus } from "./api/operations/deployment.ts";
+export { type Incompatibility, checkCompatibility } from "./actors/transitions/compatibility.ts";
+export type { MachineSource } from "./actors/transitions/machine-code.ts";
 export * as failureOperations from "./api/operations/failures.ts";
 export * as effectOperations from "./api/operations/effects.ts";
 export { isAnnouncement } from "./actors/effects/announcements.ts";
@@ -54,7 +59,7 @@ export { ByteBudget, smallBytes } from "./base/byte-budget.ts";
 export { deadlineOf } from "./base/deadline.ts";
 export { invalidArgument, wireStatus } from "./base/error.ts";
 export { InFlight } from "./base/in-flight.ts";
-export type { TraceHeaders, Tracing } from "./base/tracing.ts";
+export type { TraceHeaders, Tracing, WorkSpan } from "./base/tracing.ts";
 export { membershipOf } from "./cluster/header.ts";
 export type { HostDiagnostics, HostReport } from "./cluster/host.ts";
 export { checkReady, checkFullyHealthy, readyMsMax } from "./cluster/status.ts";

@@ -12,6 +12,7 @@ export {
   stepOf,
   checkStepOf,
   momentOf,
+  runStep,
   operationIdOf,
   authorOf,
   serializeCheckResult,

@@ -1,6 +1,7 @@
 // Limits, and parsers for durations, sizes, URLs and JSON. The CLI loads this entry point, so it must not import the services.
 
 export { keyBytesMax } from "./base/context.ts";
+export { matchesJson } from "./base/json-match.ts";
 export { findLossyJson } from "./base/json-text.ts";
 export { payloadLimits, ttlMsMax, ttlMsMin } from "./base/limits.ts";
 export { UnitError, formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes } from "./base/units.ts";

@@ -3,7 +3,6 @@ import { type Plan, type SeedResult, planOfSeed, planWith, runSeed } from "./ind
 
 const firstSeed = Number(process.env["SEED"] ?? 1);
 const seeds = Array.from({ length: 12 }, (_, index) => firstSeed + index);
-const long = { timeout: 120_000 };
 
 const calm = {
   drills: 0,
@@ -33,7 +32,7 @@ function describeViolations(results: readonly SeedResult[]): readonly string[] {
 }
 
 describe("runSeed", () => {
-  it("returns the same result every time for the same seed", long, async () => {
+  it("returns the same result every time for the same seed", async () => {
     for (const seed of seeds.slice(0, 10)) {
       const [once, again] = [await runSeed(seed), await runSeed(seed)];
       expect(again).toEqual(once);
@@ -46,7 +45,7 @@ describe("runSeed", () => {
     expect(new Set(hashes).size).toBe(5);
   });
 
-  it("produces the same trace when microtasks are drained with setImmediate", long, async () => {
+  it("produces the same trace when microtasks are drained with setImmediate", async () => {
     const drainMicrotasks = () => new Promise<void>((resolve) => void setImmediate(resolve));
     for (const seed of seeds.slice(0, 10)) {
       const [pure, host] = [await runSeed(seed), await runSeed(seed, { settle: drainMicrotasks })];
@@ -146,7 +145,6 @@ describe("fault injection", () => {
     ["storm", "misdirection", 1, ["misdirected"]],
   ] as const)(
     "injects only %s.%s when it is the only fault enabled, and no invariant is violated",
-    long,
     async (part, kind, strength, expected) => {
       const counts: Record<string, number> = {};
       for (const seed of seeds) {
@@ -159,23 +157,18 @@ describe("fault injection", () => {
     },
   );
 
-  it(
-    "isolates a node for longer than the fault phase, leaving a value that only a minority accepted",
-    long,
-    async () => {
-      const results: SeedResult[] = [];
-      const hasLongIsolation = ({ situations }: SeedResult) =>
-        situations.some((each) => each.includes("long isolation"));
-      for (let seed = firstSeed; seed < firstSeed + 40 && !results.some(hasLongIsolation); seed++) {
-        results.push(await runSeed(seed, { plan: planWith(planOfSeed(seed), { ...calm, isolation: true }) }));
-      }
-      expect(describeViolations(results)).toEqual([]);
-      expect(Object.keys(results.find(hasLongIsolation)?.faults ?? {}).toSorted(compareCodeUnits)).toEqual([
-        "cut-frame",
-        "isolation",
-      ]);
-    },
-  );
+  it("isolates a node for longer than the fault phase, leaving a value that only a minority accepted", async () => {
+    const results: SeedResult[] = [];
+    const hasLongIsolation = ({ situations }: SeedResult) => situations.some((each) => each.includes("long isolation"));
+    for (let seed = firstSeed; seed < firstSeed + 40 && !results.some(hasLongIsolation); seed++) {
+      results.push(await runSeed(seed, { plan: planWith(planOfSeed(seed), { ...calm, isolation: true }) }));
+    }
+    expect(describeViolations(results)).toEqual([]);
+    expect(Object.keys(results.find(hasLongIsolation)?.faults ?? {}).toSorted(compareCodeUnits)).toEqual([
+      "cut-frame",
+      "isolation",
+    ]);
+  });
 
   it("injects no faults if the plan has none", async () => {
     const result = await runSeed(firstSeed, { plan: planWith(planOfSeed(firstSeed), calm) });

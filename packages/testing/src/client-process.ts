@@ -60,6 +60,8 @@ function createPlatform(time: Timeline, owner: Owner, stream: Stream): Platform 
     random: () => stream.uint32() / 2 ** 32,
     uuid: () => randomUuid(stream),
     setTimeout: (callback, delayMs) => scheduleTimer(new VirtualTimer(), callback, delayMs, false),
+    setWaitTimeout: (callback, delayMs) =>
+      Object.assign(new VirtualTimer(), { cancel: time.afterElapsed(delayMs, callback) }),
     setInterval: (callback, delayMs) => scheduleTimer(new VirtualTimer(), callback, delayMs, true),
     clear: (timer) => (timer as VirtualTimer | undefined)?.cancel(),
     defer: (callback) => time.defer(callback, owner),

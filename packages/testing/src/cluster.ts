@@ -1,6 +1,7 @@
-import type { Client, Worker } from "@quorate/client";
+import type { Client, ReloadOptions, Worker } from "@quorate/client";
 import type { AnyMachine } from "@quorate/machine";
 import { inlineMachines } from "@quorate/services";
+import { type Incompatibility, checkCompatibility } from "@quorate/services/internal";
 import { type Duration, millisecondsOf } from "./duration.ts";
 import type { Target } from "./networks.ts";
 import {
@@ -38,6 +39,7 @@ export interface TestCluster extends AsyncDisposable {
   /**
    * Lets time pass until no alarm is due, every message is delivered, and every effect that a running worker handles has
    * succeeded or used up its attempts. Rejects with the pending work after `timeout` of virtual time; default: 1 hour.
+   * It does not wait for future runs of recurring alarms.
    */
   settle(this: void, options?: { readonly timeout?: Duration | undefined }): Promise<void>;
   /** Resolves after the duration in virtual time. In a handler, it waits for the test to let that time pass. */
@@ -48,6 +50,13 @@ export interface TestCluster extends AsyncDisposable {
   restart(this: void, participant: Participant): void;
   /** Restarts these nodes with other state machine code. Without names, it restarts all nodes. */
   deploy(this: void, machines: readonly AnyMachine[], ...nodes: readonly string[]): void;
+  /**
+   * Replaces the code of all nodes without restarting them, as `quorate machines reload` does after their files have
+   * changed. Even if it rejects, a node that restarts later loads these machines.
+   */
+  reload(this: void, machines: readonly AnyMachine[], options?: ReloadOptions): Promise<void>;
+  /** Lists the stored states and pending work that these machines would fail on, as `quorate machines check` does. */
+  check(this: void, machines: readonly AnyMachine[]): Promise<readonly Incompatibility[]>;
   /** Cuts these nodes and workers off from the other nodes, the client and the other workers. These nodes still reach each other. A restart does not end a partition. */
   partition(this: void, ...participants: readonly Participant[]): void;
   /** Ends all partitions. */
@@ -118,6 +127,14 @@ export async function startCluster(world: World): Promise<TestCluster> {
         world.crash(node)();
       }
     },
+    async reload(machines, options) {
+      checkMachines(machines);
+      for (const node of world.nodes) node.machines = inlineMachines(machines);
+      // Lets a node that was just restarted open its store, and the client notice that its connection is gone.
+      await world.sleep(1);
+      await world.client.machines.reload(options);
+    },
+    check: (machines) => findIncompatibilities(world, machines),
     partition(...participants) {
       checkOption(participants.length > 0, "partition needs at least one node or worker", participants);
       world.partition(participants.map(findParticipant));
@@ -126,4 +143,12 @@ export async function startCluster(world: World): Promise<TestCluster> {
     close: () => world.close(),
     [Symbol.asyncDispose]: () => world.close(),
   };
+}
+
+async function findIncompatibilities(world: World, machines: readonly AnyMachine[]): Promise<Incompatibility[]> {
+  checkMachines(machines);
+  const problems: Incompatibility[] = [];
+  const { entries } = await world.client.backup();
+  await checkCompatibility(inlineMachines(machines), entries, (problem) => problems.push(problem));
+  return problems;
 }

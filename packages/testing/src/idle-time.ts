@@ -106,7 +106,7 @@ export class IdleTime {
     const { time, nodes } = this.#host;
     for (const node of nodes) {
       if (node.running === undefined) continue;
-      for (const atMs of dueTimes(node)) yield atMs - time.wallMs;
+      for (const atMs of dueTimes(node, time.wallMs)) yield atMs - time.wallMs;
       for (const [register, { atMs, ttlMs }] of node.running.services.leaseExpiry.ages.entries()) {
         if (!renewedRegisters.has(register)) yield atMs + ttlMs - time.elapsedMs;
       }

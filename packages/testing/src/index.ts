@@ -9,3 +9,4 @@ export {
   type SimulationSummary,
   simulate,
 } from "./simulate.ts";
+export type { Incompatibility } from "@quorate/services/internal";

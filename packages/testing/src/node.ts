@@ -36,7 +36,7 @@ export class TestNode {
    * and effects.
    */
   readonly tags: Map<string, string> = new Map();
-  /** The state machine definitions that the node loads at its next start. */
+  /** The state machine definitions that the node loads at its next start or reload. */
   machines: Machines;
   readonly #host: NodeHost;
   readonly #disk = createMemoryDisk();
@@ -70,7 +70,8 @@ export class TestNode {
     const { time, stream, peers, log, onWrite, onFailure } = this.#host;
     const { machines } = this;
     const [clock, random] = [time.clockOf(owner), stream.fork(owner.name)];
-    const services = createServices({ name: this.name, clock, random: random.fork("services"), log, machines });
+    const code = { machines, machineSource: { load: async () => this.machines } };
+    const services = createServices({ name: this.name, clock, random: random.fork("services"), log, ...code });
     services.leaseExpiry.ages.resume(this.#ageLog, {
       append: async (lines) => void (this.#ageLog += [...lines].join("")),
       replace: async (lines) => void (this.#ageLog = [...lines].join("")),

@@ -3,9 +3,9 @@ import type { RealIo } from "./real-io.ts";
 
 /**
  * Wraps a promise that the client returned. `isBounded` is false if only another participant can end the wait, so that
- * time must not race ahead for it.
+ * time must not race ahead for it. `isWait` is true for `waitFor`, during which idle time can be skipped.
  */
-export type Observe = <Result>(call: Promise<Result>, isBounded: boolean) => Promise<Result>;
+export type Observe = <Result>(call: Promise<Result>, isBounded: boolean, isWait: boolean) => Promise<Result>;
 
 /** The client methods that return long-lived objects, which are not wrapped. */
 const subscriptions = new Set(["watch", "follow", "observe", "work"]);
@@ -43,7 +43,7 @@ export function wrapClient(client: Client, observe: Observe, realIo: RealIo): Cl
  */
 function withObserver(value: unknown, name: string, observe: Observe): unknown {
   if (subscriptions.has(name) || typeof value !== "object" || value === null || Array.isArray(value)) return value;
-  if (value instanceof Promise) return observe(value, !unbounded.has(name));
+  if (value instanceof Promise) return observe(value, !unbounded.has(name), name === "waitFor");
   return new Proxy(value, {
     get(target, key) {
       const member: unknown = Reflect.get(target, key);

@@ -1,5 +1,13 @@
+import type { EffectLimit } from "@quorate/machine";
 import type { Services } from "@quorate/services";
-import { type Tag, machinePrefix, parseTag } from "@quorate/services/internal";
+import {
+  type Tag,
+  freePermits,
+  limiterRegister,
+  machinePrefix,
+  nextExpiry,
+  parseTag,
+} from "@quorate/services/internal";
 import type { TestNode } from "./node.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -7,11 +15,13 @@ import type { Timeline } from "./timeline.ts";
 export interface WorkFilter {
   /** The Unix time by which an alarm counts as due. */
   readonly dueAtMs: number;
-  /** Whether effects that wait for a retry, or whose handler is running, count too. */
+  /** Whether effects that wait for a retry or their limit, or whose handler is running, count too. */
   readonly includesRetries: boolean;
   /** Whether a worker has a handler for this effect type. Other effects cannot finish, and do not count. */
   readonly isHandled: (machine: string, type: string) => boolean;
   readonly isRunning: (effectId: string) => boolean;
+  /** Returns the part of an instance's work that counts. */
+  readonly select: (register: string, tag: Tag) => Tag;
 }
 
 const readMs = 1_000;
@@ -25,12 +35,14 @@ export async function findPendingWork(
   const reader = nodes.map(({ running }) => running?.services).find((services) => services?.health.isServing);
   for (const node of nodes) {
     for (const [register, tag] of node.tags) {
-      const local = describePendingWork(register, parseTag(tag), filter);
+      const local = describePendingWork(register, filter.select(register, parseTag(tag)), filter, node);
       if (local === undefined) continue;
       // One store may be out of date, so a quorum decides.
       const read = reader && (await readTag(time, reader, register));
       const found =
-        read === undefined ? `${local}, and the cluster has no quorum` : describePendingWork(register, read, filter);
+        read === undefined
+          ? `${local}, and the cluster has no quorum`
+          : describePendingWork(register, filter.select(register, read), filter, node);
       if (found !== undefined) return found;
     }
   }
@@ -64,6 +76,7 @@ function describePendingWork(
   register: string,
   { alarms = {}, outbox = [], effects = [] }: Tag,
   filter: WorkFilter,
+  node: TestNode,
 ): string | undefined {
   const instance = register.slice(machinePrefix.length);
   const [message] = outbox;
@@ -73,10 +86,13 @@ function describePendingWork(
   const alarm = Object.entries(alarms).find(([, { at }]) => at <= filter.dueAtMs);
   if (alarm !== undefined) return `${instance} has a due alarm "${alarm[0]}"`;
   const machine = instance.slice(0, instance.indexOf("/"));
-  const effect = effects.find(({ id, type, queue, at, claim }, index) => {
+  const effect = effects.find(({ id, type, queue, at, claim, limit, startTimeoutMs = Infinity }, index) => {
+    if (claim === undefined && at + startTimeoutMs <= filter.dueAtMs) return true;
     const isQueued = queue !== undefined && effects.slice(0, index).some((other) => other.queue === queue);
     if (isQueued || !filter.isHandled(machine, type)) return false;
-    return filter.includesRetries || (claim === undefined ? at <= filter.dueAtMs : !filter.isRunning(id));
+    const limiter = limit && limiterOf(node, register, type, limit);
+    const isLimited = limit !== undefined && limiter !== undefined && freePermits(limiter, limit, filter.dueAtMs) <= 0;
+    return filter.includesRetries || (claim === undefined ? at <= filter.dueAtMs && !isLimited : !filter.isRunning(id));
   });
   if (effect === undefined) return undefined;
   const error = effect.error === undefined ? "" : `, last error: ${effect.error}`;
@@ -84,9 +100,19 @@ function describePendingWork(
 }
 
 /** The Unix times at which the work in a node's store is due. */
-export function* dueTimes({ tags }: TestNode): Generator<number> {
-  for (const tag of tags.values()) {
+export function* dueTimes(node: TestNode, now: number): Generator<number> {
+  for (const [register, tag] of node.tags) {
     const { alarms = {}, outbox = [], effects = [] } = parseTag(tag);
     for (const { at } of [...Object.values(alarms), ...outbox, ...effects]) yield at;
+    for (const { type, at, claim, limit, startTimeoutMs } of effects) {
+      if (claim === undefined && startTimeoutMs !== undefined) yield at + startTimeoutMs;
+      const limiter = limit && limiterOf(node, register, type, limit);
+      if (limiter !== undefined) yield nextExpiry(limiter, now);
+    }
   }
+}
+
+function limiterOf({ running }: TestNode, register: string, type: string, limit: EffectLimit) {
+  const [, machine = ""] = register.split("/");
+  return running?.services.effects.limiters.get(limiterRegister(machine, type, limit));
 }

@@ -11,6 +11,7 @@ import { Networks, type Target } from "./networks.ts";
 import { TestNode } from "./node.ts";
 import { wrapClient } from "./observed-client.ts";
 import { isCommitting, findPendingWork } from "./pending-work.ts";
+import { RecurringWork } from "./recurring-work.ts";
 import { Timeline } from "./timeline.ts";
 import { type Intercept, type Work, WorkerProcess } from "./worker.ts";
 
@@ -55,6 +56,8 @@ export class World {
   /** The reject functions of the pending sleeps. */
   readonly #sleepers = new Set<(error: Error) => void>();
   #calls = 0;
+  /** How many of the calls are `waitFor`. */
+  #waits = 0;
   #ended: Error | undefined;
   #failure: Error | undefined;
 
@@ -77,7 +80,7 @@ export class World {
       nodes: this.nodes,
       maySkip: () =>
         this.driver.isFast &&
-        this.#calls + this.faults === 0 &&
+        this.#calls - this.#waits + this.faults === 0 &&
         this.workers.every(({ running }) => running.size === 0),
       renewedLeases: () => this.#renewedLeases(),
     });
@@ -177,12 +180,14 @@ export class World {
     const beganAtMs = time.elapsedMs;
     // A transaction is invisible in the stores for a few round trips.
     const quietMs = 1 + 8 * this.#options.latencyMs;
+    const recurring = new RecurringWork(time);
     for (let last = "it is still being written to"; ; ) {
       this.checkOpen();
       const checkedAtMs = time.elapsedMs;
       const pending = await findPendingWork(time, this.nodes, {
         dueAtMs: time.wallMs,
         includesRetries,
+        select: (register, tag) => recurring.select(register, tag),
         isHandled: (machine, type) => workers.some((worker) => worker.handlesEffect(machine, type)),
         isRunning: (id) =>
           !this.driver.realIo.isPending && workers.some(({ running }) => [...running.values()].includes(id)),
@@ -190,6 +195,7 @@ export class World {
       // Work that moved from one instance to another during the check may have been missed.
       const isQuiet = this.#idle.quietMs >= quietMs + time.elapsedMs - checkedAtMs && !this.nodes.some(isCommitting);
       if (pending === undefined && isQuiet) return undefined;
+      if (recurring.recordCheck(pending === undefined)) return undefined;
       last = pending ?? last;
       const waitedMs = time.elapsedMs - beganAtMs;
       if (waitedMs >= limitMs + (pending === undefined ? quietMs + 1 : 0)) return last;
@@ -227,20 +233,22 @@ export class World {
       work: { value: work, configurable: true },
       close: { value: close, configurable: true },
     }) as Client;
-    return wrapClient(extended, (call, isBounded) => this.#trackCall(call, isBounded), this.driver.realIo);
+    return wrapClient(extended, (...args) => this.#trackCall(...args), this.driver.realIo);
   }
 
-  #trackCall<Result>(call: Promise<Result>, isBounded: boolean): Promise<Result> {
+  #trackCall<Result>(call: Promise<Result>, isBounded: boolean, isWait = false): Promise<Result> {
     const endWait = this.driver.realIo.beginWait();
     this.#calls++;
+    if (isWait) this.#waits++;
     this.#recordActivity();
     const onDeadlock = (): void =>
-      this.#fail(new Error("a call of lock or campaign has waited for 1h of virtual time"));
-    const hasLimit = !isBounded && this.#options.isDeterministic;
+      this.#fail(new Error(`a call of ${isWait ? "waitFor" : "lock or campaign"} has waited for 1h of virtual time`));
+    const hasLimit = (isWait || !isBounded) && this.#options.isDeterministic;
     const cancelLimit = hasLimit ? this.time.after(lockWaitMsMax, onDeadlock) : undefined;
     return (isBounded ? this.driver.fastForwardUntil(call) : call).finally(() => {
       cancelLimit?.();
       this.#calls--;
+      if (isWait) this.#waits--;
       endWait();
     });
   }

@@ -8,8 +8,8 @@ import {
 import type { AnyEventObject } from "xstate";
 import type { ActionFunction, Chart } from "./chart.ts";
 import { inlineType } from "./inline.ts";
-import { encode, revive, reviveError } from "./values.ts";
-import type { InlineCall, Policy } from "./work.ts";
+import { encode, revive, reviveError, traceKey, traceOf } from "./values.ts";
+import { type InlineCall, type Policy, barrierType } from "./work.ts";
 
 /** An event that an action sent from a worker, to be delivered when the action has finished. */
 export interface SentEvent {
@@ -31,6 +31,15 @@ const failureKey = "quorate.failure";
  */
 export function effectOf(self: object): EffectContext | undefined {
   return (self as { readonly [effectKey]?: EffectContext })[effectKey];
+}
+
+/**
+ * Returns the id of the instance to which an actor belongs, given `self` in the root machine, a child or a worker. Under
+ * `createActor`, it is the id of the root actor.
+ */
+export function instanceIdOf(self: object): string {
+  const { id, _parent: parent } = self as { readonly id: string; readonly _parent?: object };
+  return effectOf(self)?.id ?? (parent === undefined ? id : instanceIdOf(parent));
 }
 
 /** Builds the worker's handlers for the promise actors and actions of a machine and its children. */
@@ -73,6 +82,8 @@ export function buildHandlers(root: Chart, policy: Policy, onEmit: EmitHandler<n
       await onEmit(revive(event, (reference) => reference) as never, effect);
     });
   }
+  // Also without `deleteWhenDone`, or removing that option could block the queue of actions.
+  if (policy.runsActions || policy.runsEmit) handlers.set(barrierType, () => undefined);
   if (handlers.size > 0) handlers.set(inlineType, inlineHandler(policy, handlers));
   return Object.fromEntries(handlers);
 }
@@ -176,10 +187,15 @@ function wrapFailure(thrown: unknown, defaultCode: string, isRetried: boolean): 
   const isRejection = given.kind === "quorate-refusal";
   const encoded = encode(thrown, () => undefined);
   const value = thrown === undefined || encodeJson(encoded, "error").kind === "ok" ? encoded : safeString(thrown);
+  const { stack, retryAfterMs } = Object(thrown) as { readonly stack?: unknown; readonly retryAfterMs?: unknown };
   return Object.assign(new Error(given.message ?? safeString(thrown), { cause: thrown }), {
+    ...(typeof stack === "string" ? { stack } : {}),
+    ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
     ...(isRetried && !isRejection ? {} : { kind: "quorate-refusal" }),
     code: isRejection ? given.code : defaultCode,
     details: { xstate: { thrown: value } },
+    // A separate, last field, so that the worker omits it rather than the error if both do not fit.
+    ...(thrown instanceof Error && defaultCode === "PROMISE_REJECTED" ? { [traceKey]: traceOf(thrown) } : {}),
   });
 }
 
@@ -197,5 +213,7 @@ export function toErrorPayload({ message, code, data }: EffectError): unknown {
   if (code === "INVALID_OUTPUT" && data === undefined) throw new TypeError(message);
   const fields = (typeof data === "object" && !Array.isArray(data) ? data : undefined) as object | null | undefined;
   const own = (fields as { readonly details?: { readonly xstate?: { readonly thrown?: unknown } } })?.details?.xstate;
-  return own === undefined ? reviveError({ ...fields, message, ...(code === undefined ? {} : { code }) }) : own.thrown;
+  if (own === undefined) return reviveError({ ...fields, message, ...(code === undefined ? {} : { code }) });
+  const trace = (fields as { readonly [traceKey]?: unknown })[traceKey];
+  return trace === undefined || typeof own.thrown !== "object" ? own.thrown : { ...own.thrown, [traceKey]: trace };
 }

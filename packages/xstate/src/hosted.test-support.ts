@@ -54,6 +54,8 @@ export class HostedInstance {
   readonly effects = new Map<string, StartedEffect>();
   /** The errors of effects without an `onError` transition. */
   readonly failures: Error[] = [];
+  /** Whether a transition has deleted the instance. */
+  wasDeleted = false;
   readonly #schedule = new Schedule<SetAlarm>();
   readonly alarms = this.#schedule.timers;
   readonly #running = new Map<string, AbortController>();
@@ -107,6 +109,10 @@ export class HostedInstance {
       this.effects.delete(name);
       this.#running.get(name)?.abort();
       if (started !== null) this.effects.set(name, started);
+    }
+    if (result.isDeleted) {
+      [this.wasDeleted, this.#state] = [true, undefined];
+      for (const pending of [this.alarms, this.effects]) pending.clear();
     }
     return result;
   }

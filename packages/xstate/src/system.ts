@@ -9,7 +9,9 @@ import {
 } from "xstate";
 import type { Chart, Source } from "./chart.ts";
 import { Delays, isAfterEvent } from "./delays.ts";
+import type { StoredDeletion } from "./deletion.ts";
 import { rebindChildren } from "./invokes.ts";
+import { copyMessage, messageAction } from "./messages.ts";
 import {
   type ActorRecord,
   type Persisted,
@@ -30,6 +32,7 @@ import type { ChosenAction, Work } from "./work.ts";
 export interface StoredSystem extends Persisted, StoredTimers {
   readonly isStarted: boolean;
   readonly sequence?: number | undefined;
+  readonly deletion?: StoredDeletion | undefined;
 }
 
 /** What a transition provides to its actors. */
@@ -206,8 +209,8 @@ export class System {
     return this.#stopped.get((actor as Reference | undefined)?.sessionId ?? "") === actor && actor !== undefined;
   }
 
-  readonly #encode = (value: unknown): unknown =>
-    encode(value, (actor) => this.#isStub(actor) || this.#recordOf(actor));
+  readonly #encode = (value: unknown, keepsTraces = false): unknown =>
+    encode(value, (actor) => this.#isStub(actor) || this.#recordOf(actor), keepsTraces);
 
   readonly #revive = (value: unknown): unknown =>
     revive(value, (reference) => {
@@ -374,6 +377,11 @@ export class System {
           this.#runGuarded(record, () => source.chart.findActorLogic((action.params as { src: unknown }).src));
         }
         if (systemActions.has(action.type)) return given.actionExecutor(action);
+        if (action.type === messageAction) {
+          // XState defers initial actions, so the message is copied before later ones can mutate its input.
+          const message = this.#runGuarded(undefined, () => copyMessage(action.params));
+          return given.actionExecutor({ ...action, exec: () => this.#work.messages.push(message) });
+        }
         const chosen = action as ChosenAction;
         if (action.type !== "xstate.emit") return given.actionExecutor({ ...action, exec: enqueue(chosen) });
         // Only the root's events have listeners, and XState calls them after the event's other actions.
@@ -407,6 +415,6 @@ function handlesEvent(receiver: ActorRecord | undefined, { type }: AnyEventObjec
 }
 
 function toStoredChild(stored: StoredSystem): StoredChild {
-  const { isStarted: _, sequence: _sequence, timers, delays, ...snapshot } = stored;
+  const { isStarted: _, sequence: _sequence, deletion: _deletion, timers, delays, ...snapshot } = stored;
   return { src: "", sessionId: rootSessionId, snapshot, timers, delays };
 }

@@ -1,13 +1,17 @@
 import {
   type Effect,
+  type EffectLimit,
   type EffectRetry,
   type Json,
+  type Message,
   checkEffectTiming,
   checkOptions,
   encodeJson,
 } from "@quorate/machine";
 import { type AnyEventObject, isMachineSnapshot } from "xstate";
 import type { Chart } from "./chart.ts";
+import type { DeletionPolicy } from "./deletion.ts";
+import { hash } from "./identity.ts";
 import { type InlineCode, type InlineName, inlineType } from "./inline.ts";
 import { unsupportedError } from "./unsupported.ts";
 import { type Reference, encode } from "./values.ts";
@@ -24,6 +28,16 @@ export interface SentAction {
 export interface XStateEffectOptions {
   /** The time limit of one attempt. Default: 30,000. */
   readonly timeoutMs?: number | undefined;
+  /** How long the effect may wait for an attempt to start before it fails with `START_TIMEOUT`. Default: no limit. */
+  readonly startTimeoutMs?: number | undefined;
+  /** Limits the attempts of each promise actor or action, across all instances and workers. */
+  readonly limit?:
+    | (Omit<EffectLimit, "key"> & {
+        /** The key, or a pure function of a promise actor's input or of an action's `{ context, event, params }`. */
+        // oxlint-disable-next-line typescript/no-explicit-any -- the input's type depends on the effect type
+        readonly key?: string | ((input: any) => string | undefined) | undefined;
+      })
+    | undefined;
   /** How an attempt is repeated after a timeout or the loss of its worker. Default: 5 attempts. */
   readonly retry?: EffectRetry | undefined;
   /** Whether a rejected promise or a thrown error is retried too. Default: false, as under `createActor`. */
@@ -38,7 +52,13 @@ export interface Policy {
   readonly inline: InlineCode;
   /** Whether the effects of inline code are matched by its source, rather than by its position. */
   readonly matchesSource: boolean;
+  readonly deletion: DeletionPolicy | undefined;
 }
+
+/** The type of an effect that does nothing. Its result shows that the actions queued before it have ended. */
+export const barrierType = "xstate.barrier";
+const actionQueue = "actions";
+const keyLengthMax = 512;
 
 /** The input of an effect of inline code. */
 export interface InlineCall {
@@ -76,8 +96,12 @@ function validateEffectOptions(options: XStateEffectOptions = {}): XStateEffectO
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
     throw new TypeError(`effects must be an object or a function that returns one, got ${JSON.stringify(options)}`);
   }
-  checkOptions(options, ["timeoutMs", "retry", "retryErrors"], "the effects option of fromXState");
-  checkEffectTiming(options, "effects");
+  checkOptions(
+    options,
+    ["timeoutMs", "startTimeoutMs", "limit", "retry", "retryErrors"],
+    "the effects option of fromXState",
+  );
+  checkEffectTiming({ ...options, limit: withKey(options.limit, () => undefined) }, "effects");
   const { retryErrors = false } = options;
   if (typeof retryErrors !== "boolean") {
     throw new TypeError(`effects.retryErrors must be a boolean, got ${JSON.stringify(retryErrors)}`);
@@ -85,9 +109,21 @@ function validateEffectOptions(options: XStateEffectOptions = {}): XStateEffectO
   return options;
 }
 
-/** Collects the side effects of one transition: effects for workers, and actions for the caller. */
+/** Replaces the key of a limit, if it is a function. */
+function withKey(limit: XStateEffectOptions["limit"], call: (key: (input: unknown) => unknown) => unknown): unknown {
+  return typeof limit?.key === "function" ? { ...limit, key: call(limit.key) } : limit;
+}
+
+/** All inline code has one effect type, so the key must separate the limits of different functions. */
+function scopeLimit(limit: EffectLimit, type: string): EffectLimit {
+  const key = limit.key === undefined ? type : `${type}/${limit.key}`;
+  return { ...limit, key: key.length <= keyLengthMax ? key : `${type}/${hash(key)}` };
+}
+
+/** Collects the side effects of one transition: messages, effects for workers, and actions for the caller. */
 export class Work {
   readonly effects: Map<string, Effect | null> = new Map();
+  readonly messages: Message[] = [];
   readonly returned: SentAction[] = [];
   readonly runsEmit: boolean;
   readonly #policy: Policy;
@@ -95,6 +131,15 @@ export class Work {
   constructor(policy: Policy) {
     this.#policy = policy;
     this.runsEmit = policy.runsEmit;
+  }
+
+  /** The number of effects that were added to the queue of actions. */
+  get queuedActions(): number {
+    return [...this.effects.values()].filter((effect) => effect?.queue === actionQueue).length;
+  }
+
+  addBarrier(name: string): void {
+    this.effects.set(name, { type: barrierType, queue: actionQueue, onDone: "acted" });
   }
 
   /** The effect is named after the actor's session, so the result of a stopped actor cannot reach its successor. */
@@ -116,7 +161,7 @@ export class Work {
   addAction(
     chart: Chart,
     { type: name, params, exec, info }: ChosenAction,
-    system: { readonly name: () => string; readonly encode: (value: unknown) => unknown },
+    system: { readonly name: () => string; readonly encode: (value: unknown, keepsTraces?: boolean) => unknown },
   ): void {
     const isBuiltIn = name === "xstate.log" || name === "xstate.emit";
     const runs = name === "xstate.emit" ? this.runsEmit : this.#policy.runsActions && exec !== undefined;
@@ -132,16 +177,19 @@ export class Work {
     }
     const { context, event, self } = info;
     const args = isBuiltIn ? params : { context, event: withPlainSnapshot(event), params, self };
-    const input = copyAsJson(system.encode(args), "args", `the action ${JSON.stringify(name)}`);
-    this.#startEffect(system.name(), { type, input, queue: "actions", onDone: isBuiltIn ? undefined : "acted" });
+    const input = copyAsJson(system.encode(args, true), "args", `the action ${JSON.stringify(name)}`);
+    const onDone = isBuiltIn && this.#policy.deletion === undefined ? undefined : "acted";
+    this.#startEffect(system.name(), { type, input, queue: actionQueue, onDone });
   }
 
   #startEffect(name: string, effect: Effect): void {
-    const { timeoutMs, retry } = this.#policy.optionsOf(effect.type);
+    const { timeoutMs, startTimeoutMs, retry, limit: given } = this.#policy.optionsOf(effect.type);
     const code = this.#policy.matchesSource ? this.#policy.inline.nameOf(effect.type) : undefined;
-    const { attempts } = checkEffectTiming({ retry }, "effects");
+    const keyed = withKey(given, (key) => key(effect.input));
+    const { attempts, limit } = checkEffectTiming({ retry, limit: keyed }, `effects("${effect.type}")`);
+    const scoped = code && limit ? scopeLimit(limit, effect.type) : limit;
     const inline = code && { type: inlineType, input: { code, attempts, input: effect.input } satisfies InlineCall };
-    this.effects.set(name, { ...effect, ...inline, timeoutMs, retry });
+    this.effects.set(name, { ...effect, ...inline, timeoutMs, startTimeoutMs, retry, limit: scoped });
   }
 }
 

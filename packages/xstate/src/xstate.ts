@@ -15,13 +15,15 @@ import {
 import type { AnyEventObject, AnyStateMachine, EmittedFrom, EventFromLogic, InputFrom, SnapshotFrom } from "xstate";
 import { Chart } from "./chart.ts";
 import { isAfterEvent } from "./delays.ts";
+import { type XStateDeletionOptions, resolveDeletion } from "./deletion.ts";
 import { type EmitHandler, type SentEvent, checkedOutput, toErrorPayload, buildHandlers } from "./handlers.ts";
 import { InlineCode } from "./inline.ts";
-import { type StoredSystem, System } from "./system.ts";
+import { type Step, createStep, previewContext } from "./step.ts";
+import type { StoredSystem, System } from "./system.ts";
 import type { PendingTimers } from "./timers.ts";
 import { isMachine, isUnsupported } from "./unsupported.ts";
 import { Warnings } from "./warnings.ts";
-import { type Policy, type SentAction, Work, type XStateEffectOptions, resolveEffectOptions } from "./work.ts";
+import { type Policy, type SentAction, type XStateEffectOptions, resolveEffectOptions } from "./work.ts";
 
 /** The stored state of an instance: an XState persisted snapshot, plus the adapter's bookkeeping. */
 export interface StoredSnapshot<Machine extends AnyStateMachine> {
@@ -45,11 +47,13 @@ export interface StoredSnapshot<Machine extends AnyStateMachine> {
    * The counter from which the instance's child actors and queued actions get their numbers. Absent until first used.
    */
   readonly sequence?: number;
+  /** Bookkeeping for `deleteWhenDone`; absent without that option. */
+  readonly deletion?: object;
 }
 
 /** The output of an event: the new snapshot and the actions to execute. */
 export interface XStateOutput<Machine extends AnyStateMachine>
-  extends Omit<StoredSnapshot<Machine>, "isStarted" | "timers" | "delays" | "sequence"> {
+  extends Omit<StoredSnapshot<Machine>, "isStarted" | "timers" | "delays" | "sequence" | "deletion"> {
   /** The actions that the event triggered and that no worker runs, in order. */
   readonly actions: readonly SentAction[];
 }
@@ -95,7 +99,7 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
    * "worker" if the machine has an `invoke`, and therefore needs a worker anyway; otherwise "return".
    */
   readonly actions?: "worker" | "return" | undefined;
-  /** Timeouts and retries for all promise actors and actions, or a function that returns them for an effect type. */
+  /** Timeouts, retries and limits for all promise actors and actions, or a function from an effect type to them. */
   readonly effects?: XStateEffectOptions | ((effectType: string) => XStateEffectOptions | undefined) | undefined;
   /**
    * Runs in a worker for each event that the machine emits. If omitted, emitted events are returned in
@@ -107,6 +111,11 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
    * "position" does not, but may run a different function after the machine is edited. Default: "source".
    */
   readonly matchInline?: "source" | "position" | undefined;
+  /**
+   * Deletes an instance when it has reached a top-level final state and its actions have succeeded. Only `start` then
+   * creates an instance; an event for an absent one is rejected with `NOT_STARTED`. Default: false.
+   */
+  readonly deleteWhenDone?: boolean | XStateDeletionOptions | undefined;
 }
 
 const optionNames = [
@@ -120,6 +129,7 @@ const optionNames = [
   "effects",
   "onEmit",
   "matchInline",
+  "deleteWhenDone",
 ];
 
 const anyValue: StandardSchema = { "~standard": { version: 1, vendor: "quorate", validate: (value) => ({ value }) } };
@@ -147,17 +157,7 @@ export function fromXState<Machine extends AnyStateMachine>(
   warnings.check(chart.checkSupported(problems), policy, problems ?? []);
   const onInert = problems && ((problem: string) => warnings.warn(problem));
   const handlers = buildHandlers(chart, policy, onEmit);
-  const step: Step = (state, context, act, input = options.input) => {
-    // The context is copied because reading its `id` throws if the caller has none.
-    const { id = name, random } = { ...context };
-    const work = new Work(policy);
-    // A machine that has finished or failed ignores all events.
-    if (state.isStarted && state.status !== "active") return toTransitionStep(state, work, new Map());
-    const system = new System(chart, state.isStarted ? state : undefined, { id, input, random, work, onInert });
-    act?.(system);
-    const finished = system.finish();
-    return toTransitionStep(finished.state, work, finished.alarms);
-  };
+  const step = createStep(chart, policy, { name, input: options.input, onInert });
   const { initial, problem } = computeInitialState(machine, step, options.input !== undefined);
   return defineMachine({
     ...(version === undefined ? {} : { version }),
@@ -166,17 +166,15 @@ export function fromXState<Machine extends AnyStateMachine>(
     name,
     migrateEffectInput,
     initial,
-    transitions: createTransitions(step, { problem, warnings, migrateEvent, hasActors: chart.sources.length > 0 }),
+    transitions: createTransitions(step, {
+      problem,
+      warnings,
+      migrateEvent,
+      startsOnEvent: policy.deletion === undefined,
+      hasActors: chart.sources.length > 0,
+    }),
   } as never) as FromXState<Machine>;
 }
-
-/** Restores an instance's actors, or starts them with `input`, lets `act` send them events, and returns the result. */
-type Step = (
-  state: StoredSystem,
-  context: Pick<InstanceContext, "random"> & { readonly id?: string },
-  act?: (system: System) => void,
-  input?: unknown,
-) => TransitionStep<StoredSystem>;
 
 /**
  * Wraps `migrate` to keep the adapter's own fields, such as pending timers. A `migrate` that builds a new state usually
@@ -185,10 +183,10 @@ type Step = (
 function preserveBookkeeping(migrate: (state: StoredSystem, version: number) => unknown): unknown {
   if (typeof migrate !== "function") return migrate;
   return (state: StoredSystem, version: number) => {
-    const { children, timers, delays, sequence } = state;
+    const { children, timers, delays, sequence, deletion } = state;
     const migrated = migrate(state, version);
     if (typeof migrated !== "object" || migrated === null || !("value" in migrated)) return migrated;
-    return { children, timers, delays, sequence, ...migrated };
+    return { children, timers, delays, sequence, deletion, ...migrated };
   };
 }
 
@@ -226,20 +224,7 @@ function resolvePolicy(chart: Chart, options: FromXStateOptions<AnyStateMachine>
     optionsOf: resolveEffectOptions(effects),
     inline: new InlineCode(chart),
     matchesSource: matchInline === "source",
-  };
-}
-
-function toTransitionStep(
-  state: StoredSystem,
-  work: Work,
-  alarms: ReadonlyMap<string, unknown>,
-): TransitionStep<StoredSystem> {
-  const { isStarted: _, timers: _timers, delays: _delays, sequence: _sequence, ...publicState } = state;
-  return {
-    state,
-    output: { ...publicState, actions: work.returned },
-    ...(alarms.size === 0 ? {} : { alarms: Object.fromEntries(alarms) as never }),
-    ...(work.effects.size === 0 ? {} : { effects: Object.fromEntries(work.effects) }),
+    deletion: resolveDeletion(options.deleteWhenDone),
   };
 }
 
@@ -254,7 +239,7 @@ function computeInitialState(
 ): { initial: object; problem?: string } {
   const unstarted = { status: "active", isStarted: false };
   try {
-    const { timers: _, delays: _delays, sequence: _sequence, ...state } = step(unstarted, { random: () => 0 }).state;
+    const { timers: _, delays: _delays, sequence: _sequence, ...state } = step(unstarted, previewContext).state;
     const encoded = encodeJson(state, "initial");
     // A missing input can produce NaN. In any other case, `defineMachine` reports the value that is not JSON.
     if (encoded.kind === "not-json" && readsInput(machine)) throw new TypeError(encoded.message);
@@ -289,17 +274,18 @@ function createTransitions(
     readonly problem: string | undefined;
     readonly warnings: Warnings;
     readonly migrateEvent: MigrateEvent | undefined;
+    readonly startsOnEvent: boolean;
     readonly hasActors: boolean;
   },
 ): object {
-  const { problem, warnings, migrateEvent, hasActors } = given;
+  const { problem, warnings, migrateEvent, startsOnEvent, hasActors } = given;
   type Apply<Input> = (state: StoredSystem, input: Input, context: InstanceContext) => TransitionStep<StoredSystem>;
   const checkStartable = ({ isStarted }: StoredSystem): void => {
     if (isStarted || problem === undefined) return;
     reject("INPUT_REQUIRED", undefined, `call "start" with the machine's input first; without input: ${problem}`);
   };
   const send: Apply<AnyEventObject> = (state, event, context) => {
-    checkStartable(state);
+    if (startsOnEvent) checkStartable(state);
     return step(state, context, (system) => system.send(event));
   };
   const start: Apply<unknown> = (state, input, context) => {
@@ -311,7 +297,9 @@ function createTransitions(
   };
   const internalTransition = <Input>(act: (system: System, input: Input, sessionId: string) => void) => {
     const apply: Apply<Input> = (state, input, context) => {
-      const result = step(state, context, (system) => act(system, input, context.effect?.name ?? ""));
+      const result = step(state, { ...context, isInternal: true }, (system) =>
+        act(system, input, context.effect?.name ?? ""),
+      );
       warnings.reportLostActions((result.output as XStateOutput<AnyStateMachine>).actions);
       return result;
     };

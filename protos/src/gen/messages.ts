@@ -56,6 +56,9 @@ export type { DeleteRequest, DeleteRequest__Output as DeleteRequestReceived } fr
 export type { DeleteResponse, DeleteResponse__Output as DeleteResponseReceived } from "./quorate/v1/DeleteResponse.ts";
 export type { DeleteStateRequest, DeleteStateRequest__Output as DeleteStateRequestReceived } from "./quorate/v1/DeleteStateRequest.ts";
 export type { DeleteStateResponse, DeleteStateResponse__Output as DeleteStateResponseReceived } from "./quorate/v1/DeleteStateResponse.ts";
+export type { DeploymentClient, DeploymentDefinition, DeploymentHandlers } from "./quorate/v1/Deployment.ts";
+export type { DeploymentResponse, DeploymentResponse__Output as DeploymentResponseReceived } from "./quorate/v1/DeploymentResponse.ts";
+export type { DeploymentStatusRequest, DeploymentStatusRequest__Output as DeploymentStatusRequestReceived } from "./quorate/v1/DeploymentStatusRequest.ts";
 export type { EffectClaim, EffectClaim__Output as EffectClaimReceived } from "./quorate/v1/EffectClaim.ts";
 export type { EffectClient, EffectDefinition, EffectHandlers } from "./quorate/v1/Effect.ts";
 export type { EffectCompleteRequest, EffectCompleteRequest__Output as EffectCompleteRequestReceived } from "./quorate/v1/EffectCompleteRequest.ts";
@@ -126,6 +129,7 @@ export type { LockHolderResponse, LockHolderResponse__Output as LockHolderRespon
 export type { LockReleaseRequest, LockReleaseRequest__Output as LockReleaseRequestReceived } from "./quorate/v1/LockReleaseRequest.ts";
 export type { LockReleaseResponse, LockReleaseResponse__Output as LockReleaseResponseReceived } from "./quorate/v1/LockReleaseResponse.ts";
 export type { MachineClient, MachineDefinition, MachineHandlers } from "./quorate/v1/Machine.ts";
+export type { MachineVersion, MachineVersion__Output as MachineVersionReceived } from "./quorate/v1/MachineVersion.ts";
 export type { MaintenanceClient, MaintenanceDefinition, MaintenanceHandlers } from "./quorate/v1/Maintenance.ts";
 export type { Member, Member__Output as MemberReceived } from "./quorate/v1/Member.ts";
 export type { MemberAddRequest, MemberAddRequest__Output as MemberAddRequestReceived } from "./quorate/v1/MemberAddRequest.ts";
@@ -173,6 +177,7 @@ export type { Relay, Relay__Output as RelayReceived } from "./quorate/v1/Relay.t
 export type { RelayCallRequest, RelayCallRequest__Output as RelayCallRequestReceived } from "./quorate/v1/RelayCallRequest.ts";
 export type { RelayCallResponse, RelayCallResponse__Output as RelayCallResponseReceived } from "./quorate/v1/RelayCallResponse.ts";
 export type { Relayed, Relayed__Output as RelayedReceived } from "./quorate/v1/Relayed.ts";
+export type { ReloadRequest, ReloadRequest__Output as ReloadRequestReceived } from "./quorate/v1/ReloadRequest.ts";
 export type { Reserve, Reserve__Output as ReserveReceived } from "./quorate/v1/Reserve.ts";
 export type { ResponseHeader, ResponseHeader__Output as ResponseHeaderReceived } from "./quorate/v1/ResponseHeader.ts";
 export type { RoleOfUser, RoleOfUser__Output as RoleOfUserReceived } from "./quorate/v1/RoleOfUser.ts";
@@ -187,6 +192,7 @@ export type { SessionRequests, SessionRequests__Output as SessionRequestsReceive
 export type { SessionResponse, SessionResponse__Output as SessionResponseReceived } from "./quorate/v1/SessionResponse.ts";
 export type { SessionResponses, SessionResponses__Output as SessionResponsesReceived } from "./quorate/v1/SessionResponses.ts";
 export type { Sighting, Sighting__Output as SightingReceived } from "./quorate/v1/Sighting.ts";
+export type { StageRequest, StageRequest__Output as StageRequestReceived } from "./quorate/v1/StageRequest.ts";
 export type { StandbyClient, StandbyDefinition, StandbyHandlers } from "./quorate/v1/Standby.ts";
 export type { Standing, Standing__Output as StandingReceived } from "./quorate/v1/Standing.ts";
 export type { StatusRequest, StatusRequest__Output as StatusRequestReceived } from "./quorate/v1/StatusRequest.ts";

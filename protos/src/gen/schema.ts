@@ -1,4 +1,4 @@
-// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/effect.proto, quorate/v1/failure.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
+// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/deployment.proto, quorate/v1/effect.proto, quorate/v1/failure.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
 
 import type { Namespace } from "../schema.ts";
 
@@ -364,6 +364,42 @@ export const schema: Namespace = {
                 "members": { "rule": "repeated", "type": "Member", "id": 2 }
               }
             },
+            "Deployment": {
+              "methods": {
+                "Status": { "requestType": "DeploymentStatusRequest", "responseType": "DeploymentResponse" },
+                "Stage": { "requestType": "StageRequest", "responseType": "DeploymentResponse" },
+                "Activate": { "requestType": "ReloadRequest", "responseType": "DeploymentResponse" },
+                "Discard": { "requestType": "ReloadRequest", "responseType": "DeploymentResponse" }
+              }
+            },
+            "DeploymentStatusRequest": {
+              "fields": {}
+            },
+            "StageRequest": {
+              "fields": {
+                "reloadId": { "type": "string", "id": 1 },
+                "force": { "type": "bool", "id": 2 }
+              }
+            },
+            "ReloadRequest": {
+              "fields": {
+                "reloadId": { "type": "string", "id": 1 }
+              }
+            },
+            "MachineVersion": {
+              "fields": {
+                "name": { "type": "string", "id": 1 },
+                "version": { "type": "uint64", "id": 2 },
+                "fingerprint": { "type": "string", "id": 3 }
+              }
+            },
+            "DeploymentResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "machines": { "rule": "repeated", "type": "MachineVersion", "id": 2 },
+                "reloadable": { "type": "bool", "id": 3 }
+              }
+            },
             "Effect": {
               "methods": {
                 "Poll": { "requestType": "EffectPollRequest", "responseType": "EffectPollResponse" },
@@ -380,13 +416,16 @@ export const schema: Namespace = {
                 "worker": { "type": "string", "id": 5 },
                 "ttlMs": { "type": "uint32", "id": 6 },
                 "running": { "rule": "repeated", "type": "EffectClaim", "id": 7 },
+                "sequence": { "type": "uint64", "id": 8 },
                 "version": { "type": "uint64", "id": 15 }
               }
             },
             "EffectClaim": {
               "fields": {
                 "id": { "type": "string", "id": 1 },
-                "claim": { "type": "string", "id": 2 }
+                "claim": { "type": "string", "id": 2 },
+                "finished": { "type": "bool", "id": 3 },
+                "preparing": { "type": "bool", "id": 4 }
               }
             },
             "EffectPollResponse": {
@@ -407,6 +446,7 @@ export const schema: Namespace = {
                 "attempt": { "type": "uint32", "id": 7 },
                 "timeoutMs": { "type": "uint32", "id": 8 },
                 "usesOutput": { "type": "bool", "id": 9 },
+                "traceparent": { "type": "string", "id": 10 },
                 "version": { "type": "uint64", "id": 15 }
               }
             },
@@ -416,6 +456,7 @@ export const schema: Namespace = {
                 "id": { "type": "string", "id": 2 },
                 "effectId": { "type": "string", "id": 3 },
                 "outputJson": { "type": "string", "id": 4 },
+                "claim": { "type": "string", "id": 5 },
                 "version": { "type": "uint64", "id": 15 }
               }
             },
@@ -428,6 +469,8 @@ export const schema: Namespace = {
                 "code": { "type": "string", "id": 5 },
                 "dataJson": { "type": "string", "id": 6 },
                 "permanent": { "type": "bool", "id": 7 },
+                "stack": { "type": "string", "id": 8 },
+                "retryAfterMs": { "type": "uint32", "id": 9 },
                 "version": { "type": "uint64", "id": 15 }
               }
             },
@@ -477,7 +520,8 @@ export const schema: Namespace = {
                 "toMachine": { "type": "string", "id": 13 },
                 "toId": { "type": "string", "id": 14 },
                 "type": { "type": "string", "id": 15 },
-                "effectId": { "type": "string", "id": 16 }
+                "effectId": { "type": "string", "id": 16 },
+                "stack": { "type": "string", "id": 17 }
               }
             },
             "FailureRequest": {
@@ -821,7 +865,10 @@ export const schema: Namespace = {
                 "name": { "type": "string", "id": 1 },
                 "atMs": { "type": "uint64", "id": 2 },
                 "transition": { "type": "string", "id": 3 },
-                "inputJson": { "type": "string", "id": 4 }
+                "inputJson": { "type": "string", "id": 4 },
+                "everyMs": { "type": "uint64", "id": 5 },
+                "cron": { "type": "string", "id": 6 },
+                "timeZone": { "type": "string", "id": 7 }
               }
             },
             "PendingRequest": {
@@ -858,7 +905,8 @@ export const schema: Namespace = {
                 "attempts": { "type": "uint32", "id": 7 },
                 "atMs": { "type": "uint64", "id": 8 },
                 "queue": { "type": "string", "id": 9 },
-                "error": { "type": "string", "id": 10 }
+                "error": { "type": "string", "id": 10 },
+                "limitJson": { "type": "string", "id": 11 }
               }
             },
             "ListStatesRequest": {
@@ -2007,7 +2055,7 @@ export const schema: Namespace = {
             },
             "SessionRequest": {
               "oneofs": {
-                "operation": { "oneof": [ "get", "put", "delete", "compareAndSet", "execute", "readState", "deleteState", "list", "listStates", "txn", "txnOnce", "write" ] }
+                "operation": { "oneof": [ "get", "put", "delete", "compareAndSet", "execute", "readState", "deleteState", "list", "listStates", "txn", "txnOnce", "write", "completeEffect", "pollEffects" ] }
               },
               "fields": {
                 "id": { "type": "uint64", "id": 1 },
@@ -2024,6 +2072,8 @@ export const schema: Namespace = {
                 "txn": { "type": "TxnRequest", "id": 12 },
                 "txnOnce": { "type": "TxnOnceRequest", "id": 15 },
                 "write": { "type": "WriteRequest", "id": 16 },
+                "completeEffect": { "type": "EffectCompleteRequest", "id": 17 },
+                "pollEffects": { "type": "EffectPollRequest", "id": 18 },
                 "traceparent": { "type": "string", "id": 13 },
                 "tracestate": { "type": "string", "id": 14 }
               }
@@ -2038,7 +2088,7 @@ export const schema: Namespace = {
             },
             "SessionResponse": {
               "oneofs": {
-                "result": { "oneof": [ "get", "put", "delete", "compareAndSet", "execute", "readState", "error", "deleteState", "list", "listStates", "txn" ] }
+                "result": { "oneof": [ "get", "put", "delete", "compareAndSet", "execute", "readState", "error", "deleteState", "list", "listStates", "txn", "completeEffect", "pollEffects" ] }
               },
               "fields": {
                 "id": { "type": "uint64", "id": 1 },
@@ -2052,7 +2102,9 @@ export const schema: Namespace = {
                 "deleteState": { "type": "DeleteStateResponse", "id": 9 },
                 "list": { "type": "ListResponse", "id": 10 },
                 "listStates": { "type": "ListStatesResponse", "id": 11 },
-                "txn": { "type": "TxnResponse", "id": 12 }
+                "txn": { "type": "TxnResponse", "id": 12 },
+                "completeEffect": { "type": "EffectResultResponse", "id": 13 },
+                "pollEffects": { "type": "EffectPollResponse", "id": 14 }
               }
             },
             "SessionError": {
@@ -2173,7 +2225,8 @@ export const schema: Namespace = {
                   "id": 2,
                   "options": { "proto3_optional": true }
                 },
-                "prefix": { "type": "string", "id": 3 }
+                "prefix": { "type": "string", "id": 3 },
+                "results": { "type": "bool", "id": 4 }
               }
             },
             "WatchResponse": {
@@ -2191,6 +2244,9 @@ export const schema: Namespace = {
               }
             },
             "WatchEvent": {
+              "oneofs": {
+                "_outputJson": { "oneof": [ "outputJson" ] }
+              },
               "fields": {
                 "kind": { "type": "Kind", "id": 1 },
                 "key": { "type": "string", "id": 2 },
@@ -2198,7 +2254,12 @@ export const schema: Namespace = {
                 "revision": { "type": "string", "id": 4 },
                 "version": { "type": "uint64", "id": 5 },
                 "position": { "type": "string", "id": 6 },
-                "more": { "type": "bool", "id": 7 }
+                "more": { "type": "bool", "id": 7 },
+                "outputJson": {
+                  "type": "string",
+                  "id": 8,
+                  "options": { "proto3_optional": true }
+                }
               },
               "nested": {
                 "Kind": {

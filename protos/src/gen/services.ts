@@ -6,6 +6,7 @@ export interface Definitions {
   readonly Auth: types.AuthDefinition;
   readonly Autopilot: types.AutopilotDefinition;
   readonly Cluster: types.ClusterDefinition;
+  readonly Deployment: types.DeploymentDefinition;
   readonly Effect: types.EffectDefinition;
   readonly Failure: types.FailureDefinition;
   readonly KV: types.KVDefinition;
@@ -23,6 +24,7 @@ export interface ClientInstances {
   readonly Auth: types.AuthClient;
   readonly Autopilot: types.AutopilotClient;
   readonly Cluster: types.ClusterClient;
+  readonly Deployment: types.DeploymentClient;
   readonly Effect: types.EffectClient;
   readonly Failure: types.FailureClient;
   readonly KV: types.KVClient;
@@ -36,4 +38,4 @@ export interface ClientInstances {
   readonly Watch: types.WatchClient;
 }
 
-export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","Effect","Failure","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Standby","Watch"];
+export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","Deployment","Effect","Failure","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Standby","Watch"];

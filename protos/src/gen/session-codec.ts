@@ -868,12 +868,203 @@ export function toWireWriteRequest(m: WriteRequest): any {
   return wire;
 }
 
+export interface EffectCompleteRequest {
+  readonly machine: string;
+  readonly id: string;
+  readonly effectId: string;
+  /** The output as JSON, at most 128 KiB. Empty if there is none. */
+  readonly outputJson: string;
+  /** The attempt that succeeded, which then stops counting towards its limit. Default: the current attempt. */
+  readonly claim: string;
+  /** The worker's version, as in Poll, which determines the format of the output. Default: that of the effect. */
+  readonly version: number;
+}
+
+export function readEffectCompleteRequest(reader: WireReader, m: any = { machine: "", id: "", effectId: "", outputJson: "", claim: "", version: 0 }, isNested = true): EffectCompleteRequest {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 1: m.machine = reader.text(); break;
+      case 2: m.id = reader.text(); break;
+      case 3: m.effectId = reader.text(); break;
+      case 4: m.outputJson = reader.text(); break;
+      case 5: m.claim = reader.text(); break;
+      case 15: m.version = reader.varint(); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+export function writeEffectCompleteRequest(writer: WireWriter, m: EffectCompleteRequest): void {
+  if (m.machine !== undefined && m.machine !== "") writer.text(1, m.machine);
+  if (m.id !== undefined && m.id !== "") writer.text(2, m.id);
+  if (m.effectId !== undefined && m.effectId !== "") writer.text(3, m.effectId);
+  if (m.outputJson !== undefined && m.outputJson !== "") writer.text(4, m.outputJson);
+  if (m.claim !== undefined && m.claim !== "") writer.text(5, m.claim);
+  if (m.version !== undefined && m.version !== 0) writer.varint(15, m.version);
+}
+
+export function fromWireEffectCompleteRequest(wire: any): EffectCompleteRequest {
+  const m: any = { machine: "", id: "", effectId: "", outputJson: "", claim: "", version: 0 };
+  if (wire.machine != null) m.machine = wire.machine;
+  if (wire.id != null) m.id = wire.id;
+  if (wire.effectId != null) m.effectId = wire.effectId;
+  if (wire.outputJson != null) m.outputJson = wire.outputJson;
+  if (wire.claim != null) m.claim = wire.claim;
+  if (wire.version != null) m.version = Number(wire.version);
+  return m;
+}
+
+export function toWireEffectCompleteRequest(m: EffectCompleteRequest): any {
+  const wire: any = {};
+  if (m.machine !== undefined) wire.machine = m.machine;
+  if (m.id !== undefined) wire.id = m.id;
+  if (m.effectId !== undefined) wire.effectId = m.effectId;
+  if (m.outputJson !== undefined) wire.outputJson = m.outputJson;
+  if (m.claim !== undefined) wire.claim = m.claim;
+  if (m.version !== undefined) wire.version = m.version;
+  return wire;
+}
+
+export interface EffectClaim {
+  /** The ID of the instance. */
+  readonly id: string;
+  readonly claim: string;
+  /** The handler has finished and its result is being reported, so the node need not check for a cancellation. */
+  readonly finished: boolean;
+  /** The handler has not started yet, so the period of its rate limit must not begin. */
+  readonly preparing: boolean;
+}
+
+export function readEffectClaim(reader: WireReader, m: any = { id: "", claim: "", finished: false, preparing: false }, isNested = true): EffectClaim {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 1: m.id = reader.text(); break;
+      case 2: m.claim = reader.text(); break;
+      case 3: m.finished = reader.bool(); break;
+      case 4: m.preparing = reader.bool(); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+export function writeEffectClaim(writer: WireWriter, m: EffectClaim): void {
+  if (m.id !== undefined && m.id !== "") writer.text(1, m.id);
+  if (m.claim !== undefined && m.claim !== "") writer.text(2, m.claim);
+  if (m.finished !== undefined && m.finished !== false) writer.bool(3, m.finished);
+  if (m.preparing !== undefined && m.preparing !== false) writer.bool(4, m.preparing);
+}
+
+export function fromWireEffectClaim(wire: any): EffectClaim {
+  const m: any = { id: "", claim: "", finished: false, preparing: false };
+  if (wire.id != null) m.id = wire.id;
+  if (wire.claim != null) m.claim = wire.claim;
+  if (wire.finished != null) m.finished = wire.finished;
+  if (wire.preparing != null) m.preparing = wire.preparing;
+  return m;
+}
+
+export function toWireEffectClaim(m: EffectClaim): any {
+  const wire: any = {};
+  if (m.id !== undefined) wire.id = m.id;
+  if (m.claim !== undefined) wire.claim = m.claim;
+  if (m.finished !== undefined) wire.finished = m.finished;
+  if (m.preparing !== undefined) wire.preparing = m.preparing;
+  return wire;
+}
+
+export interface EffectPollRequest {
+  readonly machine: string;
+  /** The effect types that the worker can run: 1 to 1000. */
+  readonly types: readonly string[];
+  /** The maximum number of effects to claim, at most 1000. With 0, the call only renews the lease and checks `running`. */
+  readonly limit: number;
+  /** How long to wait for an effect or a cancellation. The node waits at most 30 s, and at most a fifth of the TTL if `running` is not empty. */
+  readonly waitMs: number;
+  /** A unique ID of the worker, which must make one poll at a time. Its claims then end when it has not polled for `ttl_ms`. Without an ID, a claim lasts until the effect's timeout. */
+  readonly worker: string;
+  /** The TTL of the worker's lease, between 1 s and 24 h. Default: 10 s. Requires `worker`. */
+  readonly ttlMs: number;
+  /** Every claim that the worker holds, at most 1000. Its other claims are released and do not count as attempts. */
+  readonly running: readonly EffectClaim[];
+  /** A number that increases with each poll of the worker, or 0. With it, a delayed poll cannot make the effects that later polls have received stop counting towards their limit. */
+  readonly sequence: number;
+  /** The version of the machine that the worker is written for. It gets no effect that a higher version started. Default: the version that the node runs. */
+  readonly version: number;
+}
+
+export function readEffectPollRequest(reader: WireReader, m: any = { machine: "", types: [], limit: 0, waitMs: 0, worker: "", ttlMs: 0, running: [], sequence: 0, version: 0 }, isNested = true): EffectPollRequest {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 1: m.machine = reader.text(); break;
+      case 2: m.types.push(reader.text()); break;
+      case 3: m.limit = reader.varint(); break;
+      case 4: m.waitMs = reader.varint(); break;
+      case 5: m.worker = reader.text(); break;
+      case 6: m.ttlMs = reader.varint(); break;
+      case 7: m.running.push(readEffectClaim(reader, { id: "", claim: "", finished: false, preparing: false })); break;
+      case 8: m.sequence = reader.varint(); break;
+      case 15: m.version = reader.varint(); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+let sizeEffectPollRequest7 = 0;
+export function writeEffectPollRequest(writer: WireWriter, m: EffectPollRequest): void {
+  if (m.machine !== undefined && m.machine !== "") writer.text(1, m.machine);
+  if (m.types !== undefined) for (const item of m.types) writer.text(2, item);
+  if (m.limit !== undefined && m.limit !== 0) writer.varint(3, m.limit);
+  if (m.waitMs !== undefined && m.waitMs !== 0) writer.varint(4, m.waitMs);
+  if (m.worker !== undefined && m.worker !== "") writer.text(5, m.worker);
+  if (m.ttlMs !== undefined && m.ttlMs !== 0) writer.varint(6, m.ttlMs);
+  if (m.running !== undefined) for (const item of m.running) { writer.begin(7, sizeEffectPollRequest7); writeEffectClaim(writer, item); sizeEffectPollRequest7 = writer.end(); }
+  if (m.sequence !== undefined && m.sequence !== 0) writer.varint(8, m.sequence);
+  if (m.version !== undefined && m.version !== 0) writer.varint(15, m.version);
+}
+
+export function fromWireEffectPollRequest(wire: any): EffectPollRequest {
+  const m: any = { machine: "", types: [], limit: 0, waitMs: 0, worker: "", ttlMs: 0, running: [], sequence: 0, version: 0 };
+  if (wire.machine != null) m.machine = wire.machine;
+  if (wire.types?.length) m.types = wire.types.map((item: any) => item);
+  if (wire.limit != null) m.limit = wire.limit;
+  if (wire.waitMs != null) m.waitMs = wire.waitMs;
+  if (wire.worker != null) m.worker = wire.worker;
+  if (wire.ttlMs != null) m.ttlMs = wire.ttlMs;
+  if (wire.running?.length) m.running = wire.running.map((item: any) => fromWireEffectClaim(item));
+  if (wire.sequence != null) m.sequence = Number(wire.sequence);
+  if (wire.version != null) m.version = Number(wire.version);
+  return m;
+}
+
+export function toWireEffectPollRequest(m: EffectPollRequest): any {
+  const wire: any = {};
+  if (m.machine !== undefined) wire.machine = m.machine;
+  if (m.types !== undefined) wire.types = m.types.map((item) => item);
+  if (m.limit !== undefined) wire.limit = m.limit;
+  if (m.waitMs !== undefined) wire.waitMs = m.waitMs;
+  if (m.worker !== undefined) wire.worker = m.worker;
+  if (m.ttlMs !== undefined) wire.ttlMs = m.ttlMs;
+  if (m.running !== undefined) wire.running = m.running.map((item) => toWireEffectClaim(item));
+  if (m.sequence !== undefined) wire.sequence = m.sequence;
+  if (m.version !== undefined) wire.version = m.version;
+  return wire;
+}
+
 export interface SessionRequest {
   /** Chosen by the client and echoed in the response. Must be less than 2^53. */
   readonly id: number;
   /** The operation's timeout. 0 selects the longest timeout that the node allows. */
   readonly timeoutMs: number;
-  readonly operation: ({ readonly kind: "get" } & GetRequest) | ({ readonly kind: "put" } & PutRequest) | ({ readonly kind: "delete" } & DeleteRequest) | ({ readonly kind: "compareAndSet" } & CompareAndSetRequest) | ({ readonly kind: "execute" } & ExecuteRequest) | ({ readonly kind: "readState" } & GetStateRequest) | ({ readonly kind: "deleteState" } & DeleteStateRequest) | ({ readonly kind: "list" } & ListRequest) | ({ readonly kind: "listStates" } & ListStatesRequest) | ({ readonly kind: "txn" } & TxnRequest) | ({ readonly kind: "txnOnce" } & TxnOnceRequest) | ({ readonly kind: "write" } & WriteRequest) | undefined;
+  readonly operation: ({ readonly kind: "get" } & GetRequest) | ({ readonly kind: "put" } & PutRequest) | ({ readonly kind: "delete" } & DeleteRequest) | ({ readonly kind: "compareAndSet" } & CompareAndSetRequest) | ({ readonly kind: "execute" } & ExecuteRequest) | ({ readonly kind: "readState" } & GetStateRequest) | ({ readonly kind: "deleteState" } & DeleteStateRequest) | ({ readonly kind: "list" } & ListRequest) | ({ readonly kind: "listStates" } & ListStatesRequest) | ({ readonly kind: "txn" } & TxnRequest) | ({ readonly kind: "txnOnce" } & TxnOnceRequest) | ({ readonly kind: "write" } & WriteRequest) | ({ readonly kind: "completeEffect" } & EffectCompleteRequest) | ({ readonly kind: "pollEffects" } & EffectPollRequest) | undefined;
   /** The W3C Trace Context `traceparent` header of the operation's parent span. */
   readonly traceparent?: string | undefined;
   /** The W3C Trace Context `tracestate` header. Ignored without a valid `traceparent`. */
@@ -898,6 +1089,8 @@ export function readSessionRequest(reader: WireReader, m: any = { id: 0, timeout
       case 12: m.operation = readTxnRequest(reader, m.operation?.kind === "txn" ? m.operation : { kind: "txn", compare: [], success: [], failure: [], preview: false }); break;
       case 15: m.operation = readTxnOnceRequest(reader, m.operation?.kind === "txnOnce" ? m.operation : { kind: "txnOnce", idempotencyKey: "", txn: undefined }); break;
       case 16: m.operation = readWriteRequest(reader, m.operation?.kind === "write" ? m.operation : { kind: "write", key: "", value: noBytes, expected: undefined, expiry: undefined, idempotencyKey: undefined }); break;
+      case 17: m.operation = readEffectCompleteRequest(reader, m.operation?.kind === "completeEffect" ? m.operation : { kind: "completeEffect", machine: "", id: "", effectId: "", outputJson: "", claim: "", version: 0 }); break;
+      case 18: m.operation = readEffectPollRequest(reader, m.operation?.kind === "pollEffects" ? m.operation : { kind: "pollEffects", machine: "", types: [], limit: 0, waitMs: 0, worker: "", ttlMs: 0, running: [], sequence: 0, version: 0 }); break;
       case 13: { const value = reader.text(); if (value !== "") m.traceparent = value; else delete m.traceparent; } break;
       case 14: { const value = reader.text(); if (value !== "") m.tracestate = value; else delete m.tracestate; } break;
       default: reader.skip();
@@ -919,6 +1112,8 @@ let sizeSessionRequest11 = 0;
 let sizeSessionRequest12 = 0;
 let sizeSessionRequest15 = 0;
 let sizeSessionRequest16 = 0;
+let sizeSessionRequest17 = 0;
+let sizeSessionRequest18 = 0;
 export function writeSessionRequest(writer: WireWriter, m: SessionRequest): void {
   if (m.id !== undefined && m.id !== 0) writer.varint(1, m.id);
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) writer.varint(2, m.timeoutMs);
@@ -935,6 +1130,8 @@ export function writeSessionRequest(writer: WireWriter, m: SessionRequest): void
     case "txn": { writer.begin(12, sizeSessionRequest12); writeTxnRequest(writer, m.operation); sizeSessionRequest12 = writer.end(); } break;
     case "txnOnce": { writer.begin(15, sizeSessionRequest15); writeTxnOnceRequest(writer, m.operation); sizeSessionRequest15 = writer.end(); } break;
     case "write": { writer.begin(16, sizeSessionRequest16); writeWriteRequest(writer, m.operation); sizeSessionRequest16 = writer.end(); } break;
+    case "completeEffect": { writer.begin(17, sizeSessionRequest17); writeEffectCompleteRequest(writer, m.operation); sizeSessionRequest17 = writer.end(); } break;
+    case "pollEffects": { writer.begin(18, sizeSessionRequest18); writeEffectPollRequest(writer, m.operation); sizeSessionRequest18 = writer.end(); } break;
   }
   if (m.traceparent !== undefined && m.traceparent !== "") writer.text(13, m.traceparent);
   if (m.tracestate !== undefined && m.tracestate !== "") writer.text(14, m.tracestate);
@@ -956,6 +1153,8 @@ export function fromWireSessionRequest(wire: any): SessionRequest {
   if (wire.operation === "txn") m.operation = { kind: "txn", ...fromWireTxnRequest(wire.txn ?? {}) };
   if (wire.operation === "txnOnce") m.operation = { kind: "txnOnce", ...fromWireTxnOnceRequest(wire.txnOnce ?? {}) };
   if (wire.operation === "write") m.operation = { kind: "write", ...fromWireWriteRequest(wire.write ?? {}) };
+  if (wire.operation === "completeEffect") m.operation = { kind: "completeEffect", ...fromWireEffectCompleteRequest(wire.completeEffect ?? {}) };
+  if (wire.operation === "pollEffects") m.operation = { kind: "pollEffects", ...fromWireEffectPollRequest(wire.pollEffects ?? {}) };
   if (wire.traceparent != null && wire.traceparent !== "") m.traceparent = wire.traceparent;
   if (wire.tracestate != null && wire.tracestate !== "") m.tracestate = wire.tracestate;
   return m;
@@ -977,6 +1176,8 @@ export function toWireSessionRequest(m: SessionRequest): any {
   if (m.operation?.kind === "txn") wire.txn = toWireTxnRequest(m.operation);
   if (m.operation?.kind === "txnOnce") wire.txnOnce = toWireTxnOnceRequest(m.operation);
   if (m.operation?.kind === "write") wire.write = toWireWriteRequest(m.operation);
+  if (m.operation?.kind === "completeEffect") wire.completeEffect = toWireEffectCompleteRequest(m.operation);
+  if (m.operation?.kind === "pollEffects") wire.pollEffects = toWireEffectPollRequest(m.operation);
   if (m.traceparent !== undefined && m.traceparent !== "") wire.traceparent = m.traceparent;
   if (m.tracestate !== undefined && m.tracestate !== "") wire.tracestate = m.tracestate;
   return wire;
@@ -1334,7 +1535,7 @@ export function toWireSessionError(m: SessionError): any {
 }
 
 export interface DeleteStateResponse {
-  /** 1 if the instance had a stored state, otherwise 0. */
+  /** 1 if the instance had a stored state or a final result, otherwise 0. */
   readonly deleted: number;
 }
 
@@ -1656,10 +1857,172 @@ export function toWireTxnResponse(m: TxnResponse): any {
   return wire;
 }
 
+export interface EffectResultResponse {
+  /** False if the call changed nothing, because the effect or the attempt had already ended, possibly by an earlier try of the same call. */
+  readonly accepted: boolean;
+}
+
+export function readEffectResultResponse(reader: WireReader, m: any = { accepted: false }, isNested = true): EffectResultResponse {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 2: m.accepted = reader.bool(); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+export function writeEffectResultResponse(writer: WireWriter, m: EffectResultResponse): void {
+  if (m.accepted !== undefined && m.accepted !== false) writer.bool(2, m.accepted);
+}
+
+export function fromWireEffectResultResponse(wire: any): EffectResultResponse {
+  const m: any = { accepted: false };
+  if (wire.accepted != null) m.accepted = wire.accepted;
+  return m;
+}
+
+export function toWireEffectResultResponse(m: EffectResultResponse): any {
+  const wire: any = {};
+  if (m.accepted !== undefined) wire.accepted = m.accepted;
+  return wire;
+}
+
+export interface ClaimedEffect {
+  /** The ID of the instance. */
+  readonly id: string;
+  /** Globally unique, and the same in every attempt. Use it as an idempotency key. */
+  readonly effectId: string;
+  /** Identifies this attempt. */
+  readonly claim: string;
+  readonly name: string;
+  readonly type: string;
+  /** The effect's input as JSON. Empty if it has none. */
+  readonly inputJson: string;
+  /** The number of this attempt, starting at 1. */
+  readonly attempt: number;
+  readonly timeoutMs: number;
+  /** False if no transition receives the output, so that the worker need not send it. */
+  readonly usesOutput: boolean;
+  /** The W3C trace context of the transition that started the effect. Empty if it was not traced. */
+  readonly traceparent: string;
+  /** The version of the machine that started the effect, which determines the format of the input. */
+  readonly version: number;
+}
+
+export function readClaimedEffect(reader: WireReader, m: any = { id: "", effectId: "", claim: "", name: "", type: "", inputJson: "", attempt: 0, timeoutMs: 0, usesOutput: false, traceparent: "", version: 0 }, isNested = true): ClaimedEffect {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 1: m.id = reader.text(); break;
+      case 2: m.effectId = reader.text(); break;
+      case 3: m.claim = reader.text(); break;
+      case 4: m.name = reader.text(); break;
+      case 5: m.type = reader.text(); break;
+      case 6: m.inputJson = reader.text(); break;
+      case 7: m.attempt = reader.varint(); break;
+      case 8: m.timeoutMs = reader.varint(); break;
+      case 9: m.usesOutput = reader.bool(); break;
+      case 10: m.traceparent = reader.text(); break;
+      case 15: m.version = reader.varint(); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+export function writeClaimedEffect(writer: WireWriter, m: ClaimedEffect): void {
+  if (m.id !== undefined && m.id !== "") writer.text(1, m.id);
+  if (m.effectId !== undefined && m.effectId !== "") writer.text(2, m.effectId);
+  if (m.claim !== undefined && m.claim !== "") writer.text(3, m.claim);
+  if (m.name !== undefined && m.name !== "") writer.text(4, m.name);
+  if (m.type !== undefined && m.type !== "") writer.text(5, m.type);
+  if (m.inputJson !== undefined && m.inputJson !== "") writer.text(6, m.inputJson);
+  if (m.attempt !== undefined && m.attempt !== 0) writer.varint(7, m.attempt);
+  if (m.timeoutMs !== undefined && m.timeoutMs !== 0) writer.varint(8, m.timeoutMs);
+  if (m.usesOutput !== undefined && m.usesOutput !== false) writer.bool(9, m.usesOutput);
+  if (m.traceparent !== undefined && m.traceparent !== "") writer.text(10, m.traceparent);
+  if (m.version !== undefined && m.version !== 0) writer.varint(15, m.version);
+}
+
+export function fromWireClaimedEffect(wire: any): ClaimedEffect {
+  const m: any = { id: "", effectId: "", claim: "", name: "", type: "", inputJson: "", attempt: 0, timeoutMs: 0, usesOutput: false, traceparent: "", version: 0 };
+  if (wire.id != null) m.id = wire.id;
+  if (wire.effectId != null) m.effectId = wire.effectId;
+  if (wire.claim != null) m.claim = wire.claim;
+  if (wire.name != null) m.name = wire.name;
+  if (wire.type != null) m.type = wire.type;
+  if (wire.inputJson != null) m.inputJson = wire.inputJson;
+  if (wire.attempt != null) m.attempt = wire.attempt;
+  if (wire.timeoutMs != null) m.timeoutMs = wire.timeoutMs;
+  if (wire.usesOutput != null) m.usesOutput = wire.usesOutput;
+  if (wire.traceparent != null) m.traceparent = wire.traceparent;
+  if (wire.version != null) m.version = Number(wire.version);
+  return m;
+}
+
+export function toWireClaimedEffect(m: ClaimedEffect): any {
+  const wire: any = {};
+  if (m.id !== undefined) wire.id = m.id;
+  if (m.effectId !== undefined) wire.effectId = m.effectId;
+  if (m.claim !== undefined) wire.claim = m.claim;
+  if (m.name !== undefined) wire.name = m.name;
+  if (m.type !== undefined) wire.type = m.type;
+  if (m.inputJson !== undefined) wire.inputJson = m.inputJson;
+  if (m.attempt !== undefined) wire.attempt = m.attempt;
+  if (m.timeoutMs !== undefined) wire.timeoutMs = m.timeoutMs;
+  if (m.usesOutput !== undefined) wire.usesOutput = m.usesOutput;
+  if (m.traceparent !== undefined) wire.traceparent = m.traceparent;
+  if (m.version !== undefined) wire.version = m.version;
+  return wire;
+}
+
+export interface EffectPollResponse {
+  readonly effects: readonly ClaimedEffect[];
+  /** The claims in `running` that have ended, for example because the effect was cancelled or the attempt timed out. */
+  readonly cancelled: readonly string[];
+}
+
+export function readEffectPollResponse(reader: WireReader, m: any = { effects: [], cancelled: [] }, isNested = true): EffectPollResponse {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 2: m.effects.push(readClaimedEffect(reader, { id: "", effectId: "", claim: "", name: "", type: "", inputJson: "", attempt: 0, timeoutMs: 0, usesOutput: false, traceparent: "", version: 0 })); break;
+      case 3: m.cancelled.push(reader.text()); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+let sizeEffectPollResponse2 = 0;
+export function writeEffectPollResponse(writer: WireWriter, m: EffectPollResponse): void {
+  if (m.effects !== undefined) for (const item of m.effects) { writer.begin(2, sizeEffectPollResponse2); writeClaimedEffect(writer, item); sizeEffectPollResponse2 = writer.end(); }
+  if (m.cancelled !== undefined) for (const item of m.cancelled) writer.text(3, item);
+}
+
+export function fromWireEffectPollResponse(wire: any): EffectPollResponse {
+  const m: any = { effects: [], cancelled: [] };
+  if (wire.effects?.length) m.effects = wire.effects.map((item: any) => fromWireClaimedEffect(item));
+  if (wire.cancelled?.length) m.cancelled = wire.cancelled.map((item: any) => item);
+  return m;
+}
+
+export function toWireEffectPollResponse(m: EffectPollResponse): any {
+  const wire: any = {};
+  if (m.effects !== undefined) wire.effects = m.effects.map((item) => toWireClaimedEffect(item));
+  if (m.cancelled !== undefined) wire.cancelled = m.cancelled.map((item) => item);
+  return wire;
+}
+
 export interface SessionResponse {
   readonly id: number;
   /** Results have no header of their own; see SessionResponses.header. */
-  readonly result: ({ readonly kind: "get" } & GetResponse) | ({ readonly kind: "put" } & PutResponse) | ({ readonly kind: "delete" } & DeleteResponse) | ({ readonly kind: "compareAndSet" } & CompareAndSetResponse) | ({ readonly kind: "execute" } & ExecuteResponse) | ({ readonly kind: "readState" } & GetStateResponse) | ({ readonly kind: "error" } & SessionError) | ({ readonly kind: "deleteState" } & DeleteStateResponse) | ({ readonly kind: "list" } & ListResponse) | ({ readonly kind: "listStates" } & ListStatesResponse) | ({ readonly kind: "txn" } & TxnResponse) | undefined;
+  readonly result: ({ readonly kind: "get" } & GetResponse) | ({ readonly kind: "put" } & PutResponse) | ({ readonly kind: "delete" } & DeleteResponse) | ({ readonly kind: "compareAndSet" } & CompareAndSetResponse) | ({ readonly kind: "execute" } & ExecuteResponse) | ({ readonly kind: "readState" } & GetStateResponse) | ({ readonly kind: "error" } & SessionError) | ({ readonly kind: "deleteState" } & DeleteStateResponse) | ({ readonly kind: "list" } & ListResponse) | ({ readonly kind: "listStates" } & ListStatesResponse) | ({ readonly kind: "txn" } & TxnResponse) | ({ readonly kind: "completeEffect" } & EffectResultResponse) | ({ readonly kind: "pollEffects" } & EffectPollResponse) | undefined;
 }
 
 export function readSessionResponse(reader: WireReader, m: any = { id: 0, result: undefined }, isNested = true): SessionResponse {
@@ -1678,6 +2041,8 @@ export function readSessionResponse(reader: WireReader, m: any = { id: 0, result
       case 10: m.result = readListResponse(reader, m.result?.kind === "list" ? m.result : { kind: "list", entries: [], next: "", mark: "" }); break;
       case 11: m.result = readListStatesResponse(reader, m.result?.kind === "listStates" ? m.result : { kind: "listStates", states: [], next: "", mark: "" }); break;
       case 12: m.result = readTxnResponse(reader, m.result?.kind === "txn" ? m.result : { kind: "txn", succeeded: false, results: [] }); break;
+      case 13: m.result = readEffectResultResponse(reader, m.result?.kind === "completeEffect" ? m.result : { kind: "completeEffect", accepted: false }); break;
+      case 14: m.result = readEffectPollResponse(reader, m.result?.kind === "pollEffects" ? m.result : { kind: "pollEffects", effects: [], cancelled: [] }); break;
       default: reader.skip();
     }
   }
@@ -1696,6 +2061,8 @@ let sizeSessionResponse9 = 0;
 let sizeSessionResponse10 = 0;
 let sizeSessionResponse11 = 0;
 let sizeSessionResponse12 = 0;
+let sizeSessionResponse13 = 0;
+let sizeSessionResponse14 = 0;
 export function writeSessionResponse(writer: WireWriter, m: SessionResponse): void {
   if (m.id !== undefined && m.id !== 0) writer.varint(1, m.id);
   switch (m.result?.kind) {
@@ -1710,6 +2077,8 @@ export function writeSessionResponse(writer: WireWriter, m: SessionResponse): vo
     case "list": { writer.begin(10, sizeSessionResponse10); writeListResponse(writer, m.result); sizeSessionResponse10 = writer.end(); } break;
     case "listStates": { writer.begin(11, sizeSessionResponse11); writeListStatesResponse(writer, m.result); sizeSessionResponse11 = writer.end(); } break;
     case "txn": { writer.begin(12, sizeSessionResponse12); writeTxnResponse(writer, m.result); sizeSessionResponse12 = writer.end(); } break;
+    case "completeEffect": { writer.begin(13, sizeSessionResponse13); writeEffectResultResponse(writer, m.result); sizeSessionResponse13 = writer.end(); } break;
+    case "pollEffects": { writer.begin(14, sizeSessionResponse14); writeEffectPollResponse(writer, m.result); sizeSessionResponse14 = writer.end(); } break;
   }
 }
 
@@ -1727,6 +2096,8 @@ export function fromWireSessionResponse(wire: any): SessionResponse {
   if (wire.result === "list") m.result = { kind: "list", ...fromWireListResponse(wire.list ?? {}) };
   if (wire.result === "listStates") m.result = { kind: "listStates", ...fromWireListStatesResponse(wire.listStates ?? {}) };
   if (wire.result === "txn") m.result = { kind: "txn", ...fromWireTxnResponse(wire.txn ?? {}) };
+  if (wire.result === "completeEffect") m.result = { kind: "completeEffect", ...fromWireEffectResultResponse(wire.completeEffect ?? {}) };
+  if (wire.result === "pollEffects") m.result = { kind: "pollEffects", ...fromWireEffectPollResponse(wire.pollEffects ?? {}) };
   return m;
 }
 
@@ -1744,6 +2115,8 @@ export function toWireSessionResponse(m: SessionResponse): any {
   if (m.result?.kind === "list") wire.list = toWireListResponse(m.result);
   if (m.result?.kind === "listStates") wire.listStates = toWireListStatesResponse(m.result);
   if (m.result?.kind === "txn") wire.txn = toWireTxnResponse(m.result);
+  if (m.result?.kind === "completeEffect") wire.completeEffect = toWireEffectResultResponse(m.result);
+  if (m.result?.kind === "pollEffects") wire.pollEffects = toWireEffectPollResponse(m.result);
   return wire;
 }
 

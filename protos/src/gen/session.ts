@@ -4,12 +4,20 @@ import type { MessageTypeDefinition } from '@grpc/proto-loader';
 import type { Absent as _quorate_v1_Absent, Absent__Output as _quorate_v1_Absent__Output } from './quorate/v1/Absent.ts';
 import type { AlarmsRequest as _quorate_v1_AlarmsRequest, AlarmsRequest__Output as _quorate_v1_AlarmsRequest__Output } from './quorate/v1/AlarmsRequest.ts';
 import type { AlarmsResponse as _quorate_v1_AlarmsResponse, AlarmsResponse__Output as _quorate_v1_AlarmsResponse__Output } from './quorate/v1/AlarmsResponse.ts';
+import type { ClaimedEffect as _quorate_v1_ClaimedEffect, ClaimedEffect__Output as _quorate_v1_ClaimedEffect__Output } from './quorate/v1/ClaimedEffect.ts';
 import type { CompareAndSetRequest as _quorate_v1_CompareAndSetRequest, CompareAndSetRequest__Output as _quorate_v1_CompareAndSetRequest__Output } from './quorate/v1/CompareAndSetRequest.ts';
 import type { CompareAndSetResponse as _quorate_v1_CompareAndSetResponse, CompareAndSetResponse__Output as _quorate_v1_CompareAndSetResponse__Output } from './quorate/v1/CompareAndSetResponse.ts';
 import type { DeleteRequest as _quorate_v1_DeleteRequest, DeleteRequest__Output as _quorate_v1_DeleteRequest__Output } from './quorate/v1/DeleteRequest.ts';
 import type { DeleteResponse as _quorate_v1_DeleteResponse, DeleteResponse__Output as _quorate_v1_DeleteResponse__Output } from './quorate/v1/DeleteResponse.ts';
 import type { DeleteStateRequest as _quorate_v1_DeleteStateRequest, DeleteStateRequest__Output as _quorate_v1_DeleteStateRequest__Output } from './quorate/v1/DeleteStateRequest.ts';
 import type { DeleteStateResponse as _quorate_v1_DeleteStateResponse, DeleteStateResponse__Output as _quorate_v1_DeleteStateResponse__Output } from './quorate/v1/DeleteStateResponse.ts';
+import type { EffectClient as _quorate_v1_EffectClient, EffectDefinition as _quorate_v1_EffectDefinition } from './quorate/v1/Effect.ts';
+import type { EffectClaim as _quorate_v1_EffectClaim, EffectClaim__Output as _quorate_v1_EffectClaim__Output } from './quorate/v1/EffectClaim.ts';
+import type { EffectCompleteRequest as _quorate_v1_EffectCompleteRequest, EffectCompleteRequest__Output as _quorate_v1_EffectCompleteRequest__Output } from './quorate/v1/EffectCompleteRequest.ts';
+import type { EffectFailRequest as _quorate_v1_EffectFailRequest, EffectFailRequest__Output as _quorate_v1_EffectFailRequest__Output } from './quorate/v1/EffectFailRequest.ts';
+import type { EffectPollRequest as _quorate_v1_EffectPollRequest, EffectPollRequest__Output as _quorate_v1_EffectPollRequest__Output } from './quorate/v1/EffectPollRequest.ts';
+import type { EffectPollResponse as _quorate_v1_EffectPollResponse, EffectPollResponse__Output as _quorate_v1_EffectPollResponse__Output } from './quorate/v1/EffectPollResponse.ts';
+import type { EffectResultResponse as _quorate_v1_EffectResultResponse, EffectResultResponse__Output as _quorate_v1_EffectResultResponse__Output } from './quorate/v1/EffectResultResponse.ts';
 import type { ExecuteRequest as _quorate_v1_ExecuteRequest, ExecuteRequest__Output as _quorate_v1_ExecuteRequest__Output } from './quorate/v1/ExecuteRequest.ts';
 import type { ExecuteResponse as _quorate_v1_ExecuteResponse, ExecuteResponse__Output as _quorate_v1_ExecuteResponse__Output } from './quorate/v1/ExecuteResponse.ts';
 import type { ExpiringPutRequest as _quorate_v1_ExpiringPutRequest, ExpiringPutRequest__Output as _quorate_v1_ExpiringPutRequest__Output } from './quorate/v1/ExpiringPutRequest.ts';
@@ -58,12 +66,20 @@ export interface ProtoGrpcType {
       Absent: MessageTypeDefinition<_quorate_v1_Absent, _quorate_v1_Absent__Output>
       AlarmsRequest: MessageTypeDefinition<_quorate_v1_AlarmsRequest, _quorate_v1_AlarmsRequest__Output>
       AlarmsResponse: MessageTypeDefinition<_quorate_v1_AlarmsResponse, _quorate_v1_AlarmsResponse__Output>
+      ClaimedEffect: MessageTypeDefinition<_quorate_v1_ClaimedEffect, _quorate_v1_ClaimedEffect__Output>
       CompareAndSetRequest: MessageTypeDefinition<_quorate_v1_CompareAndSetRequest, _quorate_v1_CompareAndSetRequest__Output>
       CompareAndSetResponse: MessageTypeDefinition<_quorate_v1_CompareAndSetResponse, _quorate_v1_CompareAndSetResponse__Output>
       DeleteRequest: MessageTypeDefinition<_quorate_v1_DeleteRequest, _quorate_v1_DeleteRequest__Output>
       DeleteResponse: MessageTypeDefinition<_quorate_v1_DeleteResponse, _quorate_v1_DeleteResponse__Output>
       DeleteStateRequest: MessageTypeDefinition<_quorate_v1_DeleteStateRequest, _quorate_v1_DeleteStateRequest__Output>
       DeleteStateResponse: MessageTypeDefinition<_quorate_v1_DeleteStateResponse, _quorate_v1_DeleteStateResponse__Output>
+      Effect: SubtypeConstructor<typeof grpc.Client, _quorate_v1_EffectClient> & { service: _quorate_v1_EffectDefinition }
+      EffectClaim: MessageTypeDefinition<_quorate_v1_EffectClaim, _quorate_v1_EffectClaim__Output>
+      EffectCompleteRequest: MessageTypeDefinition<_quorate_v1_EffectCompleteRequest, _quorate_v1_EffectCompleteRequest__Output>
+      EffectFailRequest: MessageTypeDefinition<_quorate_v1_EffectFailRequest, _quorate_v1_EffectFailRequest__Output>
+      EffectPollRequest: MessageTypeDefinition<_quorate_v1_EffectPollRequest, _quorate_v1_EffectPollRequest__Output>
+      EffectPollResponse: MessageTypeDefinition<_quorate_v1_EffectPollResponse, _quorate_v1_EffectPollResponse__Output>
+      EffectResultResponse: MessageTypeDefinition<_quorate_v1_EffectResultResponse, _quorate_v1_EffectResultResponse__Output>
       ExecuteRequest: MessageTypeDefinition<_quorate_v1_ExecuteRequest, _quorate_v1_ExecuteRequest__Output>
       ExecuteResponse: MessageTypeDefinition<_quorate_v1_ExecuteResponse, _quorate_v1_ExecuteResponse__Output>
       ExpiringPutRequest: MessageTypeDefinition<_quorate_v1_ExpiringPutRequest, _quorate_v1_ExpiringPutRequest__Output>

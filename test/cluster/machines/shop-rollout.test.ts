@@ -83,6 +83,8 @@ class Shop {
       async () => (await order.get()).state.status === "open" || undefined,
     );
     await order.execute("pay", { card: "4242" });
+    // The shop limits its charges, so buyers that never wait would build an unbounded backlog.
+    await eventually("a shorter backlog", 60_000, () => this.placed.size - this.charges.size < 100 || undefined);
   }
 }
 

@@ -37,6 +37,7 @@ const BY_REASON: Readonly<Record<string, ExitCode>> = {
   LEASE_NOT_FOUND: ExitCode.preconditionFailed,
   LOCKED: ExitCode.preconditionFailed,
   KEY_EXISTS: ExitCode.preconditionFailed,
+  INSTANCE_DELETED: ExitCode.preconditionFailed,
   KEY_NOT_FOUND: ExitCode.preconditionFailed,
   REJECTED_BY_TRANSITION: ExitCode.preconditionFailed,
   STALE_EPOCH: ExitCode.preconditionFailed,
@@ -66,6 +67,7 @@ const BY_REASON: Readonly<Record<string, ExitCode>> = {
 
   OUTCOME_UNKNOWN: ExitCode.outcomeUnknown,
   DEADLINE: ExitCode.timedOut,
+  WAIT_TIMEOUT: ExitCode.timedOut,
   INTERNAL: ExitCode.error,
   TRANSITION_FAILED: ExitCode.error,
 };

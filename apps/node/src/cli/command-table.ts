@@ -21,6 +21,8 @@ const loaders: Readonly<Record<string, () => Promise<CommandFactory>>> = {
   lease: async () => (await import("./commands/lease.ts")).leaseCommand,
   execute: async () => (await import("./commands/execute.ts")).executeCommand,
   state: async () => (await import("./commands/state.ts")).stateCommand,
+  machines: async () => (await import("./commands/machines.ts")).machinesCommand,
+  wait: async () => (await import("./commands/wait.ts")).waitCommand,
   failures: async () => (await import("./commands/failures.ts")).failuresCommand,
   endpoint: async () => (await import("./commands/endpoint.ts")).endpointCommand,
   explain: async () => (await import("./commands/explain.ts")).explainCommand,

@@ -46,7 +46,7 @@ export interface Session extends CommonOptions {
 }
 
 /** The longest timeout that the client accepts for a request. Only the wait for a lock can be longer. */
-const REQUEST_MS_MAX = 24 * 60 * 60 * 1000;
+export const REQUEST_MS_MAX: number = 24 * 60 * 60 * 1000;
 
 const DEFAULT_ENDPOINT = "http://127.0.0.1:4270";
 /** The default endpoint if a TLS option is set. */
@@ -67,7 +67,7 @@ export function defineCommand(name: string, description: string, examples: reado
   );
   command.option(
     "--timeout <duration>",
-    "request timeout, such as 500ms or 1m (env QUORATE_TIMEOUT; default 5s, but 30s for export and import, 60s for membership changes and backup save, and none for lock and elect)",
+    "request timeout, such as 500ms or 1m (env QUORATE_TIMEOUT; default 5s, but 30s for export and import, 60s for membership changes and backup save, and none for lock, elect and wait)",
     parseDurationArgument,
   );
   command.option(

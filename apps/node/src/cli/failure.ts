@@ -71,9 +71,10 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   NAME_EXISTS: "choose another name, or modify the existing user or role",
   NAME_NOT_FOUND: "check the name with `quorate user list`, `quorate role list` or `quorate token list`",
   UNKNOWN_MACHINE:
-    "start the nodes with `--machines FILE`; `quorate endpoint status -w json` lists each node's machines",
+    "start the nodes with `--machines FILE`, or run `quorate machines reload` if the file has changed; `quorate machines status` lists each node's machines",
   TRANSITION_FAILED:
-    "see the node's log for the stack trace; if the failure persists, fix the machine's code and restart the nodes",
+    "see the node's log for the stack trace; if the failure persists, fix the machine's code and run `quorate machines reload`",
+  INSTANCE_DELETED: "omit --match to accept any final result; a transition leaves one only if it returns keepResultMs",
   UNKNOWN_TRANSITION: "use a transition that the machine defines",
   REVISION_MISMATCH: "read the key again, and retry with its current revision",
   LEASE_NOT_FOUND: "create a new lease with `quorate lease grant`",
@@ -191,7 +192,11 @@ export function connectionHint(message: string): string {
     : "check --endpoints (or QUORATE_ENDPOINTS) and that a node is running there; see `quorate start --help`";
 }
 
-function suggestNextStep({ reason, message }: QuorateError, exitCode: ExitCode, context: CommandContext): string {
+function suggestNextStep(
+  { reason, message, refusal }: QuorateError,
+  exitCode: ExitCode,
+  context: CommandContext,
+): string {
   const known = Object.hasOwn(NEXT_BY_REASON, reason) ? NEXT_BY_REASON[reason] : undefined;
   if (exitCode === ExitCode.outcomeUnknown) {
     return /^(member|reconfig)/.test(context.command)
@@ -224,9 +229,7 @@ function suggestNextStep({ reason, message }: QuorateError, exitCode: ExitCode, 
   if (reason === "MEMBER_UNREACHABLE" && context.command === "upgrade") {
     return "an upgrade needs every member; `quorate doctor` shows which are down, and how to recover";
   }
-  if (reason === "REJECTED_BY_TRANSITION") {
-    return `the state machine rejected the transition and is unchanged; \`quorate ${context.stateCommand ?? "state MACHINE ID"}\` shows its state`;
-  }
+  if (reason === "REJECTED_BY_TRANSITION") return suggestAfterRejection(refusal?.code, context);
   if (reason === "VALUE_TOO_LARGE" && context.effect === "read") return "read fewer keys at a time";
   if (known !== undefined) return known;
   switch (exitCode) {
@@ -240,4 +243,15 @@ function suggestNextStep({ reason, message }: QuorateError, exitCode: ExitCode, 
     default:
       return "check the node's log, then retry";
   }
+}
+
+function suggestAfterRejection(
+  code: string | undefined,
+  { stateCommand = "state MACHINE ID" }: CommandContext,
+): string {
+  if (code !== "INSTANCE_FINISHED") {
+    return `the state machine rejected the transition and is unchanged; \`quorate ${stateCommand}\` shows its state`;
+  }
+  const waitCommand = stateCommand.replace(/^state/, "wait");
+  return `\`quorate ${waitCommand}\` shows the final result; \`quorate ${stateCommand} --delete\` discards it, so that the ID can be used again`;
 }

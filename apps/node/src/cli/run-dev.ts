@@ -2,14 +2,14 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, sep } from "node:path";
-import { FailureLog, type Services } from "@quorate/services/internal";
+import { FailureLog } from "@quorate/services/internal";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import { type ProcessLogger, createLogger } from "../base/log.ts";
-import { ReloadableMachines } from "../dev/reloadable-machines.ts";
 import { type LoadResult, loadAndWatch } from "../dev/reloader.ts";
 import { absentStamp, fileStampOf } from "../sandbox/file-stamp.ts";
+import { MachineFiles } from "../sandbox/machine-files.ts";
 import { stopOnSignals } from "../start/daemon.ts";
 import { runLifecycle } from "../start/lifecycle.ts";
 import { setYoungGenerationGrowth } from "../start/memory/heap.ts";
@@ -67,7 +67,7 @@ function buildDevOptions(files: readonly string[], commandLine: CommandLine): St
 async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLogger): Promise<void> {
   watchMemory(options, log);
   const failureLog = new FailureLog(systemClock, log);
-  const code = new ReloadableMachines({
+  const files = new MachineFiles({
     files: options.machineFiles,
     operationMs: options.requestTimeoutMs,
     log,
@@ -81,13 +81,10 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
     log,
     clock: systemClock,
     definitions: [],
-    reloadable: { machines: code.machines, failureLog },
+    dev: { files, failureLog },
   });
   stopOnSignals(parts.exits, systemClock, log);
-  await loadAndWatch(code, parts.exits.stopping, (result) => {
-    if (result.kind === "loaded") retryPendingWork(parts.node);
-    printResult(result);
-  });
+  await loadAndWatch(parts.node.code, files, parts.exits.stopping, printResult);
   const node = await openNode(parts, options, () => Promise.resolve());
   setYoungGenerationGrowth(true);
   await runLifecycle(node, parts, log, () => {
@@ -100,17 +97,6 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
     ];
     process.stdout.write(`${lines.join("\n")}\n`);
   });
-}
-
-/**
- * Retries alarms, messages and effects that were waiting for the reloaded code. They would otherwise be retried only
- * after several seconds.
- */
-function retryPendingWork({ failureLog, alarms, messages, effects }: Services): void {
-  failureLog.reset();
-  alarms.retryNow();
-  messages.retryNow();
-  effects.retryNow();
 }
 
 function printResult(result: LoadResult): void {

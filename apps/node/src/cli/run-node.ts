@@ -7,7 +7,7 @@ import { type ProcessLogger, createLogger, logProcessWarnings, flushLog } from "
 import { openTracing } from "../telemetry/tracing.ts";
 import { affectsOneRequest } from "../grpc/error-boundary.ts";
 import type { NodeComponents } from "../start/compose.ts";
-import { createDaemonHost, stopOnSignals } from "../start/daemon.ts";
+import { createDaemonHost, reloadOnSignal, stopOnSignals } from "../start/daemon.ts";
 import { readFailpoint } from "../start/failpoints.ts";
 import { runLifecycle } from "../start/lifecycle.ts";
 import { setYoungGenerationGrowth } from "../start/memory/heap.ts";
@@ -70,6 +70,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
       tracing,
     });
     stopOnSignals({ stop: () => parts.exits.stop(options.leavesOnStop) }, systemClock, log);
+    reloadOnSignal(parts.node);
     const node = await openNode(parts, options, failpoint);
     if (tokenError !== undefined) {
       if (mustJoin(node)) throw tokenError;

@@ -5,12 +5,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CallOptions, connect } from "@quorate/client";
 import { Command } from "commander";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { commandName } from "./command.ts";
 import { createBackup } from "./commands/backup/save.test-support.ts";
 import { createClientError, runCli } from "./fake-cluster.test-support.ts";
 import { buildProgram } from "./program.ts";
 import { type ProcessContext, createShell } from "./shell.ts";
+
+// Starting a real sandbox takes seconds on a busy machine, which --timeout does not cover.
+vi.mock("./run-check.ts", () => ({
+  openSandbox: async () => ({ machines: new Map(), close() {} }),
+  checkCompatibility: vi.fn<() => void>(),
+}));
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-timeout-"));
 const tempFilePath = (name: string): string => join(directory, name);
@@ -47,6 +53,10 @@ const commands: Readonly<Record<string, string>> = {
   "lease list": "",
   execute: "m id t",
   state: "m id",
+  wait: "m id",
+  "machines status": "",
+  "machines reload": "",
+  "machines check": "machines.ts",
   "failures list": "",
   "failures retry": "--all",
   "failures discard": "--all",

@@ -1,9 +1,7 @@
+import type { Services } from "@quorate/services/internal";
+import type { MachineFiles } from "../sandbox/machine-files.ts";
 import { FileWatcher } from "./file-watcher.ts";
 import { findReloadWarnings } from "./reload-warnings.ts";
-import type { ReloadableMachines } from "./reloadable-machines.ts";
-
-/** Loading the state machine files is assumed to be in an endless loop once it has used this much CPU time. */
-const cpuMsMax = 5_000;
 
 /** The result of a load, with the machines that are in use after it. */
 export type LoadResult = { readonly names: readonly string[] } & (
@@ -16,7 +14,8 @@ export type LoadResult = { readonly names: readonly string[] } & (
  * progress, which reports no result. Resolves after the first result.
  */
 export function loadAndWatch(
-  code: ReloadableMachines,
+  code: Services["code"],
+  files: MachineFiles,
   stopping: AbortSignal,
   report: (result: LoadResult) => void,
 ): Promise<void> {
@@ -28,10 +27,11 @@ export function loadAndWatch(
         changed.abort();
         void load();
       });
+      files.onDependency = (path, stamp) => watcher.add(path, stamp);
       const signal = AbortSignal.any([changed.signal, stopping]);
       const before = [...code.machines.values()];
       try {
-        await code.load({ signal, cpuMsMax, onDependency: (path, stamp) => watcher.add(path, stamp) });
+        await code.reload({ signal, force: true });
       } catch (error) {
         if (signal.aborted) return;
         report({ kind: "failed", names: [...code.machines.keys()], message: (error as Error).message });

@@ -28,11 +28,11 @@ export function openLocalWatch(node: RequestContext, target: Target, after: stri
   };
 }
 
-function targetToQuery(target: Target): { machine: string | undefined; name: string | undefined; prefix: string } {
+function targetToQuery(target: Target) {
   if ("key" in target) return { machine: undefined, name: target.key, prefix: "" };
   if ("prefix" in target) return { machine: undefined, name: undefined, prefix: target.prefix };
-  const { name: machine, id: name, prefix = "" } = target.machine;
-  return { machine, name, prefix };
+  const { name: machine, id: name, prefix = "", results } = target.machine;
+  return { machine, name, prefix, results };
 }
 
 function toLocalEvent(event: WatchNotification): LocalEvent {
@@ -40,6 +40,6 @@ function toLocalEvent(event: WatchNotification): LocalEvent {
   if (event.kind !== "put" && event.kind !== "delete") return { ...emptyEventFields, kind: kinds[kind], position };
   const more = event.more && { more: true };
   if (event.kind === "delete") return { ...emptyEventFields, kind: "DELETE", key: event.name, position, ...more };
-  const { name: key, value = emptyEventFields.value, revision, version } = event;
-  return { kind: "PUT", key, value, revision, version, position, ...more };
+  const { name: key, value = emptyEventFields.value, revision, version, outputJson } = event;
+  return { kind: "PUT", key, value, revision, version, position, outputJson, ...more };
 }

@@ -96,6 +96,8 @@ const rows: readonly (readonly [ErrorReason, status, number])[] = [
   ["OUTCOME_UNKNOWN", status.UNKNOWN, 504],
   ["REVISION_MISMATCH", status.FAILED_PRECONDITION, 412],
   ["KEY_EXISTS", status.ALREADY_EXISTS, 412],
+  ["INSTANCE_DELETED", status.NOT_FOUND, 410],
+  ["WAIT_TIMEOUT", status.ABORTED, 408],
   ["KEY_NOT_FOUND", status.NOT_FOUND, 404],
   ["REJECTED_BY_TRANSITION", status.FAILED_PRECONDITION, 422],
   ["TRANSITION_FAILED", status.INTERNAL, 500],

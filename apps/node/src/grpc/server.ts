@@ -48,6 +48,7 @@ const clientServices = [
   "Maintenance",
   "Auth",
   "Autopilot",
+  "Deployment",
   "Failure",
 ].map((name) => `quorate.v1.${name}`);
 

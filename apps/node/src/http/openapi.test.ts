@@ -101,6 +101,7 @@ describe("the OpenAPI document", () => {
         const url = path
           .replace("{machine}", names.machine)
           .replace("{failureId}", `${names.machine}%2Fa%2Fmessage-${method.toLowerCase()}.0`)
+          .replace(/\/wait$/, "/wait?match=%7B%7D")
           .replace("{name}", names.name)
           .replaceAll(/\{\w+\}/g, "a");
         const example = requestBody?.content["application/json"]?.example;

@@ -51,6 +51,7 @@ const samples: Readonly<Record<string, object>> = {
 };
 const queries: Readonly<Record<string, string>> = {
   "/v1/kv": "?prefix=a/",
+  "/v1/machines/counter/1/wait": "?timeout=1ms",
   "/v1/registers": "?prefix=kv/a/",
   // The key is invalid on purpose: a valid watch would never end.
   "/v1/watch": "?key=",

@@ -4,15 +4,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { extname } from "node:path";
 import timers from "node:timers";
 import { Worker } from "node:worker_threads";
-import {
-  type AnyMachine,
-  type Moment,
-  type TransitionRun,
-  checkTransition,
-  migrated,
-  runTransition,
-  versionOf,
-} from "@quorate/machine";
+import { type AnyMachine, type TransitionRun, checkTransition, migrated, versionOf } from "@quorate/machine";
 import { messageOf } from "@quorate/primitives";
 import { fileStampOf } from "./file-stamp.ts";
 import { loadMachines } from "./load.ts";
@@ -24,7 +16,7 @@ import {
   type Step,
   serializeCheckResult,
   describeMachine,
-  momentOf,
+  runStep,
 } from "@quorate/services/runner";
 import { type Request, type Response, packResult } from "./messages.ts";
 
@@ -42,13 +34,6 @@ const runLengthMax = 4 * 1024 * 1024;
  * is far lower.
  */
 const textLengthMax = 16 * 1024 * 1024;
-
-type RunArguments = readonly [
-  state: string | undefined,
-  input: string | undefined,
-  moment: Moment | undefined,
-  version: number,
-];
 
 const send = process.send?.bind(process);
 const realSetImmediate = setImmediate;
@@ -129,9 +114,11 @@ function runJob(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   let { state, version } = job;
   let length = 0;
   for (const step of job.steps) {
-    const [transition, input] = step;
+    // An empty transition name only migrates the state.
     const result = enforceLengthLimit(
-      runStep(machine, transition, state, input ?? undefined, momentOf(step, job.id), version),
+      step[0] === "" && state !== undefined
+        ? migrated(machine, state, version)
+        : runStep(machine, job.id, step, { state, version }),
     );
     results.push(result);
     if (result.kind === "applied" && result.state !== undefined) {
@@ -144,16 +131,14 @@ function runJob(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   return { kind: "ran", results };
 }
 
-/** An empty transition name only migrates the state. */
-function runStep(machine: AnyMachine, transition: string, ...rest: RunArguments): TransitionRun {
-  const [state, , , version] = rest;
-  if (transition !== "" || state === undefined) return runTransition(machine, transition, ...rest);
-  return migrated(machine, state, version);
-}
-
 function checkInput(machine: AnyMachine, [transition, input, , , , , version]: Step): Checked {
   const result = serializeCheckResult(
-    checkTransition(machine, transition, typeof input === "string" ? JSON.parse(input) : undefined, version),
+    checkTransition(
+      machine,
+      transition,
+      typeof input === "string" ? JSON.parse(input) : undefined,
+      version ?? undefined,
+    ),
   );
   return result.kind === "ok" && result.input === input ? 0 : result;
 }

@@ -5,7 +5,7 @@ import { realClock } from "@quorate/services/testing/platform.test-support";
 import { FailureLog } from "@quorate/services/actors/transitions/failure-log";
 import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
-import { openMachines } from "./hosted-machines.ts";
+import { MachineFiles } from "./machine-files.ts";
 
 const source = `import { defineMachine } from "@quorate/machine";
 const input = { "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) } };
@@ -22,12 +22,12 @@ it("the machine process migrates an input that was written for an earlier machin
   const file = join(folder, "machine.mjs");
   writeFileSync(file, source);
   const log = pino({ level: "silent" });
-  const machines = await openMachines({
+  const machines = await new MachineFiles({
     files: [file],
     operationMs: 60_000,
     log,
     failureLog: new FailureLog(realClock, log),
-  });
+  }).open();
   const checkInput = async (transition: string, input: unknown, version?: number) =>
     await machines.get("m")?.check("a", transition, input, version);
   expect(

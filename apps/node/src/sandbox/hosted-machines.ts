@@ -1,28 +1,13 @@
 import type { Change } from "@quorate/replica";
-import { ExitCode } from "../base/exit-code.ts";
-import { loadMs } from "./load.ts";
-import { StartRefusal } from "../base/start-refusal.ts";
 import {
   type HostedMachine,
-  type Machines,
   type TransitionResult,
   type Run,
   type TransitionHost,
   remoteChange,
 } from "@quorate/services/internal";
 import { type MachineFacts, type Step, checkStepOf, migration } from "@quorate/services/runner";
-import { Runner, type RunnerOptions, type Subject } from "./runner.ts";
-
-/** Loads machines whose code runs in child processes. Throws a {@link StartRefusal} that names the file. */
-export async function openMachines(options: Omit<RunnerOptions, "timeoutMs">): Promise<Machines> {
-  if (options.files.length === 0) return new Map();
-  try {
-    const runner = await Runner.open({ ...options, timeoutMs: loadMs });
-    return new Map(runner.machines.map((facts) => [facts.name, createHostedMachine(facts, runner)]));
-  } catch (cause) {
-    throw new StartRefusal(ExitCode.error, "INVALID_MACHINES", (cause as Error).message, { cause });
-  }
-}
+import type { Runner, Subject } from "./runner.ts";
 
 /** A machine whose code runs in the processes of `runner`. */
 export function createHostedMachine(facts: MachineFacts, runner: Runner): HostedMachine {
@@ -45,6 +30,7 @@ export function createHostedMachine(facts: MachineFacts, runner: Runner): Hosted
   };
   return {
     ...facts,
+    acceptsUncheckedInput: true,
     migrated: async (id, start) => (await runner.run(createSubject(id, false), start, [migration]))[0],
     async check(id, transition, input, inputVersion) {
       if (!Object.hasOwn(transitions, transition)) {

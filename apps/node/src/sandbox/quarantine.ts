@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Step } from "@quorate/services/runner";
-import { BoundedMap } from "@quorate/primitives";
+import { BoundedMap, MultiMap } from "@quorate/primitives";
 
 const suspectedMs = 60_000;
 const instancesMax = 3;
@@ -20,8 +20,8 @@ export interface TransitionAttempt {
 export class Quarantine {
   /** For each transition, the instances in which it was killed, and when each record expires. */
   readonly #killed = new Map<string, Map<string, number>>();
-  /** Transitions that have completed in at least one instance. */
-  readonly #completed = new Set<string>();
+  /** Transitions that have completed in at least one instance, by machine. */
+  readonly #completed = new MultiMap<string, string>();
   /** Blocked transitions, and when each block expires. */
   readonly #blocked = new Map<string, number>();
 
@@ -39,19 +39,18 @@ export class Quarantine {
     for (const [instance, until] of instances) if (until < now) instances.delete(instance);
     if (instances.size === 0) this.#killed.delete(name);
     const others = instances.size;
-    return instances.has(id) || others >= instancesMax || (others > 0 && !this.#completed.has(name));
+    return instances.has(id) || others >= instancesMax || (others > 0 && !this.#completed.get(machine).has(transition));
   }
 
   /** Whether the transition has completed on this node and was not killed recently. */
   isTrusted(machine: string, transition: string, id: string): boolean {
-    return this.#completed.has(`${machine}/${transition}`) && !this.isSuspect(machine, transition, id);
+    return this.#completed.get(machine).has(transition) && !this.isSuspect(machine, transition, id);
   }
 
   /** Records that the transition completed. */
   recordCompletion(machine: string, transition: string, id: string): void {
-    const name = `${machine}/${transition}`;
-    this.#completed.add(name);
-    if (this.#killed.size > 0) this.#killed.get(name)?.delete(id);
+    this.#completed.add(machine, transition);
+    if (this.#killed.size > 0) this.#killed.get(`${machine}/${transition}`)?.delete(id);
   }
 
   recordKill(machine: string, transition: string, id: string): void {
@@ -79,7 +78,7 @@ export class Quarantine {
    */
   #blockKeyOf({ machine, step: [transition, input], on }: TransitionAttempt): string {
     const name = `${machine}/${transition}`;
-    if (!this.#completed.has(name)) return name;
+    if (!this.#completed.get(machine).has(transition)) return name;
     return createHash("sha256")
       .update(JSON.stringify([name, input, on]))
       .digest("base64");

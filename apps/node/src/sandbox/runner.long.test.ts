@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import { type Logger, pino } from "pino";
 import { beforeAll, describe, expect, it } from "vitest";
 import { FailureLog } from "@quorate/services/actors/transitions/failure-log";
+import { withUncheckedInput } from "@quorate/services/actors/transitions/job";
 import { Runner, type Subject } from "./runner.ts";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 
@@ -97,6 +98,9 @@ describe("the sandboxed state machine Runner", () => {
     expect(mayForward("once")).toBe(false);
     await run("once");
     expect(mayForward("once")).toBe(true);
+    const invalid = withUncheckedInput(["take", "5"], 1);
+    const results = await runner.run(createSubject("a"), { state: undefined, version: 1 }, [invalid]);
+    expect([results, mayForward("take")]).toMatchObject([[{ isInvalidInput: true }], false]);
   });
 
   it("rejects an output above the length limit without sending it to the node", async () => {

@@ -136,7 +136,11 @@ export class Runner {
   /** Runs transitions in sequence from `start`. May return fewer results if time runs out. */
   async run(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly RunnerResult[]> {
     const { machine, id, isForwarded } = subject;
-    const done = await this.#runShared(subject, { kind: "run", machine, id, ...start, steps }, steps);
+    const done = await this.#runShared(
+      subject,
+      { kind: "run", machine, id, state: start.state, version: start.version, steps },
+      steps,
+    );
     if (done?.kind === "ran") return this.#recordCompleted(subject, steps, done.results);
     if (done?.kind === "stopped" && steps.length === 1)
       return [this.#rejectStoppedStep(subject, steps[0] as Step, done)];
@@ -180,8 +184,10 @@ export class Runner {
     steps: readonly Step[],
     results: readonly RunnerResult[],
   ): readonly RunnerResult[] {
-    for (const [transition] of steps.slice(0, results.length))
-      this.#quarantine.recordCompletion(machine, transition, id);
+    results.forEach((result, index) => {
+      // A transition whose input was invalid has not run.
+      if (!("isInvalidInput" in result)) this.#quarantine.recordCompletion(machine, (steps[index] as Step)[0], id);
+    });
     return results;
   }
 

@@ -55,7 +55,7 @@ export interface NodeComponents {
 
 /** The dependencies that are created before the components. */
 export interface NodeDependencies
-  extends Pick<ServicesOptions, "machines" | "isSoleCode" | "failureLog" | "clock" | "tracing"> {
+  extends Pick<ServicesOptions, "machines" | "machineSource" | "isSoleCode" | "failureLog" | "clock" | "tracing"> {
   readonly log: ProcessLogger;
   readonly host: Host;
   readonly certificates: Certificates;

@@ -1,11 +1,11 @@
 import type { Clock } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import type { ProcessLogger } from "../base/log.ts";
-import type { Tracing } from "@quorate/services/internal";
+import type { Services, Tracing } from "@quorate/services/internal";
 import type { ShutdownController } from "./shutdown-controller.ts";
 import type { Host } from "./host.ts";
 import { restartProcess } from "./recovery/start-again.ts";
-import { onStopSignal } from "./signals.ts";
+import { onReloadSignal, onStopSignal } from "./signals.ts";
 
 /** `timeout` and terminals signal both the process and its group, so one stop request can arrive twice. */
 const duplicateSignalMs = 100;
@@ -42,5 +42,21 @@ export function stopOnSignals(
     first = { signal, at };
     log.info({ signal }, "stopping gracefully; send the signal again to exit immediately");
     exits.stop();
+  });
+}
+
+/** Reloads this node's state machines on SIGHUP. Another signal restarts a load, because the files may have changed. */
+export function reloadOnSignal({ code, log }: Pick<Services, "code" | "log">): void {
+  let latest: AbortController | undefined;
+  onReloadSignal(() => {
+    if (!code.isReloadable) return;
+    latest?.abort();
+    latest = new AbortController();
+    const { signal } = latest;
+    log.info({ signal: "SIGHUP" }, "reloading the state machines");
+    code.reload({ signal }).catch((error: Error) => {
+      if (!signal.aborted)
+        log.error(`cannot reload the state machines; the previous code keeps running: ${error.message}`);
+    });
   });
 }

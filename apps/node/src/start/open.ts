@@ -3,9 +3,9 @@ import type { Clock, Failpoint, Replica } from "@quorate/replica";
 import { TlsError } from "@quorate/client/tls";
 import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../base/exit-code.ts";
-import { FailureLog, type Machines, type Tracing, inlineMachines } from "@quorate/services/internal";
+import { FailureLog, type Tracing, inlineMachines } from "@quorate/services/internal";
 import { formatUrl, type NodeUrl } from "@quorate/services/values";
-import { openMachines } from "../sandbox/hosted-machines.ts";
+import { MachineFiles } from "../sandbox/machine-files.ts";
 import { explainListenError } from "../net/listen-error.ts";
 import type { ProcessLogger } from "../base/log.ts";
 import { createPeerEncrypter } from "../net/tls/dial.ts";
@@ -28,13 +28,10 @@ export interface NodeEnvironment {
   readonly host: Host;
   readonly log: ProcessLogger;
   readonly clock: Clock;
-  /** Machines that run in this process, in addition to those loaded from files. */
+  /** Machines that run in this process, for a node without machine files. */
   readonly definitions: readonly AnyMachine[];
-  /**
-   * Machines that the caller loads and replaces itself, instead of `definitions` and files. The node must be the only
-   * one in its cluster.
-   */
-  readonly reloadable?: { readonly machines: Machines; readonly failureLog: FailureLog };
+  /** Files that the caller loads itself after the node is assembled. The node must be the only one in its cluster. */
+  readonly dev?: { readonly files: MachineFiles; readonly failureLog: FailureLog };
   readonly tracing?: Tracing | undefined;
 }
 
@@ -55,19 +52,22 @@ export interface RunningNode {
 /** Loads the machines and assembles a node. Throws a {@link StartRefusal} if a file exports no machine. */
 export async function assembleNode(
   options: StartOptions,
-  { definitions, reloadable, ...others }: NodeEnvironment,
+  { definitions, dev, ...others }: NodeEnvironment,
 ): Promise<NodeComponents> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
-  const failureLog = reloadable?.failureLog ?? new FailureLog(others.clock, log);
-  const machines =
-    reloadable?.machines ??
-    new Map([...(await openMachines({ files, operationMs, log, failureLog })), ...inlineMachines(definitions)]);
+  const failureLog = dev?.failureLog ?? new FailureLog(others.clock, log);
+  const own =
+    dev === undefined && files.length > 0 ? new MachineFiles({ files, operationMs, log, failureLog }) : undefined;
+  const code = {
+    machines: (await own?.open()) ?? inlineMachines(definitions),
+    machineSource: dev?.files ?? own,
+    isSoleCode: dev !== undefined,
+  };
   const certificates = await openCertificates(options, log).catch((error: unknown) => {
     throw error instanceof TlsError ? new UsageError(error.message) : error;
   });
-  const isSoleCode = reloadable !== undefined;
-  const parts = composeNode(options, { ...others, machines, isSoleCode, failureLog, certificates });
+  const parts = composeNode(options, { ...others, ...code, failureLog, certificates });
   parts.exits.stopping.addEventListener("abort", certificates.watch(others.clock), { once: true });
   if (hasCertificate(options.tls) && options.listen.secure !== true) {
     log.info(

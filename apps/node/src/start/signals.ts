@@ -23,6 +23,11 @@ export function onStopSignal(listener: (signal: NodeJS.Signals) => void): void {
   process.on("SIGHUP", ignore);
 }
 
+/** Calls `listener` on SIGHUP, unless the node runs in a terminal, where SIGHUP means that the terminal has closed. */
+export function onReloadSignal(listener: () => void): void {
+  if (!stopSignals.includes("SIGHUP")) process.on("SIGHUP", listener);
+}
+
 /** Restores the default action of the stop signals, which terminates the process. */
 export function restoreDefaultSignals(): void {
   for (const signal of stopSignals) process.removeAllListeners(signal);

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createTraceState, trace } from "@opentelemetry/api";
@@ -16,10 +16,22 @@ const own = new InMemorySpanExporter();
 let node: NodeProcess;
 let ready: ReadyLine;
 
+const relay = `import { defineMachine } from "@quorate/machine";
+export default defineMachine({
+  name: "relay",
+  initial: "new",
+  transitions: {
+    start: { apply: (state, _, { id }) => ({ state, send: [{ machine: "relay", id: id + "2", transition: "received" }] }) },
+    received: { apply: (state) => ({ state, effects: { x: { type: "mail", onDone: "sent" } } }) },
+    sent: { apply: () => ({ state: "sent" }) },
+  },
+});`;
+
 beforeAll(async () => {
   const variables = { OTEL_EXPORTER_OTLP_ENDPOINT: await receiver.listen() };
   const flags = ["--form", "--name", "n1", "--data-dir", join(folder, "n1"), "--warning-unary-request-duration", "1ms"];
-  node = startNode(flags, variables);
+  writeFileSync(join(folder, "relay.ts"), relay);
+  node = startNode([...flags, "--machines", join(folder, "relay.ts")], variables);
   ready = await node.ready();
   const sampled = { decision: SamplingDecision.RECORD_AND_SAMPLED, traceState: createTraceState("a=1,b=2") };
   const sampler = { shouldSample: () => sampled };
@@ -61,6 +73,22 @@ describe("observability of a node process", () => {
     expect(host?.syncUs).toBeGreaterThan(0);
     await expect.poll(node.stderr).toMatch(/slow operation: .*kv\/greeting.* in accept/);
     client.close();
+  });
+
+  it("follows a request through its messages and effects in one trace", async () => {
+    const client = connect({ endpoints: [ready.grpcUrl] });
+    const worker = client.work("relay", { mail: () => {} });
+    await client.machine("relay", "a").execute("start", undefined, { idempotencyKey: "a" });
+    await expect.poll(() => receiver.spans.map(({ name }) => name)).toContain("relay.sent");
+    await worker.close();
+    client.close();
+    const [request, handler] = [/^quorate execute/, /^relay effect mail$/].map((pattern) =>
+      own.getFinishedSpans().find(({ name }) => pattern.test(name)),
+    );
+    const { traceId } = request!.spanContext();
+    expect(ancestorNames("relay.sent", traceId)).toEqual(["relay.sent", "relay.received", "txn"]);
+    const spanId = receiver.spans.find(({ name }) => name === "relay.received")?.id;
+    expect(handler?.parentSpanContext).toMatchObject({ traceId, spanId });
   });
 
   it("continues its clients' traces over sessions, unary calls and HTTP", { timeout: 60_000 }, async () => {

@@ -27,12 +27,15 @@ import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
 import { type EndedStep, RecentSteps, isStepOfOperation } from "./steps.ts";
 import type { TraceSettings } from "./trace-settings.ts";
-import type { TraceHeaders, Tracing } from "@quorate/services/internal";
+import type { TraceHeaders, Tracing, WorkSpan } from "@quorate/services/internal";
 
 /** How long a shutdown waits for the last spans to be exported. */
 const closeMs = 1_000;
 /** The maximum number of keys whose protocol steps are recorded. */
 const keysMax = 10_000;
+
+/** Reads the trace context that pending work stores, whichever propagator is configured for callers. */
+const storedContext = new W3CTraceContextPropagator();
 
 /** A request that is being served. */
 interface ActiveRequest {
@@ -108,6 +111,24 @@ export class Traces implements Tracing {
     }
   }
 
+  current(): string | undefined {
+    const span = this.#serving.getStore()?.span;
+    return span?.isRecording() === true ? traceparentOf(span) : undefined;
+  }
+
+  resume(name: string, traceparent: string, register: string): WorkSpan | undefined {
+    const parent = storedContext.extract(ROOT_CONTEXT, { traceparent }, defaultTextMapGetter);
+    const options = { kind: SpanKind.CONSUMER, attributes: { "quorate.register": register } };
+    const span = this.#tracer.startSpan(name, options, parent);
+    if (!span.isRecording()) return undefined;
+    const end = (message: string | undefined): void => {
+      if (!span.isRecording()) return;
+      if (message !== undefined) span.setStatus({ code: SpanStatusCode.ERROR, message });
+      span.end();
+    };
+    return { traceparent: traceparentOf(span), end };
+  }
+
   async close(): Promise<void> {
     await withTimeout(systemClock, closeMs, this.#provider.shutdown()).catch(() => undefined);
   }
@@ -137,6 +158,12 @@ export class Traces implements Tracing {
     }
     span.end(endedAtMs);
   }
+}
+
+/** Formats the context of a sampled span. */
+function traceparentOf(span: Span): string {
+  const { traceId, spanId } = span.spanContext();
+  return `00-${traceId}-${spanId}-01`;
 }
 
 function samplerOf({ sampler, ratio }: TraceSettings): Sampler {

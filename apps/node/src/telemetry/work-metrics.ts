@@ -1,8 +1,8 @@
-import type { Services } from "@quorate/services/internal";
+import { type Services, waitingAges } from "@quorate/services/internal";
 import type { MetricRegistry, Sample } from "./registry.ts";
 
 /** The sources of the metrics about messages, effects and failures. */
-export type WorkSources = Pick<Services, "workCounters" | "failureIndex">;
+export type WorkSources = Pick<Services, "workCounters" | "failureIndex" | "effects">;
 
 /** Adds the metrics about messages, effects and failures. Without sources, they have no samples. */
 export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
@@ -28,6 +28,17 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
     "quorate_machine_effects_pending",
     "Effects in this node's store that are waiting or running",
     createCollector(({ workCounters }) => workCounters.effectsPending),
+  );
+  registry.addGauge(
+    "quorate_machine_effect_wait_seconds",
+    "How long the oldest due effect in this node's store has waited to start; it waits for a worker or for its limit",
+    createCollector(({ effects }) =>
+      waitingAges(effects).map(({ machine, type, waitsFor, ageMs }) => [
+        { machine, type, waits_for: waitsFor },
+        ageMs / 1_000,
+      ]),
+    ),
+    ["machine", "type", "waits_for"],
   );
   registry.addScrapedCounter(
     "quorate_machine_failures_total",

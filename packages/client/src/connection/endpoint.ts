@@ -1,4 +1,3 @@
-import { hasWriteOptions } from "@quorate/protos/calls";
 import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import type { OperationKind } from "../classify-failure.ts";
@@ -8,7 +7,7 @@ import { status } from "../status.ts";
 import { waitWithTimeout } from "../wait.ts";
 import { type Call, type CallEvents, createFailure, nodeTimeoutMs } from "./call.ts";
 import type { CallResult, Method } from "./method.ts";
-import { type CallFailure, SessionCall } from "./session-call.ts";
+import { type CallFailure, SessionCall, mayBeUnsupported } from "./session-call.ts";
 import { Session } from "./session.ts";
 import { traceHeadersOf } from "./tracing.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
@@ -38,7 +37,8 @@ export class Endpoint {
   /** The node is draining, so a successful response does not make it preferable again. */
   private isDraining = false;
   private hasSessions = true;
-  private isOutdated = false;
+  /** The kinds of operation of which the node's sessions lack the newer forms. */
+  private readonly outdatedKinds = new Set<string>();
 
   constructor(url: string, transport: Transport) {
     this.url = url;
@@ -102,7 +102,7 @@ export class Endpoint {
 
   /** False if the node is known to support the operation only as a unary call. */
   sessionSupports(operation: SessionOperation): boolean {
-    return this.hasSessions && !(this.isOutdated && hasWriteOptions(operation));
+    return this.hasSessions && !(mayBeUnsupported(operation) && this.outdatedKinds.has(operation.kind));
   }
 
   /** Opens the session ahead of the first operation, if there is a connection. */
@@ -283,7 +283,7 @@ export class Endpoint {
     this.isClusterVerified = false;
     this.isDraining = false;
     this.hasSessions = true;
-    this.isOutdated = false;
+    this.outdatedKinds.clear();
   }
 
   private getOrOpenSession(connection: Connection): Session {
@@ -296,8 +296,8 @@ export class Endpoint {
       silent: () => {
         if (isCurrent()) this.recordFailure();
       },
-      outdated: () => {
-        if (isCurrent()) this.isOutdated = true;
+      outdated: (kind) => {
+        if (isCurrent()) this.outdatedKinds.add(kind);
       },
       doubted: () => this.replaceIfUnresponsive(connection),
       draining: () => {

@@ -1,3 +1,4 @@
+import { hasWriteOptions } from "@quorate/protos/calls";
 import type { SessionAnswer, SessionFailure, SessionHeader, SessionOperation, TxnStep } from "@quorate/protos/contract";
 import type { OperationKind } from "../classify-failure.ts";
 
@@ -41,7 +42,13 @@ export abstract class SessionCall {
 
 /** Whether the operation is a write that is safe to retry. */
 export function isIdempotent(operation: SessionOperation): boolean {
+  if (operation.kind === "completeEffect") return true;
   return (operation.kind === "txn" || operation.kind === "put") && operation.idempotencyKey !== undefined;
+}
+
+/** Whether an earlier release supports the operation only as a unary call. */
+export function mayBeUnsupported(operation: SessionOperation): boolean {
+  return operation.kind === "completeEffect" || operation.kind === "pollEffects" || hasWriteOptions(operation);
 }
 
 /** Returns the size in bytes of the potentially large fields of an operation. */
@@ -53,6 +60,9 @@ export function sizeOf(operation: SessionOperation | TxnStep): number {
       return operation.key.length + operation.value.length;
     case "execute":
       return operation.inputJson.length;
+    case "completeEffect":
+      return operation.outputJson.length;
+    case "pollEffects":
     case "get":
     case "delete":
     case "readState":

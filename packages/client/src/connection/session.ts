@@ -1,12 +1,4 @@
-import {
-  WireWriter,
-  elementsMax,
-  elementsOf,
-  hasWriteOptions,
-  operatePath,
-  readResponses,
-  writeRequest,
-} from "@quorate/protos/calls";
+import { WireWriter, elementsMax, elementsOf, operatePath, readResponses, writeRequest } from "@quorate/protos/calls";
 import type { ReceivedResponse, SessionAnswer, SessionFailure, SessionHeader } from "@quorate/protos/contract";
 import type { Platform, Timer } from "../platform.ts";
 import { createFailure, type Call, type Ended, nodeTimeoutMs } from "./call.ts";
@@ -22,7 +14,7 @@ import {
   sweepMs,
   timeoutMsMax,
 } from "../limits.ts";
-import { SessionCall } from "./session-call.ts";
+import { SessionCall, mayBeUnsupported } from "./session-call.ts";
 import { status } from "../status.ts";
 import { traceHeadersOf } from "./tracing.ts";
 
@@ -44,7 +36,7 @@ export interface SessionEvents {
   /** Called when the node reports that it forwards most of its writes to the member with this URL. */
   hinted(ownerUrl: string): void;
   /** The node runs an older release, whose sessions do not support write options. */
-  outdated(): void;
+  outdated(kind: string): void;
   /** The node is about to stop. */
   draining(): void;
   /** The session accepts no more calls, but pending calls may still complete. */
@@ -248,8 +240,8 @@ export class Session {
     if (result === undefined)
       call.onFailure({ kind: "refused", error: createFailure(status.INTERNAL, "the node sent an empty response") });
     else if (result.kind !== "error") call.onResponse(result, header);
-    else if (isUnknownOperation(result) && hasWriteOptions(call.operation)) {
-      this.events.outdated();
+    else if (isUnknownOperation(result) && mayBeUnsupported(call.operation)) {
+      this.events.outdated(call.operation.kind);
       call.onFailure({ kind: "unsupported" });
     } else call.onFailure({ kind: "refused", error: result });
   }

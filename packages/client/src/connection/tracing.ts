@@ -22,8 +22,7 @@ export function isTracingEnabled(): boolean {
 
 /** Runs an operation in a client span. Every request for the operation carries that span's trace context. */
 export async function runInSpan<Result>(name: string, sent: object, run: () => Promise<Result>): Promise<Result> {
-  api ??= createRequire(import.meta.url)("@opentelemetry/api") as typeof Api;
-  const { SpanKind, SpanStatusCode, trace } = api;
+  const { SpanKind, trace } = loadApi();
   const attributes = { "db.system.name": "quorate", "db.operation.name": name };
   const span = trace.getTracer("@quorate/client").startSpan(`quorate ${name}`, { kind: SpanKind.CLIENT, attributes });
   const { traceId, spanId, traceFlags, traceState } = span.spanContext();
@@ -33,12 +32,36 @@ export async function runInSpan<Result>(name: string, sent: object, run: () => P
   const traceparent = `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
   const tracestate = traceState?.serialize();
   parents.set(sent, tracestate ? { traceparent, tracestate } : { traceparent });
+  return await endAfter(span, run);
+}
+
+/** Runs an effect handler in an active span, which continues the trace in `traceparent` unless that is empty. */
+export function runInConsumerSpan<Result>(
+  name: string,
+  traceparent: string,
+  attributes: Api.Attributes,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  const { ROOT_CONTEXT, SpanKind, TraceFlags, trace } = loadApi();
+  const [, traceId = "", spanId = ""] = traceparent.split("-");
+  // Nodes store only sampled contexts. The active context is not used, because it is that of the worker's poll loop.
+  const remote = { traceId, spanId, traceFlags: TraceFlags.SAMPLED, isRemote: true };
+  const parent = trace.isSpanContextValid(remote) ? trace.setSpanContext(ROOT_CONTEXT, remote) : ROOT_CONTEXT;
+  const options = { kind: SpanKind.CONSUMER, attributes };
+  return trace.getTracer("@quorate/client").startActiveSpan(name, options, parent, (span) => endAfter(span, run));
+}
+
+function loadApi(): typeof Api {
+  return (api ??= createRequire(import.meta.url)("@opentelemetry/api") as typeof Api);
+}
+
+async function endAfter<Result>(span: Api.Span, run: () => Promise<Result>): Promise<Result> {
   try {
     return await run();
   } catch (error) {
-    const { reason, message } = error as { readonly reason?: string; readonly message?: string };
+    const { reason, message } = Object(error) as { readonly reason?: string; readonly message?: string };
     span.setAttribute("error.type", reason ?? "Error");
-    span.setStatus({ code: SpanStatusCode.ERROR, message: message ?? String(error) });
+    span.setStatus({ code: loadApi().SpanStatusCode.ERROR, message: message ?? "" });
     throw error;
   } finally {
     span.end();

@@ -24,18 +24,8 @@ export function callUnary(
   limitMs: number,
   signal: AbortSignal,
 ): Promise<CallResult<OperationResponse>> {
-  const { KV, Machine } = services;
-  const send = async <Request extends object, Response extends { readonly header: ResponseHeaderReceived | null }>(
-    method: Method<Request, Response>,
-    request: Request,
-    toResult: (response: Response) => SessionAnswer,
-  ): Promise<CallResult<OperationResponse>> => {
-    inheritTrace(request, operation);
-    const answer = await endpoint.unary(method, request, limitMs, signal);
-    if (answer.kind !== "answered") return answer;
-    const { response } = answer;
-    return { kind: "answered", response: { answer: toResult(response), header: decodeHeader(response.header) } };
-  };
+  const { Effect, KV, Machine } = services;
+  const send = createSender(endpoint, operation, limitMs, signal);
   switch (operation.kind) {
     case "get":
       return send(KV.Get, operation, ({ value, revision, version }) => {
@@ -79,6 +69,14 @@ export function callUnary(
       return send(Machine.List, operation, ({ states, next, mark }) => {
         return { kind: "listStates", states: states.map(withNumericVersion), next, mark };
       });
+    case "completeEffect":
+      return send(Effect.Complete, operation, ({ accepted }) => ({ kind: "completeEffect", accepted }));
+    case "pollEffects":
+      return send(
+        Effect.Poll,
+        { ...operation, types: [...operation.types], running: [...operation.running] },
+        toPolled,
+      );
     case "txn": {
       const [txn, { idempotencyKey }] = [txnRequestOf(operation), operation];
       return idempotencyKey === undefined
@@ -86,6 +84,24 @@ export function callUnary(
         : send(KV.TxnOnce, { idempotencyKey, txn }, txnAnswerOf);
     }
   }
+}
+
+function createSender(endpoint: Callee, operation: SessionOperation, limitMs: number, signal: AbortSignal) {
+  return async <Request extends object, Response extends { readonly header: ResponseHeaderReceived | null }>(
+    method: Method<Request, Response>,
+    request: Request,
+    toResult: (response: Response) => SessionAnswer,
+  ): Promise<CallResult<OperationResponse>> => {
+    inheritTrace(request, operation);
+    const answer = await endpoint.unary(method, request, limitMs, signal);
+    if (answer.kind !== "answered") return answer;
+    const { response } = answer;
+    return { kind: "answered", response: { answer: toResult(response), header: decodeHeader(response.header) } };
+  };
+}
+
+function toPolled({ effects, cancelled }: ReturnType<typeof services.Effect.Poll.responseDeserialize>): SessionAnswer {
+  return { kind: "pollEffects", effects: effects.map(withNumericVersion), cancelled };
 }
 
 type Put = SessionOperation & { readonly kind: "put" };

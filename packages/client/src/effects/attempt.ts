@@ -1,4 +1,5 @@
 import { type ClaimedEffectReceived, services } from "@quorate/protos/calls";
+import { isTracingEnabled, runInConsumerSpan } from "../connection/tracing.ts";
 import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";
 import { sleep, waitWithTimeout } from "../wait.ts";
@@ -29,6 +30,9 @@ const reportPauseMs = 1_000;
  */
 const handlersKey = Symbol.for("quorate.handlers");
 
+/** An effect from a poll. Its version is a number in a session, and a string in a unary call. */
+export type ClaimedEffect = Omit<ClaimedEffectReceived, "version"> & { readonly version: string | number };
+
 /** The worker that runs an attempt. */
 export interface AttemptOwner {
   readonly runner: Runner;
@@ -39,11 +43,12 @@ export interface AttemptOwner {
 
 /** One attempt of an effect that this worker has claimed. Runs the handler and reports its result to the cluster. */
 export class EffectRun {
-  readonly effect: ClaimedEffectReceived;
+  readonly effect: ClaimedEffect;
   readonly #owner: AttemptOwner;
   readonly #abort = new AbortController();
   readonly #deadline: number;
   #isRunning = true;
+  #hasStarted = false;
   #failureReport: Promise<void> | undefined;
   /** The handler's successful result. */
   #done: Outcome | undefined;
@@ -52,11 +57,21 @@ export class EffectRun {
    * `earlier` is a previous attempt of the same effect in this worker. If it succeeded, its report arrived too late to
    * prevent this attempt, so its result is reported again instead of rerunning the handler.
    */
-  constructor(owner: AttemptOwner, effect: ClaimedEffectReceived, earlier: EffectRun | undefined) {
+  constructor(owner: AttemptOwner, effect: ClaimedEffect, earlier: EffectRun | undefined) {
     if (earlier !== undefined && earlier.effect.attempt < effect.attempt) this.#done = earlier.#done;
     this.#owner = owner;
     this.effect = effect;
     this.#deadline = owner.runner.platform.now() + effect.timeoutMs;
+  }
+
+  /** Whether the handler has yet to be called, because its input is being migrated. */
+  get isPreparing(): boolean {
+    return this.#isRunning && !this.#hasStarted;
+  }
+
+  /** False once the handler has returned or thrown. */
+  get isRunning(): boolean {
+    return this.#isRunning;
   }
 
   /** Aborts the handler's signal, unless the handler has finished. The attempt is not reported as failed. */
@@ -102,7 +117,14 @@ export class EffectRun {
       const version = Number(this.effect.version) || own;
       const migrate = version < own ? migrations.get(type) : undefined;
       const context = { effectId, signal, attempt, id, ...(version < own && { version }), [handlersKey]: handlers };
-      output = await handlers.get(type)?.(migrate === undefined ? input : await migrate(input, version), context);
+      const handle = async (): Promise<unknown> => {
+        const migrated = migrate === undefined ? input : await migrate(input, version);
+        // The attempt may have lost its claim and its permit during the migration.
+        if (migrate !== undefined) signal.throwIfAborted();
+        this.#hasStarted = true;
+        return await handlers.get(type)?.(migrated, context);
+      };
+      output = await (isTracingEnabled() ? this.#runTraced(handle) : handle());
     } catch (error) {
       if (signal.aborted) return undefined;
       this.#warn(error);
@@ -117,6 +139,12 @@ export class EffectRun {
       this.#done = undeliverableOutcome(error);
     }
     return this.#done;
+  }
+
+  #runTraced(handle: () => Promise<unknown>): Promise<unknown> {
+    const [{ machine }, { id, effectId, attempt, type, traceparent }] = [this.#owner.settings, this.effect];
+    const attributes = { "quorate.instance": id, "quorate.effect.id": effectId, "quorate.effect.attempt": attempt };
+    return runInConsumerSpan(`${machine} effect ${type}`, traceparent, attributes, handle);
   }
 
   async #reportWithRetries(first: Outcome): Promise<void> {
@@ -141,10 +169,24 @@ export class EffectRun {
     const { runner, settings, ended: signal } = this.#owner;
     const { id, effectId, claim } = this.effect;
     const name = "effect result";
-    const request = { ...outcome, machine: settings.machine, version: settings.version, id, effectId, claim };
-    if (outcome.kind === "done")
-      await runner.runUnary(name, "idempotent", services.Effect.Complete, request, { signal });
-    else await runner.runUnary(name, "idempotent", services.Effect.Fail, request, { signal });
+    const { machine, version } = settings;
+    if (outcome.kind === "done") {
+      const { outputJson } = outcome;
+      await runner.operate(
+        name,
+        "write",
+        { kind: "completeEffect", machine, version, id, effectId, claim, outputJson },
+        { signal },
+      );
+    } else {
+      await runner.runUnary(
+        name,
+        "idempotent",
+        services.Effect.Fail,
+        { ...outcome, machine, version, id, claim },
+        { signal },
+      );
+    }
   }
 
   #warn(error: unknown): void {

@@ -1,3 +1,4 @@
+import { formatStack } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/calls";
 import { invalidArgument } from "../input/validate.ts";
 import { stringifyExactly } from "./exact-json.ts";
@@ -10,7 +11,9 @@ export interface Failed {
   readonly message: string;
   readonly code: string;
   readonly dataJson: string;
+  readonly stack?: string;
   readonly permanent: boolean;
+  readonly retryAfterMs?: number;
 }
 
 /** How an attempt ended. */
@@ -18,7 +21,9 @@ export type Outcome = { readonly kind: "done"; readonly outputJson: string; read
 
 const messageLengthMax = 1_000;
 const causeLengthMax = 200;
+const causeDepthMax = 4;
 const codeBytesMax = 256;
+const retryAfterMsMax = 24 * 60 * 60_000;
 const outputBytesMax = 128 * 1024;
 const dataBytesMax = 16 * 1024;
 /**
@@ -66,37 +71,63 @@ export const claimLost: Failed = {
 /** The outcome of a handler that threw. It never throws, whatever the value is. */
 export function errorOutcome(thrown: unknown): Failed {
   try {
-    const { message, code, kind } = Object(thrown) as Readonly<Record<string, unknown>>;
-    const isError = thrown instanceof Error || Object.prototype.toString.call(thrown) === "[object Error]";
+    const { message, code, kind, retryAfterMs } = Object(thrown) as Readonly<Record<string, unknown>>;
+    const isError = isErrorObject(thrown);
     const permanent = isError && kind === "quorate-refusal";
-    const dataJson = isError ? serializeErrorFields(thrown as Error, permanent) : toJsonOrEmpty(thrown);
+    const dataJson = isError ? serializeErrorFields(thrown, permanent) : toJsonOrEmpty(thrown);
     const fallback = typeof thrown === "object" && dataJson !== "" ? dataJson : String(thrown);
     return {
       ...failed,
       message: cutText(typeof message === "string" ? message : fallback, messageLengthMax).toWellFormed(),
       code: typeof code === "string" && Buffer.byteLength(code) <= codeBytesMax ? code.toWellFormed() : "",
       dataJson,
+      // A rejection is deliberate and needs no trace, unless it wraps another error, as those of @quorate/xstate do.
+      ...(isError && (!permanent || "cause" in thrown) && { stack: formatStack(thrown) }),
       permanent,
+      retryAfterMs: toWireDelay(retryAfterMs),
     };
   } catch {
     return { ...failed, message: "the handler threw a value that cannot be described" };
   }
 }
 
+function isErrorObject(value: unknown): value is Error {
+  return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
+}
+
+/** Converts an error's `retryAfterMs`. 0 selects the usual backoff, also for the NaN of a header that did not parse. */
+function toWireDelay(ms: unknown): number {
+  return typeof ms === "number" && ms > 0 ? Math.min(Math.ceil(ms), retryAfterMsMax) : 0;
+}
+
 /**
- * Serializes an error's name and its own enumerable fields, omitting fields that are not JSON or exceed the size limit.
+ * Serializes an error's name, its own enumerable fields and its cause, omitting fields that are not JSON or exceed the
+ * size limit. `wrappers` are the errors that this one caused; a cause also includes its message.
  */
-function serializeErrorFields(error: Error, isRejection: boolean): string {
+function serializeErrorFields(error: Error, isRejection: boolean, wrappers: readonly Error[] = []): string {
+  const own = Object.entries(error).filter(([name]) => name !== "cause" && !(isRejection && name === "kind"));
+  const message = wrappers.length > 0 ? cutText(error.message, messageLengthMax) : undefined;
+  const values: [string, unknown][] = [["name", error.name], ["message", message], ...own];
+  const encoded = values.map(([name, value]) => [name, toJsonOrEmpty(value)] as const);
   const fields = new Map<string, string>();
   let bytes = 2;
-  for (const [name, value] of [["name", error.name], ...Object.entries(error)] as [string, unknown][]) {
-    const json = isRejection && name === "kind" ? "" : toJsonOrEmpty(value);
+  for (const [name, json] of [...encoded, ["cause", serializeCause(error, [...wrappers, error])] as const]) {
     const field = `${JSON.stringify(name)}:${json}`;
     if (json === "" || bytes + Buffer.byteLength(field) >= dataBytesMax) continue;
     bytes += Buffer.byteLength(field) + 1;
     fields.set(name, field);
   }
   return `{${[...fields.values()].join(",")}}`;
+}
+
+function serializeCause(error: Error, chain: readonly Error[]): string {
+  try {
+    const { cause } = error;
+    if (!isErrorObject(cause)) return toJsonOrEmpty(cause);
+    return chain.includes(cause) || chain.length > causeDepthMax ? "" : serializeErrorFields(cause, false, chain);
+  } catch {
+    return "";
+  }
 }
 
 /** Serializes a value as JSON. Returns an empty string if the value is not JSON or is too large. */

@@ -1,14 +1,14 @@
 import { backoffMs } from "@quorate/primitives";
-import { type ClaimedEffectReceived, services } from "@quorate/protos/calls";
+import { services } from "@quorate/protos/calls";
 import { offAbort, onAbort } from "../abort.ts";
 import { QuorateError } from "../error.ts";
 import { describeValue, invalidArgument, requireOnly } from "../input/validate.ts";
 import { longPoll } from "../leases/long-poll.ts";
-import { timeoutMsMax } from "../limits.ts";
+import { heartbeatMs, missedHeartbeatsMax, timeoutMsMax } from "../limits.ts";
 import type { Runner } from "../operations/runner.ts";
 import type { Timer } from "../platform.ts";
 import { sleep, waitWithTimeout } from "../wait.ts";
-import { EffectRun, type AttemptOwner, abortGraceMs } from "./attempt.ts";
+import { EffectRun, type AttemptOwner, type ClaimedEffect, abortGraceMs } from "./attempt.ts";
 import { type WorkSettings, countMax } from "./options.ts";
 import { claimLost } from "./outcome.ts";
 
@@ -37,6 +37,14 @@ const pauseMsMax = 5_000;
 const closingMs = 2_000;
 /** The fraction of the TTL that remains on the lease when a poll returns. */
 const safeTtlFraction = 0.9;
+/** A failover fails one short poll. After this many in a row, the worker reports the error and pauses them. */
+const shortPollFailuresMax = 3;
+const shortPollPauseMs = 60_000;
+
+interface Polled {
+  readonly effects: readonly ClaimedEffect[];
+  readonly cancelled: readonly string[];
+}
 
 const openWorkers = new WeakMap<Runner, Set<Worker>>();
 
@@ -65,6 +73,11 @@ export class PollingWorker implements Worker {
   #interrupt = new AbortController();
   #isWaitingForSlot = false;
   #renewedAt = 0;
+  #pollCount = 0;
+  /** Whether the last poll returned effects. */
+  #isBusy = false;
+  #shortPollFailures = 0;
+  #shortPollsResumeAt = 0;
   #expiry: Timer | undefined;
   #closed: Promise<void> | undefined;
   #isClosing = false;
@@ -160,20 +173,71 @@ export class PollingWorker implements Worker {
       await sleep(this.#runner.platform, this.#claimed.size > 0 ? Math.min(slotWaitMs, dueInMs) : slotWaitMs, signal);
       if (signal.aborted) return;
     }
-    const endsAt = this.#claimed.size > 0 ? this.#renewedAt + ttlMs / 5 : Number.POSITIVE_INFINITY;
-    const wait = { name: "effect poll", method: services.Effect.Poll, request: this.#buildPollRequest(limit), endsAt };
     const earlier = new Map([...this.#attempts.values()].map(({ attempt }) => [attempt.effect.effectId, attempt]));
-    const { effects, cancelled } = await longPoll(this.#runner, wait, { signal });
+    // A poll without capacity must be cancellable, so it is never a short one.
+    const isShort = this.#isBusy && limit > 0 && this.#runner.platform.now() >= this.#shortPollsResumeAt;
+    const polled = isShort ? await this.#pollInSession(limit, signal) : await this.#longPoll(limit, signal);
+    this.#isBusy = polled !== undefined && polled.effects.length > 0;
+    if (polled === undefined) return;
+    const { effects, cancelled } = polled;
     if (this.#ended.signal.aborted) return;
     for (const claim of cancelled) this.#cancelAttempt(this.#attempts.get(claim)?.attempt, "the effect was cancelled");
     if (!this.#isClosing) for (const effect of effects) this.#startAttempt(effect, earlier.get(effect.effectId));
     this.#recordRenewal();
+    // The next poll confirms that the handlers have started (R36), and building it should not delay them.
+    if (effects.length > 0) await new Promise<void>((resolve) => this.#runner.platform.defer(resolve));
+  }
+
+  #longPoll(limit: number, signal: AbortSignal): Promise<Polled> {
+    const { ttlMs } = this.#settings;
+    const endsAt = this.#claimed.size > 0 ? this.#renewedAt + ttlMs / 5 : Number.POSITIVE_INFINITY;
+    const request = this.#buildPollRequest(limit);
+    // A repeated request is a new poll, which releases the permits of the response that was lost.
+    const onAbandoned = (): void => void (request.sequence = ++this.#pollCount);
+    const wait = { name: "effect poll", method: services.Effect.Poll, request, endsAt, onAbandoned };
+    return longPoll(this.#runner, wait, { signal });
+  }
+
+  /** Makes a short poll, which costs less than a unary call. After an error, a long poll finds a node or the cause. */
+  async #pollInSession(limit: number, signal: AbortSignal): Promise<Polled | undefined> {
+    // A frozen node must be detected in time to renew the lease elsewhere. Slower rounds need long polls.
+    const timeoutMs = Math.min(Math.floor(this.#settings.ttlMs / 3), missedHeartbeatsMax * heartbeatMs);
+    const operation = {
+      kind: "pollEffects",
+      ...this.#buildPollRequest(limit),
+      waitMs: Math.floor(timeoutMs / 4),
+    } as const;
+    try {
+      const polled = await this.#runner.operate("effect poll", "write", operation, { timeoutMs, signal });
+      this.#shortPollFailures = 0;
+      return polled;
+    } catch (error) {
+      if (!signal.aborted && ++this.#shortPollFailures >= shortPollFailuresMax) {
+        this.#shortPollsResumeAt = this.#runner.platform.now() + shortPollPauseMs;
+        this.#settings.report(error);
+      }
+      return undefined;
+    }
   }
 
   #buildPollRequest(limit: number) {
     const { machine, version, handlers, ttlMs } = this.#settings;
-    const running = [...this.#claimed].map(({ effect: { id, claim } }) => ({ id, claim }));
-    return { machine, version, types: [...handlers.keys()], limit, worker: this.#id, ttlMs, running };
+    const running = [...this.#claimed].map(({ effect: { id, claim }, isRunning, isPreparing }) => ({
+      id,
+      claim,
+      finished: !isRunning,
+      preparing: isPreparing,
+    }));
+    return {
+      machine,
+      version,
+      types: [...handlers.keys()],
+      limit,
+      worker: this.#id,
+      ttlMs,
+      running,
+      sequence: ++this.#pollCount,
+    };
   }
 
   /**
@@ -194,7 +258,7 @@ export class PollingWorker implements Worker {
     if (attempt !== undefined && this.#claimed.delete(attempt)) attempt.abort(why);
   }
 
-  #startAttempt(effect: ClaimedEffectReceived, earlier: EffectRun | undefined): void {
+  #startAttempt(effect: ClaimedEffect, earlier: EffectRun | undefined): void {
     const attempt = new EffectRun(this.#owner, effect, earlier);
     const releaseSlot = (): void => {
       this.#active.delete(attempt);

@@ -22,7 +22,10 @@ export interface Leases {
   grant(ttlMs: number, options?: CallOptions): Promise<{ readonly id: string; readonly ttlMs: number }>;
   /** Renews a lease, restarting its TTL. Resolves with the TTL in milliseconds. */
   keepAlive(id: string, options?: CallOptions): Promise<number>;
-  /** Revokes a lease, deleting its keys and releasing its locks. Resolves with whether the lease existed. */
+  /**
+   * Revokes a lease, deleting its keys and releasing its locks. Resolves with whether the last attempt found the lease,
+   * which is false if an earlier attempt revoked it and then timed out. In both cases the lease is gone.
+   */
   revoke(id: string, options?: CallOptions): Promise<boolean>;
   /** Returns a lease's TTL, remaining time and keys. */
   status(id: string, options?: CallOptions): Promise<LeaseStatus>;

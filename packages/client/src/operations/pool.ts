@@ -106,6 +106,11 @@ export class EndpointPool {
     }
   }
 
+  /** Whether the client may connect to a URL that a node advertises. */
+  permits(url: string): boolean {
+    return this.seeds.includes(url) || this.filterAdvertised([url]).length > 0;
+  }
+
   private filterAdvertised(advertised: readonly string[]): readonly string[] {
     return this.discovery ? advertised.filter((url) => !isDowngrade(url, this.seeds)) : [];
   }

@@ -4,7 +4,14 @@ import type { QuorateError } from "../error.ts";
 export type Target =
   | { readonly key: string }
   | { readonly prefix: string }
-  | { readonly machine: { readonly name: string; readonly id?: string; readonly prefix?: string } };
+  | {
+      readonly machine: {
+        readonly name: string;
+        readonly id?: string;
+        readonly prefix?: string;
+        readonly results?: boolean;
+      };
+    };
 
 /** A watch event from a node. `value` may be a view of a larger buffer. */
 export interface Told {
@@ -13,6 +20,8 @@ export interface Told {
   readonly key: string;
   /** The key's value, or the instance's state as JSON. */
   readonly value: Uint8Array;
+  /** Set if `value` is a final state: the output of the transition that deleted the instance. */
+  readonly outputJson?: string | undefined;
   readonly revision: string;
   readonly version: number;
   readonly position: string;

@@ -295,6 +295,8 @@ export type ReconfigureRequest = ChangeRequest;
 export interface Replica {
   /** Returns this node's local state, without contacting other nodes. */
   status(): ReplicaStatus;
+  /** Returns these fields of the status without computing the others. */
+  membership?(): Pick<ReplicaStatus, "cluster" | "configuration">;
   /**
    * Returns this node's current role, or undefined if its store is blank or retired. It is cheap enough to call for every
    * request. A witness or suspended voter rejects data operations and `reconfigure` with NOT_READY.

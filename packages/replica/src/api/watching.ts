@@ -10,6 +10,8 @@ export interface WatchQuery extends KeyRange {
    * a `reset`, followed by the full contents.
    */
   readonly after?: string | undefined;
+  /** Send `progress` events only on request, so that an idle watch costs no CPU time. */
+  readonly isQuiet?: boolean;
   readonly filter?: WatchFilter | undefined;
 }
 

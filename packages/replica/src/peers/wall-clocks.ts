@@ -46,7 +46,7 @@ export class WallClocks {
     if (now - (this.#reportedAtMs.get(store) ?? Number.NEGATIVE_INFINITY) < reportIntervalMs) return noFields;
     this.#reportedAtMs.set(store, now);
     const wallMs = this.#clock.wall();
-    const { times, members } = this.#knownClocks();
+    const { times, members } = this.#knownClocks(now);
     return members > 0 && times.length === members
       ? { wallMs, agreedMs: now + majorityTime(times, members) }
       : { wallMs };
@@ -75,37 +75,47 @@ export class WallClocks {
    * expiry computed from it never fires early.
    */
   timeAtMost(): number | undefined {
-    return this.#clusterTime((times, members) => times.toReversed()[majority(members) - 1] as number);
+    return this.#clusterTime((times, members) => times.at(-majority(members)) as number);
   }
 
   #clusterTime(choose: (times: readonly number[], members: number) => number): number | undefined {
-    const { times, members } = this.#knownClocks();
+    const now = this.#clock.now();
+    const { times, members } = this.#knownClocks(now);
     if (members === 0) return undefined;
     // With one clock wrong and another unknown, it is impossible to decide which of two readings is right.
     const isUnsure = times.length < members;
-    if (isUnsure && this.#agreed !== undefined) return this.#clock.now() + this.#agreed;
-    return times.length < majority(members) ? undefined : this.#clock.now() + choose(times, members);
+    if (isUnsure && this.#agreed !== undefined) return now + this.#agreed;
+    return times.length < majority(members) ? undefined : now + choose(times, members);
   }
 
   /** Returns the known clocks of the members, latest first. */
-  #knownClocks(): { readonly times: readonly number[]; readonly members: number } {
+  #knownClocks(now: number): { readonly times: readonly number[]; readonly members: number } {
     const configuration = this.#configuration();
     const ownMs = this.#clock.wall?.();
     if (configuration === undefined || ownMs === undefined) return { times: [], members: 0 };
-    const now = this.#clock.now();
-    const reporting = membersOf(configuration).filter(({ store }) => !this.#reportsNoTime(store, now));
-    const times = reporting.flatMap(({ store }) =>
-      store === this.#self ? ownMs - now : (this.#clocks.get(store) ?? []),
-    );
-    return { times: times.toSorted((a, b) => b - a), members: reporting.length };
+    const times: number[] = [];
+    let members = 0;
+    for (const { store } of membersOf(configuration)) {
+      const time = store === this.#self ? ownMs - now : this.#clocks.get(store);
+      if (time !== undefined) insertDescending(times, time);
+      if (time !== undefined || !this.#reportsNoTime(store, now)) members++;
+    }
+    return { times, members };
   }
 
   #reportsNoTime(store: StoreId, now: number): boolean {
     const process = this.#processes.get(store);
-    return process !== undefined && !this.#clocks.has(store) && now - process.sinceMs > reportTimeoutMs;
+    return process !== undefined && now - process.sinceMs > reportTimeoutMs;
   }
 }
 
 function majorityTime(times: readonly number[], members: number): number {
   return times[majority(members) - 1] as number;
+}
+
+/** Every transition reads the time, and for a few elements this is much faster than `sort`. */
+function insertDescending(times: number[], time: number): void {
+  let index = times.length;
+  for (; index > 0 && (times[index - 1] as number) < time; index--) times[index] = times[index - 1] as number;
+  times[index] = time;
 }

@@ -37,6 +37,12 @@ interface WatchedRange {
 /** How long a range stays subscribed after its last watcher leaves, in case the watcher reconnects. */
 const lingerMs = 30_000;
 
+/** The maximum number of ranges without watchers. Short watches of distinct keys would otherwise accumulate. */
+const lingeringMax = 1_000;
+
+/** Narrowing the subscription visits every range, so it is delayed by this much for each of them. */
+const narrowingMsPerRange = 0.5;
+
 /** The interval of unsolicited progress events. */
 const progressIntervalMs = 5_000;
 
@@ -63,19 +69,27 @@ export class Learner {
   readonly #watched = new Map<string, WatchedRange>();
   readonly #index = new RangeIndex<RangeLearner>();
   readonly #changed = new Set<WatchedRange>();
+  /** The ranges without watchers, oldest first. */
+  readonly #lingering = new Set<WatchedRange>();
+  /** Every new watch causes responses, which must not wake the thousands of ranges that may be idle. */
+  readonly #awaitingResponse = new Set<RangeLearner>();
+  /** The watchers that get periodic progress events. */
+  readonly #periodic = new Set<Watcher>();
   /** A range that covers all watched ranges. */
   #coveringRange: KeyRange | undefined;
-  #isNarrowingDue = false;
+  readonly #narrowingTimer: Timer;
   #position = 0;
   #lastId = 0;
   #isWakeupDue = false;
-  #hasStreamChanged = false;
+  #hasResponse = false;
+  #hasGap = false;
   readonly #progressTimer: Timer;
   #isStopped = false;
 
   constructor(options: LearnerOptions) {
     this.#options = options;
     this.#progressTimer = new Timer(options.clock, () => this.#sendPeriodicProgress());
+    this.#narrowingTimer = new Timer(options.clock, () => this.#narrowSubscription());
     const position = () => this.#position;
     this.#commitDetector = new CommitDetector({
       ...options,
@@ -86,19 +100,20 @@ export class Learner {
     this.#streams = new Streams({
       ...options,
       onAcceptReported: (store, key, ballot) => this.#commitDetector.onAcceptReported(store, key, ballot),
-      onChange: () => this.#scheduleWakeup(true),
+      onChange: (hasGap) => this.#scheduleWakeup(hasGap ? "gap" : "response"),
     });
     options.currentConfiguration.onAdopted(() => this.#onConfigurationChange());
   }
 
   /** Starts a watch on a key range. See `Replica.watch`. */
-  watch({ from, end, keysOnly = false, after, filter }: WatchQuery): Watch {
+  watch({ from, end, keysOnly = false, after, filter, isQuiet = false }: WatchQuery): Watch {
     if (!from.isWellFormed() || end?.isWellFormed() === false) {
       throw notAppliedError("INVALID_ARGUMENT", "the bounds of a key range must be well-formed Unicode");
     }
     const watched = this.#getOrStartRange({ from, end }, filter);
     watched.cancelEnd?.();
     watched.cancelEnd = undefined;
+    this.#lingering.delete(watched);
     const { process } = this.#options;
     const formatPosition = (position: number) => `${process}.${watched.id}.${position}`;
     const watcher = new Watcher({
@@ -110,6 +125,7 @@ export class Learner {
       onClose: (closed) => this.#onWatcherClosed(watched, closed),
     });
     watched.watchers.add(watcher);
+    if (!isQuiet) this.#periodic.add(watcher);
     this.#progressTimer.start(progressIntervalMs);
     return watcher;
   }
@@ -149,7 +165,7 @@ export class Learner {
       return this.#failAllWatches(error);
     }
     this.#streams.restart();
-    this.#scheduleWakeup(true);
+    this.#scheduleWakeup("gap");
   }
 
   #getOrStartRange(range: KeyRange, filter: WatchFilter | undefined): WatchedRange {
@@ -157,7 +173,7 @@ export class Learner {
     const known = this.#watched.get(name);
     if (known !== undefined) return known;
     this.#coveringRange = this.#coveringRange === undefined ? range : coveringRangeOf(this.#coveringRange, range);
-    const rangeLearner = new RangeLearner({
+    const rangeLearner: RangeLearner = new RangeLearner({
       ...this.#options,
       range,
       filter,
@@ -169,9 +185,10 @@ export class Learner {
       scanSlots: this.#scanSlots,
       position: () => this.#position,
       nextPosition: () => ++this.#position,
+      onAwaitsResponse: () => this.#awaitingResponse.add(rangeLearner),
       onChange: () => {
         this.#changed.add(watched);
-        this.#scheduleWakeup(false);
+        this.#scheduleWakeup("events");
       },
     });
     const watched: WatchedRange = { id: ++this.#lastId, rangeLearner, watchers: new Set(), cancelEnd: undefined };
@@ -183,9 +200,12 @@ export class Learner {
 
   #onWatcherClosed(watched: WatchedRange, watcher: Watcher): void {
     watched.watchers.delete(watcher);
+    this.#periodic.delete(watcher);
     if (watched.watchers.size > 0 || this.#isStopped) return;
     watched.cancelEnd?.();
     watched.cancelEnd = this.#options.clock.after(lingerMs, () => this.#dropRange(watched));
+    const [oldest] = this.#lingering.add(watched);
+    if (oldest !== undefined && this.#lingering.size > lingeringMax) this.#dropRange(oldest);
   }
 
   #dropRange(watched: WatchedRange): void {
@@ -193,53 +213,48 @@ export class Learner {
     cancelEnd?.();
     rangeLearner.stop();
     this.#changed.delete(watched);
+    this.#lingering.delete(watched);
+    this.#awaitingResponse.delete(rangeLearner);
     if (!this.#watched.delete(rangeKeyOf(rangeLearner))) return;
     this.#index.remove(rangeLearner.range, rangeLearner);
-    this.#narrowSubscription();
+    if (this.#watched.size > 0) return this.#narrowingTimer.start(Math.floor(this.#watched.size * narrowingMsPerRange));
+    this.#coveringRange = undefined;
+    this.#streams.narrow(undefined);
+    this.#commitDetector.clear();
+    this.#proposals.clear();
+    this.#progressTimer.cancel();
+    this.#narrowingTimer.cancel();
   }
 
-  /** Narrows the subscription to the remaining ranges, at most once per tick. */
+  /** Narrows the subscription to the remaining ranges, of which there is at least one. */
   #narrowSubscription(): void {
-    if (this.#watched.size === 0) {
-      this.#coveringRange = undefined;
-      this.#streams.narrow(undefined);
-      this.#commitDetector.clear();
-      this.#proposals.clear();
-      this.#progressTimer.cancel();
-    }
-    if (this.#isNarrowingDue || this.#watched.size === 0) return;
-    this.#isNarrowingDue = true;
-    this.#options.clock.defer(() => {
-      this.#isNarrowingDue = false;
-      const ranges = [...this.#watched.values()].map(({ rangeLearner }) => rangeLearner.range);
-      if (ranges.length === 0) return;
-      this.#coveringRange = ranges.reduce(coveringRangeOf);
-      this.#streams.narrow(this.#coveringRange);
-    });
+    this.#coveringRange = [...this.#watched.values()]
+      .map(({ rangeLearner }) => rangeLearner.range)
+      .reduce(coveringRangeOf);
+    this.#streams.narrow(this.#coveringRange);
   }
 
-  /**
-   * Wakes watchers and range learners once per tick. `hasStreamChanged` is true if members replied or a gap was
-   * detected.
-   */
-  #scheduleWakeup(hasStreamChanged: boolean): void {
-    this.#hasStreamChanged ||= hasStreamChanged;
+  /** Wakes watchers and range learners once per tick. After a gap, any range may need a new scan. */
+  #scheduleWakeup(cause: "events" | "response" | "gap"): void {
+    this.#hasResponse ||= cause === "response";
+    this.#hasGap ||= cause === "gap";
     if (this.#isWakeupDue) return;
     this.#isWakeupDue = true;
     this.#options.clock.defer(() => {
       const changed = [...this.#changed];
-      const watched = this.#hasStreamChanged ? this.#watched.values() : [];
+      const watched = this.#hasGap ? this.#watched.values() : [];
+      const awaiting = this.#hasResponse ? [...this.#awaitingResponse] : [];
+      if (this.#hasResponse) this.#awaitingResponse.clear();
       this.#changed.clear();
-      this.#isWakeupDue = false;
-      this.#hasStreamChanged = false;
+      [this.#isWakeupDue, this.#hasResponse, this.#hasGap] = [false, false, false];
       for (const { watchers } of changed) for (const watcher of watchers) watcher.wakeUp();
       for (const { rangeLearner } of watched) rangeLearner.wake();
+      for (const rangeLearner of awaiting) rangeLearner.wake();
     });
   }
 
   #sendPeriodicProgress(): void {
-    for (const { watchers } of this.#watched.values())
-      for (const watcher of watchers) watcher.schedulePeriodicProgress();
+    for (const watcher of this.#periodic) watcher.schedulePeriodicProgress();
     this.#progressTimer.start(progressIntervalMs);
   }
 

@@ -33,6 +33,8 @@ export interface RangeLearnerOptions {
   readonly position: () => number;
   /** Called when there are new events for watchers. */
   readonly onChange: () => void;
+  /** Requests one call of `wake` after the next response of a member. Otherwise only a gap causes one. */
+  readonly onAwaitsResponse?: () => void;
 }
 
 /** The page sizes of a scan: for a single key, for the first page of a range, and for later pages. */
@@ -183,8 +185,13 @@ export class RangeLearner {
       const isAwaited = this.#isAwaited || this.#options.streams.isSupported;
       const remainingMs = endedAtMs + (isAwaited ? leastMs : pollMs) - clock.now();
       if (remainingMs <= 0) return;
-      await this.#wakeup.wait(remainingMs);
+      await this.#waitForResponse(remainingMs);
     }
+  }
+
+  #waitForResponse(timeoutMs?: number): Promise<void> {
+    this.#options.onAwaitsResponse?.();
+    return this.#wakeup.wait(timeoutMs);
   }
 
   /** Whether every value chosen since the last scan has been or will be reported. */
@@ -211,7 +218,7 @@ export class RangeLearner {
     const number = streams.requestAcknowledgement();
     while (!this.#isStopped && this.#isCovered) {
       if (this.#hasScanQuorumAcked(number)) return true;
-      await this.#wakeup.wait();
+      await this.#waitForResponse();
     }
     return false;
   }
@@ -221,7 +228,7 @@ export class RangeLearner {
     const { streams, clock, number, scanSlots } = this.#options;
     const endMs = clock.now() + timeoutMs;
     while (streams.isSupported && !streams.hasQuorum(number) && clock.now() < endMs && !this.#isStopped) {
-      await this.#wakeup.wait(endMs - clock.now());
+      await this.#waitForResponse(endMs - clock.now());
     }
     return scanSlots.run(() => this.#scanRange());
   }

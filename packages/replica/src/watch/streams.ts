@@ -16,8 +16,8 @@ export interface StreamsOptions {
   readonly clock: Clock;
   /** A store accepted this ballot for a key. */
   readonly onAcceptReported: (store: StoreId, key: string, ballot: Ballot) => void;
-  /** Called when an awaited response may have arrived, or a notification was missed. */
-  readonly onChange: () => void;
+  /** Called when an awaited response may have arrived, or a notification was missed (`hasGap`). */
+  readonly onChange: (hasGap: boolean) => void;
 }
 
 /** The notification stream from one member. */
@@ -145,7 +145,7 @@ export class Streams {
     }
     this.#pollTimer.cancel();
     this.#pollTimer.start(pollMs);
-    if (hasGap) onChange();
+    if (hasGap) onChange(true);
   }
 
   #openStream(member: Member): Stream {
@@ -170,6 +170,7 @@ export class Streams {
     // Report the accepts before recording the response, because callers that wait for it rely on all earlier
     // notifications.
     for (const [index, key] of body.keys.entries()) onAcceptReported(store, key, body.ballots[index] as Ballot);
-    if (stream.gaps.receive(body, stream.receivedAtMs)) onChange();
+    const { run } = stream.gaps;
+    if (stream.gaps.receive(body, stream.receivedAtMs)) onChange(stream.gaps.run !== run);
   }
 }

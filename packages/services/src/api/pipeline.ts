@@ -6,7 +6,7 @@ import { anyUser } from "../auth/required-permissions.ts";
 import { denialReasonFor } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../base/deadline.ts";
-import type { ServiceError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { toClientError } from "./failure.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
@@ -70,6 +70,7 @@ export class Pipeline {
     this.#running.set(call, true);
     this.#services.inFlight.begin();
     if (!this.#isSweeping) this.#scheduleSweep();
+    const { generation } = context.code;
     const result =
       call.bytes > smallBytes
         ? this.#admitAndRun(context, operation, input, call)
@@ -78,7 +79,10 @@ export class Pipeline {
       (output) => {
         if (this.#finishCall(call)) call.resolve(output);
       },
-      (error: unknown) => this.#failCall(call, error),
+      (error: unknown) => {
+        if (!isOutdated(error)) return this.#failCall(call, error);
+        void this.#retryAfterReload(call, error, generation, () => this.#runTraced(context, operation, input, call));
+      },
     );
   }
 
@@ -101,6 +105,31 @@ export class Pipeline {
   /** Fails the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
   abandon(matches: (call: Call) => boolean): void {
     for (const call of this.#running.keys()) if (matches(call)) this.#failCall(call, deadlineExceededError());
+  }
+
+  /**
+   * Repeats a call that met the state of a newer machine version, if a reload has replaced the code that it began with
+   * or is about to. It starts from the beginning, so that the new code validates its input (R30).
+   */
+  async #retryAfterReload<Output>(
+    call: PendingCall<Output>,
+    outdated: ServiceError,
+    startGeneration: number,
+    run: () => Promise<Output>,
+  ): Promise<void> {
+    const { code } = this.#services;
+    if (code.generation === startGeneration)
+      await code.waitForUpgrade(outdated.metadata["machine"] ?? "", call.deadline);
+    const { generation } = code;
+    if (generation === startGeneration) return this.#failCall(call, outdated);
+    try {
+      this.#throwIfAbandoned(call);
+      const output = await run();
+      if (this.#finishCall(call)) call.resolve(output);
+    } catch (error) {
+      if (isOutdated(error)) await this.#retryAfterReload(call, error, generation, run);
+      else this.#failCall(call, error);
+    }
   }
 
   async #admitAndRun<Input, Output>(
@@ -220,6 +249,10 @@ export function authorize<Input>(
   const refresh =
     peer === "ca" || rule.isLocal?.(input) === true ? access.refreshIfPossible() : access.refreshIfStale();
   return refresh === undefined ? check() : refresh.then(check);
+}
+
+function isOutdated(error: unknown): error is ServiceError {
+  return error instanceof ServiceError && error.reason === "MACHINE_OUTDATED" && error.outcome === "not-applied";
 }
 
 function runOperation<Input, Output>(

@@ -1,6 +1,7 @@
 import type { SessionOperation } from "@quorate/protos/codecs";
 import type { RequestContext } from "../assembly/services.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
+import { Deployment } from "./operations/deployment.ts";
 import { Maintenance, registers } from "./operations/maintenance.ts";
 import { operationFor } from "./operations/session.ts";
 import { Standby } from "./operations/standby.ts";
@@ -14,12 +15,13 @@ export interface ReceivedOperation extends Pick<Call, "name" | "idempotencyKey">
   readonly encode: (output: unknown) => Uint8Array;
 }
 
-/** The operations that describe the node that receives them. */
+/** The operations that describe or change the node that receives them. */
 const nodeLocalOperations: ReadonlySet<unknown> = new Set([
   Maintenance.Status,
   Maintenance.Examine,
   Maintenance.Inspect,
   registers,
+  ...Object.values(Deployment),
   Standby.Heartbeat,
 ]);
 

@@ -30,12 +30,14 @@ import { LocalRole } from "../cluster/directory/local-role.ts";
 import { serveAnnouncement } from "../actors/effects/announcements.ts";
 import { createEffectTasks } from "../actors/effects/background.ts";
 import { EffectIndex } from "../actors/effects/effect-index.ts";
+import { limiterCommands } from "../actors/effects/limiter.ts";
 import { failurePrefix } from "../actors/failures/failure-id.ts";
 import { FailureIndex } from "../actors/failures/failure-index.ts";
 import { runForwardedTxn } from "../idempotency/coordinator.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../locks/commands.ts";
 import { leasePrefix, timePrefix } from "../leases/content.ts";
+import { describeTtlExcess } from "../leases/countdown-limit.ts";
 import { createExpiredDeleter } from "../leases/delete-expired.ts";
 import { createExpiryRanker } from "../leases/expiry-rank.ts";
 import { LeaseExpiry } from "../leases/expiry.ts";
@@ -50,8 +52,10 @@ import { MessageDispatcher } from "../actors/messages/dispatcher.ts";
 import type { Connect } from "../cluster/standby/port.ts";
 import { VoterProxy } from "../cluster/standby/voter-proxy.ts";
 import { transitionCommands } from "../actors/transitions/commands.ts";
+import { asExpiringKey } from "../actors/transitions/final-result.ts";
 import { FailureLog } from "../actors/transitions/failure-log.ts";
 import type { Machines, TransitionHost } from "../actors/transitions/hosted-machine.ts";
+import { MachineCode, type MachineSource } from "../actors/transitions/machine-code.ts";
 import type { TxnContext } from "../txn/plan.ts";
 import { Reservations } from "../txn/reservations.ts";
 import { Router } from "../txn/router.ts";
@@ -68,6 +72,8 @@ export interface ServicesOptions {
   readonly log: Logger;
   /** The state machines that this node runs. Default: none. */
   readonly machines?: Machines;
+  /** Supplies the code that replaces `machines` in a reload. If it is omitted, the code is fixed. */
+  readonly machineSource?: MachineSource | undefined;
   /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
   /** The log of failed transitions. Pass it if the machine runner reports to the same log. */
@@ -111,7 +117,6 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly autopilot: Autopilot;
   readonly failureIndex: FailureIndex;
   readonly messages: MessageDispatcher;
-  readonly effects: EffectIndex;
   readonly inFlight: InFlight;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
@@ -140,12 +145,15 @@ const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
 
 /** Assembles the services of a node. They reject requests with NOT_READY until `start` is called. */
 export function createServices(options: ServicesOptions): Services {
-  const { name, clock, random, log, machines = new Map(), requestTimeoutMs = 5_000, budgets } = options;
-  const { valueBytesMax = 1024 * 1024 } = options;
+  const { name, clock, random, log, requestTimeoutMs = 5_000, budgets } = options;
+  const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3 } = options;
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
   const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };
-  const { role, directory, relay, access } = createMembershipServices(base, options, () => attached !== undefined);
+  const code = new MachineCode(base, options.machines ?? new Map(), options.machineSource);
+  const { machines } = code;
+  const membership = createMembershipServices(base, { ...options, machines }, () => attached !== undefined);
+  const { role, directory, access } = membership;
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const autopilot = new Autopilot({ ...base, role, directory, machines });
   const [failureIndex, messages] = [new FailureIndex(leaseExpiry), new MessageDispatcher(clock)];
@@ -158,13 +166,12 @@ export function createServices(options: ServicesOptions): Services {
     lockMaintenance: new LockMaintenance(clock, hasLease),
   };
   const health = createHealthMonitor({ ...base, access, role }, { watchers, effects, ...locks }, options.onHealth);
+  const limits = { valueBytesMax, ttlBytesMax, describeTtlExcess: () => describeTtlExcess(services, ttlBytesMax) };
   const services: Services = {
     ...base,
-    access,
-    role,
-    directory,
-    relay,
+    ...membership,
     autopilot,
+    code,
     machines,
     watchers,
     ...followers,
@@ -174,8 +181,7 @@ export function createServices(options: ServicesOptions): Services {
     version: options.version ?? "0.0.0",
     insecure: options.insecure ?? false,
     reconfigTimeoutMs: options.reconfigTimeoutMs ?? 10_000,
-    valueBytesMax,
-    ttlBytesMax: options.ttlBytesMax ?? 1024 ** 3,
+    ...limits,
     isSoleCode: options.isSoleCode,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     workCounters,
@@ -188,7 +194,7 @@ export function createServices(options: ServicesOptions): Services {
     host: options.host ?? noDiagnostics,
     replicaOptions: {
       attention: createWriteSubscription({ ...followers, access, autopilot, directory }, locks, log),
-      commands: createCommandHandler(machines, { ...base, machines, valueBytesMax }),
+      commands: createCommandHandler(machines, { ...base, machines, ...limits }),
       // A request with an unknown protocol byte goes to the transaction handler, which rejects it as an unknown format.
       onRelay: (request, origin, deadline) =>
         (peerHandlers[request[0] ?? 0] ?? runForwardedTxn)(services, request, origin, deadline),
@@ -208,6 +214,7 @@ export function createServices(options: ServicesOptions): Services {
 
 function stopAll(services: Services): void {
   services.health.stop();
+  services.code.stop();
   services.directory.stop();
   services.relay.stop();
   services.autopilot.stop();
@@ -268,7 +275,7 @@ function createMembershipServices(
   const role = new LocalRole(() => (isAttached() ? replica().status() : undefined), zone);
   const shared = { ...base, role, access: () => access };
   const directory: Directory = new Directory({ ...shared, isVoter: () => role.current === "voter" });
-  const names = [...(machines?.keys() ?? [])];
+  const names = (): readonly string[] => [...(machines?.keys() ?? [])];
   const relay: VoterProxy = new VoterProxy({ ...shared, directory, connect, token, peerKeys, machines: names });
   const access: Access = new Access({
     clock,
@@ -293,7 +300,13 @@ function createMembershipServices(
 
 /** Returns the handler for commands that other nodes forward. It declines unknown kinds. */
 export function createCommandHandler(machines: Machines, host?: TransitionHost): Commands {
-  const handlers = { ...kvCommands, ...lockCommands, ...deleteStateCommands, ...transitionCommands(machines, host) };
+  const handlers = {
+    ...kvCommands,
+    ...lockCommands,
+    ...limiterCommands,
+    ...deleteStateCommands,
+    ...transitionCommands(machines, host),
+  };
   return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
 }
 
@@ -334,6 +347,7 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
       else if (key.startsWith(machinePrefix)) {
         try {
           for (const follower of [alarms, messages, effects]) follower.stored(key, current, isOwn);
+          leaseExpiry.stored(key, asExpiringKey(current));
         } catch (error) {
           // Release 0.2.0 stored restored instance metadata without validating it. Throwing would stop every voter, at
           // every start.
@@ -352,6 +366,7 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
  * is a member.
  */
 function startSchedulers(node: RequestContext): void {
+  node.code.onActivated = () => resumeAfterReload(node);
   node.leaseExpiry.begin({
     rankOf: createExpiryRanker(node),
     end: createExpiredDeleter(node),
@@ -364,4 +379,17 @@ function startSchedulers(node: RequestContext): void {
     time: () => node.replica().time?.(),
     fire: (register, alarm) => fireAlarm(node, register, alarm),
   });
+}
+
+/** Announces the new machines, and retries the work that was waiting for them instead of leaving it to its timers. */
+function resumeAfterReload(node: Services): void {
+  const { alarms, messages, effects, clock, requestTimeoutMs } = node;
+  node.failureLog.reset();
+  if (node.role.current === "standby") node.relay.registration.update();
+  const retry = (): void => {
+    if (!node.health.stopped) for (const work of [alarms, messages, effects]) work.retryNow();
+  };
+  retry();
+  // An attempt that is still running with the previous code may yet be postponed.
+  for (const delayMs of [requestTimeoutMs / 10, requestTimeoutMs]) clock.after(delayMs, retry);
 }

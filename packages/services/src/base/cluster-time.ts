@@ -8,17 +8,29 @@ export function clusterTime({ replica, clock }: BaseContext): number {
   return Math.floor(replica().time?.() ?? clock.wall?.() ?? clock.now());
 }
 
+/**
+ * A time that no member's {@link clusterTime} has passed, if the clocks are synchronized. Delayed messages make the
+ * other members' clocks appear behind, so this node's own counts too, unless no delay can explain its lead.
+ */
+export function latestClusterTime({ replica, clock, requestTimeoutMs }: BaseContext): number {
+  const own = clock.wall?.() ?? clock.now();
+  const estimate = replica().timeAtMost?.() ?? own;
+  return Math.floor(own - estimate < requestTimeoutMs ? Math.max(own, estimate) : estimate) + 1;
+}
+
 /** How often a node that has just started checks whether it knows the other members' clocks. */
 const checkMs = 10;
 
 /** Returns the cluster time and the random seed that the transitions of one operation see. */
 export async function sampleTimeAndSeed({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
-  const time = (): number | undefined => replica().timeAtMost?.();
+  const readTime = (): number | undefined => replica().timeAtMost?.();
+  let time = readTime();
   const willLearnTime = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
-  while (time() === undefined && clock.wall !== undefined && clock.now() < deadline && willLearnTime()) {
+  while (time === undefined && clock.wall !== undefined && clock.now() < deadline && willLearnTime()) {
     await sleep(clock, checkMs);
+    time = readTime();
   }
-  const now = suppressSmallRegression(clock, Math.floor(time() ?? clock.wall?.() ?? clock.now()));
+  const now = suppressSmallRegression(clock, Math.floor(time ?? clock.wall?.() ?? clock.now()));
   return { now, seed: random.uint32() };
 }
 

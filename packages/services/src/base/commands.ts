@@ -24,6 +24,8 @@ export const commandKind = {
   withTtl: 10,
   /** Deletes an instance but keeps its undelivered messages, which kind 2 would drop. */
   deleteState: 11,
+  /** Updates the limiter of an effect type. It is sent only from format level 5. */
+  limiter: 12,
 } as const;
 
 /**

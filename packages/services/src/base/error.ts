@@ -6,6 +6,8 @@ import { randomUuid } from "./random.ts";
 export type ErrorReason =
   | Reason
   | "VALUE_TOO_LARGE"
+  | "INSTANCE_DELETED"
+  | "WAIT_TIMEOUT"
   | "UNKNOWN_MACHINE"
   | "UNKNOWN_TRANSITION"
   | "TRANSITION_FAILED"
@@ -94,6 +96,8 @@ export const wireStatus: Readonly<Record<ErrorReason, WireStatus>> = {
   // Over HTTP, only `If-None-Match: *` causes this error.
   KEY_EXISTS: { code: status.ALREADY_EXISTS, http: 412 },
   KEY_NOT_FOUND: { code: status.NOT_FOUND, http: 404 },
+  INSTANCE_DELETED: { code: status.NOT_FOUND, http: 410 },
+  WAIT_TIMEOUT: { code: status.ABORTED, http: 408 },
   REJECTED_BY_TRANSITION: { code: status.FAILED_PRECONDITION, http: 422 },
   TRANSITION_FAILED: { code: status.INTERNAL, http: 500 },
   MACHINE_OUTDATED: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },

@@ -14,5 +14,7 @@ export function randomUuid(random: Random): string {
 }
 
 function randomBytes(random: Random, length: number): Buffer {
-  return Buffer.from(Array.from({ length }, () => random.uint32() & 0xff));
+  const bytes = Buffer.allocUnsafe(length);
+  for (let index = 0; index < length; index++) bytes[index] = random.uint32() & 0xff;
+  return bytes;
 }

@@ -1,6 +1,7 @@
 import type { Configuration, Member, Role } from "@quorate/membership";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
+import { clusterOf } from "../base/features.ts";
 import type { Directory } from "./directory/directory.ts";
 import type { LocalRole } from "./directory/local-role.ts";
 import { toWireMember } from "./standby/view.ts";
@@ -23,7 +24,7 @@ export interface Header {
 }
 
 export function headerOf(node: ClusterContext): Header {
-  const { cluster, configuration } = node.replica().status();
+  const { cluster, configuration } = clusterOf(node.replica());
   const view = node.role?.view;
   return { clusterId: cluster ?? view?.cluster ?? "", member: node.name, epoch: (configuration ?? view)?.epoch ?? 0 };
 }

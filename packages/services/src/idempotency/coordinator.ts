@@ -34,7 +34,14 @@ export async function runForwardedTxn(
   const node = withCaller(services, new ForwardedCaller(header.actor));
   const hasSameCode = header.machines.every(([name, code]) => node.machines.get(name)?.fingerprint === code);
   // The sender has validated the request. If this node's limits differ, it declines, so that the sender's limits apply.
-  const plan = hasSameCode ? await planTransaction(node, txn, deadline).catch(() => undefined) : undefined;
+  const validate = () => planTransaction(node, txn, deadline).catch(() => undefined);
+  const [tracing, caller] = [
+    header.trace === undefined ? undefined : node.tracing,
+    { traceparent: header.trace, tracestate: undefined },
+  ];
+  const plan = hasSameCode
+    ? await (tracing?.serve("plan forwarded transaction", caller, validate) ?? validate())
+    : undefined;
   if (plan === undefined) return Uint8Array.of(forwardingStatus.declined);
   const sharing = node.replica().relay?.placement?.recordUse(registersOf(plan), origin) ?? "shared";
   const result = await runAndEncode(node, plan, header, deadline);

@@ -138,6 +138,8 @@ export function registerOfKey(key: string): string {
 export function checkText(field: string, text: string, bytesMax: number): void {
   if (text === "") throw invalidArgument(field, `${field} must not be empty`);
   if (!text.isWellFormed()) throw invalidArgument(field, `${field} must be valid Unicode, got a lone surrogate`);
+  // A UTF-16 code unit takes at most 3 bytes, so most names need not be measured.
+  if (3 * text.length <= bytesMax) return;
   const bytes = Buffer.byteLength(text);
   if (bytes > bytesMax) {
     const metadata = { limit: String(bytesMax), actual: String(bytes) };

@@ -18,9 +18,18 @@ export function checkLeaseLimit(node: Counting): void {
   checkMemoryLimit(node, Math.floor(leaseFactor * node.ttlBytesMax));
 }
 
-function checkMemoryLimit({ name, leaseExpiry }: Counting, bytesMax: number): void {
-  if (leaseExpiry.ages.bytes < bytesMax) return;
+function checkMemoryLimit(node: Counting, bytesMax: number): void {
+  const excess = describeTtlExcess(node, bytesMax);
+  if (excess !== undefined) throw new ServiceError("OVERLOADED", excess);
+}
+
+/** Describes the memory limit of the expiry timers, if they have reached it. */
+export function describeTtlExcess(
+  { name, leaseExpiry }: Omit<Counting, "ttlBytesMax">,
+  bytesMax: number,
+): string | undefined {
+  if (leaseExpiry.ages.bytes < bytesMax) return undefined;
   const limit = `TTLs, leases and idempotency records may use at most ${bytesMax} bytes of memory on ${name}`;
   const usage = `the current ${leaseExpiry.leases} have reached that limit`;
-  throw new ServiceError("OVERLOADED", `${limit}, and ${usage}; wait until some expire, or give the nodes more memory`);
+  return `${limit}, and ${usage}; wait until some expire, or give the nodes more memory`;
 }

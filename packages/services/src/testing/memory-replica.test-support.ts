@@ -129,7 +129,8 @@ export class MemoryReplica implements Replica {
   }
 
   time = (): number | undefined => this.#opened?.time?.();
-  timeAtMost = (): number | undefined => this.#opened?.timeAtMost?.();
+  /** Known before the replica is open: operations that wait for the time resume in no particular order. */
+  timeAtMost = (): number | undefined => (this.#opened === undefined ? Date.now() : this.#opened.timeAtMost?.());
   inspect: Replica["inspect"] = async (query) => (await this.#opening).inspect(query);
   cut: Replica["cut"] = async (...rest) => (await this.#opening).cut(...rest);
   form: Replica["form"] = async () => (await this.#opening).form();

@@ -32,6 +32,8 @@ export interface ForwardingHeader {
   readonly slot?: Slot | undefined;
   /** The id of the user, which scheduled transitions record. */
   readonly actor?: string | undefined;
+  /** The `traceparent` of the request, which the messages and effects of its transitions store. */
+  readonly trace?: string | undefined;
   readonly record?: RecordName | undefined;
   /** The code fingerprint of each machine in the transaction, by name (R30). */
   readonly machines: readonly (readonly [name: string, fingerprint: string])[];

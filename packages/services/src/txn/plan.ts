@@ -5,6 +5,7 @@ import type { Current } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../actors/transitions/job.ts";
 import { awaitDecision } from "../actors/transitions/preview.ts";
+import { isDeletable } from "../actors/instances/delete-state.ts";
 import { deletionWrite, parseTag, unlessStateless } from "../actors/transitions/tag.ts";
 import { type ServiceError, invalidArgument } from "../base/error.ts";
 import { checkText, validateAndCopyValue, registerOfKey } from "../kv/kv.ts";
@@ -15,10 +16,9 @@ import {
   prepareTransition,
   migratedPayload,
   registerOfInstance,
-  toTransitionError,
 } from "../actors/instances/execute.ts";
-import type { MachineContext } from "../actors/transitions/context.ts";
-import type { LeaseContext } from "../leases/permissions.ts";
+import { toTransitionError } from "../actors/transitions/transition-error.ts";
+import type { EffectContext } from "../actors/effects/context.ts";
 import {
   type Expiry,
   type LeaseTarget,
@@ -31,7 +31,7 @@ import type { Reservations } from "./reservations.ts";
 import type { Router } from "./router.ts";
 
 /** The dependencies of transactions. */
-export interface TxnContext extends MachineContext, LeaseContext {
+export interface TxnContext extends EffectContext {
   readonly router: Router;
   readonly reservations: Reservations;
 }
@@ -238,9 +238,8 @@ function planStateDeletion(register: string): Operation {
   return {
     register,
     mayChange: true,
-    evaluate: (stored) => {
-      const current = unlessStateless(stored);
-      if (current === undefined) return { answer: { kind: "deleteState", deleted: 0 } };
+    evaluate: (current) => {
+      if (!isDeletable(current)) return { answer: { kind: "deleteState", deleted: 0 } };
       const { payload, tag } = deletionWrite(parseTag(current.tag));
       return { answer: { kind: "deleteState", deleted: 1 }, write: { payload, tag } };
     },

@@ -78,7 +78,9 @@ export async function runPlan(
       if (coordinator === undefined || !hasYielded) throw error;
     }
   }
-  const header = { actor: node.caller.actor, record: recorder?.record, machines: machineFingerprintsOf(node, txn) };
+  const machines = machineFingerprintsOf(node, txn);
+  const trace = machines.length > 0 ? node.tracing?.current?.() : undefined;
+  const header = { actor: node.caller.actor, record: recorder?.record, machines, trace };
   const store = coordinator;
   const result = await runAt(store, () =>
     node.router.send(node, store, { txn, header, registers, mayWrite }, deadline),

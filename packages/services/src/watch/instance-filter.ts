@@ -1,4 +1,5 @@
 import type { WatchFilter } from "@quorate/replica";
+import { finalResultOf } from "../actors/transitions/final-result.ts";
 import { isStateless, parseTag } from "../actors/transitions/tag.ts";
 import { hasMessagesOrEffects } from "../actors/transitions/work-limits.ts";
 
@@ -13,4 +14,13 @@ export const instanceFilter: WatchFilter = {
     // write is reported.
     return earlier.version === later.version && (hasMessagesOrEffects(earlier) || hasMessagesOrEffects(later));
   },
+};
+
+/** Like {@link instanceFilter}, but a deleted instance is present for as long as it has a final result. */
+export const resultFilter: WatchFilter = {
+  name: "results",
+  isAbsent: (content) => isStateless(content) && finalResultOf(content) === undefined,
+  isRepeat: (before, after) =>
+    instanceFilter.isRepeat(before, after) &&
+    JSON.stringify(finalResultOf(before)) === JSON.stringify(finalResultOf(after)),
 };

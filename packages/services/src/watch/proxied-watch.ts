@@ -109,9 +109,9 @@ export class ProxiedWatch implements Subscription {
   }
 }
 
-function toCreateRequest({ machine, name, prefix, keysOnly, after }: WatchRequest): WatchCreate {
+function toCreateRequest({ machine, name, prefix, keysOnly, after, results = false }: WatchRequest): WatchCreate {
   if (machine !== undefined)
-    return { keysOnly, after, machine: { name: machine, prefix, ...(name !== undefined && { id: name }) } };
+    return { keysOnly, after, machine: { name: machine, prefix, results, ...(name !== undefined && { id: name }) } };
   return { keysOnly, after, ...(name === undefined ? { prefix } : { key: name }) };
 }
 
@@ -123,5 +123,5 @@ function toNotification(event: WatchEventReceived, keysOnly: boolean): WatchNoti
   const more = event.more ? ({ more: true } as const) : {};
   if (kind === "DELETE") return { kind: "delete", name, position, ...more };
   const put = { kind: "put", name, value: keysOnly ? undefined : value, revision, version: Number(version) } as const;
-  return { ...put, position, ...more };
+  return { ...put, position, ...more, ...(event.outputJson !== undefined && { outputJson: event.outputJson }) };
 }

@@ -3,13 +3,16 @@ import { type KeyRange, type WatchEvent, keyAfter, withPrefix } from "@quorate/r
 import { unreachable } from "@quorate/synod";
 import { instancePrefix } from "../base/instance-register.ts";
 import type { HostedMachine } from "../actors/transitions/hosted-machine.ts";
+import { finalResultOf } from "../actors/transitions/final-result.ts";
+import { encodeTag } from "../actors/transitions/tag.ts";
+import { invalidArgument } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
 import { requireMachine, migratedPayload } from "../actors/instances/execute.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../actors/transitions/context.ts";
 import type { LocalRole } from "../cluster/directory/local-role.ts";
 import type { VoterProxy } from "../cluster/standby/voter-proxy.ts";
-import { instanceFilter } from "./instance-filter.ts";
+import { instanceFilter, resultFilter } from "./instance-filter.ts";
 import type { Watchers } from "./watchers.ts";
 
 /** The dependencies of watches. */
@@ -27,6 +30,8 @@ export interface WatchRequest {
   readonly name: string | undefined;
   readonly prefix: string;
   readonly keysOnly: boolean;
+  /** Report the final result of a deleted instance as a put with `outputJson`. */
+  readonly results?: boolean | undefined;
   /** The position of the last event received. If empty, the watch starts with the current contents. */
   readonly after: string;
 }
@@ -41,6 +46,8 @@ export type WatchNotification =
       readonly name: string;
       /** The value, or an instance's state as JSON; undefined with `keysOnly`. */
       readonly value: Uint8Array | undefined;
+      /** Set if `value` is a final state: the output of the transition that deleted the instance. */
+      readonly outputJson?: string;
       readonly revision: string;
       readonly version: number;
       readonly position: string;
@@ -65,7 +72,8 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
   const machine = request.machine === undefined ? undefined : requireMachine(node, request.machine);
   const namespace = machine === undefined ? "kv/" : instancePrefix(machine.name);
   const range = rangeOf(namespace, request, machine === undefined ? "key" : "id");
-  const { keysOnly, after } = request;
+  const { keysOnly, after, results = false } = request;
+  if (results && keysOnly) throw invalidArgument("results", "`results` cannot be combined with `keys_only`");
   if (after !== "") checkText("after", after, keyBytesMax);
   const { watchers } = node;
   watchers.begin();
@@ -75,8 +83,10 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
     isOpen = false;
   };
   try {
-    const filter = machine === undefined ? undefined : instanceFilter;
-    const watch = node.replica().watch({ ...range, keysOnly, filter, after: after === "" ? undefined : after });
+    const filter = machine === undefined ? undefined : results ? resultFilter : instanceFilter;
+    const watch = node
+      .replica()
+      .watch({ ...range, keysOnly, filter, isQuiet: results, after: after === "" ? undefined : after });
     return {
       next: async () => {
         let events = await watch.next();
@@ -106,21 +116,27 @@ function rangeOf(namespace: string, { name, prefix }: WatchRequest, field: "key"
   return withPrefix(namespace + prefix);
 }
 
+type StateEvent = WatchEvent & { readonly outputJson?: string };
+
 /** Replaces the payload with the state as a read would return it, including migration. */
 async function withMigratedState(
   node: WatchContext,
   machine: HostedMachine,
   namespace: string,
   event: WatchEvent,
-): Promise<WatchEvent> {
+): Promise<StateEvent> {
   if (event.kind !== "put") return event;
-  const payload = await migratedPayload(node, machine, event.key.slice(namespace.length), event.current);
+  const result = finalResultOf(event.current);
+  const stored = result
+    ? { payload: Buffer.from(result.state), tag: encodeTag({ version: result.version }) }
+    : event.current;
+  const payload = await migratedPayload(node, machine, event.key.slice(namespace.length), stored);
   const state = Buffer.from(JSON.stringify(decodeState(machine, payload)));
-  return { ...event, current: { ...event.current, payload: state } };
+  return { ...event, current: { ...event.current, payload: state }, ...(result && { outputJson: result.output }) };
 }
 
 function toNotification(
-  event: WatchEvent,
+  event: StateEvent,
   namespace: string,
   keysOnly: boolean,
   watchers: Watchers,
@@ -132,7 +148,8 @@ function toNotification(
       const { payload, revision, version } = current;
       const value = keysOnly ? undefined : payload;
       const put = { kind: "put", name: key.slice(namespace.length), value, revision, version, position } as const;
-      return event.more ? { ...put, more: true } : put;
+      const whole = event.outputJson === undefined ? put : { ...put, outputJson: event.outputJson };
+      return event.more ? { ...whole, more: true } : whole;
     }
     case "delete": {
       watchers.events++;

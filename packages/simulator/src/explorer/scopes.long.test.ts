@@ -15,8 +15,6 @@ import {
 } from "./faulty-cores.test-support.ts";
 
 const depthMax = 1_000;
-/** A generous timeout, for a heavily loaded machine. */
-const slow = { timeout: 120_000 };
 
 function findScope(start: string): Scope {
   const found = scopes.find(({ name }) => name === start) ?? scopes.find(({ name }) => name.startsWith(start));
@@ -25,7 +23,7 @@ function findScope(start: string): Scope {
 }
 
 describe("model checking of the register protocol", () => {
-  it.each(scopes.map(({ name }) => name))("%s: has no violation in its first 4,000 states", slow, (name) => {
+  it.each(scopes.map(({ name }) => name))("%s: has no violation in its first 4,000 states", (name) => {
     const found = explore(findScope(name).system(shippedCore), { statesMax: 4_000, depthMax });
     expect(found.violation).toBeUndefined();
     expect(found.ended === "fixpoint" || found.states >= 4_000).toBe(true);
@@ -35,14 +33,10 @@ describe("model checking of the register protocol", () => {
     expect(new Set(scopes.map(({ name }) => name)).size).toBe(scopes.length);
   });
 
-  it.each(["S2 two rounds", "S4 abandoned", "W delete"])(
-    "visits every reachable state of the scope %s",
-    slow,
-    (name) => {
-      const scope = findScope(name);
-      expect(explore(scope.system(shippedCore), { ...scope, depthMax }).ended).toBe("fixpoint");
-    },
-  );
+  it.each(["S2 two rounds", "S4 abandoned", "W delete"])("visits every reachable state of the scope %s", (name) => {
+    const scope = findScope(name);
+    expect(explore(scope.system(shippedCore), { ...scope, depthMax }).ended).toBe("fixpoint");
+  });
 });
 
 describe("model checking of the register protocol with a witness", () => {
@@ -57,7 +51,6 @@ describe("model checking of the register protocol with a witness", () => {
 
   it.each(["W return", "W replace", "W from three voters"])(
     "%s detects a catch-up that acknowledges copies without storing them",
-    slow,
     (name) => {
       const scope = findScope(name);
       const { violation } = explore(scope.system(dropsCopies), { ...scope, depthMax });
@@ -78,7 +71,7 @@ describe("model checking with one safety rule removed", () => {
     ["majority", "R14(a): a majority collects", collectsByMajority, "S6 two creations"],
   ];
 
-  it.each(cases)("finds counterexample %s (%s)", slow, async (file, what, core, name) => {
+  it.each(cases)("finds counterexample %s (%s)", async (file, what, core, name) => {
     const scope = findScope(name);
     const { violation, states } = explore(scope.system(core), { ...scope, depthMax });
     if (violation === undefined) throw new Error(`${name}: nothing found in ${states} states`);

@@ -133,6 +133,14 @@ describe("quorate execute", () => {
     expect(code).toBe(4);
     expect(stderr).toContain(`\`quorate state icbm ${quoted}\` shows its state`);
   });
+
+  it("suggests reading or deleting the final result of a finished instance", async () => {
+    const execute = Object.assign(createClientError("REJECTED_BY_TRANSITION", "not-applied", 9), {
+      refusal: { code: "INSTANCE_FINISHED" },
+    });
+    const { stderr } = await runCli(["execute", "icbm", "a", "sign"], { answers: { execute } });
+    expect(stderr).toMatch(/`quorate wait icbm a`.*`quorate state icbm a --delete`/);
+  });
 });
 
 describe("quorate state", () => {

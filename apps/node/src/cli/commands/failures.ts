@@ -57,15 +57,22 @@ function listCommand(shell: Shell): Command {
   ]);
   return addFilterOptions(command)
     .option("--limit <count>", "the maximum number of failures", parseCountArgument)
-    .action(async (options: Filter) => {
+    .option("--stack", "also print the stack trace and causes of each error; JSON output always has them")
+    .action(async (options: Filter & { readonly stack?: true }) => {
       const filter = parseFilter(command, options);
       await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
         const failures: Failure[] = [];
         for await (const failure of client.failures.list(filter)) failures.push(failure);
         const columns = ["ID", "WORK", "FAILED AT", "COUNT", "REASON", "MESSAGE"];
         writeRows(shell.stdout, writeOut, { columns, rows: failures.map(failureToRow) }, { failures });
+        if (options.stack === true && writeOut !== "json") shell.stdout.write(failures.map(formatTrace).join(""));
       });
     });
+}
+
+function formatTrace({ failureId, stack }: Failure): string {
+  if (stack === undefined) return "";
+  return `\n${[`${failureId}:`, ...stack.split("\n")].map(escapeControls).join("\n  ")}\n`;
 }
 
 function failureToRow(failure: Failure): string[] {

@@ -90,16 +90,23 @@ async function printState({ client, shell, writeOut }: Session, machine: string,
   writeRows(shell.stdout, "table", { columns: ["STATE", "REVISION", "VERSION"], rows: [row] });
 }
 
+function formatAlarm({ name, at, transition, everyMs, cron, timeZone }: PendingWork["alarms"][number]): string {
+  const next = `alarm ${name}: ${transition} at ${at.toISOString()}`;
+  if (cron !== undefined) return `${next}, cron "${cron}" in ${timeZone}`;
+  return everyMs === undefined ? next : `${next}, every ${everyMs} ms`;
+}
+
 function formatPendingWork({ alarms, messages, effects }: PendingWork): readonly string[] {
   return [
-    ...alarms.map(({ name, at, transition }) => `alarm ${name}: ${transition} at ${at.toISOString()}`),
+    ...alarms.map(formatAlarm),
     ...messages.map(
       ({ machine, id, transition, sentAt }) =>
         `message to ${machine} ${id}: ${transition}, sent at ${sentAt.toISOString()}`,
     ),
-    ...effects.map(({ name, type, status, attempt, attempts, error }) => {
+    ...effects.map(({ name, type, status, attempt, attempts, limit, error }) => {
+      const limited = limit === undefined ? "" : `, limit ${JSON.stringify(limit)}`;
       const cause = error === undefined ? "" : `, last error: ${error}`;
-      return `effect ${name}: ${type}, ${status}, ${attempt} of ${attempts} attempts started${cause}`;
+      return `effect ${name}: ${type}, ${status}, ${attempt} of ${attempts} attempts started${limited}${cause}`;
     }),
   ];
 }

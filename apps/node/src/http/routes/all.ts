@@ -3,6 +3,7 @@ import * as v from "valibot";
 import { type Route, defineRoute } from "../route.ts";
 import { string } from "../schemas.ts";
 import { autopilotRoute } from "./autopilot.ts";
+import { deploymentRoute } from "./deployment.ts";
 import { failureRoutes } from "./failures.ts";
 import { effectRoutes } from "./effects.ts";
 import { kvRoutes } from "./kv.ts";
@@ -31,6 +32,13 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
     },
   });
   const data = [...kvRoutes, watchRoute, ...machineRoutes, ...effectRoutes, ...failureRoutes, txnRoute, ...leaseRoutes];
-  const routes: readonly Route[] = [...monitoringRoutes(options), ...statusRoutes, autopilotRoute, ...data, openApi];
+  const routes: readonly Route[] = [
+    ...monitoringRoutes(options),
+    ...statusRoutes,
+    autopilotRoute,
+    deploymentRoute,
+    ...data,
+    openApi,
+  ];
   return routes;
 }

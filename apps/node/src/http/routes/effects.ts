@@ -50,6 +50,7 @@ export const effectRoutes: readonly Route[] = [
         worker: v.optional(string("A unique id. The worker's claims then end when it stops polling."), ""),
         version,
         ttlMs: v.optional(ttl("How long the claims of `worker` outlast its last poll. Default: 10000.")),
+        sequence: v.optional(integer("A number that increases with each poll of `worker`."), 0),
         running: v.optional(
           arrayOf(v.strictObject({ id, claim }), "Every claim that the worker holds. Its other claims are released."),
         ),
@@ -69,6 +70,7 @@ export const effectRoutes: readonly Route[] = [
           attempt: integer("The number of this attempt, starting at 1."),
           timeoutMs: integer(),
           version: integer("The version of the machine that started the effect."),
+          traceparent: v.optional(string("The W3C trace context of the transition that started the effect.")),
           usesOutput: boolean("False if no transition receives the output."),
         }),
       ),
@@ -85,6 +87,7 @@ export const effectRoutes: readonly Route[] = [
     output: ({ effects, cancelled }) => ({
       effects: effects.map(({ inputJson, ...effect }) => ({
         ...effect,
+        traceparent: effect.traceparent || undefined,
         input: inputJson === "" ? undefined : (JSON.parse(inputJson) as unknown),
       })),
       cancelled,
@@ -97,7 +100,13 @@ export const effectRoutes: readonly Route[] = [
     path: "/v1/effects/:machine/complete",
     body: tolerateUnstorableOutput(
       defineJsonBody(
-        { id, effectId, version, output: v.optional(withDescription(v.unknown(), "The output, any JSON value.")) },
+        {
+          id,
+          effectId,
+          claim: v.optional(claim, ""),
+          version,
+          output: v.optional(withDescription(v.unknown(), "The output, any JSON value.")),
+        },
         { id: "1", effectId: "ID", output: "sent" },
       ),
     ),
@@ -111,7 +120,7 @@ export const effectRoutes: readonly Route[] = [
       machine,
       outputJson: JSON.stringify(output) ?? "",
     }),
-    output: (result) => result,
+    output: (result) => ({ accepted: result.accepted }),
   }),
   defineRoute({
     id: "failEffect",
@@ -126,6 +135,11 @@ export const effectRoutes: readonly Route[] = [
         message: string("What went wrong."),
         code: v.optional(string("An error code."), ""),
         data: v.optional(withDescription(v.unknown(), "Details, any JSON value.")),
+        stack: v.optional(string("A stack trace, which is kept if the effect is listed as a failure."), ""),
+        retryAfterMs: v.optional(
+          integer("The delay before the next attempt, up to 24 hours; 0 for the usual backoff."),
+          0,
+        ),
         permanent: v.optional(boolean("Do not retry the effect."), false),
       },
       { id: "1", claim: "CLAIM", message: "connection refused" },

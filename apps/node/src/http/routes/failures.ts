@@ -12,6 +12,7 @@ const failure = v.object({
   reason: string("An error reason such as REJECTED_BY_TRANSITION, or EFFECT_FAILED or EFFECT_TIMEOUT."),
   message: string(),
   code: v.optional(string("The code that was passed to `reject`.")),
+  stack: v.optional(string("The stack trace of the thrown error, followed by its causes.")),
   failedAt: string("The time of the latest occurrence in ISO 8601."),
   count: integer("The number of occurrences. Repeated failures of an alarm with the same name share one entry."),
   name: v.optional(string("The name of the alarm or effect.")),

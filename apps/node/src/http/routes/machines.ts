@@ -2,16 +2,24 @@ import { ServiceError, machineOperations } from "@quorate/services/internal";
 import type { FastifyReply } from "fastify";
 import * as v from "valibot";
 import { parsePrecondition, parseDeletePrecondition, formatEntityTag, isNotModified } from "../etag.ts";
-import { booleanParameter } from "../query.ts";
+import { booleanParameter, durationParameter, repeatedParameter } from "../query.ts";
 import { defineJsonBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
-import { arrayOf, withDescription, integer, revision, string, version } from "../schemas.ts";
+import { arrayOf, boolean, withDescription, integer, revision, string, version } from "../schemas.ts";
 import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
 const state = withDescription(v.unknown(), "The state of the instance, any JSON value.");
 const input = v.optional(withDescription(v.unknown(), "The input of the transition, any JSON value."));
 
-const alarm = v.object({ name: string(), at: string("The due time in ISO 8601."), transition: string(), input });
+const alarm = v.object({
+  name: string(),
+  at: string("The due time in ISO 8601."),
+  transition: string(),
+  input,
+  everyMs: v.optional(integer("The interval of a recurring alarm.")),
+  cron: v.optional(string("The cron expression of a recurring alarm.")),
+  timeZone: v.optional(string("The time zone of `cron`.")),
+});
 const message = v.object({
   machine: string(),
   id: string("The receiver."),
@@ -29,6 +37,7 @@ const effect = v.object({
   attempts: integer("The maximum number of attempts."),
   at: string("The deadline of the running attempt, or the earliest start of the next, in ISO 8601."),
   queue: v.optional(string()),
+  limit: v.optional(withDescription(v.unknown(), "The limit under which its attempts run: key, concurrency and rate.")),
   error: v.optional(string("The error of the previous attempt.")),
 });
 const pending = v.optional(v.object({ alarms: integer(), messages: integer(), effects: integer() }));
@@ -87,12 +96,42 @@ export const machineRoutes: readonly Route[] = [
     },
   }),
   defineRoute({
+    id: "waitForState",
+    summary: "Wait until the state of an instance matches a pattern, or for its final result",
+    method: "GET",
+    path: "/v1/machines/:machine/:id/wait",
+    query: {
+      match: repeatedParameter(
+        "JSON that the state must contain. If repeated, one must match. If omitted, waits for the final result.",
+      ),
+      timeout: durationParameter("How long to wait: 30s by default, at most 1m."),
+    },
+    statuses: { 200: "The state that matched. The revision of a final state is null." },
+    result: v.object({
+      state,
+      isFinal: boolean("Whether the instance was deleted, and this is its final result."),
+      output: v.optional(withDescription(v.unknown(), "The output of the transition that left the final result.")),
+      revision: v.nullable(revision),
+      version,
+    }),
+    errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED", "INSTANCE_DELETED", "WAIT_TIMEOUT"],
+    operation: machineOperations.wait,
+    input: ({ params, query }) => ({ ...params, match: query.match, timeoutMs: query.timeout ?? 30_000 }),
+    output: (matched) => ({
+      state: parseOptionalJson(matched.stateJson),
+      isFinal: matched.outputJson !== "",
+      output: parseOptionalJson(matched.outputJson),
+      revision: matched.revision || null,
+      version: matched.version,
+    }),
+  }),
+  defineRoute({
     id: "deleteState",
     summary: "Reset an instance to its initial state",
     method: "DELETE",
     path: "/v1/machines/:machine/:id",
     headers: ["If-Match", "If-None-Match"],
-    statuses: { 204: "The stored state was deleted." },
+    statuses: { 204: "The stored state or final result was deleted." },
     errors: ["UNKNOWN_MACHINE", "KEY_NOT_FOUND", "REVISION_MISMATCH", "KEY_EXISTS"],
     operation: machineOperations.deleteState,
     input: ({ params, headers }) => ({ ...params, condition: parseDeletePrecondition(headers) }),
@@ -127,10 +166,11 @@ export const machineRoutes: readonly Route[] = [
       messages: messages.map(({ inputJson, sentAtMs, ...others }) => {
         return { ...others, input: parseOptionalJson(inputJson), sentAt: new Date(sentAtMs).toISOString() };
       }),
-      effects: effects.map(({ running, queue, error, ...others }) => ({
+      effects: effects.map(({ running, queue, error, limitJson, ...others }) => ({
         ...formatTimedWork(others),
         status: running ? ("running" as const) : ("waiting" as const),
         queue: queue || undefined,
+        limit: limitJson === "" ? undefined : (JSON.parse(limitJson) as unknown),
         error: error || undefined,
       })),
     }),

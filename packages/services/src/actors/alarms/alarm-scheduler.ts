@@ -126,10 +126,11 @@ export class AlarmScheduler {
 
   /** Must be called when the local store writes an instance. */
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
-    if (isOwn) this.#own.add(register);
-    else this.#own.delete(register);
     const next = earliestAlarmOf(current);
     const known = this.#next.get(register);
+    if (next === undefined && known === undefined) return;
+    if (isOwn) this.#own.add(register);
+    else this.#own.delete(register);
     if (next === undefined) {
       this.#next.delete(register);
       this.#own.delete(register);

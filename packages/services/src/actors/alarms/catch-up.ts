@@ -48,17 +48,17 @@ export async function runAfterDueAlarms<Result>(
    * Instances whose alarm waits for another version of the code or for space in the outbox. Operations do not wait for
    * such an alarm.
    */
-  const skipped = new Set<string>();
+  let skipped: Set<string> | undefined;
   for (let pass = 0; ; pass++) {
     try {
       return await attempt((register) =>
-        pass >= passesMax || skipped.has(register) ? undefined : (now ??= clusterTime(node)),
+        pass >= passesMax || skipped?.has(register) === true ? undefined : (now ??= clusterTime(node)),
       );
     } catch (error) {
       if (!(error instanceof AlarmsDue)) throw error;
       const firing = [...error.alarms].map(async ([register, alarm]) => {
         const retryMs = await startOrJoinFiring(node, register, alarm);
-        if (isPostponed(retryMs)) skipped.add(register);
+        if (isPostponed(retryMs)) (skipped ??= new Set()).add(register);
         else if (retryMs !== undefined) throw alarmTimeoutError();
       });
       await node.deadlines.within(deadline, Promise.all(firing), alarmTimeoutError);

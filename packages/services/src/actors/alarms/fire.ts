@@ -11,6 +11,7 @@ import type { MachineContext } from "../transitions/context.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";
 import { type PreparedCall, prepareCall } from "../transitions/internal-call.ts";
 import { preview } from "../transitions/preview.ts";
+import { planRun } from "../transitions/recurrence.ts";
 import { fullRetryMs, outdatedRetryMs, retryMsOf } from "../transitions/retry-delays.ts";
 import { type NamedAlarm, isSameAlarm } from "../transitions/tag.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
@@ -62,18 +63,11 @@ export async function fireAlarm(
   if (!node.machines.has(machine)) return outdatedRetryMs;
   const deadline = requestDeadline(node);
   const instance = { machine, id, register, deadline, keepsFailures: supportsPendingWork(node) };
-  const { retryMs, remaining } = await fireSingleAlarm(
-    node,
-    instance,
-    alarm,
-    await prepareAlarmCall(node, instance, alarm),
-  );
+  const { retryMs, remaining } = await fireSingleAlarm(node, instance, ...(await prepareRun(node, instance, alarm)));
   const now = clusterTime(node);
   // Alarms set from now on wait for the next call. Otherwise one that keeps rescheduling itself would never return.
-  const due = remaining.filter((each) => each.at <= now && (each.name !== alarm.name || !isSameAlarm(each, alarm)));
-  const calls = await Promise.all(
-    due.map(async (each) => [each, await prepareAlarmCall(node, instance, each)] as const),
-  );
+  const due = remaining.filter((each) => each.at <= now && !isSameOrLaterRun(each, alarm));
+  const calls = await Promise.all(due.map((each) => prepareRun(node, instance, each)));
   const batch = { failedIndex: Number.POSITIVE_INFINITY };
   const fired = await Promise.all(
     calls.map(([each, call], index) => fireSingleAlarm(node, instance, each, call, batch, index)),
@@ -86,6 +80,24 @@ export async function fireAlarm(
   return nextMs;
 }
 
+/** A slow recurring alarm is due again as soon as it has run. The operations that waited for it go first. */
+function isSameOrLaterRun(alarm: NamedAlarm, fired: NamedAlarm): boolean {
+  if (alarm.name !== fired.name) return false;
+  return isSameAlarm(alarm, alarm.schedule !== undefined && alarm.at > fired.at ? { ...fired, at: alarm.at } : fired);
+}
+
+/** Returns the alarm, with its `run` if it recurs, and the call of its transition. */
+async function prepareRun(
+  node: MachineContext,
+  instance: Instance,
+  due: NamedAlarm,
+): Promise<readonly [NamedAlarm, PreparedCall]> {
+  const run = due.schedule && planRun(due.name, due.schedule, due.at, clusterTime(node));
+  if (typeof run === "string") return [due, { kind: "failed", reason: "INVALID_ARGUMENT", message: run }];
+  const alarm = run === undefined ? due : { ...due, run };
+  return [alarm, await prepareAlarmCall(node, instance, alarm)];
+}
+
 async function prepareAlarmCall(node: MachineContext, instance: Instance, alarm: NamedAlarm): Promise<PreparedCall> {
   const { machine, id, register, deadline, keepsFailures } = instance;
   const call = await prepareCall(node, { ...alarm, machine, id, from: "an alarm" }, deadline);
@@ -95,7 +107,7 @@ async function prepareAlarmCall(node: MachineContext, instance: Instance, alarm:
   return retryMs === undefined ? call : { kind: "later", retryMs };
 }
 
-/** Runs the transition of an alarm and clears the alarm in one change, so that it fires exactly once (R24). */
+/** Runs the transition of an alarm and clears or advances the alarm in one change, so that it fires exactly once (R24). */
 async function fireSingleAlarm(
   node: MachineContext,
   instance: Instance,

@@ -4,6 +4,12 @@ import type { PendingEffect, StoredResult } from "../transitions/tag.ts";
 
 // Pure functions for the life cycle of an effect's attempts (R34).
 
+/** An attempt that has been claimed for a worker. */
+export interface ClaimedEffect {
+  readonly register: string;
+  readonly effect: PendingEffect;
+}
+
 /**
  * The limit on a stored error message. The errors of all effects of an instance must fit in the space that transitions
  * leave free in its register.
@@ -16,9 +22,10 @@ const errorBytesMax = 80;
 export function claimableEffects<Effect extends Pick<PendingEffect, "queue" | "claim">>(
   effects: readonly Effect[],
 ): Effect[] {
-  const busy = new Set<string>();
+  let busy: Set<string> | undefined;
   return effects.filter(({ queue, claim }) => {
     if (queue === undefined) return claim === undefined;
+    busy ??= new Set();
     const isFirst = !busy.has(queue);
     busy.add(queue);
     return isFirst && claim === undefined;
@@ -43,9 +50,17 @@ export function isCrashSuspect({ attempt, attempts, error }: PendingEffect): boo
  */
 export const suspectSuffix = "s";
 
+/** The estimate of the cluster time may have changed by this much since the index timed a backoff. */
+export const clockMarginMs = 20;
+
 /** The remaining backoff. A first attempt never waits, because `at` may come from a clock that is slightly ahead. */
 export function remainingBackoffMs({ attempt, at }: Pick<PendingEffect, "attempt" | "at">, now: number): number {
   return attempt === 0 ? 0 : Math.max(0, at - now);
+}
+
+/** The Unix time at which an unclaimed effect fails for its `startTimeoutMs`; infinite if it has none. */
+export function startDeadline({ at, startTimeoutMs }: Pick<PendingEffect, "at" | "startTimeoutMs">): number {
+  return at + (startTimeoutMs ?? Number.POSITIVE_INFINITY);
 }
 
 /** Starts the next attempt. */

@@ -7,7 +7,10 @@ import type { LeaseExpiry } from "../../leases/expiry.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
 import { type PendingEffect, parseTag } from "../transitions/tag.ts";
-import { remainingBackoffMs, claimableEffects, isCrashSuspect, workerKeyOf } from "./attempts.ts";
+import { remainingBackoffMs, claimableEffects, isCrashSuspect, startDeadline, workerKeyOf } from "./attempts.ts";
+import { LimiterIndex } from "./limiter-index.ts";
+import { limiterPrefix, limiterRegister } from "./limiter.ts";
+import { LocalWorkers } from "./local-workers.ts";
 import { workerPrefix } from "./worker-prefix.ts";
 import { type Offer, ReadyQueues, topicOf } from "./ready-queues.ts";
 import { WaitingPolls } from "./waiting-polls.ts";
@@ -36,8 +39,14 @@ export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
   readonly announce: (offers: readonly Offer[]) => Promise<void>;
 }
 
-/** What the index keeps of an effect. Inputs stay in the store. */
-interface Summary extends Pick<PendingEffect, "id" | "type" | "attempt" | "at" | "queue" | "claim"> {
+/** What the index keeps of an effect. The inputs of a backlog stay in the store. */
+interface Summary
+  extends Pick<
+    PendingEffect,
+    "id" | "type" | "attempt" | "at" | "queue" | "claim" | "limit" | "timeoutMs" | "startTimeoutMs"
+  > {
+  /** The whole effect while it is claimed, if it is small. */
+  readonly whole: PendingEffect | undefined;
   readonly version: number;
   readonly bytes: number;
   readonly isSuspect: boolean;
@@ -62,6 +71,7 @@ const tickMs = 1_000;
 const jumpMs = 250;
 const announcedMax = 256;
 const scannedMax = 4_096;
+const wholeBytesMax = 4_096;
 
 /**
  * The pending effects in the local store. It is only a hint (R34): a stored value may not be chosen, so every action
@@ -69,6 +79,8 @@ const scannedMax = 4_096;
  */
 export class EffectIndex {
   readonly ready: ReadyQueues;
+  readonly limiters: LimiterIndex;
+  readonly workers: LocalWorkers;
   readonly polls: WaitingPolls = new WaitingPolls();
   readonly #options: EffectIndexOptions;
   readonly #entries = new Map<string, Entry>();
@@ -84,7 +96,13 @@ export class EffectIndex {
 
   constructor(options: EffectIndexOptions) {
     this.#options = options;
-    this.ready = new ReadyQueues(options.clock);
+    this.limiters = new LimiterIndex(
+      options.clock,
+      () => this.#time(),
+      (limiter) => this.ready.limiterChanged(limiter),
+    );
+    this.ready = new ReadyQueues(options.clock, this.limiters);
+    this.workers = new LocalWorkers(options.clock);
     this.#deadlines = new Scheduler(options.clock);
   }
 
@@ -104,10 +122,12 @@ export class EffectIndex {
     this.#cancelTick?.();
     this.#deadlines.stop();
     this.polls.stop();
+    this.workers.stop();
   }
 
   /** Checks all effects again, because the machine code has changed. */
   retryNow(): void {
+    this.polls.wakeAll();
     for (const register of this.#entries.keys()) this.#scheduleDeadline(register, 0);
   }
 
@@ -122,8 +142,11 @@ export class EffectIndex {
 
   /** Must be called when the local store writes a lease. */
   storedLease(register: string, current: Current | undefined): void {
+    if (register.startsWith(limiterPrefix)) this.limiters.stored(register, current);
     if (current !== undefined || !register.startsWith(workerPrefix)) return;
-    for (const each of this.claimedBy(register.slice(workerPrefix.length))) this.#deadlines.set(each, 0, 0);
+    const worker = register.slice(workerPrefix.length);
+    this.limiters.workerLost(worker);
+    for (const each of this.claimedBy(worker)) this.#deadlines.set(each, 0, 0);
   }
 
   /**
@@ -144,7 +167,25 @@ export class EffectIndex {
 
   /** The claims on the effects of an instance. */
   claimsOn(register: string): string[] {
-    return this.#entries.get(register)?.effects.flatMap(({ claim }) => claim ?? []) ?? [];
+    return (
+      this.#entries
+        .get(register)
+        ?.effects.map(({ claim }) => claim)
+        .filter((claim) => claim !== undefined) ?? []
+    );
+  }
+
+  /** The effect with this claim, if the index has all of it. */
+  effectOf(register: string, claim: string): PendingEffect | undefined {
+    return this.#entries.get(register)?.effects.find((each) => each.claim === claim)?.whole;
+  }
+
+  /** Lists the entries of the ready queues whose effects are due, and how long each has been. */
+  *waiting(): Generator<readonly [offer: Offer, ageMs: number]> {
+    const time = this.#time();
+    for (const { offers } of this.#entries.values()) {
+      for (const offer of offers) if (offer.head.at <= time) yield [offer, time - offer.head.at];
+    }
   }
 
   hasOffer({ register, topic }: Pick<Offer, "register" | "topic">): boolean {
@@ -166,9 +207,9 @@ export class EffectIndex {
     for (const offer of offers) if (old?.offers.includes(offer) !== true) this.ready.add(offer);
     for (const worker of workersOf(old?.effects ?? [])) this.#claimed.delete(worker, register);
     for (const worker of workersOf(effects)) this.#claimed.add(worker, register);
-    const signatureOf = (all: readonly Summary[]): string =>
-      deadlineSignature(this.#effectsWithDeadline(register, all));
-    if (isRetimed || signatureOf(effects) !== signatureOf(old?.effects ?? [])) this.#scheduleDeadline(register, 0);
+    const timed = this.#effectsWithDeadline(register, effects);
+    const wasTimed = this.#effectsWithDeadline(register, old?.effects ?? []);
+    if (isRetimed || !haveSameDeadlines(timed, wasTimed)) this.#scheduleDeadline(register, 0);
     this.polls.changed(register);
     if (this.#cancelTick !== undefined) return;
     this.#offsetMs = this.#time() - this.#options.clock.now();
@@ -185,12 +226,14 @@ export class EffectIndex {
     isOwn: boolean,
     old: Entry["offers"],
   ): Entry["offers"] {
+    const claimable = claimableEffects(effects);
+    if (claimable.length === 0) return [];
     const { clock, random } = this.#options;
     const time = this.#time();
     const heads = new Map<string, Summary>();
-    for (const effect of claimableEffects(effects)) {
+    for (const effect of claimable) {
       // Effects are grouped by version, so that one that older workers may not claim does not hide one that they may.
-      const group = `${effect.version} ${effect.isSuspect} ${effect.type}`;
+      const group = effect.limit === undefined ? `${effect.version} ${effect.isSuspect} ${effect.type}` : effect.id;
       const head = heads.get(group);
       if (head === undefined || remainingBackoffMs(effect, time) < remainingBackoffMs(head, time))
         heads.set(group, effect);
@@ -200,23 +243,45 @@ export class EffectIndex {
       if (same !== undefined) return same;
       const yieldMs = isOwn ? 0 : yieldMsMin + (random.uint32() % (yieldMsMax - yieldMsMin));
       const readyMs = clock.now() + remainingBackoffMs(head, time) + yieldMs;
-      const topic = topicOf(instanceOf(register).machine, head.type, head.isSuspect);
-      return { register, topic, type: head.type, version: head.version, bytes: head.bytes, readyMs, head };
+      const [{ machine }, { id, type, version, bytes, isSuspect, limit, timeoutMs }] = [instanceOf(register), head];
+      const limited = limit && { id, limit, timeoutMs, limiter: limiterRegister(machine, type, limit) };
+      return {
+        register,
+        topic: topicOf(machine, type, isSuspect),
+        type,
+        version,
+        bytes,
+        isSuspect,
+        limited,
+        readyMs,
+        head,
+      };
     });
   }
 
-  /** The effects with a deadline: those that are claimed, and those that newer code than this node's has started. */
+  /** The effects that are claimed, have a start timeout, or were started by newer code than this node's. */
   #effectsWithDeadline(register: string, effects: readonly Summary[]): Summary[] {
-    const loadedVersion = this.#options.machines.get(instanceOf(register).machine)?.version ?? Number.POSITIVE_INFINITY;
-    return effects.filter(({ claim, version }) => claim !== undefined || version > loadedVersion);
+    return effects.filter(
+      (each) =>
+        each.claim !== undefined || each.startTimeoutMs !== undefined || each.version > this.#loadedVersion(register),
+    );
+  }
+
+  #loadedVersion(register: string): number {
+    return this.#options.machines.get(instanceOf(register).machine)?.version ?? Number.POSITIVE_INFINITY;
   }
 
   /** Schedules the check for the instance's next deadline. */
   #scheduleDeadline(register: string, minDelayMs: number): void {
     const effectsWithDeadline = this.#effectsWithDeadline(register, this.#entries.get(register)?.effects ?? []);
     if (effectsWithDeadline.length === 0) return this.#deadlines.clear(register);
-    const msUntilDeadline = ({ claim, at }: Summary): number =>
-      claim === undefined ? (this.#tasks?.rolloutLeftMs(at) ?? 0) : at - this.#time();
+    const msUntilDeadline = (effect: Summary): number => {
+      if (effect.claim !== undefined) return effect.at - this.#time();
+      const startMs = startDeadline(effect) - this.#time();
+      return effect.version > this.#loadedVersion(register)
+        ? Math.min(startMs, this.#tasks?.rolloutLeftMs(effect.at) ?? 0)
+        : startMs;
+    };
     const lacksLease = workersOf(effectsWithDeadline).some(
       (worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker),
     );
@@ -265,19 +330,34 @@ export class EffectIndex {
 }
 
 function summarizeEffect(effect: PendingEffect, version: number): Summary {
-  const { id, type, attempt, at, queue, claim, input = "" } = effect;
-  const bytes = Buffer.byteLength(input);
-  return { id, type, attempt, at, queue, claim, version, bytes, isSuspect: isCrashSuspect(effect) } as Summary;
+  const { id, type, attempt, at, queue, claim, limit, timeoutMs, startTimeoutMs, input = "", meta = "" } = effect;
+  const [bytes, isSuspect] = [Buffer.byteLength(input), isCrashSuspect(effect)];
+  const isKept = claim !== undefined && effect.result === undefined && bytes + meta.length <= wholeBytesMax;
+  const whole = isKept ? effect : undefined;
+  return {
+    id,
+    type,
+    attempt,
+    at,
+    queue,
+    claim,
+    limit,
+    timeoutMs,
+    startTimeoutMs,
+    version,
+    bytes,
+    isSuspect,
+    whole,
+  } as Summary;
 }
 
 function workersOf(effects: readonly Summary[]): string[] {
-  return effects.flatMap(({ claim }) => workerKeyOf(claim) ?? []);
+  return effects.map(({ claim }) => workerKeyOf(claim)).filter((worker) => worker !== undefined);
 }
 
-/**
- * Returns a string that changes only if a deadline does, so that an unrelated write does not postpone the scheduled
- * check.
- */
-function deadlineSignature(effects: readonly Summary[]): string {
-  return effects.flatMap(({ claim, at }) => [claim, at]).join();
+/** An unrelated write must not postpone the scheduled check. */
+function haveSameDeadlines(one: readonly Summary[], other: readonly Summary[]): boolean {
+  const isSame = ({ id, claim, at }: Summary, index: number): boolean =>
+    id === other[index]?.id && claim === other[index].claim && at === other[index].at;
+  return one.length === other.length && one.every(isSame);
 }

@@ -90,8 +90,8 @@ export class JobCluster {
     return effect;
   }
 
-  async complete(via: string, { id, effectId }: Claimed, output?: unknown): Promise<boolean> {
-    const request = { machine: "job", id, effectId, outputJson: JSON.stringify(output) ?? "" };
+  async complete(via: string, { id, effectId, claim }: Claimed, output?: unknown): Promise<boolean> {
+    const request = { machine: "job", id, effectId, claim, outputJson: JSON.stringify(output) ?? "" };
     return (await this.nodes.call(via, services.Effect.Complete, request, this.token)).accepted;
   }
 

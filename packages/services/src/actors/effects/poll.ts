@@ -1,27 +1,19 @@
 import { getOrInsert } from "@quorate/primitives";
 import { requirePermission } from "../../auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../../auth/rights.ts";
-import { clusterTime } from "../../base/cluster-time.ts";
-import { requestDeadline } from "../../base/deadline.ts";
-import { instanceOf, instancePrefix } from "../../base/instance-register.ts";
-import { randomId } from "../../base/random.ts";
+import { phaseLatencyMs, requestDeadline } from "../../base/deadline.ts";
+import { instancePrefix } from "../../base/instance-register.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
-import {
-  remainingBackoffMs,
-  formatClaim,
-  claimableEffects,
-  withClaim,
-  isCrashSuspect,
-  withClaimReleased,
-  suspectSuffix,
-  workerKeyOf,
-} from "./attempts.ts";
+import { type ClaimedEffect, suspectSuffix, workerKeyOf } from "./attempts.ts";
+import { claimOffers, inputBytesMax, releaseClaims, releaseUnsent } from "./claims.ts";
 import type { EffectContext } from "./context.ts";
+import type { LocalWorker, Receiver, WorkerLease } from "./local-workers.ts";
+import { reconcilePermits } from "./permits.ts";
 import type { ReadyQueue } from "./ready-queues.ts";
-import { readEffects, updateEffects } from "./store.ts";
+import { readEffects } from "./store.ts";
 import type { WaitingPoll } from "./waiting-polls.ts";
-import { type WorkerLease, renewWorkerLease } from "./worker-lease.ts";
+import { renewWorkerLease } from "./worker-lease.ts";
 
 /** A validated request of a worker. */
 export interface Poll {
@@ -36,13 +28,15 @@ export interface Poll {
   readonly lease: WorkerLease | undefined;
   /** The registers of the instances on which the worker has claims, by claim. */
   readonly running: ReadonlyMap<string, string>;
+  /** The claims in `running` whose handlers have finished, so that there is nothing to cancel. */
+  readonly finished?: ReadonlySet<string>;
+  /** The claims in `running` whose handlers have not started yet. */
+  readonly preparing?: ReadonlySet<string>;
+  /** Increases with each poll of the worker; 0 if the worker does not number its polls. */
+  readonly sequence: number;
   readonly signal?: AbortSignal | undefined;
-}
-
-/** An attempt that a poll has started. */
-export interface ClaimedEffect {
-  readonly register: string;
-  readonly effect: PendingEffect;
+  /** Whether the caller has disconnected. */
+  readonly isClosed?: () => boolean;
 }
 
 /** The response to a {@link Poll}. */
@@ -50,13 +44,6 @@ export interface PollResult {
   readonly claimed: readonly ClaimedEffect[];
   readonly cancelled: readonly string[];
 }
-
-/** A response holds at most about twice this many bytes of input. */
-const inputBytesMax = 1024 * 1024;
-/** The timeout of one claim, so that a slow register does not delay the other claims of a poll for long. */
-const claimMsMax = 2_000;
-/** The estimate of the cluster time may have changed by this much since the index timed a backoff. */
-const clockMarginMs = 20;
 
 /**
  * A worker needs write permission on some instances of the machine, and sees only those. Execute permission is not enough,
@@ -66,41 +53,78 @@ export function workerPermission(machine: string): RequiredPermission {
   return { kind: "some", right: "write", within: instancePrefix(machine) };
 }
 
+const busyWindowMsMin = 250;
+/** The prepare and accept phases of the write that creates the next effect, and one to spare. */
+const busyWindowPhases = 3;
+
+/** How long the node waits for the next poll of a busy worker, and how long its short poll waits for the next effect. */
+export function busyWindowMs(node: EffectContext): number {
+  return Math.max(busyWindowMsMin, Math.ceil(busyWindowPhases * phaseLatencyMs(node)));
+}
+
 /**
  * Long-polls for a worker. Resolves when effects have been claimed, a claim of the worker has ended, or the wait times
  * out.
  */
 export async function poll(node: EffectContext, request: Poll): Promise<PollResult> {
-  const { lease, signal } = request;
+  const { lease, signal, running, finished } = request;
+  const { polls, workers } = node.effects;
+  // The worker has abandoned a poll that arrives after a later one, and its `running` is outdated.
+  if (lease !== undefined && workers.isSuperseded(lease.key, request.sequence)) return { claimed: [], cancelled: [] };
   let wake = (): void => {};
-  const waiting: WaitingPoll = { running: new Map(request.running), wake: () => wake() };
-  const unregister = node.effects.polls.join(waiting);
+  const waiting: WaitingPoll = {
+    running: new Map([...running].filter(([claim]) => finished?.has(claim) !== true)),
+    wake: () => wake(),
+  };
+  const unregister = polls.join(waiting);
   const stopListening = node.access.onChange(waiting.wake);
   signal?.addEventListener("abort", waiting.wake);
+  const release: Receiver["release"] = (register, claim) => void releaseClaims(node, register, [claim]);
+  const receiver = lease && {
+    machine: request.machine,
+    lease,
+    sequence: request.sequence,
+    wake: waiting.wake,
+    release,
+  };
+  const worker = receiver && workers.attach(receiver);
+  // A poll that the worker has abandoned may still be running when its next one arrives.
+  const ownWorker = (): LocalWorker | undefined => (worker?.receiver === receiver ? worker : undefined);
+  let claimed: readonly ClaimedEffect[] = [];
   try {
-    if (lease !== undefined) await releaseUnreportedClaims(node, lease.key, request.running);
+    if (worker !== undefined) await releaseUnreportedClaims(node, worker, request);
     for (;;) {
       const woken = new Promise<void>((resolve) => (wake = resolve));
       if (waiting.failure !== undefined) throw waiting.failure;
-      if (signal?.aborted === true) return { claimed: [], cancelled: [] };
+      if (isAbandoned(request, ownWorker())) return { claimed: [], cancelled: [] };
       requirePermission(node, "effect poll", workerPermission(request.machine));
       const cancelled = await findEndedClaims(node, waiting.running);
       const hasSuspect = [...waiting.running.keys()].some((claim) => claim.endsWith(suspectSuffix));
       const queues = queuesForPoll(node, request, false);
       const suspects = hasSuspect ? [] : queuesForPoll(node, request, true);
-      const started = await claimReadyEffects(node, request, queues, suspects);
-      if (started.length > 0) return { claimed: started, cancelled };
+      claimed = await claimReadyEffects(node, request, ownWorker, queues, suspects);
+      if (claimed.length > 0) return { claimed, cancelled };
       if (cancelled.length > 0 || node.clock.now() >= request.until) {
-        if (lease !== undefined && waiting.running.size > 0) await renewWorkerLease(node, lease, requestDeadline(node));
+        if (lease !== undefined && running.size > 0) await renewWorkerLease(node, lease, requestDeadline(node));
         return { claimed: [], cancelled };
       }
-      await waitForReadyEffects(node, [...queues, ...suspects], request.until, woken, waiting.wake);
+      // While claims that are being written use up the limit, a ready queue would wake this poll in an endless loop.
+      const isFull = (ownWorker()?.unsent.size ?? 0) >= request.limit;
+      await waitForReadyEffects(node, isFull ? [] : [...queues, ...suspects], request.until, woken, waiting.wake);
     }
   } finally {
     unregister();
     stopListening();
     signal?.removeEventListener("abort", waiting.wake);
+    if (worker !== undefined && receiver !== undefined)
+      workers.detach(worker, receiver, claimed.length > 0 && waiting.failure === undefined ? busyWindowMs(node) : 0);
   }
+}
+
+/** Whether no worker will read the response. `worker` is undefined once a later poll has replaced this one. */
+function isAbandoned({ signal, isClosed, lease, sequence }: Poll, worker: LocalWorker | undefined): boolean {
+  const isReplaced = lease !== undefined && sequence !== 0 && worker === undefined;
+  return isReplaced || signal?.aborted === true || isClosed?.() === true;
 }
 
 function rightsOf({ access, caller }: EffectContext): Rights | undefined {
@@ -168,85 +192,73 @@ async function findEndedClaims(node: EffectContext, running: ReadonlyMap<string,
 }
 
 /** Releases the claims that a worker does not report as running: their response was lost, or the worker is stopping. */
-async function releaseUnreportedClaims(node: EffectContext, worker: string, running: Poll["running"]): Promise<void> {
-  const releases = [...node.effects.claimedBy(worker)].flatMap((register) => {
+async function releaseUnreportedClaims(
+  node: EffectContext,
+  { receiver, unsent }: LocalWorker,
+  request: Poll,
+): Promise<void> {
+  const { key } = receiver.lease;
+  const releases = [...node.effects.claimedBy(key)].flatMap((register) => {
     const unreported = node.effects
       .claimsOn(register)
-      .filter((claim) => workerKeyOf(claim) === worker && !running.has(claim));
+      .filter((claim) => workerKeyOf(claim) === key && !request.running.has(claim) && !unsent.has(claim));
     return unreported.length > 0 ? [releaseClaims(node, register, unreported)] : [];
   });
-  await Promise.allSettled(releases);
+  // The poll need not wait for this, because a released permit wakes it.
+  void reconcilePermits(node, key, request, requestDeadline(node));
+  await Promise.all(releases);
 }
 
-function claimDeadline({ clock, requestTimeoutMs }: EffectContext): number {
-  return clock.now() + Math.min(claimMsMax, requestTimeoutMs);
-}
-
-function releaseClaims(node: EffectContext, register: string, claims: (string | undefined)[]): Promise<unknown> {
-  const now = clusterTime(node);
-  const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
-    effects
-      .filter(({ claim, at }) => claim !== undefined && claims.includes(claim) && now < at)
-      .map((effect) => withClaimReleased(effect, now));
-  return updateEffects(node, register, update, claimDeadline(node));
-}
-
-/** Claims ready effects, spread evenly over the instances. Rejects only if no claim succeeded and one failed. */
+/** Claims effects from the ready queues, and adds those that were claimed for the worker when they were created. */
 async function claimReadyEffects(
   node: EffectContext,
   request: Poll,
+  ownWorker: () => LocalWorker | undefined,
   queues: readonly ReadyQueue[],
   suspects: readonly ReadyQueue[],
 ): Promise<ClaimedEffect[]> {
-  const { lease, signal } = request;
-  const version = workerVersionOf(node, request);
-  const [suspect] = node.effects.ready.take(suspects, 1, inputBytesMax);
-  const limit = request.limit - (suspect === undefined ? 0 : 1);
-  const others = node.effects.ready.take(queues, limit, inputBytesMax);
-  const offers = suspect === undefined ? others : [...others, suspect];
-  if (offers.length === 0) return [];
-  // The lease is renewed first, because a claim without a lease would count as lost.
-  if (lease !== undefined) await renewWorkerLease(node, lease, requestDeadline(node));
-  const results = await Promise.allSettled(
-    offers.map(({ register, type }, index) => {
-      const areSuspect = index === others.length;
-      const count = areSuspect ? 1 : Math.ceil((limit - index) / others.length);
-      const bytes = inputBytesMax / offers.length;
-      return claimFromInstance(node, register, { type, version, areSuspect, count, bytes, worker: lease?.key });
-    }),
-  );
-  const claimed = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
-  if (signal?.aborted === true) {
-    await Promise.allSettled(claimed.map(({ register, effect }) => releaseClaims(node, register, [effect.claim])));
-    return [];
-  }
-  const failure = results.find((result) => result.status === "rejected");
-  if (claimed.length === 0 && failure !== undefined) throw failure.reason;
-  return claimed;
-}
-
-/** How much a poll may claim from one instance. The first effect may exceed `bytes`. */
-interface ClaimQuota {
-  readonly type: string;
-  readonly version: number;
-  readonly areSuspect: boolean;
-  readonly count: number;
-  readonly bytes: number;
-  readonly worker: string | undefined;
-}
-
-async function claimFromInstance(node: EffectContext, register: string, quota: ClaimQuota): Promise<ClaimedEffect[]> {
-  const [now, prefix] = [clusterTime(node), formatClaim(quota.worker, randomId(node.random, 6))];
-  const machine = node.machines.get(instanceOf(register).machine);
-  const update = (effects: readonly PendingEffect[]): PendingEffect[] => {
-    let bytes = 0;
-    return claimableEffects(effects)
-      .filter((effect) => effect.type === quota.type && isCrashSuspect(effect) === quota.areSuspect)
-      .filter((effect) => decodeStamp(effect.code, machine).version <= quota.version)
-      .filter((effect) => remainingBackoffMs(effect, now) <= clockMarginMs)
-      .slice(0, quota.count)
-      .filter(({ input = "" }, index) => (bytes += Buffer.byteLength(input)) <= quota.bytes || index === 0)
-      .map((effect, index) => withClaim(effect, `${prefix}${index}${quota.areSuspect ? suspectSuffix : ""}`, now));
+  const { ready, workers } = node.effects;
+  const setCapacity = (used: number): void => {
+    const worker = ownWorker();
+    if (worker !== undefined) workers.setCapacity(worker, queues, request.limit - used);
   };
-  return (await updateEffects(node, register, update, claimDeadline(node))).map((effect) => ({ register, effect }));
+  const limit = request.limit - (ownWorker()?.unsent.size ?? 0);
+  const suspect = ready.take(suspects, Math.min(1, limit), inputBytesMax);
+  const offers = [...ready.take(queues, limit - suspect.length, inputBytesMax), ...suspect];
+  setCapacity(offers.length);
+  const claimant = { ...request, limit, version: workerVersionOf(node, request) };
+  const claimed = offers.length === 0 ? [] : await claimOffers(node, claimant, offers);
+  // An abandoned poll of this worker may have acquired the permits after this one began.
+  if (request.lease !== undefined && offers.length > 0 && claimed.length === 0) {
+    void reconcilePermits(node, request.lease.key, request, requestDeadline(node));
+  }
+  // The worker assumes that a response has renewed its lease.
+  if (request.lease !== undefined && claimed.length + (ownWorker()?.inbox.length ?? 0) > 0) {
+    await renewWorkerLease(node, request.lease, requestDeadline(node));
+  }
+  claimed.push(...collectInbox(node, request, ownWorker(), request.limit - claimed.length));
+  setCapacity(claimed.length);
+  if (!isAbandoned(request, ownWorker())) return claimed;
+  await Promise.all(claimed.map((each) => releaseUnsent(node, each)));
+  return [];
+}
+
+/** Takes the claims in the worker's inbox. They may stem from an earlier poll, so each is checked against this one. */
+function collectInbox(
+  node: EffectContext,
+  request: Poll,
+  worker: LocalWorker | undefined,
+  countMax: number,
+): ClaimedEffect[] {
+  if (worker === undefined) return [];
+  let [count, bytes] = [0, 0];
+  return node.effects.workers.collect(
+    worker,
+    ({ register, effect: { type, code, input = "" } }) =>
+      request.types.includes(type) &&
+      rightsOf(node)?.allows("write", register) === true &&
+      decodeStamp(code, node.machines.get(request.machine)).version <= workerVersionOf(node, request) &&
+      ++count <= countMax &&
+      (bytes += Buffer.byteLength(input)) <= inputBytesMax,
+  );
 }

@@ -2,12 +2,12 @@ import type { EffectError } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
 import { requestDeadline } from "../../base/deadline.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
-import { clusterTime } from "../../base/cluster-time.ts";
+import { clusterTime, latestClusterTime } from "../../base/cluster-time.ts";
 import { ServiceError } from "../../base/error.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
-import { toTransitionError } from "../instances/execute.ts";
+import { toTransitionError } from "../transitions/transition-error.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import { consumeWork, effectRemoval, noopChange } from "../transitions/consume-work.ts";
 import { unlessAlarmDue } from "../transitions/due-alarm.ts";
@@ -16,8 +16,19 @@ import { preview } from "../transitions/preview.ts";
 import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
 import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
-import { retryDelayMs, lostMessage, withRetryScheduled, withResult, workerKeyOf } from "./attempts.ts";
+import {
+  clockMarginMs,
+  retryDelayMs,
+  lostMessage,
+  startDeadline,
+  withRetryScheduled,
+  withResult,
+  workerKeyOf,
+} from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
+import { changeWithHandoff } from "./handoff.ts";
+import { limiterRegister, needsPermit } from "./limiter.ts";
+import { releasePermit } from "./permits.ts";
 import { type Output, invalidOutputCode } from "./output.ts";
 import { readEffects, updateEffects } from "./store.ts";
 import { isWorkerAlive } from "./worker-lease.ts";
@@ -26,10 +37,15 @@ import { isWorkerAlive } from "./worker-lease.ts";
 export interface AttemptError extends Omit<EffectError, "attempts"> {
   /** No further attempt is made. */
   readonly isPermanent?: boolean;
+  /** For the failure record only: `onError` does not receive it. */
+  readonly stack?: string;
+  /** The delay before the next attempt, in place of the backoff. */
+  readonly retryAfterMs?: number | undefined;
 }
 
 /** The code of an attempt that exceeded its `timeoutMs`. */
 const timeoutCode = "EFFECT_TIMEOUT";
+const startTimeoutCode = "START_TIMEOUT";
 const lostCode = "WORKER_LOST";
 
 /** The result cannot be applied yet, and the effect stays pending. */
@@ -49,22 +65,54 @@ interface Report {
   readonly version?: number | undefined;
 }
 
+/** The report of a handler that succeeded. */
+interface Completion extends Report, Output {
+  readonly effectId: string;
+  /** The attempt that succeeded. Default: the current one. */
+  readonly claim?: string | undefined;
+}
+
 /** Removes an effect and runs its `onDone` transition. Resolves with false if the effect is no longer pending. */
 export async function completeEffect(
   node: EffectContext,
   register: string,
-  { effectId, output, cause, version }: Report & Output & { readonly effectId: string },
+  completion: Completion,
   deadline: number,
 ): Promise<boolean> {
+  const { effectId, claim } = completion;
+  if (claim !== undefined) node.effects.polls.finished(register, claim);
+  // The index saves a read. It is only a hint, so the change verifies that exactly this effect is pending.
+  const hint = claim === undefined ? undefined : node.effects.effectOf(register, claim);
+  if (claim !== undefined && hint?.id === effectId) {
+    endPermit(node, register, claim, hint);
+    const isHint = (each: PendingEffect): boolean => each === hint || JSON.stringify(each) === JSON.stringify(hint);
+    if (await applyOutput(node, register, { effect: hint, isCurrent: isHint }, completion, deadline)) return true;
+  }
   const effect = (await readEffects(node, register, deadline)).find(({ id }) => id === effectId);
+  // An output without a claim may come from an earlier attempt. A worker with a lease ends its permit with a poll.
+  const isAmbiguous = effect !== undefined && effect.attempt > 1 && workerKeyOf(effect.claim) !== undefined;
+  const ended = claim ?? (isAmbiguous ? undefined : effect?.claim);
+  if (ended !== undefined) {
+    node.effects.polls.finished(register, ended);
+    endPermit(node, register, ended, effect);
+  }
   if (effect === undefined || effect.result !== undefined) return false;
-  if (effect.claim !== undefined) node.effects.polls.finished(register, effect.claim);
+  return await applyOutput(node, register, { effect, isCurrent: hasNoResult }, completion, deadline);
+}
+
+async function applyOutput(
+  node: EffectContext,
+  register: string,
+  { effect, isCurrent }: Pick<Result, "effect" | "isCurrent">,
+  { output, cause, version }: Completion,
+  deadline: number,
+): Promise<boolean> {
   const reported = withVersion(node, register, effect, version);
   const { onDone } = effect;
   const takesOutput =
     onDone !== undefined && node.machines.get(instanceOf(register).machine)?.transitions[onDone] !== false;
   const isFailure = cause !== undefined && takesOutput;
-  const done = { effect: reported, transition: onDone, input: output, isCurrent: hasNoResult };
+  const done = { effect: reported, transition: onDone, input: output, isCurrent };
   const result = isFailure ? { ...done, transition: undefined, cause } : done;
   const isAccepted = await applyOrStoreResult(node, register, result, deadline);
   if (isAccepted) node.workCounters.effects[isFailure ? "failed" : "done"]++;
@@ -80,8 +128,18 @@ export async function failEffect(
 ): Promise<boolean> {
   node.effects.polls.finished(register, claim);
   const effect = (await readEffects(node, register, deadline)).find((each) => each.claim === claim);
+  endPermit(node, register, claim, effect);
   if (effect === undefined || effect.result !== undefined) return false;
   return await endAttempt(node, register, withVersion(node, register, effect, version), error, deadline);
+}
+
+/** Releases the permit of a reported attempt, if it has one. `effect` is undefined if it is no longer pending. */
+function endPermit(node: EffectContext, register: string, claim: string, effect: PendingEffect | undefined): void {
+  if (effect === undefined) void releasePermit(node, claim, undefined, requestDeadline(node));
+  else if (needsPermit(effect.limit)) {
+    const limiter = limiterRegister(instanceOf(register).machine, effect.type, effect.limit);
+    void releasePermit(node, claim, limiter, requestDeadline(node));
+  }
 }
 
 /**
@@ -94,8 +152,8 @@ function withVersion(node: EffectContext, register: string, effect: PendingEffec
 }
 
 /**
- * Fails the attempts of an instance that have timed out or lost their worker, and the effects whose code was rolled back.
- * Applies its stored results. Resolves with a retry delay, if needed.
+ * Fails the attempts of an instance that have timed out or lost their worker, and the effects that did not start in
+ * time or whose code was rolled back. Applies its stored results. Resolves with a retry delay, if needed.
  */
 export async function expireAttempts(node: EffectContext, register: string): Promise<number | undefined> {
   const deadline = requestDeadline(node);
@@ -103,13 +161,13 @@ export async function expireAttempts(node: EffectContext, register: string): Pro
   // Process the effects one at a time: each failure is a transaction on the instance, so concurrent ones would
   // conflict.
   for (const effect of effects) if (effect.claim === undefined) await failIfRolledBack(node, register, effect);
-  const running = effects.filter(({ claim }) => claim !== undefined);
+  const timed = effects.filter(({ claim, startTimeoutMs }) => claim !== undefined || startTimeoutMs !== undefined);
   const delays: number[] = [];
   const recordRetryDelay = (error: unknown): void => {
     if (!(error instanceof Postponed)) throw error;
     delays.push(error.retryMs);
   };
-  await Promise.all(running.map((effect) => expireAttempt(node, register, effect, deadline).catch(recordRetryDelay)));
+  await Promise.all(timed.map((effect) => expireAttempt(node, register, effect, deadline).catch(recordRetryDelay)));
   return delays.length === 0 ? undefined : Math.min(...delays);
 }
 
@@ -152,6 +210,12 @@ async function detectExpiry(
   effect: PendingEffect,
   deadline: number,
 ): Promise<AttemptError | undefined> {
+  if (effect.claim === undefined) {
+    if (clusterTime(node) < startDeadline(effect)) return undefined;
+    const causes = ["a worker", needsPermit(effect.limit) && "its limit", effect.queue !== undefined && "its queue"];
+    const message = `the effect did not start within ${effect.startTimeoutMs} ms; it waited for ${causes.filter(Boolean).join(" or ")}`;
+    return { code: startTimeoutCode, message, isPermanent: true };
+  }
   if (clusterTime(node) >= effect.at) {
     return { code: timeoutCode, message: `the attempt timed out after ${effect.timeoutMs} ms` };
   }
@@ -164,16 +228,21 @@ async function endAttempt(
   node: EffectContext,
   register: string,
   effect: PendingEffect,
-  { isPermanent = false, ...error }: AttemptError,
+  { isPermanent = false, stack, retryAfterMs, ...error }: AttemptError,
   deadline: number,
 ): Promise<boolean> {
-  const isCurrent = ({ claim }: PendingEffect): boolean => claim === effect.claim;
+  const isCurrent = ({ claim, at }: PendingEffect): boolean => claim === effect.claim && at === effect.at;
   const counts = node.workCounters.effects;
   const { code, message } = error;
-  const isExpiry = code === timeoutCode || code === lostCode;
+  const isExpiry = code === timeoutCode || code === lostCode || effect.claim === undefined;
   if (!isPermanent && effect.attempt < effect.attempts) {
     // If the worker was lost, waiting for its lease to expire has already delayed the retry.
-    const at = clusterTime(node) + (code === lostCode ? 0 : retryDelayMs(effect, node.random.uint32() / 2 ** 32));
+    const backoffMs = code === lostCode ? 0 : retryDelayMs(effect, node.random.uint32() / 2 ** 32);
+    // A claim may precede `at` by the margin, but must not precede the time that the handler has asked for.
+    const at =
+      retryAfterMs === undefined
+        ? clusterTime(node) + backoffMs
+        : latestClusterTime(node) + retryAfterMs + clockMarginMs;
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
       effects.filter(isCurrent).map((each) => withRetryScheduled(each, message, at));
     const isEnded = (await updateEffects(node, register, update, deadline)).length > 0;
@@ -182,7 +251,9 @@ async function endAttempt(
   }
   const input = JSON.stringify({ ...error, attempts: effect.attempt } satisfies EffectError);
   const cause =
-    code === timeoutCode ? { reason: code, message } : { reason: "EFFECT_FAILED", message, ...(code && { code }) };
+    code === timeoutCode
+      ? { reason: code, message }
+      : { reason: "EFFECT_FAILED", message, stack, ...(code && { code }) };
   // This is how a worker of release 0.3.0 reports that its handler succeeded with an output that cannot be stored.
   const onError = isPermanent && code === invalidOutputCode && error.data === undefined ? undefined : effect.onError;
   const result = { effect, transition: onError, input, isCurrent, ...(!onError && { cause }) };
@@ -245,10 +316,16 @@ async function applyOrStoreResult(
  * Applies a result after the instance's due alarms, which may cancel the effect. Resolves with false if the effect is
  * no longer pending.
  */
-async function applyResult(node: EffectContext, register: string, result: Result, deadline: number): Promise<boolean> {
+async function applyResult(
+  node: EffectContext,
+  register: string,
+  result: Result,
+  deadline: number,
+  mayDeferCheck = result.mayHaveWaited !== true,
+): Promise<boolean> {
   const { effect } = result;
   const call = resultCallOf(register, result);
-  const prepared = call && (await prepareCall(node, call, deadline));
+  const prepared = call && (await prepareCall(node, call, deadline, mayDeferCheck));
   if (prepared?.kind === "later") throw new Postponed(prepared.retryMs, `this node cannot run ${call?.transition}`);
   const rejection = prepared?.kind === "failed" ? { reason: prepared.reason, message: prepared.message } : result.cause;
   const change = prepared?.kind === "ready" ? prepared.change : rejection === undefined ? succeedChange : rejectChange;
@@ -257,11 +334,12 @@ async function applyResult(node: EffectContext, register: string, result: Result
     const consume = consumeWork(remove, unlessAlarmDue(change, dueBy(register)), ({ kind }) => kind === "applied");
     const previewed = result.mayHaveWaited === true ? await preview(node, register, consume, deadline) : undefined;
     const { output } =
-      previewed?.kind === "keep" ? previewed : await node.replica().change(register, consume, deadline);
+      previewed?.kind === "keep" ? previewed : await changeWithHandoff(node, register, consume, deadline);
     if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
     return output;
   });
   if (output.kind !== "rejected") return output.kind !== "ended";
+  if ("isInvalidInput" in output) return await applyResult(node, register, result, deadline, false);
   const cause = rejection ?? causeOfRejectedResult(node, call as PendingMessage, output);
   const work = { kind: "effect", effect, ...(call && { result: call }) } as const;
   return await recordFailure(node, register, work, cause, deadline);
@@ -275,10 +353,15 @@ const rejectChange: Change<TransitionResult> = noopChange({ kind: "rejected", me
 /** Returns the call of the result transition, in the form in which a failure record stores it for a retry. */
 function resultCallOf(register: string, { effect, transition, input }: Result): PendingMessage | undefined {
   if (transition === undefined) return undefined;
-  const { name, id, meta, at, code, by } = effect;
+  const { name, id, meta, at, code, by, trace } = effect;
   const source = { name, id, ...(meta !== undefined && { meta }) };
-  const optional = { ...(input !== undefined && { input }), ...(by !== undefined && { by }) };
-  return { ...instanceOf(register), transition, key: id, at, code, effect: source, ...optional };
+  const optional = {
+    ...(input !== undefined && { input }),
+    ...(by !== undefined && { by }),
+    ...(trace !== undefined && { trace }),
+  };
+  const instance = instanceOf(register);
+  return { machine: instance.machine, id: instance.id, transition, key: id, at, code, effect: source, ...optional };
 }
 
 /** The cause to record for a rejected result. Throws {@link Postponed} if the transition may succeed later. */
@@ -297,5 +380,5 @@ function causeOfRejectedResult(
     throw new Postponed(untriedRetryMs, rejection.message);
   const { machine, id, transition } = call;
   const { reason, message } = toTransitionError(node, { machine, id, transition }, rejection);
-  return { reason, message, ...(rejection.code !== undefined && { code: rejection.code }) };
+  return { reason, message, code: rejection.code, stack: rejection.stack };
 }

@@ -38,6 +38,11 @@ export class WaitingPolls {
     for (const poll of this.#byRegister.get(register)) poll.wake();
   }
 
+  /** Wakes all polls after a reload, because a worker that states no version has that of the node. */
+  wakeAll(): void {
+    for (const poll of this.#all) poll.wake();
+  }
+
   /** Stops checking a claim whose result has arrived, which saves the read that would confirm its end. */
   finished(register: string, claim: string): void {
     for (const poll of this.#byRegister.get(register)) poll.running.delete(claim);

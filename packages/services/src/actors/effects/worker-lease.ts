@@ -2,14 +2,8 @@ import { createHash } from "node:crypto";
 import { encodeContent } from "../../leases/content.ts";
 import { checkLeaseLimit } from "../../leases/countdown-limit.ts";
 import type { EffectContext } from "./context.ts";
+import type { WorkerLease } from "./local-workers.ts";
 import { workerPrefix } from "./worker-prefix.ts";
-
-/** The lease on which the claims of a worker depend (R34). An idle worker has none. */
-export interface WorkerLease {
-  /** The key by which claims refer to the lease. */
-  readonly key: string;
-  readonly ttlMs: number;
-}
 
 /** A lease is renewed once this fraction of its TTL has passed, so that a busy worker does not write it in every poll. */
 const renewFraction = 1 / 10;
@@ -35,6 +29,12 @@ export async function renewWorkerLease(
   else if (seen.ttlMs === ttlMs && node.clock.now() - seen.atMs < renewFraction * ttlMs) return;
   const payload = encodeContent({ ttlMs, registers: [] });
   await node.replica().change(register, () => ({ kind: "write", payload, output: undefined }), deadline);
+}
+
+/** Whether at least half of the lease's TTL remains, so that it outlasts the write of a claim. */
+export function isLeaseRecent({ leaseExpiry, clock }: EffectContext, { key }: WorkerLease): boolean {
+  const seen = leaseExpiry.ages.get(workerPrefix + key);
+  return seen !== undefined && clock.now() - seen.atMs < seen.ttlMs / 2;
 }
 
 /** Whether the lease with this key exists. Its absence is confirmed with a quorum read. */

@@ -29,6 +29,8 @@ export interface FailureCause {
   readonly message: string;
   /** The code that was passed to `reject`. */
   readonly code?: string | undefined;
+  /** The stack trace of the thrown error, followed by its causes. */
+  readonly stack?: string | undefined;
 }
 
 /** The payload of a failure's register. */
@@ -48,9 +50,9 @@ export interface StoredFailure {
 }
 
 /** The cause for a transition that was rejected, threw or was killed. Its message ends with the details, if any. */
-export function causeOfRejection({ message, code, details, isMistake }: Rejection): FailureCause {
+export function causeOfRejection({ message, code, details, isMistake, stack }: Rejection): FailureCause {
   const text = details === undefined ? message : `${message} ${JSON.stringify(details)}`;
-  return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message: text, code };
+  return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message: text, code, stack };
 }
 
 /** How long a failure is kept if {@link isExpiring} is true for it. */

@@ -63,6 +63,7 @@ describe.each([1_024, 2 * 1024 * 1024])("failure records with a value size limit
             until: soon(),
             lease: undefined,
             running: new Map(),
+            sequence: 0,
           };
           const claim = (await poll(node, request)).claimed[0]?.effect.claim ?? "";
           await failEffect(node, "machine/job/a", { claim, error: { message: "x".repeat(1_000) } }, soon());

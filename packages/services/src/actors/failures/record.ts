@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { stackLengthMax } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
 import { clusterTime } from "../../base/cluster-time.ts";
@@ -103,11 +104,16 @@ async function moveToFailures(
   return stored.length > 0;
 }
 
-function createFailure(node: MachineContext, work: FailedWork, { reason, message, code }: FailureCause): StoredFailure {
+function createFailure(
+  node: MachineContext,
+  work: FailedWork,
+  { reason, message, code, stack }: FailureCause,
+): StoredFailure {
   const cause = {
     reason,
     message: cutText(message, messageLengthMax).toWellFormed(),
     ...(code !== undefined && { code: cutText(code, codeLengthMax).toWellFormed() }),
+    ...(stack !== undefined && { stack: cutText(stack, stackLengthMax).toWellFormed() }),
   };
   return { work: withoutOversizedResult(node, work), cause, at: clusterTime(node), nonce: randomText(node), count: 1 };
 }

@@ -8,6 +8,7 @@ import { checkText, readRegister, quoteForMessage } from "../../kv/kv.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import {
+  type NamedAlarm,
   type Origin,
   type PendingMessage,
   type Tag,
@@ -105,7 +106,7 @@ function refreshCodeStamp({ machines }: MachineContext, machine: string, work: F
  */
 function retryConflictError(current: Current | undefined, work: FailedWork): ServiceError | undefined {
   if (work.kind === "message") return undefined;
-  const { name } = work.kind === "alarm" ? work.alarm : work.effect;
+  const { name } = work.kind === "alarm" ? alarmToRetry(work.alarm) : work.effect;
   const what = `${work.kind} ${quoteForMessage(name)}`;
   if (unlessStateless(current) === undefined) {
     return new ServiceError("KEY_NOT_FOUND", `cannot retry ${what}, because its instance was deleted`);
@@ -116,6 +117,12 @@ function retryConflictError(current: Current | undefined, work: FailedWork): Ser
   return new ServiceError("NAME_EXISTS", `cannot retry ${what}, because a newer one with this name is pending`);
 }
 
+/** A failed run of a recurring alarm is retried as an alarm of its own, because the schedule has continued. */
+function alarmToRetry(failed: NamedAlarm): NamedAlarm {
+  const { schedule, ...once } = failed;
+  return schedule === undefined || failed.run === undefined ? failed : { ...once, name: `${failed.name} (retry)` };
+}
+
 function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
   const withMessage = (earlier: PendingMessage): Tag => {
     const { by: _, ...message } = earlier;
@@ -123,7 +130,7 @@ function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
   };
   if (work.kind === "message") return withMessage(work.message);
   if (work.kind === "alarm") {
-    const { name, by: _, ...alarm } = work.alarm;
+    const { name, by: _, ...alarm } = alarmToRetry(work.alarm);
     return { ...tag, alarms: { ...tag.alarms, [name]: { ...alarm, ...origin(alarm), at, set: key } } };
   }
   if (work.result !== undefined) return withMessage(work.result);

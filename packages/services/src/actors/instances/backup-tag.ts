@@ -31,8 +31,11 @@ const token: Check = [
   (value) => typeof value === "string" && /^[\w.-]{1,64}$/.test(value),
 ];
 
+const run: Shape = { name: text, scheduledAt: time, missed: time, nextAt: time };
 const alarm: Shape = {
   at: time,
+  schedule: optional(["an object", isObject]),
+  run: optional(["a run of a recurring alarm", (value) => findShapeProblem(value, run, "") === undefined]),
   transition: name,
   input: optional(json),
   set: optional(text),
@@ -46,12 +49,19 @@ const message: Shape = {
   transition: name,
   input: optional(json),
   key: token,
+  trace: optional(token),
   at: time,
   code: text,
   by: optional(text),
   effect: optional(["the name and id of an effect", (value) => findShapeProblem(value, source, "") === undefined]),
 };
 const result: Shape = { transition: name, input: optional(json) };
+const rate: Shape = { count: integerAtLeast(1), perMs: integerAtLeast(1) };
+const limit: Shape = {
+  key: optional(name),
+  concurrency: optional(integerAtLeast(1)),
+  rate: optional(["a count and a period", (value) => findShapeProblem(value, rate, "") === undefined]),
+};
 const effect: Shape = {
   name: text,
   id: token,
@@ -60,6 +70,9 @@ const effect: Shape = {
   onDone: optional(name),
   onError: optional(name),
   timeoutMs: integerAtLeast(1),
+  startTimeoutMs: optional(integerAtLeast(1)),
+  limit: optional(["a key, concurrency or rate", (value) => findShapeProblem(value, limit, "") === undefined]),
+  trace: optional(token),
   attempts: integerAtLeast(1),
   delayMs: integerAtLeast(0),
   maxDelayMs: integerAtLeast(0),
@@ -73,8 +86,11 @@ const effect: Shape = {
   error: optional(text),
   result: optional(["a transition and its input", (value) => findShapeProblem(value, result, "") === undefined]),
 };
+const positive: Check = ["a positive integer", (value) => Number.isSafeInteger(value) && (value as number) >= 1];
+const finalResult: Shape = { state: json, output: json, version: positive, keepMs: positive };
 const tagShape: Shape = {
-  version: optional(["a positive integer", (value) => Number.isSafeInteger(value) && (value as number) >= 1]),
+  version: optional(positive),
+  result: optional(["a final result", (value) => findShapeProblem(value, finalResult, "") === undefined]),
   alarms: optional(["an object", isObject]),
   outbox: optional(["an array", Array.isArray]),
   effects: optional(["an array", Array.isArray]),

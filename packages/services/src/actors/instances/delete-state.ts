@@ -1,15 +1,16 @@
 import type { DeleteResult } from "@quorate/machine";
-import type { Change } from "@quorate/replica";
+import type { Change, Current } from "@quorate/replica";
 import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput } from "../../base/commands.ts";
 import { deleteCommand } from "../../kv/commands.ts";
 import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { finalResultOf } from "../transitions/final-result.ts";
 import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";
 import { requireMachine, registerOfInstance } from "./execute.ts";
 
 /**
  * Deletes the state, alarms and effects of an instance if the condition holds. Its messages are still delivered.
- * Resolves with 1 if it had a stored state.
+ * Resolves with 1 if it had a stored state or a final result, which is discarded.
  */
 export async function deleteState(
   node: MachineContext,
@@ -33,17 +34,22 @@ export const deleteStateCommands: CommandHandlers = {
     withEncodedOutput(deletionChange(revisionCondition(decodeJson<string | null>(content) ?? undefined))),
 };
 
+/** Whether the register of an instance has a state or a final result. */
+export function isDeletable(current: Current | undefined): current is Current {
+  return (unlessStateless(current) ?? finalResultOf(current)) !== undefined;
+}
+
 function revisionCondition(ifRevision: string | undefined): Condition {
   return { holds: (revision) => ifRevision === undefined || revision === ifRevision, refusal: "REVISION_MISMATCH" };
 }
 
 function deletionChange({ holds }: Condition): Change<DeleteResult> {
-  return (stored) => {
-    const current = unlessStateless(stored);
-    if (!holds(current?.revision)) {
-      return { kind: "keep", output: { kind: "revision-mismatch", current: current?.revision } };
+  return (current) => {
+    const revision = unlessStateless(current)?.revision;
+    if (!holds(revision)) {
+      return { kind: "keep", output: { kind: "revision-mismatch", current: revision } };
     }
-    if (current === undefined) return { kind: "keep", output: { kind: "deleted", count: 0 } };
+    if (!isDeletable(current)) return { kind: "keep", output: { kind: "deleted", count: 0 } };
     return { ...deletionWrite(parseTag(current.tag)), output: { kind: "deleted", count: 1 } };
   };
 }

@@ -1,19 +1,23 @@
-import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorate/machine";
+import { type Moment, decodeState, inexactNumber } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { cutText } from "@quorate/protos/codecs";
 import { instanceRegister } from "../../base/instance-register.ts";
 import { describeInvalidCall } from "../transitions/internal-call.ts";
 import { parseMachineVersion, unlessStateless } from "../transitions/tag.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
+import type { EffectContext } from "../effects/context.ts";
+import { changeWithHandoff } from "../effects/handoff.ts";
 import { unlessAlarmDue } from "../transitions/due-alarm.ts";
-import { type Full, type Outdated, outdatedRejection, type RunnerRejection } from "../transitions/transition-result.ts";
-import { type TransitionSite, formatTransitionFailure } from "../transitions/failure-log.ts";
+import { outdatedRejection } from "../transitions/transition-result.ts";
+import type { TransitionSite } from "../transitions/failure-log.ts";
 import { type Step, stepOf } from "../transitions/job.ts";
+import { runnerBusyError, toTransitionError } from "../transitions/transition-error.ts";
+import { withTrace } from "../transitions/traced-step.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { transitionCommand } from "../transitions/commands.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { findLossyJson } from "../../base/json-text.ts";
-import { checkSize, checkText, readRegister, quoteForMessage } from "../../kv/kv.ts";
+import { checkSize, checkText, readRegister } from "../../kv/kv.ts";
 import { sampleTimeAndSeed } from "../../base/cluster-time.ts";
 import { keyBytesMax } from "../../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -52,13 +56,13 @@ export interface PreparedTransition {
 }
 
 /** Runs one transition of one instance, after its due alarms. */
-export async function execute(node: MachineContext, execution: Execution, deadline: number): Promise<ExecutionResult> {
+export async function execute(node: EffectContext, execution: Execution, deadline: number): Promise<ExecutionResult> {
   const { machine, register, place, step } = await prepareTransition(node, execution, deadline);
   return await runAfterDueAlarms(node, deadline, async (dueByOf) => {
     const dueBy = dueByOf(register);
     const change = unlessAlarmDue(machine.change(place.id, step, node), dueBy);
     const command = machine.mayTravel(place.id, step) ? transitionCommand(machine, place.id, step, dueBy) : undefined;
-    const { output, revision, version } = await node.replica().change(register, change, deadline, command);
+    const { output, revision, version } = await changeWithHandoff(node, register, change, deadline, command);
     if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
     if (output.kind === "rejected") throw toTransitionError(node, place, output);
     if (output.isAbsent === true) return { output: JSON.parse(output.output), revision: undefined, version: 0 };
@@ -89,46 +93,12 @@ export async function prepareTransition(
     throw check.kind === "invalid-input" ? invalidArgument("input", message) : unknownTransitionError(machine, message);
   }
   const step = stepOf(transition, check.input, moment ?? (await sampleTimeAndSeed(node, deadline)), node.caller.actor);
-  return { machine, register, place, step };
+  return { machine, register, place, step: withTrace(step, node.tracing?.current?.()) };
 }
 
 function unknownTransitionError({ transitions, internal = [] }: HostedMachine, message: string): ServiceError {
   const known = Object.keys(transitions).filter((name) => !internal.includes(name));
   return new ServiceError("UNKNOWN_TRANSITION", message, { known: known.join(",") });
-}
-
-/** The error for a transition that was rejected or failed. A failure is also logged for the machine's author. */
-export function toTransitionError(
-  node: MachineContext,
-  site: TransitionSite,
-  rejection: Rejection | RunnerRejection | Outdated | Full,
-): ServiceError {
-  if ("isFull" in rejection) {
-    const detail = `${site.machine} ${quoteForMessage(site.id)} has too much pending work: ${rejection.message}; retry later`;
-    return new ServiceError("OVERLOADED", detail);
-  }
-  if ("isLevel" in rejection) return new ServiceError("MEMBER_OUTDATED", rejection.message);
-  if ("isOutdated" in rejection) {
-    const detail = `${rejection.message}; restart this node with the newer machine file, or use another node`;
-    return new ServiceError("MACHINE_OUTDATED", detail, { machine: site.machine });
-  }
-  if ("isLate" in rejection && rejection.isLate) return runnerBusyError();
-  // A transition that had to be killed has already been logged.
-  if (!("isFinal" in rejection)) node.failureLog.report(site, rejection);
-  const { message, code, details, isMistake } = rejection;
-  if (isMistake === true) return new ServiceError("TRANSITION_FAILED", formatTransitionFailure(site, message));
-  const metadata = {
-    ...(code === undefined ? {} : { code }),
-    ...(details === undefined ? {} : { details: JSON.stringify(details) }),
-  };
-  return new ServiceError("REJECTED_BY_TRANSITION", message, metadata);
-}
-
-function runnerBusyError(): ServiceError {
-  return new ServiceError(
-    "OVERLOADED",
-    "the state machine process of this node was too busy to run the transition before the deadline; retry later",
-  );
 }
 
 /** Reads the state of an instance, which is the initial state if none is stored. */
@@ -152,10 +122,13 @@ export async function migratedPayload(
   id: string,
   current: Pick<Current, "payload" | "tag"> | undefined,
 ): Promise<Uint8Array | undefined> {
-  // A watch keeps its machine for its whole lifetime, and `quorate dev` may replace the code meanwhile.
-  const machine = node.machines.get(knownMachine.name) ?? knownMachine;
+  // A watch keeps its machine for its whole lifetime, and a reload may replace the code meanwhile.
+  const loaded = node.machines.get(knownMachine.name) ?? knownMachine;
   const version = parseMachineVersion(current?.tag);
-  if (current === undefined || version === machine.version) return current?.payload;
+  if (current === undefined || version === loaded.version) return current?.payload;
+  if (version > loaded.version) await node.code.waitForUpgrade(loaded.name);
+  const machine = requireMachine(node, loaded.name);
+  if (version === machine.version) return current.payload;
   const site = { machine: machine.name, transition: "migrate", id };
   if (version > machine.version) throw toTransitionError(node, site, outdatedRejection(version, machine.version));
   const result = await machine.migrated(id, { state: Buffer.from(current.payload).toString(), version });

@@ -3,14 +3,25 @@ import type { Change } from "@quorate/replica";
 import { requirePermission } from "../../auth/context.ts";
 import { keyBytesMax } from "../../base/context.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { clusterSupports } from "../../base/features.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
 import { checkText, validateAndCopyValue } from "../../kv/kv.ts";
 import { supportsPendingWork } from "../transitions/commit.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { type Tag, attributeToUser, parseTag, writeWithTag, unlessStateless } from "../transitions/tag.ts";
-import { levelTooLow } from "../transitions/transition-result.ts";
+import { planRun, schedulesUnsupported } from "../transitions/recurrence.ts";
+import { rejectFinalResult } from "../transitions/final-result.ts";
+import {
+  type FinalResult,
+  type Tag,
+  attributeToUser,
+  parseTag,
+  writeWithTag,
+  unlessStateless,
+} from "../transitions/tag.ts";
+import { levelTooLow, limitsUnsupported } from "../transitions/transition-result.ts";
 import {
   describeAlarmExcess,
+  hasEffectLimits,
   hasMessagesOrEffects,
   instanceBytes,
   describeSizeExcess,
@@ -32,11 +43,13 @@ export async function putState(
   checkText("machine", machine, keyBytesMax);
   checkText("id", id, keyBytesMax);
   const given = request.tag === undefined ? {} : parseBackupTag(request.tag);
-  if (state.length > 0 || (given.outbox ?? []).length === 0) parseJson("state", Buffer.from(state).toString());
+  if (given.result !== undefined) checkFinalResult(node, given.result, state);
+  else if (state.length > 0 || (given.outbox ?? []).length === 0) parseJson("state", Buffer.from(state).toString());
   const payload = validateAndCopyValue(node, state);
   const restored = restoredTag(node, given, request.pendingWork);
   const backupExcess = describeAlarmExcess(restored) ?? findLimitExcess(node, payload, restored);
   if (backupExcess !== undefined) throw invalidArgument("tag", `the instance would have ${backupExcess}`);
+  checkSchedules(node, restored);
 
   const change: Change<ServiceError | undefined> = (stored) => {
     const current = unlessStateless(stored);
@@ -53,6 +66,27 @@ export async function putState(
   return state.length === 0
     ? { revision: "", version: 0 }
     : { revision: applied.revision ?? "", version: applied.version };
+}
+
+function checkSchedules(node: MachineContext, { alarms = {} }: Tag): void {
+  for (const [name, { schedule, at }] of Object.entries(alarms)) {
+    if (schedule === undefined) continue;
+    if (!clusterSupports(node, "recurringAlarms"))
+      throw new ServiceError("MEMBER_OUTDATED", schedulesUnsupported.message);
+    const run = planRun(name, schedule, at, at);
+    if (typeof run === "string") throw invalidArgument("tag", run);
+  }
+}
+
+function checkFinalResult(node: MachineContext, result: FinalResult, state: Uint8Array): void {
+  if (state.length > 0) throw invalidArgument("tag", "an instance cannot have both a state and a final result");
+  const rejection = rejectFinalResult(result, node);
+  if (rejection !== undefined) {
+    if ("isMistake" in rejection) throw invalidArgument("tag", rejection.message);
+    throw new ServiceError("isFull" in rejection ? "OVERLOADED" : "MEMBER_OUTDATED", rejection.message);
+  }
+  parseJson("state", result.state);
+  parseJson("output", result.output);
 }
 
 function conditionError(mustBeAbsent: boolean, revision: string | undefined): ServiceError {
@@ -80,6 +114,8 @@ function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
   }
   if (hasMessagesOrEffects(tag) && !supportsPendingWork(node))
     throw new ServiceError("MEMBER_OUTDATED", levelTooLow.message);
+  if (tag.effects?.some(hasEffectLimits) === true && !clusterSupports(node, "effectLimits"))
+    throw new ServiceError("MEMBER_OUTDATED", limitsUnsupported.message);
   // Unless the caller is an administrator, the restored work runs with the caller's permissions (R27).
   const { actor, rights } = node.caller;
   if (actor === undefined || rights?.isAdministrator === true) return tag;

@@ -22,6 +22,9 @@ export function encodeStamp({ fingerprint, version }: LoadedCode, inputVersion: 
   return inputVersion === version ? `${fingerprint}@${version}` : `${fingerprint}@${version}/${inputVersion}`;
 }
 
+/** Consecutive calls usually decode the same text. */
+let lastDecoded: { readonly text: string; readonly stamp: CodeStamp } | undefined;
+
 /**
  * Decodes the `code` field, which a restored alarm may lack. Releases up to 0.3.0 stored only the fingerprint. Their work
  * counts as current if this node's `creator` has that fingerprint, and otherwise as version 1.
@@ -32,8 +35,12 @@ export function decodeStamp(
   receiver: LoadedCode | undefined = creator,
 ): CodeStamp {
   const text = typeof code === "string" ? code : "";
+  if (text === lastDecoded?.text) return lastDecoded.stamp;
   const [, fingerprint, version, inputVersion = version] = /^([^@]*)@(\d{1,16})(?:\/(\d{1,16}))?$/.exec(text) ?? [];
-  if (fingerprint !== undefined) return { fingerprint, version: Number(version), inputVersion: Number(inputVersion) };
+  if (fingerprint !== undefined) {
+    lastDecoded = { text, stamp: { fingerprint, version: Number(version), inputVersion: Number(inputVersion) } };
+    return lastDecoded.stamp;
+  }
   return creator?.fingerprint === text
     ? { fingerprint: text, version: creator.version, inputVersion: receiver?.version ?? 1 }
     : { fingerprint: text, version: 1, inputVersion: 1 };

@@ -1,13 +1,14 @@
 import { createHash } from "node:crypto";
-import type { AlarmChanges, SentMessage, TransitionRun } from "@quorate/machine";
-import { getOrInsert } from "@quorate/primitives";
+import type { AlarmChanges, Rejection, SentMessage, TransitionRun } from "@quorate/machine";
 import type { Current, Decision } from "@quorate/replica";
 import { keyBytesMax } from "../../base/context.ts";
 import { clusterSupports } from "../../base/features.ts";
 import { randomId } from "../../base/random.ts";
 import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
+import { finalResultOf, finishedRejection, rejectFinalResult } from "./final-result.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
 import { type Step, authorOf, operationIdOf } from "./job.ts";
+import { hasSchedules, schedulesUnsupported, withFirstRuns } from "./recurrence.ts";
 import {
   type InstanceWrite,
   type PendingEffect,
@@ -17,9 +18,11 @@ import {
   isStateless,
   parseTag,
 } from "./tag.ts";
-import { type TransitionResult, type RunnerResult, levelTooLow } from "./transition-result.ts";
+import { traceOf } from "./traced-step.ts";
+import { type TransitionResult, type RunnerResult, levelTooLow, limitsUnsupported } from "./transition-result.ts";
 import {
   describeAlarmExcess,
+  hasEffectLimits,
   hasMessagesOrEffects,
   instanceBytes,
   describeSizeExcess,
@@ -34,6 +37,8 @@ export interface Writer {
   readonly step: Step;
   readonly machine: LoadedCode;
   readonly host: TransitionHost | undefined;
+  /** Set when the transition first creates a message or effect. */
+  nonce?: string | undefined;
 }
 
 /** The state that a result stores; undefined if it keeps or deletes the state. */
@@ -52,6 +57,9 @@ export function toDecision(
   current: Stored | undefined,
   writer: Writer,
 ): Decision<TransitionResult> {
+  if (finalResultOf(current) !== undefined && conflictsWithResult(result)) {
+    return { kind: "keep", output: finishedRejection };
+  }
   if (result.kind === "rejected") return { kind: "keep", output: result };
   const output = { kind: "applied", output: result.output } as const;
   if (payload === undefined && result.isDeleted !== true) {
@@ -67,20 +75,41 @@ export function toDecision(
   if (rejection !== undefined) return { kind: "keep", output: rejection };
 
   const before = parseTag(current?.tag);
+  const scheduled = resolveSchedules(result, before, writer);
+  if (scheduled.kind === "rejected") return { kind: "keep", output: scheduled };
   const added = addsWork ? createPendingWork(result, current, writer) : {};
-  const tag = buildNextTag(before, result, added, writer);
+  const tag = buildNextTag(before, scheduled, added, writer);
+  const resultRejection = tag.result && rejectFinalResult(tag.result, hostOf(writer));
+  if (resultRejection !== undefined) return { kind: "keep", output: resultRejection };
   const alarmExcess = result.alarms === undefined ? undefined : describeAlarmExcess(tag);
   if (alarmExcess !== undefined)
     return { kind: "keep", output: transitionFailure(`the instance would have ${alarmExcess}`) };
   const encodedTag = isPlain && (before.version ?? 1) === tag.version ? current?.tag : encodeTag(tag);
-  const write = payload === undefined ? deletionWrite(tag) : ({ kind: "write", payload, tag: encodedTag } as const);
+  const write =
+    payload === undefined ? deletionWrite(tag, tag.result) : ({ kind: "write", payload, tag: encodedTag } as const);
   const excess = hasMessagesOrEffects(tag) ? rejectIfOverLimit(write, current, tag, added, hostOf(writer)) : undefined;
   if (excess !== undefined) return { kind: "keep", output: excess };
-  if (payload !== undefined) return { ...write, output };
+  if (payload !== undefined) return { kind: "write", payload, tag: encodedTag, output };
   const absent = { ...output, isAbsent: true } as const;
   return current === undefined && write.kind === "delete"
     ? { kind: "keep", output: absent }
     : { ...write, output: absent };
+}
+
+/** Sets the first run of each recurring alarm in a result. */
+function resolveSchedules(result: Applied, before: Tag, writer: Writer): Applied | Rejection {
+  if (!hasSchedules(result.alarms)) return result;
+  if (!clusterSupports(hostOf(writer), "recurringAlarms")) return schedulesUnsupported;
+  const alarms = withFirstRuns(result.alarms, before.alarms ?? {});
+  return typeof alarms === "string" ? transitionFailure(alarms) : { ...result, alarms };
+}
+
+/**
+ * A transition of a finished instance has run on the initial state. It may pass if it changes nothing, so that an
+ * obsolete message does not become a failure. Its own rejection would describe a state that the instance is not in.
+ */
+function conflictsWithResult(result: RunnerResult): boolean {
+  return result.kind === "rejected" ? !("isFinal" in result) : result.state !== undefined;
 }
 
 function hostOf({ host }: Writer): TransitionHost {
@@ -90,23 +119,18 @@ function hostOf({ host }: Writer): TransitionHost {
 
 /** Whether the cluster's format level allows messages, effects and deletion by a transition. */
 export function supportsPendingWork(node: Pick<TransitionHost, "replica">): boolean {
-  if (upgraded.has(node.replica())) return true;
-  const isSupported = clusterSupports(node, "pendingWork");
-  if (isSupported) upgraded.add(node.replica());
-  return isSupported;
+  return clusterSupports(node, "pendingWork");
 }
 
-/**
- * The replicas known to be at the required level. This is cached because the level never decreases, and the status of a
- * replica is too costly to build for every transition.
- */
-const upgraded = new WeakSet<object>();
-
-function rejectUnsupportedWork({ send = [] }: Applied, host: TransitionHost): TransitionResult | undefined {
+function rejectUnsupportedWork(
+  { send = [], effects = {} }: Applied,
+  host: TransitionHost,
+): TransitionResult | undefined {
   for (const message of send) {
     const problem = validateReceiver(message, host);
     if (problem !== undefined) return transitionFailure(problem);
   }
+  if (Object.values(effects).some(hasEffectLimits) && !clusterSupports(host, "effectLimits")) return limitsUnsupported;
   return supportsPendingWork(host) ? undefined : levelTooLow;
 }
 
@@ -120,19 +144,19 @@ function validateReceiver({ machine, id }: SentMessage, { machines }: Transition
   return `the id of a message's receiver must be 1 to ${keyBytesMax} bytes, got ${bytes}`;
 }
 
-const nonces = new WeakMap<Writer, string>();
-
 /**
  * Creates the messages and effects of a result, with their keys and ids. These cannot derive from the time and seed,
  * which a client may replay, or from the revision, which is tentative. The nonce separates operations. The rest of the
  * hash separates the attempts of one operation, because a store may hold an attempt that was not chosen.
  */
 function createPendingWork({ send = [], effects = {} }: Applied, current: Stored | undefined, writer: Writer): Tag {
-  const nonce = getOrInsert(nonces, writer, () => randomId(hostOf(writer).random, 16));
+  const nonce = (writer.nonce ??= randomId(hostOf(writer).random, 16));
   const base = createHash("sha256")
     .update(JSON.stringify([nonce, current?.tag?.length, send, effects]))
     .digest("base64url");
-  const origin = { at: writer.step[2] ?? 0, code: encodeStamp(writer.machine), ...authorOf(writer.step) };
+  const trace = traceOf(writer.step);
+  const traced = trace !== undefined && clusterSupports(hostOf(writer), "workTraces") && { trace };
+  const origin = { at: writer.step[2] ?? 0, code: encodeStamp(writer.machine), ...authorOf(writer.step), ...traced };
   return {
     outbox: send.map(({ version, ...message }, index) => ({
       ...message,
@@ -140,14 +164,21 @@ function createPendingWork({ send = [], effects = {} }: Applied, current: Stored
       ...origin,
       code: encodeStamp(writer.machine, version ?? hostOf(writer).machines.get(message.machine)?.version),
     })),
-    effects: Object.entries(effects).flatMap(([name, effect], index): PendingEffect[] =>
-      effect === null ? [] : [{ ...effect, name, id: `e${base.slice(16, 38)}${index}`, attempt: 0, ...origin }],
-    ),
+    effects: Object.entries(effects)
+      .map(
+        ([name, effect], index): PendingEffect | null =>
+          effect && Object.assign({}, effect, { name, id: `e${base.slice(16, 38)}${index}`, attempt: 0 }, origin),
+      )
+      .filter((effect) => effect !== null),
   };
 }
 
 function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer): Tag {
   const outbox = [...(before.outbox ?? []), ...(added.outbox ?? [])];
+  const { state, output, keepResultMs: keepMs } = result;
+  if (keepMs !== undefined && state !== undefined) {
+    return { outbox, result: { state, output, version: writer.machine.version, keepMs } };
+  }
   if (result.isDeleted === true) return { outbox };
   const kept = (before.effects ?? []).filter(({ name }) => !Object.hasOwn(result.effects ?? {}, name));
   const alarms = result.alarms === undefined ? (before.alarms ?? {}) : applyAlarmChanges(before, result.alarms, writer);
@@ -190,6 +221,6 @@ function rejectIfOverLimit(
   return { kind: "rejected", message: `the instance would have ${excess}`, isFull: true };
 }
 
-function transitionFailure(message: string): TransitionResult {
+function transitionFailure(message: string): Rejection {
   return { kind: "rejected", message, isMistake: true };
 }

@@ -20,10 +20,12 @@ export interface Ended {
   readonly kind: "ended";
 }
 
-/** Removes an alarm, but not a later one with the same name. */
+/** Removes an alarm, but not a later one with the same name. A recurring alarm advances to its next run instead. */
 export function alarmRemoval(expected: NamedAlarm): Removal {
   return (tag) => {
-    const { [expected.name]: alarm, ...alarms } = tag.alarms ?? {};
+    const { [expected.name]: alarm, ...others } = tag.alarms ?? {};
+    const next = alarm?.schedule && expected.run && { ...alarm, at: expected.run.nextAt };
+    const alarms = next ? { ...tag.alarms, [expected.name]: next } : others;
     return alarm !== undefined && isSameAlarm(alarm, expected) ? { ...tag, alarms } : undefined;
   };
 }
@@ -39,9 +41,10 @@ export function messageRemoval(messages: readonly PendingMessage[]): Removal {
 
 /** Removes the effect with this id, if it satisfies `isCurrent`. */
 export function effectRemoval(id: string, isCurrent: (effect: PendingEffect) => boolean): Removal {
-  return ({ effects = [], ...others }) => {
+  return (tag) => {
+    const { effects = [] } = tag;
     const remaining = effects.filter((effect) => effect.id !== id || !isCurrent(effect));
-    return remaining.length < effects.length ? { ...others, effects: remaining } : undefined;
+    return remaining.length < effects.length ? { ...tag, effects: remaining } : undefined;
   };
 }
 

@@ -1,14 +1,19 @@
+import type { Tracing } from "../../base/tracing.ts";
 import type { WorkCounters } from "../../base/work-counters.ts";
 import type { KvContext } from "../../kv/kv.ts";
 import type { AuthContext } from "../../auth/context.ts";
 import type { Machines } from "./hosted-machine.ts";
+import type { MachineCode } from "./machine-code.ts";
 import type { FailureLog } from "./failure-log.ts";
 
 /** The dependencies of everything that runs transitions. */
 export interface MachineContext extends KvContext, AuthContext {
   readonly machines: Machines;
+  /** Replaces `machines` in a reload. */
+  readonly code: MachineCode;
   /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
+  readonly tracing?: Tracing | undefined;
   readonly failureLog: FailureLog;
   readonly workCounters: WorkCounters;
   /** The instances whose due alarms could not fire at the last attempt. */

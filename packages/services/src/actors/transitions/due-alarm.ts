@@ -1,6 +1,6 @@
 import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import type { TransitionResult } from "./transition-result.ts";
-import { parseAlarms, type NamedAlarm } from "./tag.ts";
+import { parseAlarms, parseTag, type NamedAlarm } from "./tag.ts";
 
 // Pure functions that defer a transition while its instance has an alarm that is due (R24).
 
@@ -20,6 +20,7 @@ export function alarmsInOrder(tag: string | undefined): readonly NamedAlarm[] {
 /** The earliest alarm of an instance, if it is due at `dueBy`. */
 export function dueAlarmOf(current: Current | undefined, dueBy: number | undefined): NamedAlarm | undefined {
   if (current?.tag === undefined || dueBy === undefined) return undefined;
+  if (parseTag(current.tag).alarms === undefined) return undefined;
   const [first] = alarmsInOrder(current.tag);
   return first !== undefined && first.at <= dueBy ? first : undefined;
 }

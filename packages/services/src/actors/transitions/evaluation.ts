@@ -5,6 +5,8 @@ import type { Step } from "./job.ts";
 import { type TransitionResult, outdatedRejection, type RunnerResult, type Start } from "./transition-result.ts";
 import { parseMachineVersion, unlessStateless } from "./tag.ts";
 
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
 /** Runs transitions in sequence, the first on `start`. Returns the results of as many as there was time for. */
 export type Run = (start: Start, steps: readonly Step[]) => Promise<readonly RunnerResult[]>;
 
@@ -47,6 +49,7 @@ class RemoteTransition implements Writer {
   readonly machine: Evaluator;
   readonly step: Step;
   readonly host: TransitionHost | undefined;
+  nonce: string | undefined = undefined;
   #cached: CachedResult | undefined;
   /** The evaluation in progress. */
   #pending: PendingState | undefined;
@@ -145,7 +148,7 @@ class Evaluation {
 
   #canAccept({ machine }: RemoteTransition): boolean {
     const { isForwarded, fingerprint } = this.#evaluator;
-    // `quorate dev` replaces the code while operations are pending.
+    // A reload replaces the code while operations are pending.
     return this.#isOpen && machine.isForwarded === isForwarded && machine.fingerprint === fingerprint;
   }
 
@@ -165,7 +168,13 @@ class Evaluation {
         continue;
       }
       const next = payloadOf(result);
-      pending.remote.end(pending, { ...current, result, next, isFinal: "isFinal" in result });
+      pending.remote.end(pending, {
+        payload: current.payload,
+        version: current.version,
+        result,
+        next,
+        isFinal: "isFinal" in result,
+      });
       if (next !== undefined) current = { payload: next, version: this.#evaluator.version };
       else if (result.kind === "applied" && result.isDeleted === true) current = { payload: undefined, version: 1 };
     }
@@ -175,7 +184,7 @@ class Evaluation {
   async #runBatch({ payload, version }: Content): Promise<readonly RunnerResult[]> {
     let state: string | undefined;
     try {
-      state = payload && new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(payload);
+      state = payload && utf8.decode(payload);
     } catch {
       const message = "the stored state is not valid UTF-8";
       return this.#parts.map(() => ({ kind: "rejected", message, isMistake: true }));

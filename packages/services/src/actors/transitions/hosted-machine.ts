@@ -17,6 +17,8 @@ export interface HostedMachine extends MachineFacts {
   check(id: string, transition: string, input: unknown, inputVersion?: number): Promise<CheckedText | RunnerRejection>;
   /** The transition as a change of the instance's register. The input must be the one that `check` returned. */
   change(id: string, step: Step, host?: TransitionHost): Change<TransitionResult>;
+  /** Whether `change` also accepts a step from `withUncheckedInput`, which saves the round trip of `check`. */
+  readonly acceptsUncheckedInput?: true;
   /** Whether the transition may be forwarded to another node. */
   mayTravel(id: string, step: Step): boolean;
   /** The change for a transition that another node forwarded; undefined to decline it. */

@@ -1,9 +1,9 @@
-import { type AnyMachine, checkTransition, migrated, runTransition, versionOf } from "@quorate/machine";
+import { type AnyMachine, checkTransition, migrated, versionOf } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
 import { toDecision, payloadOf } from "./commit.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { type TransitionResult, outdatedRejection } from "./transition-result.ts";
-import { type Step, serializeCheckResult, describeMachine, momentOf } from "./job.ts";
+import { type Step, serializeCheckResult, describeMachine, runStep } from "./job.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
 import { isStateless, parseMachineVersion } from "./tag.ts";
 
@@ -34,14 +34,13 @@ export function inlineChange(
   id = "",
   host?: TransitionHost,
 ): Change<TransitionResult> {
-  const [transition, input] = step;
   const version = versionOf(machine);
   const writer = { step, machine: { version, fingerprint: fingerprintOf(machine) }, host };
   return (current) => {
     const written = parseMachineVersion(current?.tag);
     if (written > version) return { kind: "keep", output: outdatedRejection(written, version) };
     const state = current === undefined || isStateless(current) ? undefined : Buffer.from(current.payload).toString();
-    const result = runTransition(machine, transition, state, input ?? undefined, momentOf(step, id), written);
+    const result = runStep(machine, id, step, { state, version: written });
     return toDecision(result, payloadOf(result), current, writer);
   };
 }

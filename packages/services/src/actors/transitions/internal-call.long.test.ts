@@ -19,7 +19,15 @@ async function start(names: readonly [string, ...string[]], options: (name: stri
   const abandonEffect = async (onError: string, timeoutMs: number) => {
     await clientOf().run("do", { effects: { mail: { type: "mail", onError, timeoutMs, retry: { attempts: 1 } } } });
     const until = clientOf().soon();
-    await poll(node(), { machine: "job", types: ["mail"], limit: 1, until, lease: undefined, running: new Map() });
+    await poll(node(), {
+      machine: "job",
+      types: ["mail"],
+      limit: 1,
+      until,
+      lease: undefined,
+      running: new Map(),
+      sequence: 0,
+    });
   };
   return { cluster, calls: clientOf, abandon: abandonEffect };
 }

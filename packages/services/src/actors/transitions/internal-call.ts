@@ -1,13 +1,16 @@
+import type { AlarmRun } from "@quorate/machine";
 import { type Change, PendingDecision } from "@quorate/replica";
 import { clusterTime, sampleTimeAndSeed } from "../../base/cluster-time.ts";
 import { ServiceError, type ErrorReason } from "../../base/error.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
-import { decodeStamp } from "./code-stamp.ts";
+import { type CodeStamp, decodeStamp } from "./code-stamp.ts";
 import { supportsPendingWork } from "./commit.ts";
 import type { MachineContext } from "./context.ts";
-import { stepOf, type CheckedText } from "./job.ts";
+import type { HostedMachine } from "./hosted-machine.ts";
+import { stepOf, withUncheckedInput, type CheckedText } from "./job.ts";
 import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts";
 import type { EffectSource } from "./tag.ts";
+import { endingSpan, withTrace } from "./traced-step.ts";
 import type { TransitionResult } from "./transition-result.ts";
 
 /**
@@ -28,6 +31,10 @@ export interface InternalCall {
   readonly at: number;
   /** Set for the result of an effect. The input is then dropped if the transition takes none. */
   readonly effect?: EffectSource | undefined;
+  /** The `traceparent` of the transition that created the call. */
+  readonly trace?: string | undefined;
+  /** Set for a recurring alarm. */
+  readonly run?: AlarmRun;
   /** The machine that sent a message. An alarm or effect belongs to `machine` itself. */
   readonly sender?: string;
   /** Names the caller in the audit log, such as "an alarm". */
@@ -42,8 +49,17 @@ export type PreparedCall =
 
 const rolloutRetry: PreparedCall = { kind: "later", retryMs: outdatedRetryMs };
 
-/** Checks the permission and input of a call. Throws OVERLOADED if the check does not finish by the deadline. */
-export async function prepareCall(node: MachineContext, call: InternalCall, deadline: number): Promise<PreparedCall> {
+/**
+ * Checks the permission and input of a call. Throws OVERLOADED if the check does not finish by the deadline. With
+ * `mayDeferCheck`, the change may validate the input itself. If its output has `isInvalidInput`, the caller must prepare
+ * the call again without that option.
+ */
+export async function prepareCall(
+  node: MachineContext,
+  call: InternalCall,
+  deadline: number,
+  mayDeferCheck = false,
+): Promise<PreparedCall> {
   const { machine: name, id, transition, by, effect } = call;
   const register = instanceRegister(name, id);
   if (by !== undefined && !(await node.access.mayExecute(by, register))) {
@@ -70,16 +86,22 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
       ? rolloutRetry
       : { kind: "failed", reason: "MACHINE_OUTDATED", message: newer };
   }
-  const isIgnored = effect !== undefined && machine.transitions[transition] === false;
-  const input = call.input === undefined || isIgnored ? undefined : (JSON.parse(call.input) as unknown);
-  const inputVersion = stamp.inputVersion < machine.version && !isIgnored ? stamp.inputVersion : undefined;
-  const checking = machine.check(id, transition, input, inputVersion);
-  const check = await node.deadlines.within(deadline, checking, runnerBusyError);
+  const isDeferred =
+    mayDeferCheck && machine.acceptsUncheckedInput === true && machine.transitions[transition] === true;
+  const check = isDeferred
+    ? ({ kind: "ok", input: call.input } as const)
+    : await node.deadlines.within(deadline, checkCallInput(machine, call, stamp), runnerBusyError);
+  // After a reload, the verdict of the previous code must not fail work that the new code can run.
+  if (node.machines.get(name) !== machine) return await prepareCall(node, call, deadline);
   if (check.kind === "ok") {
-    const moment = await sampleTimeAndSeed(node, deadline);
+    const { now, seed } = await sampleTimeAndSeed(node, deadline);
     const source = effect && stamp.version < machine.version ? { ...effect, version: stamp.version } : effect;
-    const step = stepOf(transition, check.input, source === undefined ? moment : { ...moment, effect: source }, by);
-    return { kind: "ready", change: withStateSizeLimit(machine.change(id, step, node), node.valueBytesMax) };
+    const step = stepOf(transition, check.input, { now, seed, effect: source, alarm: call.run }, by);
+    const span =
+      call.trace === undefined ? undefined : node.tracing?.resume?.(`${name}.${transition}`, call.trace, register);
+    const traced = withTrace(step, span?.traceparent ?? call.trace);
+    const change = machine.change(id, isDeferred ? withUncheckedInput(traced, stamp.inputVersion) : traced, node);
+    return { kind: "ready", change: endingSpan(withStateSizeLimit(change, node.valueBytesMax), span) };
   }
   if (check.kind === "rejected") {
     if (check.isUntried) return { kind: "later", retryMs: untriedRetryMs };
@@ -91,6 +113,19 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   if (!hasCode && node.isSoleCode !== true && isRollingOut(node, call)) return rolloutRetry;
   const reason = check.kind === "invalid-input" ? "INVALID_ARGUMENT" : "UNKNOWN_TRANSITION";
   return { kind: "failed", reason, message: describeInvalidCall(name, transition, check) };
+}
+
+/** Migrates and validates the input of a call. */
+export function checkCallInput(
+  machine: HostedMachine,
+  call: InternalCall,
+  stamp: CodeStamp,
+): ReturnType<HostedMachine["check"]> {
+  const { id, transition, effect } = call;
+  const isIgnored = effect !== undefined && machine.transitions[transition] === false;
+  const input = call.input === undefined || isIgnored ? undefined : (JSON.parse(call.input) as unknown);
+  const inputVersion = stamp.inputVersion < machine.version && !isIgnored ? stamp.inputVersion : undefined;
+  return machine.check(id, transition, input, inputVersion);
 }
 
 /** The message for a call whose transition does not exist, or whose input is invalid. */

@@ -1,5 +1,15 @@
-import { type AnyMachine, type CheckedTransition, type Moment, type TransitionRun, versionOf } from "@quorate/machine";
+import {
+  type AlarmRun,
+  type AnyMachine,
+  type CheckedTransition,
+  type Moment,
+  type TransitionRun,
+  checkTransition,
+  runTransition,
+  versionOf,
+} from "@quorate/machine";
 import { fingerprintOf } from "./fingerprint.ts";
+import type { Start } from "./transition-result.ts";
 
 /** The description of a machine whose code may run in another process. */
 export interface MachineFacts {
@@ -15,8 +25,8 @@ export interface MachineFacts {
 
 /**
  * A transition and its JSON input. A step of a `run` job also has the time, the random seed and the user id of its
- * operation, and the effect whose result it receives. A step of a `check` job has the machine version of its input, if
- * that is an earlier one.
+ * operation, and the effect or recurring alarm that calls it. A step of a `check` job has the machine version of its
+ * input, if that is an earlier one. In a `run` job, that version marks an input that has not been validated yet.
  */
 export type Step = readonly [
   transition: string,
@@ -25,7 +35,9 @@ export type Step = readonly [
   seed?: number | null,
   by?: string | null,
   effect?: NonNullable<Moment["effect"]> | null,
-  inputVersion?: number,
+  inputVersion?: number | null,
+  alarm?: AlarmRun | null,
+  trace?: string,
 ];
 
 /** A job for a machine runner: inputs to validate, or transitions to run in sequence. */
@@ -60,6 +72,8 @@ export const migration: Step = [""];
 
 /** Builds a transition call for a runner. JSON has no undefined, so a missing input is omitted or null. */
 export function stepOf(transition: string, input: string | undefined, moment?: Moment, by?: string): Step {
+  if (moment?.alarm !== undefined)
+    return [transition, input ?? null, moment.now, moment.seed, by ?? null, null, null, moment.alarm];
   if (moment?.effect !== undefined)
     return [transition, input ?? null, moment.now, moment.seed, by ?? null, moment.effect];
   if (moment !== undefined && by !== undefined) return [transition, input ?? null, moment.now, moment.seed, by];
@@ -74,9 +88,32 @@ export function checkStepOf(transition: string, input: string | undefined, input
     : [transition, input ?? null, null, null, null, null, inputVersion];
 }
 
-/** Returns the time, random seed and source effect of a step that runs on the instance `id`. */
-export function momentOf([, , now, seed, , effect]: Step, id: string): Moment | undefined {
+/** Marks the input of a step, which is written for this machine version, for validation by {@link runStep}. */
+export function withUncheckedInput(step: Step, inputVersion: number): Step {
+  const [transition, input = null, now = null, seed = null, by = null, effect = null, , ...rest] = step;
+  return [transition, input, now, seed, by, effect, inputVersion, ...rest];
+}
+
+/** The result of a step whose unchecked input is invalid. A `check` job tells why. */
+const invalidInput = { kind: "rejected", message: "invalid input", isInvalidInput: true } as const;
+
+/** Runs a step of a `run` job on the instance `id`. */
+export function runStep(machine: AnyMachine, id: string, step: Step, { state, version }: Start): TransitionRun {
+  const [transition, given, , , , , inputVersion] = step;
+  let input = given ?? undefined;
+  if (typeof inputVersion === "number") {
+    const value: unknown = input === undefined ? undefined : JSON.parse(input);
+    const check = serializeCheckResult(checkTransition(machine, transition, value, inputVersion));
+    if (check.kind !== "ok") return invalidInput;
+    input = check.input;
+  }
+  return runTransition(machine, transition, state, input, momentOf(step, id), version);
+}
+
+/** Returns the time, random seed and source effect or alarm of a step that runs on the instance `id`. */
+export function momentOf([, , now, seed, , effect, , alarm]: Step, id: string): Moment | undefined {
   if (typeof now !== "number" || typeof seed !== "number") return undefined;
+  if (alarm) return { now, seed, id, alarm };
   return effect ? { now, seed, id, effect } : { now, seed, id };
 }
 

@@ -1,4 +1,4 @@
-import type { Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
+import type { AlarmRun, Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { machinePrefix } from "../../base/instance-register.ts";
 
@@ -12,6 +12,19 @@ export interface Tag {
   readonly outbox?: readonly PendingMessage[];
   /** The unfinished effects, in the order they were started. */
   readonly effects?: readonly PendingEffect[];
+  /** Only in the stateless register of a deleted instance. */
+  readonly result?: FinalResult | undefined;
+}
+
+/** What a transition that deleted its instance has left for waiters. */
+export interface FinalResult {
+  /** The final state as JSON. */
+  readonly state: string;
+  /** The transition's output as JSON. */
+  readonly output: string;
+  /** The version of the machine that wrote the state. */
+  readonly version: number;
+  readonly keepMs: number;
 }
 
 /** The code and user that created an alarm, message or effect. */
@@ -20,11 +33,15 @@ export interface Origin {
   readonly code: string;
   /** The id of the user with whose permissions it runs (R27); absent if authentication was disabled. */
   readonly by?: string;
+  /** The W3C `traceparent` of the transition that created a message or effect, if it was sampled. */
+  readonly trace?: string;
 }
 
 /** A pending alarm. `set` identifies the operation that set it. */
 export interface PendingAlarm extends SetAlarm, Origin {
   readonly set: string;
+  /** The run of a recurring alarm that is being fired. It is stored only in its failure and in the retry of that. */
+  readonly run?: AlarmRun;
 }
 
 /** An alarm with the name that its machine gave it. */
@@ -73,11 +90,13 @@ const emptyTag: Tag = {};
 const noAlarms: Readonly<Record<string, PendingAlarm>> = {};
 
 /**
- * Caches the most recently parsed metadata. One write passes the same text to several readers, and a delivery
- * alternates between two instances.
+ * Caches recent metadata. One write passes the same text to several readers, and the writes of a batch
+ * interleave. It is emptied when its texts reach the limit.
  */
-const parseCache: { readonly text: string; readonly tag: Tag }[] = [];
-const cacheSizeMax = 4;
+const parseCache = new Map<string, Tag>();
+const cachedLengthMax = 1024 * 1024;
+const cacheSizeMax = 512;
+let cachedLength = 0;
 
 /**
  * Parses the metadata of an instance. The result is shared between callers and must not be mutated. Throws if the text
@@ -85,22 +104,35 @@ const cacheSizeMax = 4;
  */
 export function parseTag(text: string | undefined): Tag {
   if (text === undefined) return emptyTag;
-  for (const entry of parseCache) if (entry.text === text) return entry.tag;
-  const tag = dropMalformedFields(JSON.parse(text));
-  if (parseCache.unshift({ text, tag }) > cacheSizeMax) parseCache.pop();
+  return parseCache.get(text) ?? cacheTag(text, JSON.parse(text));
+}
+
+function cacheTag(text: string, fields: unknown): Tag {
+  const tag = dropMalformedFields(fields);
+  cachedLength += text.length;
+  if (cachedLength > cachedLengthMax || parseCache.size === cacheSizeMax) {
+    parseCache.clear();
+    cachedLength = text.length;
+  }
+  parseCache.set(text, tag);
   return tag;
 }
 
 /** Drops malformed fields and items. The `putState` of release 0.2.0 stored any JSON as a tag (R26). */
 function dropMalformedFields(parsed: unknown): Tag {
   if (!isObject(parsed)) return emptyTag;
-  const { version, alarms, outbox, effects } = parsed;
-  return {
-    ...(typeof version === "number" && { version }),
-    ...(isObject(alarms) && { alarms: Object.fromEntries(Object.entries(alarms).filter(([, each]) => isAlarm(each))) }),
-    ...(Array.isArray(outbox) && { outbox: outbox.filter(isMessage) }),
-    ...(Array.isArray(effects) && { effects: effects.filter(isEffect) }),
-  } as Tag;
+  const { version, alarms, outbox, effects, result } = parsed;
+  const tag: Partial<Record<keyof Tag, unknown>> = {};
+  if (typeof version === "number") tag.version = version;
+  if (isObject(alarms)) tag.alarms = Object.fromEntries(Object.entries(alarms).filter(([, each]) => isAlarm(each)));
+  if (Array.isArray(outbox)) tag.outbox = outbox.filter(isMessage);
+  if (Array.isArray(effects)) tag.effects = effects.filter(isEffect);
+  if (isFinalResult(result)) tag.result = result;
+  return tag as Tag;
+}
+
+function isFinalResult(value: unknown): boolean {
+  return isObject(value) && typeof value["state"] === "string" && typeof value["keepMs"] === "number";
 }
 
 const isAlarm = hasWorkFields("transition");
@@ -119,23 +151,33 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 }
 
 /** Encodes the metadata of an instance without its empty fields; undefined if nothing remains. */
-export function encodeTag({ version = 1, alarms = noAlarms, outbox = [], effects = [] }: Tag): string | undefined {
-  const text = JSON.stringify({
+export function encodeTag({
+  version = 1,
+  alarms = noAlarms,
+  outbox = [],
+  effects = [],
+  result,
+}: Tag): string | undefined {
+  const fields = {
     version: version === 1 ? undefined : version,
     alarms: Object.keys(alarms).length === 0 ? undefined : alarms,
     outbox: outbox.length === 0 ? undefined : outbox,
     effects: effects.length === 0 ? undefined : effects,
-  });
-  return text === "{}" ? undefined : text;
+    result,
+  };
+  if ((fields.version ?? fields.alarms ?? fields.outbox ?? fields.effects ?? result) === undefined) return undefined;
+  const text = JSON.stringify(fields);
+  cacheTag(text, fields);
+  return text;
 }
 
-/** Whether the register of an instance only holds the undelivered messages of a deleted instance. */
+/** Whether the register of an instance only holds the undelivered messages or the final result of a deleted instance. */
 export function isStateless(current: Pick<Current, "payload"> | undefined): boolean {
   return current !== undefined && current.payload.length === 0;
 }
 
 /**
- * The register of an instance as clients see it: a register that only holds undelivered messages is reported as absent.
+ * The register of an instance as clients see it: a stateless register is reported as absent.
  */
 export function unlessStateless<Stored extends Pick<Current, "payload">>(
   current: Stored | undefined,
@@ -155,16 +197,18 @@ export type InstanceWrite =
 
 /**
  * Replaces the metadata of an instance and keeps its state. Deletes the register of a deleted instance once its outbox
- * is empty.
+ * is empty, unless it has a final result.
  */
 export function writeWithTag(current: Pick<Current, "payload">, tag: Tag): InstanceWrite {
-  return isStateless(current) ? deletionWrite(tag) : { kind: "write", payload: current.payload, tag: encodeTag(tag) };
+  return isStateless(current)
+    ? deletionWrite(tag, tag.result)
+    : { kind: "write", payload: current.payload, tag: encodeTag(tag) };
 }
 
-/** Deletes the state, alarms and effects of an instance. Its undelivered messages stay in a stateless register. */
-export function deletionWrite({ outbox = [] }: Tag): InstanceWrite {
-  if (outbox.length === 0) return { kind: "delete" };
-  return { kind: "write", payload: new Uint8Array(), tag: encodeTag({ outbox }) };
+/** Deletes the state, alarms and effects of an instance. Its messages and `result` stay in a stateless register. */
+export function deletionWrite({ outbox = [] }: Tag, result?: FinalResult): InstanceWrite {
+  if (outbox.length === 0 && result === undefined) return { kind: "delete" };
+  return { kind: "write", payload: new Uint8Array(), tag: encodeTag({ outbox, result }) };
 }
 
 /** The alarms of an instance by their names. */
@@ -192,5 +236,11 @@ export function attributeToUser({ alarms = noAlarms, outbox = [], effects = [], 
  * alarm of an attempt that ran on another state and was not chosen.
  */
 export function isSameAlarm(one: PendingAlarm, other: PendingAlarm): boolean {
+  if (!isSameSchedule(one, other)) return false;
   return (["set", "at", "transition", "input", "by"] as const).every((field) => one[field] === other[field]);
+}
+
+/** Whether two alarms have equal schedules, or none. */
+export function isSameSchedule(one: SetAlarm, other: SetAlarm): boolean {
+  return one.schedule === other.schedule || JSON.stringify(one.schedule) === JSON.stringify(other.schedule);
 }

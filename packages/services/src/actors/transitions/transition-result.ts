@@ -36,6 +36,11 @@ export const levelTooLow: Outdated = {
   isLevel: true,
 };
 
+export const limitsUnsupported: Outdated = {
+  ...levelTooLow,
+  message: "the cluster's format level does not support the limit or startTimeoutMs of an effect; run quorate upgrade",
+};
+
 export function outdatedRejection(storedVersion: number, loadedVersion: number): Outdated {
   const message = `the state was written by version ${storedVersion} of the machine, but this node runs version ${loadedVersion}`;
   return { kind: "rejected", message, isOutdated: true };

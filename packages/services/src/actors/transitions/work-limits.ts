@@ -1,3 +1,4 @@
+import type { StartedEffect } from "@quorate/machine";
 import { type Tag, encodeTag } from "./tag.ts";
 
 // The limits on the alarms, messages and effects of one instance. This module has no side effects.
@@ -64,4 +65,9 @@ export function describeLimitExcess(payload: Uint8Array | undefined, tag: Tag, b
 /** Whether the instance's metadata holds a message or an effect. */
 export function hasMessagesOrEffects({ outbox = [], effects = [] }: Tag): boolean {
   return outbox.length > 0 || effects.length > 0;
+}
+
+/** Whether an effect needs the feature `effectLimits`. */
+export function hasEffectLimits(effect: StartedEffect | null): boolean {
+  return effect?.limit !== undefined || effect?.startTimeoutMs !== undefined;
 }

@@ -5,7 +5,8 @@ import { machinePermission } from "../../auth/required-permissions.ts";
 import { invalidArgument } from "../../base/error.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import { parseOutput } from "../../actors/effects/output.ts";
-import { type ClaimedEffect, type Poll, poll as pollEffects, workerPermission } from "../../actors/effects/poll.ts";
+import type { ClaimedEffect } from "../../actors/effects/attempts.ts";
+import { type Poll, busyWindowMs, poll as pollEffects, workerPermission } from "../../actors/effects/poll.ts";
 import { completeEffect, failEffect } from "../../actors/effects/results.ts";
 import { workerKey } from "../../actors/effects/worker-lease.ts";
 import { checkSize, checkText } from "../../kv/kv.ts";
@@ -13,6 +14,7 @@ import { checkTtl } from "../../leases/lease.ts";
 import { requireMachine, parseJson, registerOfInstance } from "../../actors/instances/execute.ts";
 import { decodeStamp } from "../../actors/transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
+import type { OutputOf } from "./fields.ts";
 
 export { unstorableOutput } from "../../actors/effects/output.ts";
 
@@ -30,6 +32,7 @@ const outputBytesMax = 128 * 1024;
 const dataBytesMax = 16 * 1024;
 const messageLengthMax = 1_000;
 const codeBytesMax = 256;
+const retryAfterMsMax = 24 * 60 * 60_000;
 
 /** The version of the machine that a worker is written for; 0 if it states none. */
 interface Versioned {
@@ -43,7 +46,13 @@ interface PollRequest extends Versioned {
   readonly waitMs: number;
   readonly worker: string;
   readonly ttlMs: number;
-  readonly running: readonly { readonly id: string; readonly claim: string }[];
+  readonly running: readonly {
+    readonly id: string;
+    readonly claim: string;
+    readonly finished?: boolean | undefined;
+    readonly preparing?: boolean | undefined;
+  }[];
+  readonly sequence: string | number;
 }
 
 interface WireEffect {
@@ -56,6 +65,7 @@ interface WireEffect {
   readonly attempt: number;
   readonly timeoutMs: number;
   readonly usesOutput: boolean;
+  readonly traceparent: string;
   readonly version: number;
 }
 
@@ -80,26 +90,51 @@ export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; canc
   },
 };
 
+/** A poll in a session, which costs a busy worker less than a unary call. */
+export const shortPoll: Operation<PollRequest, OutputOf<"pollEffects">> = {
+  ...workerRule,
+  needsCaller: true,
+  async run(context, request, call) {
+    // The wait is short because an operation in a session cannot be cancelled.
+    const waitMs = Math.min(request.waitMs, busyWindowMs(context));
+    return { kind: "pollEffects", ...(await poll.run(context, { ...request, waitMs }, call)) };
+  },
+};
+
 export const complete: Operation<
-  Instance & Versioned & { effectId: string; outputJson: string },
-  { accepted: boolean }
+  Instance & Versioned & { effectId: string; claim: string; outputJson: string },
+  OutputOf<"completeEffect">
 > = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
-  async run(context, { machine, id, effectId, outputJson, version }, { deadline }) {
+  async run(context, { machine, id, effectId, claim, outputJson, version }, { deadline }) {
     const register = registerOfInstance(requireMachine(context, machine), id);
     checkText("effect_id", effectId, nameBytesMax);
+    if (claim !== "") checkText("claim", claim, nameBytesMax);
     const output = parseOutput(() => parseJsonField(context, "output", outputJson, outputBytesMax));
-    const report = { effectId, ...output, version: parseWorkerVersion(version) };
-    return { accepted: await completeEffect(context, register, report, deadline) };
+    const report = { effectId, claim: claim || undefined, ...output, version: parseWorkerVersion(version) };
+    return { kind: "completeEffect", accepted: await completeEffect(context, register, report, deadline) };
   },
 };
 
 export const fail: Operation<
-  Instance & Versioned & { claim: string; message: string; code: string; dataJson: string; permanent: boolean },
+  Instance &
+    Versioned & {
+      claim: string;
+      message: string;
+      code: string;
+      dataJson: string;
+      stack: string;
+      permanent: boolean;
+      retryAfterMs: number;
+    },
   { accepted: boolean }
 > = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
-  async run(context, { machine, id, claim, message, code, dataJson, permanent, version }, { deadline }) {
+  async run(
+    context,
+    { machine, id, claim, message, code, dataJson, stack, permanent, retryAfterMs, version },
+    { deadline },
+  ) {
     const register = registerOfInstance(requireMachine(context, machine), id);
     checkText("claim", claim, nameBytesMax);
     if (code !== "") checkText("code", code, codeBytesMax);
@@ -108,7 +143,10 @@ export const fail: Operation<
       message: cutText(message, messageLengthMax).toWellFormed(),
       ...(code !== "" && { code }),
       ...(data !== undefined && { data }),
+      ...(stack !== "" && { stack }),
       isPermanent: permanent,
+      // The delay often comes from another system, and rejecting it would lose the report.
+      retryAfterMs: Math.min(retryAfterMs, retryAfterMsMax) || undefined,
     };
     const report = { claim, error, version: parseWorkerVersion(version) };
     return { accepted: await failEffect(context, register, report, deadline) };
@@ -117,7 +155,8 @@ export const fail: Operation<
 
 export const Effect: Service<"Effect"> = { Poll: poll, Complete: complete, Fail: fail };
 
-function parsePollRequest(context: RequestContext, request: PollRequest, { deadline, signal }: Call): Poll {
+function parsePollRequest(context: RequestContext, request: PollRequest, call: Call): Poll {
+  const { deadline, signal } = call;
   const { machine, types, limit, worker: name, running } = request;
   const hosted = requireMachine(context, machine);
   if (types.length === 0) throw invalidArgument("types", "types must list at least one effect type");
@@ -142,7 +181,11 @@ function parsePollRequest(context: RequestContext, request: PollRequest, { deadl
     until: now + waitMs,
     lease: name === "" ? undefined : { key: workerKey(context, machine, name), ttlMs },
     running: new Map(running.map(({ id, claim }) => [claim, registerOfInstance(hosted, id)])),
+    finished: new Set(running.filter((each) => each.finished).map(({ claim }) => claim)),
+    preparing: new Set(running.filter((each) => each.preparing).map(({ claim }) => claim)),
+    sequence: Number(request.sequence),
     signal,
+    isClosed: () => call.isClosed(),
   };
 }
 
@@ -165,5 +208,17 @@ function toWireEffect({ machines }: RequestContext, { register, effect }: Claime
   // Another version of the code may define the transition with an input.
   const isIgnored =
     onDone === undefined || (hosted?.transitions[onDone] === false && hosted.fingerprint === fingerprint);
-  return { id, effectId, claim, name, type, inputJson, attempt, timeoutMs, usesOutput: !isIgnored, version };
+  return {
+    id,
+    effectId,
+    claim,
+    name,
+    type,
+    inputJson,
+    attempt,
+    timeoutMs,
+    usesOutput: !isIgnored,
+    version,
+    traceparent: effect.trace ?? "",
+  };
 }

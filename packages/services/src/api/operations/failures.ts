@@ -17,6 +17,7 @@ export interface WireFailure extends WireWork {
   readonly reason: string;
   readonly message: string;
   readonly code?: string | undefined;
+  readonly stack?: string | undefined;
   readonly failedAtMs: number;
   readonly count: number;
 }

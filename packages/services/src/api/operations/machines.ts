@@ -3,14 +3,16 @@ import { machinePermission, rangePermission } from "../../auth/required-permissi
 import * as machines from "../../actors/instances/execute.ts";
 import { type StateEntry, listStates as listInstances } from "../../actors/instances/list-states.ts";
 import { readPendingWork, type PendingWork } from "../../actors/instances/pending-work.ts";
+import { type MatchedState, type WaitRequest, waitForState, waitMsMax } from "../../watch/wait.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
 
 type Instance = InputOf<"readState">;
-type Alarm = { name: string; atMs: number; transition: string; inputJson: string };
+type Alarm = { name: string; atMs: number; transition: string; inputJson: string } & Recurrence;
+type Recurrence = { everyMs?: number; cron?: string; timeZone?: string | undefined };
 type Message = Instance & { transition: string; inputJson: string; sentAtMs: number };
-type Effect = Record<"name" | "effectId" | "type" | "inputJson" | "queue" | "error", string> &
+type Effect = Record<"name" | "effectId" | "type" | "inputJson" | "queue" | "error" | "limitJson", string> &
   Record<"attempt" | "attempts" | "atMs", number> & { running: boolean };
 type WireState = Omit<StateEntry, "state" | "tag"> & { stateJson: string };
 type Counts = Record<"alarms" | "messages" | "effects", number>;
@@ -32,6 +34,15 @@ export const readState: Operation<Instance, OutputOf<"readState">> = {
     const { state, revision, version } = await machines.readState(context, machine, id, deadline);
     return { kind: "readState", stateJson: JSON.stringify(state), revision: revision ?? "", version };
   },
+};
+
+/** Only REST needs this operation. Clients wait on their watch stream. */
+export const wait: Operation<WaitRequest, MatchedState> = {
+  permission: readState.permission,
+  needsCaller: true,
+  blocks: true,
+  timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 3 * requestTimeoutMs,
+  run: (context, request, { signal }) => waitForState(context, request, signal),
 };
 
 export const deleteState: Operation<Instance & DeleteOptions, OutputOf<"deleteState">> = {
@@ -111,12 +122,14 @@ function countPendingWork({ tag }: StateEntry): Counts {
   return { alarms: Object.keys(alarms).length, messages: outbox.length, effects: effects.length };
 }
 
-function toWireAlarm({ name, at, transition, input = "" }: NamedAlarm): Alarm {
-  return { name, atMs: at, transition, inputJson: input };
+function toWireAlarm({ name, at, transition, input = "", schedule }: NamedAlarm): Alarm {
+  const { startAt: _, ...recurrence } = schedule ?? {};
+  return { name, atMs: at, transition, inputJson: input, ...recurrence };
 }
 
 function toWireEffect(effect: PendingWork["effects"][number]): Effect {
   const { name, id: effectId, type, input: inputJson = "", isRunning: running, attempt, attempts, at: atMs } = effect;
-  const { queue = "", error = "" } = effect;
-  return { name, effectId, type, inputJson, running, attempt, attempts, atMs, queue, error };
+  const { queue = "", error = "", limit } = effect;
+  const limitJson = limit === undefined ? "" : JSON.stringify(limit);
+  return { name, effectId, type, inputJson, running, attempt, attempts, atMs, queue, error, limitJson };
 }

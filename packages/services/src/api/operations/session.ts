@@ -1,5 +1,6 @@
 import type { SessionAnswer, SessionOperation, TxnStep } from "@quorate/protos/codecs";
 import type { Operation } from "../operation.ts";
+import { complete, shortPoll } from "./effects.ts";
 import type { OutputOf, InputOf } from "./fields.ts";
 import { compareAndSet, get, list, remove, txn, write } from "./kv.ts";
 import { deleteState, execute, listStates, readState } from "./machines.ts";
@@ -15,6 +16,8 @@ const operations: { readonly [Kind in SessionOperation["kind"]]: Operation<Input
   readState,
   deleteState,
   listStates,
+  completeEffect: complete,
+  pollEffects: shortPoll,
 };
 
 /** Looks up the operation for a request of a session or an embedded client. */
@@ -31,5 +34,6 @@ export function requestSizeOf(operation: SessionOperation | TxnStep): number {
     return [...compareSizes, ...stepSizes].reduce((sum, bytes) => sum + bytes, 0);
   }
   if (operation.kind === "execute") return operation.inputJson.length;
+  if (operation.kind === "completeEffect") return operation.outputJson.length;
   return "value" in operation ? operation.value.length : 0;
 }

@@ -17,6 +17,7 @@ import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../op
 import { Auth } from "../operations/auth.ts";
 import { Autopilot } from "../operations/autopilot.ts";
 import { Cluster } from "../operations/cluster.ts";
+import { Deployment } from "../operations/deployment.ts";
 import { Effect } from "../operations/effects.ts";
 import { Failure } from "../operations/failures.ts";
 import { KV } from "../operations/kv.ts";
@@ -85,6 +86,7 @@ export class RpcServer {
       Maintenance,
       Auth,
       Autopilot,
+      Deployment,
       Failure,
       Standby,
     };

@@ -50,7 +50,10 @@ export class SessionResponses {
 
   add(id: number | string, result: SessionResult): void {
     if (this.#isEnded) return;
-    const bytes = resultSizeOf(result);
+    const bytes =
+      result.kind === "pollEffects"
+        ? result.effects.reduce((sum, { inputJson }) => sum + inputJson.length, 0)
+        : resultSizeOf(result);
     const overflows = bytes > largeBytes && this.unreadBytes + bytes > unreadBytesMax;
     if (this.#writer.length + bytes > messageBytesMax) this.#flush();
     this.#beginMessage();

@@ -91,7 +91,9 @@ export class WatchStream {
     try {
       if (target === undefined)
         throw invalidArgument("target", "a watch requires a key, a prefix or a state machine name");
-      const range = machine ? { name: machine.id, prefix: machine.prefix } : { name: key, prefix: prefix ?? "" };
+      const range = machine
+        ? { name: machine.id, prefix: machine.prefix, results: machine.results }
+        : { name: key, prefix: prefix ?? "" };
       const watch = startAuthorizedWatch(this.#context, { ...range, machine: machine?.name, keysOnly, after });
       this.#watches.set(id, watch);
       void this.#forwardEvents(id, watch);
@@ -219,6 +221,16 @@ function toWireEvent(event: WatchNotification): WatchEvent {
   if (event.kind !== "put" && event.kind !== "delete") return { kind: kinds[event.kind], position };
   const more = event.more && { more: true };
   if (event.kind === "delete") return { kind: "DELETE", key: event.name, position, ...more };
-  const { name: key, value, revision, version } = event;
-  return { kind: "PUT", key, ...(value === undefined ? {} : { value }), revision, version, position, ...more };
+  const { name: key, value, revision, version, outputJson } = event;
+  const result = outputJson !== undefined && { outputJson };
+  return {
+    kind: "PUT",
+    key,
+    ...(value === undefined ? {} : { value }),
+    revision,
+    version,
+    position,
+    ...more,
+    ...result,
+  };
 }

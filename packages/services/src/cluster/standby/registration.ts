@@ -23,7 +23,7 @@ const standbySeedsMax = 8;
 /** The dependencies of a node's registration. */
 export interface RegistrationContext extends ProxyContext {
   /** The names of the state machines that this node hosts. */
-  readonly machines: readonly string[];
+  readonly machines: () => readonly string[];
   /** An administrator's token, for the first registration while authentication is enabled. */
   readonly token: string | undefined;
   /** The peer keys in their wire form, if this node has them. */
@@ -101,6 +101,11 @@ export class Registration {
       .catch((error: unknown) => log.debug({ err: error }, "failed to take this standby off the list"));
   }
 
+  /** Registers again, because the node's state machines have changed. */
+  update(): void {
+    this.#requestRegistration();
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#cancelPause?.();
@@ -170,10 +175,11 @@ export class Registration {
     this.#needsRegistration = true;
     if (this.#isBusy || this.#isStopped) return;
     this.#isBusy = true;
+    const machines = this.#node.machines().join();
     void this.#register().then((isDone) => {
       // A request to register that arrived meanwhile is dropped, because this attempt may have satisfied it. If not,
       // the next heartbeat repeats it.
-      this.#needsRegistration = !isDone;
+      this.#needsRegistration = !isDone || machines !== this.#node.machines().join();
       this.#failures = isDone ? 0 : this.#failures + 1;
       if (this.#isStopped) return;
       this.#cancelPause = this.#node.clock.after(retryMs, () => {
@@ -225,7 +231,7 @@ export class Registration {
       node: this.#standby?.neverPromote === true ? { ...own, neverPromote: true } : own,
       token: access().pass ?? "",
       clusterId: role.view?.cluster ?? this.#standby?.cluster ?? "",
-      machines: [...machines],
+      machines: [...machines()],
       // Only a member sends its peer keys: a witness that an operator added has no other credential, whereas a
       // standby's access must stay revocable.
       peerKeys: role.current === "standby" ? "" : (peerKeys() ?? ""),

@@ -4,8 +4,6 @@ import { multiKeyScopes } from "../scopes/multi-key.ts";
 import { multiKeySystem } from "./system.ts";
 
 const depthMax = 1_000;
-/** A generous timeout, for a heavily loaded machine. */
-const slow = { timeout: 120_000 };
 
 /** The larger scopes run to their end only in `npm run explore`. */
 const statesMax = 200_000;
@@ -14,12 +12,12 @@ describe("model checking of transactions in one accept", () => {
   const small = multiKeyScopes.filter((scope) => scope.statesMax <= statesMax);
   const large = multiKeyScopes.filter((scope) => scope.statesMax > statesMax);
 
-  it.each(small)("visits every state of the scope $name, and finds no violation", slow, (scope) => {
+  it.each(small)("visits every state of the scope $name, and finds no violation", (scope) => {
     const found = explore(multiKeySystem(scope), { ...scope, depthMax });
     expect(found).toMatchObject({ ended: "fixpoint", violation: undefined });
   });
 
-  it.each(large)("finds no violation in the first 50,000 states of the scope $name", slow, (scope) => {
+  it.each(large)("finds no violation in the first 50,000 states of the scope $name", (scope) => {
     const found = explore(multiKeySystem(scope), { statesMax: 50_000, depthMax });
     expect(found).toMatchObject({ ended: "states", violation: undefined });
   });

@@ -12,6 +12,7 @@ export interface ClaimedEffect {
   'attempt'?: (number);
   'timeoutMs'?: (number);
   'usesOutput'?: (boolean);
+  'traceparent'?: (string);
   'version'?: (number | string | Long);
 }
 
@@ -25,5 +26,6 @@ export interface ClaimedEffect__Output {
   'attempt': (number);
   'timeoutMs': (number);
   'usesOutput': (boolean);
+  'traceparent': (string);
   'version': (string);
 }

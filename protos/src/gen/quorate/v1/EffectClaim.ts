@@ -4,9 +4,13 @@
 export interface EffectClaim {
   'id'?: (string);
   'claim'?: (string);
+  'finished'?: (boolean);
+  'preparing'?: (boolean);
 }
 
 export interface EffectClaim__Output {
   'id': (string);
   'claim': (string);
+  'finished': (boolean);
+  'preparing': (boolean);
 }

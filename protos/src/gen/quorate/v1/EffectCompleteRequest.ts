@@ -7,6 +7,7 @@ export interface EffectCompleteRequest {
   'id'?: (string);
   'effectId'?: (string);
   'outputJson'?: (string);
+  'claim'?: (string);
   'version'?: (number | string | Long);
 }
 
@@ -15,5 +16,6 @@ export interface EffectCompleteRequest__Output {
   'id': (string);
   'effectId': (string);
   'outputJson': (string);
+  'claim': (string);
   'version': (string);
 }

@@ -10,6 +10,8 @@ export interface EffectFailRequest {
   'code'?: (string);
   'dataJson'?: (string);
   'permanent'?: (boolean);
+  'stack'?: (string);
+  'retryAfterMs'?: (number);
   'version'?: (number | string | Long);
 }
 
@@ -21,5 +23,7 @@ export interface EffectFailRequest__Output {
   'code': (string);
   'dataJson': (string);
   'permanent': (boolean);
+  'stack': (string);
+  'retryAfterMs': (number);
   'version': (string);
 }

@@ -11,6 +11,7 @@ export interface EffectPollRequest {
   'worker'?: (string);
   'ttlMs'?: (number);
   'running'?: (_quorate_v1_EffectClaim)[];
+  'sequence'?: (number | string | Long);
   'version'?: (number | string | Long);
 }
 
@@ -22,5 +23,6 @@ export interface EffectPollRequest__Output {
   'worker': (string);
   'ttlMs': (number);
   'running': (_quorate_v1_EffectClaim__Output)[];
+  'sequence': (string);
   'version': (string);
 }

@@ -19,6 +19,7 @@ export interface ListedFailure {
   'toId'?: (string);
   'type'?: (string);
   'effectId'?: (string);
+  'stack'?: (string);
 }
 
 export interface ListedFailure__Output {
@@ -38,4 +39,5 @@ export interface ListedFailure__Output {
   'toId': (string);
   'type': (string);
   'effectId': (string);
+  'stack': (string);
 }

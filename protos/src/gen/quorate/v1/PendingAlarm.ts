@@ -7,6 +7,9 @@ export interface PendingAlarm {
   'atMs'?: (number | string | Long);
   'transition'?: (string);
   'inputJson'?: (string);
+  'everyMs'?: (number | string | Long);
+  'cron'?: (string);
+  'timeZone'?: (string);
 }
 
 export interface PendingAlarm__Output {
@@ -14,4 +17,7 @@ export interface PendingAlarm__Output {
   'atMs': (string);
   'transition': (string);
   'inputJson': (string);
+  'everyMs': (string);
+  'cron': (string);
+  'timeZone': (string);
 }

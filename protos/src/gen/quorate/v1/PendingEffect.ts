@@ -13,6 +13,7 @@ export interface PendingEffect {
   'atMs'?: (number | string | Long);
   'queue'?: (string);
   'error'?: (string);
+  'limitJson'?: (string);
 }
 
 export interface PendingEffect__Output {
@@ -26,4 +27,5 @@ export interface PendingEffect__Output {
   'atMs': (string);
   'queue': (string);
   'error': (string);
+  'limitJson': (string);
 }

@@ -12,6 +12,8 @@ import type { ListStatesRequest as _quorate_v1_ListStatesRequest, ListStatesRequ
 import type { TxnRequest as _quorate_v1_TxnRequest, TxnRequest__Output as _quorate_v1_TxnRequest__Output } from '../../quorate/v1/TxnRequest.ts';
 import type { TxnOnceRequest as _quorate_v1_TxnOnceRequest, TxnOnceRequest__Output as _quorate_v1_TxnOnceRequest__Output } from '../../quorate/v1/TxnOnceRequest.ts';
 import type { WriteRequest as _quorate_v1_WriteRequest, WriteRequest__Output as _quorate_v1_WriteRequest__Output } from '../../quorate/v1/WriteRequest.ts';
+import type { EffectCompleteRequest as _quorate_v1_EffectCompleteRequest, EffectCompleteRequest__Output as _quorate_v1_EffectCompleteRequest__Output } from '../../quorate/v1/EffectCompleteRequest.ts';
+import type { EffectPollRequest as _quorate_v1_EffectPollRequest, EffectPollRequest__Output as _quorate_v1_EffectPollRequest__Output } from '../../quorate/v1/EffectPollRequest.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface SessionRequest {
@@ -31,7 +33,9 @@ export interface SessionRequest {
   'tracestate'?: (string);
   'txnOnce'?: (_quorate_v1_TxnOnceRequest | null);
   'write'?: (_quorate_v1_WriteRequest | null);
-  'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn"|"txnOnce"|"write";
+  'completeEffect'?: (_quorate_v1_EffectCompleteRequest | null);
+  'pollEffects'?: (_quorate_v1_EffectPollRequest | null);
+  'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn"|"txnOnce"|"write"|"completeEffect"|"pollEffects";
 }
 
 export interface SessionRequest__Output {
@@ -51,5 +55,7 @@ export interface SessionRequest__Output {
   'tracestate': (string);
   'txnOnce'?: (_quorate_v1_TxnOnceRequest__Output | null);
   'write'?: (_quorate_v1_WriteRequest__Output | null);
-  'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn"|"txnOnce"|"write";
+  'completeEffect'?: (_quorate_v1_EffectCompleteRequest__Output | null);
+  'pollEffects'?: (_quorate_v1_EffectPollRequest__Output | null);
+  'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn"|"txnOnce"|"write"|"completeEffect"|"pollEffects";
 }

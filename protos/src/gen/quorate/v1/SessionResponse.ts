@@ -11,6 +11,8 @@ import type { DeleteStateResponse as _quorate_v1_DeleteStateResponse, DeleteStat
 import type { ListResponse as _quorate_v1_ListResponse, ListResponse__Output as _quorate_v1_ListResponse__Output } from '../../quorate/v1/ListResponse.ts';
 import type { ListStatesResponse as _quorate_v1_ListStatesResponse, ListStatesResponse__Output as _quorate_v1_ListStatesResponse__Output } from '../../quorate/v1/ListStatesResponse.ts';
 import type { TxnResponse as _quorate_v1_TxnResponse, TxnResponse__Output as _quorate_v1_TxnResponse__Output } from '../../quorate/v1/TxnResponse.ts';
+import type { EffectResultResponse as _quorate_v1_EffectResultResponse, EffectResultResponse__Output as _quorate_v1_EffectResultResponse__Output } from '../../quorate/v1/EffectResultResponse.ts';
+import type { EffectPollResponse as _quorate_v1_EffectPollResponse, EffectPollResponse__Output as _quorate_v1_EffectPollResponse__Output } from '../../quorate/v1/EffectPollResponse.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface SessionResponse {
@@ -26,7 +28,9 @@ export interface SessionResponse {
   'list'?: (_quorate_v1_ListResponse | null);
   'listStates'?: (_quorate_v1_ListStatesResponse | null);
   'txn'?: (_quorate_v1_TxnResponse | null);
-  'result'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"error"|"deleteState"|"list"|"listStates"|"txn";
+  'completeEffect'?: (_quorate_v1_EffectResultResponse | null);
+  'pollEffects'?: (_quorate_v1_EffectPollResponse | null);
+  'result'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"error"|"deleteState"|"list"|"listStates"|"txn"|"completeEffect"|"pollEffects";
 }
 
 export interface SessionResponse__Output {
@@ -42,5 +46,7 @@ export interface SessionResponse__Output {
   'list'?: (_quorate_v1_ListResponse__Output | null);
   'listStates'?: (_quorate_v1_ListStatesResponse__Output | null);
   'txn'?: (_quorate_v1_TxnResponse__Output | null);
-  'result'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"error"|"deleteState"|"list"|"listStates"|"txn";
+  'completeEffect'?: (_quorate_v1_EffectResultResponse__Output | null);
+  'pollEffects'?: (_quorate_v1_EffectPollResponse__Output | null);
+  'result'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"error"|"deleteState"|"list"|"listStates"|"txn"|"completeEffect"|"pollEffects";
 }

@@ -34,6 +34,8 @@ export interface WatchEvent {
   'version'?: (number | string | Long);
   'position'?: (string);
   'more'?: (boolean);
+  'outputJson'?: (string);
+  '_outputJson'?: "outputJson";
 }
 
 export interface WatchEvent__Output {
@@ -44,4 +46,6 @@ export interface WatchEvent__Output {
   'version': (string);
   'position': (string);
   'more': (boolean);
+  'outputJson'?: (string);
+  '_outputJson'?: "outputJson";
 }

@@ -5,6 +5,7 @@ export interface WatchedMachine {
   'name'?: (string);
   'id'?: (string);
   'prefix'?: (string);
+  'results'?: (boolean);
   '_id'?: "id";
 }
 
@@ -12,5 +13,6 @@ export interface WatchedMachine__Output {
   'name': (string);
   'id'?: (string);
   'prefix': (string);
+  'results': (boolean);
   '_id'?: "id";
 }

@@ -197,3 +197,12 @@ describe("quorate backup", () => {
     expect(await readdir(folder)).toEqual(["x", left]);
   });
 });
+
+it.each([
+  [{ result: { state: '{"n":1}', output: "7", version: 1, keepMs: 1 } }, 'its final result (state {"n":1}, output 7)'],
+  [{ outbox: [{}] }, "1 undelivered message"],
+])("backup get describes what remains of a deleted instance: %j", async (tag, remains) => {
+  await save("monday", [createEntry("machine/bell/x", "", JSON.stringify(tag))]);
+  const result = await runCli(["backup", "get", join(folder, "monday"), "x", "--machine", "bell"]);
+  expect(result).toMatchObject({ code: 4, stdout: "", stderr: expect.stringContaining(remains) });
+});

@@ -5,7 +5,8 @@ import { parseDurationArgument } from "../../arguments.ts";
 import { writeEntry } from "../../entry.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
-import { valueAsJson, writeJson, writeReport } from "../../output.ts";
+import { valueAsJson, writeJson, writeReport, escapeControls } from "../../output.ts";
+import { pluralize } from "../../../base/text.ts";
 import type { Shell } from "../../shell.ts";
 import { WRITE, runWithClient, defineCommand, failUsage } from "../../command.ts";
 import { type PassphraseFlags, addPassphraseOption } from "./inspect.ts";
@@ -44,6 +45,7 @@ export function getCommand(shell: Shell): Command {
     await runOffline(command, shell, `${key} in ${file}`, async (writeOut) => {
       const found = await findBackupEntry(file, key, flags);
       if (found?.payload === undefined || isDeletedInstance(found)) {
+        if (found?.payload !== undefined) shell.stderr.write(`${escapeControls(describeDeletedInstance(found.tag))}\n`);
         shell.exitCode = ExitCode.preconditionFailed;
         return;
       }
@@ -91,7 +93,10 @@ export function putCommand(shell: Shell): Command {
     const expected = preconditionOf(flags);
     await runWithClient(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
       const found = await findBackupEntry(file, key, flags);
-      if (found?.payload === undefined || (isDeletedInstance(found) && pendingWork === "discard")) {
+      if (
+        found?.payload === undefined ||
+        (isDeletedInstance(found) && pendingWork === "discard" && !hasFinalResult(found.tag))
+      ) {
         throw new InvalidInput(
           `the backup does not contain ${key}`,
           "run `quorate backup inspect FILE` for a summary of its contents",
@@ -118,9 +123,18 @@ export function putCommand(shell: Shell): Command {
   });
 }
 
-/** Whether the entry belongs to a deleted instance and remains only to store its undelivered messages. */
+/** Whether the entry belongs to a deleted instance and remains only to store its undelivered messages or final result. */
 function isDeletedInstance({ key, payload }: Entry): boolean {
   return key.startsWith("machine/") && payload?.length === 0;
+}
+
+function describeDeletedInstance(tag = "{}"): string {
+  const { result, outbox = [] } = JSON.parse(tag) as { result?: { state: string; output: string }; outbox?: unknown[] };
+  const remains = [
+    ...(result === undefined ? [] : [`its final result (state ${result.state}, output ${result.output})`]),
+    ...(outbox.length === 0 ? [] : [pluralize(outbox.length, "undelivered message")]),
+  ].join(" and ");
+  return `the instance was deleted${remains && `; the backup contains only ${remains}`}`;
 }
 
 function preconditionOf({ ifRevision, ifAbsent }: PutFlags): ExpectedEntry | undefined {
@@ -138,4 +152,8 @@ async function findBackupEntry(
     { files: file.split(","), passphraseFile },
     machine === undefined ? `kv/${key}` : `machine/${machine}/${key}`,
   );
+}
+
+function hasFinalResult(tag = "{}"): boolean {
+  return "result" in (JSON.parse(tag) as object);
 }

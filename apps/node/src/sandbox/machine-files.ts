@@ -1,0 +1,58 @@
+import type { MachineSource, Machines } from "@quorate/services/internal";
+import { ExitCode } from "../base/exit-code.ts";
+import { StartRefusal } from "../base/start-refusal.ts";
+import { createHostedMachine } from "./hosted-machines.ts";
+import { loadMs } from "./load.ts";
+import type { LoadSupervisor } from "./machine-process.ts";
+import { Runner, type RunnerOptions } from "./runner.ts";
+
+/** A reload is assumed to be in an endless loop once it has used this much CPU time. */
+const cpuMsMax = 5_000;
+/** Replaced code keeps its processes this long, so that an operation in flight need not wait for one to start. */
+const drainMs = 5_000;
+/** How often the idle processes of replaced code are killed. */
+const releaseMs = 1_000;
+/** Replaced code may receive jobs for this many request timeouts, from operations that began before the reload. */
+const lingerTimeouts = 10;
+
+/** The state machine files of a node. Each load runs in its own processes, from its own copy of the sources. */
+export class MachineFiles implements MachineSource {
+  /** Receives the paths that the following loads depend on. */
+  onDependency: LoadSupervisor["onDependency"] = () => {};
+  readonly #options: RunnerOptions;
+  readonly #runners = new WeakMap<Machines, Runner>();
+
+  constructor(options: Omit<RunnerOptions, "timeoutMs">) {
+    this.#options = { ...options, timeoutMs: loadMs };
+  }
+
+  /** Loads the files when a node starts. Throws a {@link StartRefusal} that names the file. */
+  async open(): Promise<Machines> {
+    try {
+      return this.#host(await Runner.open(this.#options));
+    } catch (cause) {
+      throw new StartRefusal(ExitCode.error, "INVALID_MACHINES", (cause as Error).message, { cause });
+    }
+  }
+
+  async load(signal: AbortSignal = new AbortController().signal): Promise<Machines> {
+    return this.#host(await Runner.open(this.#options, { signal, cpuMsMax, onDependency: this.onDependency }));
+  }
+
+  release(machines: Machines): void {
+    const runner = this.#runners.get(machines);
+    if (runner === undefined) return;
+    const drainedAt = performance.now() + drainMs;
+    const endAt = performance.now() + lingerTimeouts * this.#options.operationMs;
+    const timer = setInterval(() => {
+      if (performance.now() < drainedAt) return;
+      if (runner.releaseIfIdle() && performance.now() > endAt) clearInterval(timer);
+    }, releaseMs).unref();
+  }
+
+  #host(runner: Runner): Machines {
+    const machines = new Map(runner.machines.map((facts) => [facts.name, createHostedMachine(facts, runner)]));
+    this.#runners.set(machines, runner);
+    return machines;
+  }
+}

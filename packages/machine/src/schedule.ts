@@ -1,0 +1,53 @@
+import { checkExactFields, describeValue } from "./fields.ts";
+
+/** When a recurring alarm runs: at a fixed interval, or at the times that match a cron expression. */
+export type Schedule = (
+  | {
+      /** The interval in milliseconds, from 100 ms to 366 days. */
+      readonly everyMs: number;
+    }
+  | {
+      /** Minute, hour, day of month, month and day of week, such as `"30 9 * * MON-FRI"`. */
+      readonly cron: string;
+      /** An IANA time zone, such as `"Europe/Berlin"`. Default: UTC. */
+      readonly timeZone?: string | undefined;
+    }
+) & {
+  /**
+   * No run is earlier than this Unix time in milliseconds. With `everyMs`, the runs are at this time plus multiples of
+   * the interval.
+   */
+  readonly startAt?: number | undefined;
+};
+
+const everyMsMin = 100;
+const everyMsMax = 366 * 24 * 3_600_000;
+const textLengthMax = 256;
+/** The start of the year 3000. */
+const startAtMax = 32_503_680_000_000;
+
+/**
+ * Returns a schedule in its stored form, or throws a TypeError. The syntax of `cron` and the name of the time zone are
+ * left to the node, which computes the times. `otherFields` may also be present.
+ */
+export function parseSchedule(given: Readonly<Record<string, unknown>>, otherFields: readonly string[] = []): Schedule {
+  const { everyMs, cron, timeZone, startAt } = given;
+  checkExactFields(given, [...otherFields, "everyMs", "cron", "timeZone", "startAt"], "a recurring alarm");
+  const start = startAt === undefined ? {} : { startAt: requireInteger("startAt", startAt, 0, startAtMax) };
+  if (everyMs === undefined) {
+    const zone = timeZone === undefined ? "UTC" : requireText("timeZone", timeZone);
+    return { cron: requireText("cron", cron), timeZone: zone, ...start };
+  }
+  if (cron !== undefined || timeZone !== undefined) throw new TypeError("everyMs cannot be used with cron or timeZone");
+  return { everyMs: requireInteger("everyMs", everyMs, everyMsMin, everyMsMax), ...start };
+}
+
+function requireInteger(field: string, value: unknown, min: number, max: number): number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return value;
+  throw new TypeError(`${field} must be an integer between ${min} and ${max}, got ${describeValue(value)}`);
+}
+
+function requireText(field: string, value: unknown): string {
+  if (typeof value === "string" && value !== "" && value.length <= textLengthMax) return value;
+  throw new TypeError(`${field} must be a string of 1 to ${textLengthMax} characters, got ${describeValue(value)}`);
+}

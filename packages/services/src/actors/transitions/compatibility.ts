@@ -1,0 +1,117 @@
+import { mapConcurrently } from "@quorate/primitives";
+import { instanceOf, machinePrefix } from "../../base/instance-register.ts";
+import { decodeStamp } from "./code-stamp.ts";
+import { finalResultOf } from "./final-result.ts";
+import type { HostedMachine, Machines } from "./hosted-machine.ts";
+import { type InternalCall, checkCallInput, describeInvalidCall } from "./internal-call.ts";
+import { type PendingEffect, isStateless, parseTag } from "./tag.ts";
+
+/** The number of instances that are checked concurrently. */
+const concurrency = 16;
+
+/** Stored state or pending work that new state machine code cannot use. */
+export interface Incompatibility {
+  /** The instance that stores it. For a message, this is the sender. */
+  readonly machine: string;
+  readonly id: string;
+  readonly kind: "state" | "result" | "alarm" | "message" | "effect";
+  /** The name of the alarm or effect, or the receiver of the message as `MACHINE/ID`. Empty for a state or a final result. */
+  readonly name: string;
+  readonly message: string;
+}
+
+interface Entry {
+  readonly key: string;
+  readonly value: Uint8Array;
+  readonly tag?: string | undefined;
+}
+
+/**
+ * Checks the instances of a backup against `machines`, one batch at a time, and reports each problem. It runs
+ * migrations and input schemas, but no transitions. Of other machines' instances, only the messages to `machines` are
+ * checked. Resolves with the number of stored instances by machine, including those that have only a final result.
+ */
+export async function checkCompatibility(
+  machines: Machines,
+  batches: AsyncIterable<readonly Entry[]>,
+  report: (problem: Incompatibility) => void,
+): Promise<ReadonlyMap<string, number>> {
+  const counts = new Map<string, number>();
+  for await (const batch of batches) {
+    const instances = batch.filter(({ key }) => key.startsWith(machinePrefix));
+    const problems = await mapConcurrently(instances, concurrency, (entry) => checkInstance(machines, entry));
+    for (const problem of problems.flat()) report(problem);
+    for (const { key, value, tag } of instances) {
+      const { machine } = instanceOf(key);
+      const isStored = !isStateless({ payload: value }) || finalResultOf({ payload: value, tag }) !== undefined;
+      if (isStored) counts.set(machine, (counts.get(machine) ?? 0) + 1);
+    }
+  }
+  return counts;
+}
+
+async function checkInstance(machines: Machines, { key, value, tag }: Entry): Promise<readonly Incompatibility[]> {
+  const instance = instanceOf(key);
+  const { version = 1, alarms = {}, outbox = [], effects = [] } = parseTag(tag);
+  const problems: Incompatibility[] = [];
+  const add = (kind: Incompatibility["kind"], name: string, message: string | undefined): void => {
+    if (message !== undefined) problems.push({ ...instance, kind, name, message });
+  };
+  const machine = machines.get(instance.machine);
+  if (machine !== undefined && !isStateless({ payload: value })) {
+    add("state", "", await checkState(machine, instance.id, value, version));
+    for (const [name, alarm] of Object.entries(alarms)) {
+      add("alarm", name, await checkCall(machine, machine, { ...alarm, ...instance }));
+    }
+    for (const effect of effects) add("effect", effect.name, await checkEffect(machine, instance.id, effect));
+  }
+  const result = finalResultOf({ payload: value, tag });
+  if (machine !== undefined && result !== undefined) {
+    add("result", "", await checkState(machine, instance.id, Buffer.from(result.state), result.version));
+  }
+  for (const message of outbox) {
+    const receiver = machines.get(message.machine);
+    add("message", `${message.machine}/${message.id}`, receiver && (await checkCall(machine, receiver, message)));
+  }
+  return problems;
+}
+
+async function checkState(
+  machine: HostedMachine,
+  id: string,
+  payload: Uint8Array,
+  version: number,
+): Promise<string | undefined> {
+  if (version >= machine.version) return checkVersion(machine, version);
+  const result = await machine.migrated(id, { state: Buffer.from(payload).toString(), version });
+  return result?.kind === "applied" ? undefined : (result?.message ?? "migrate did not finish");
+}
+
+async function checkEffect(machine: HostedMachine, id: string, effect: PendingEffect): Promise<string | undefined> {
+  const { result, code, at, onDone, onError } = effect;
+  if (result !== undefined) {
+    return await checkCall(machine, machine, { ...result, machine: machine.name, id, code, at, effect });
+  }
+  const missing = [onDone, onError].find((name) => name !== undefined && !Object.hasOwn(machine.transitions, name));
+  if (missing !== undefined)
+    return describeInvalidCall(machine.name, missing, { kind: "unknown-transition", known: [] });
+  return checkVersion(machine, decodeStamp(code, machine).version);
+}
+
+async function checkCall(
+  creator: HostedMachine | undefined,
+  receiver: HostedMachine,
+  call: InternalCall,
+): Promise<string | undefined> {
+  const stamp = decodeStamp(call.code, creator, receiver);
+  const outdated = (creator && checkVersion(creator, stamp.version)) ?? checkVersion(receiver, stamp.inputVersion);
+  if (outdated !== undefined) return outdated;
+  const check = await checkCallInput(receiver, call, stamp);
+  if (check.kind === "ok") return undefined;
+  if (check.kind === "rejected") return `${receiver.name}.${call.transition} failed: ${check.message}`;
+  return describeInvalidCall(receiver.name, call.transition, check);
+}
+
+function checkVersion({ name, version }: HostedMachine, needed: number): string | undefined {
+  return needed > version ? `needs version ${needed} of state machine ${name}, got version ${version}` : undefined;
+}

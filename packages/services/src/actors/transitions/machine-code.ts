@@ -1,0 +1,243 @@
+import { messageOf, waitForCallback } from "@quorate/primitives";
+import type { Change } from "@quorate/replica";
+import type { BaseContext } from "../../base/context.ts";
+import { ServiceError } from "../../base/error.ts";
+import { formatDurationMs } from "../../base/units.ts";
+import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
+import type { MachineFacts, Step } from "./job.ts";
+import type { TransitionResult } from "./transition-result.ts";
+
+/** The time limit for staging code on one node. */
+export const stageMsMax = 30_000;
+/** Staged code expires in case its caller has died. It must outlast the slowest node's load. */
+const stagedTtlMs = 2 * stageMsMax;
+/** Each load starts processes, so their number is limited. */
+const loadsMax = 4;
+/** The maximum number of reloads that share staged code. */
+const reloadsMax = 64;
+
+/** Where a node gets new state machine code from. */
+export interface MachineSource {
+  /** Loads the current code, without affecting that of earlier loads. Rejects with the cause if it is unusable. */
+  load(signal?: AbortSignal): Promise<Machines>;
+  /** Frees the resources of a load once the operations that use it have finished. */
+  release?(machines: Machines): void;
+}
+
+/** Identifies the code of one machine. */
+export type MachineVersion = Pick<MachineFacts, "name" | "version" | "fingerprint">;
+
+interface StageOptions {
+  /** Accepts code that removes a machine or lowers its version. */
+  readonly force?: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Staged {
+  readonly machines: Machines;
+  /** The reloads that have staged this code, by ID, with the functions that cancel their expiry. */
+  readonly reloads: Map<string, () => void>;
+}
+
+/**
+ * The state machine code of a node. It is replaced in two steps, so that a caller can verify the new code on every node
+ * before any node runs it. An operation finishes with the code that validated its input (R30).
+ */
+export class MachineCode {
+  /** The active machines. An activation updates this map in place. */
+  readonly machines: Machines;
+  /** The number of activations so far. */
+  generation = 0;
+  /** Called after each activation. */
+  onActivated: () => void = () => {};
+  readonly #node: Pick<BaseContext, "clock" | "log" | "requestTimeoutMs">;
+  readonly #source: MachineSource | undefined;
+  readonly #published = new Map<string, HostedMachine>();
+  readonly #waiters = new Set<() => void>();
+  #active: Machines;
+  #activatedBy: readonly string[] = [];
+  #staged: Staged | undefined;
+  #loads = 0;
+  #localReloads = 0;
+
+  constructor(
+    node: Pick<BaseContext, "clock" | "log" | "requestTimeoutMs">,
+    initial: Machines,
+    source?: MachineSource,
+  ) {
+    this.#node = node;
+    this.#source = source;
+    this.#active = initial;
+    this.machines = source === undefined ? initial : this.#published;
+    this.#publish();
+  }
+
+  /** Whether the node has a source of new code. */
+  get isReloadable(): boolean {
+    return this.#source !== undefined;
+  }
+
+  /**
+   * Loads the code and keeps it for `activate`. Reloads of identical code share it, so that an interrupted reload can be
+   * repeated immediately. Does nothing on a node that is not reloadable.
+   */
+  async stage(id: string, { force = false, signal }: StageOptions): Promise<Machines> {
+    if (this.#source === undefined) return this.#active;
+    const machines = await this.#load(this.#source, signal);
+    try {
+      if (signal?.aborted === true) throw new ServiceError("OVERLOADED", "the reload was cancelled");
+      if (!force) checkNoDowngrade(this.#active, machines);
+      const { reloads, machines: staged } = (this.#staged ??= { machines, reloads: new Map() });
+      if (!isSameCode(staged, machines) || reloads.size >= reloadsMax) throw reloadInProgressError();
+      const expire = (): void => {
+        this.#node.log.warn({ reloadId: id }, "discarded staged state machine code that was not activated in time");
+        this.discard(id);
+      };
+      reloads.get(id)?.();
+      reloads.set(id, this.#node.clock.after(stagedTtlMs, expire));
+      return staged;
+    } finally {
+      if (this.#staged?.machines !== machines) this.#source.release?.(machines);
+    }
+  }
+
+  /** Replaces all machines atomically with the code that this reload has staged. It may be repeated. */
+  activate(id: string): void {
+    const [staged, previous] = [this.#staged, this.#active];
+    if (staged?.reloads.has(id) !== true) {
+      if (this.#activatedBy.includes(id)) return;
+      throw new ServiceError(
+        "NAME_NOT_FOUND",
+        "the code of this reload is not staged; it expired, or the node restarted",
+      );
+    }
+    this.#active = staged.machines;
+    this.#activatedBy = [...staged.reloads.keys()];
+    this.generation++;
+    this.#publish();
+    this.#unstage();
+    this.#source?.release?.(previous);
+    this.#node.log.info({ reloadId: id, machines: versionsOf(this.#active) }, "reloaded the state machines");
+    this.onActivated();
+  }
+
+  /** Ends a reload without activating its code. */
+  discard(id: string): void {
+    const staged = this.#staged;
+    staged?.reloads.get(id)?.();
+    if (staged?.reloads.delete(id) !== true || staged.reloads.size > 0) return;
+    this.#unstage();
+    this.#source?.release?.(staged.machines);
+  }
+
+  /** Stages and activates the code on this node alone. If it rejects, the previous code stays active. */
+  async reload(options: StageOptions = {}): Promise<void> {
+    const id = `local-${++this.#localReloads}`;
+    await this.stage(id, options);
+    this.activate(id);
+  }
+
+  /**
+   * Waits while a higher version of the machine is staged, since nodes do not activate it at the same instant. It uses
+   * at most half of the remaining time, so that a client can still try another node.
+   */
+  async waitForUpgrade(name: string, deadline: number = Number.POSITIVE_INFINITY): Promise<void> {
+    const { clock, requestTimeoutMs } = this.#node;
+    if ((this.#staged?.machines.get(name)?.version ?? 0) <= (this.#active.get(name)?.version ?? 0)) return;
+    await waitForCallback<void>(clock, Math.min(requestTimeoutMs, deadline - clock.now()) / 2, (wake) => {
+      this.#waiters.add(wake);
+      return () => void this.#waiters.delete(wake);
+    });
+  }
+
+  /** Discards any staged code. */
+  stop(): void {
+    for (const id of this.#staged?.reloads.keys() ?? []) this.discard(id);
+  }
+
+  async #load(source: MachineSource, signal: AbortSignal | undefined): Promise<Machines> {
+    if (this.#loads >= loadsMax) throw reloadInProgressError();
+    this.#loads++;
+    try {
+      return await source.load(signal);
+    } catch (error) {
+      throw new ServiceError("INVALID_ARGUMENT", messageOf(error));
+    } finally {
+      this.#loads--;
+    }
+  }
+
+  #unstage(): void {
+    for (const cancelExpiry of this.#staged?.reloads.values() ?? []) cancelExpiry();
+    this.#staged = undefined;
+    for (const wake of this.#waiters) wake();
+  }
+
+  #publish(): void {
+    const machines = this.#active;
+    this.#published.clear();
+    for (const [name, machine] of machines) {
+      this.#published.set(
+        name,
+        bindToLoad(machine, machines, () => this.#active === machines),
+      );
+    }
+  }
+}
+
+/**
+ * Makes a transition that outlasts a reload see the machines that were loaded with it. A message to a machine name
+ * would otherwise record the receiver's new version, and its input would not be migrated.
+ */
+function bindToLoad(machine: HostedMachine, machines: Machines, isActive: () => boolean): HostedMachine {
+  const bind = (
+    change: Change<TransitionResult>,
+    id: string,
+    step: Step,
+    host: TransitionHost | undefined,
+  ): Change<TransitionResult> => {
+    let bound: Change<TransitionResult> | undefined;
+    return (current) => {
+      if (isActive() || host === undefined) return change(current);
+      bound ??= machine.change(id, step, Object.create(host, { machines: { value: machines } }) as TransitionHost);
+      return bound(current);
+    };
+  };
+  return {
+    ...machine,
+    change: (id, step, host) => bind(machine.change(id, step, host), id, step, host),
+    forwardedChange(id, step, host) {
+      const change = machine.forwardedChange(id, step, host);
+      return change && bind(change, id, step, host);
+    },
+  };
+}
+
+/** The versions and fingerprints of machines, sorted by name. */
+export function versionsOf(machines: Machines): readonly MachineVersion[] {
+  return [...machines.values()]
+    .map(({ name, version, fingerprint }) => ({ name, version, fingerprint }))
+    .toSorted((one, other) => (one.name < other.name ? -1 : 1));
+}
+
+function isSameCode(one: Machines, other: Machines): boolean {
+  return JSON.stringify(versionsOf(one)) === JSON.stringify(versionsOf(other));
+}
+
+function checkNoDowngrade(active: Machines, next: Machines): void {
+  for (const { name, version } of active.values()) {
+    const nextVersion = next.get(name)?.version;
+    if (nextVersion !== undefined && nextVersion >= version) continue;
+    const problem =
+      nextVersion === undefined
+        ? `removes state machine ${name}, which makes its instances unavailable`
+        : `lowers the version of state machine ${name} from ${version} to ${nextVersion}, which makes migrated instances unavailable`;
+    const advice = "if that is intended, use `quorate machines reload --force` or the option force";
+    throw new ServiceError("INVALID_ARGUMENT", `the new code ${problem}; ${advice}`);
+  }
+}
+
+function reloadInProgressError(): ServiceError {
+  const expiry = `an abandoned one expires after ${formatDurationMs(stagedTtlMs)}`;
+  return new ServiceError("LOCKED", `another reload is in progress; retry when it has finished (${expiry})`);
+}
