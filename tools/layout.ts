@@ -102,6 +102,7 @@ const libraries: readonly Folder[] = [
       "@quorate/machine",
       "@quorate/protos/codecs",
       "@quorate/protos/calls",
+      "croner",
     ],
     importsOnly: { "node:crypto": ["createHash"], "node:zlib": ["crc32"] },
     inTests: ["@quorate/simulator"],
@@ -115,9 +116,9 @@ const libraries: readonly Folder[] = [
       "actors/transitions",
       "actors/failures",
       "actors/alarms",
+      "actors/effects",
       "actors/instances",
       "actors/messages",
-      "actors/effects",
       "txn",
       "idempotency",
       "writes",
@@ -192,6 +193,20 @@ const applications: readonly Folder[] = [
       "reflect-metadata",
       "valibot",
       "node:*",
+    ],
+  },
+  {
+    path: "apps/etcd",
+    name: "@quorate/etcd",
+    imports: ["@quorate/client", "@quorate/log", "commander", "pino", "prom-client", "protobufjs", "node:*"],
+    layers: [
+      "wire", // etcd's messages and errors
+      "log", // Replicates a state machine through registers
+      "store", // The pure multi-version state machine
+      "gateway", // etcd's services, independent of the transport
+      "server", // gRPC, JSON and TLS
+      "migration", // Copying from a running etcd
+      "cli",
     ],
   },
   {

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
@@ -7,6 +7,7 @@ import { type Example, importedPackages, readExamples, runExample } from "../../
 import { packAll } from "../../tools/pack/pack.ts";
 import { run } from "../../tools/run.ts";
 import { catalogVersion, publishedPackages, readManifest } from "../../tools/workspace.ts";
+import { removeInstallations } from "../support/installations.ts";
 
 // Tests the published packages as a user gets them: packed, and installed by npm into an empty project, where the
 // examples run.
@@ -41,7 +42,7 @@ beforeAll(async () => {
   expect(installed.code, installed.output).toBe(0);
 }, 200_000);
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeInstallations(folder));
 
 describe("the packages installed from their tarballs", () => {
   const libraries = packages.filter(({ manifest }) => manifest.exports?.["."] !== undefined);

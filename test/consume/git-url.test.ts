@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -6,14 +6,18 @@ import { afterAll, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
 import { readPages } from "../docs/blocks.ts";
+import { removeInstallations } from "../support/installations.ts";
 
 // Installs the last commit of this clone from its git URL, with the machine's own Node instead of the pinned one.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-git-url-"));
 const systemPath = (process.env["PATH"] ?? "").split(delimiter).filter((path) => !path.startsWith(root));
-const installMs = 900_000;
+/** Installations get a third of the normal CPU share, so that they do not starve the tests that run beside them. */
+const lowPriority = { niceness: 5, deadlineMs: 1_800_000 };
+/** Only the global installation builds from scratch. The others would repeat the same build. */
+const buildCache = { TURBO_CACHE_DIR: join(root, ".turbo/cache") };
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeInstallations(folder));
 
 /** The block of the installation guide that contains `excerpt`, with this clone in place of GitHub. */
 function documentedCommands(excerpt: string): string {
@@ -44,22 +48,23 @@ at n1 put greeting hello
 at n2 execute counter visits add
 at n3 member add n4 --peer-urls "$(url n4)"
 at n4 get greeting
+quorate-etcd --endpoints "$(url n1)" --listen-client-urls http://127.0.0.1:0 >gateway.txt &
+until grep -q ready gateway.txt; do kill -0 $!; sleep 0.1; done
 echo "count $(at n4 execute counter visits add)"`;
 
 it.each([
-  ["into a project", documentedCommands("git+https").replace(" --global", ""), "node_modules/.bin"],
-  ["globally", documentedCommands("git+https"), "global/bin"],
+  ["into a project", documentedCommands("git+https").replace(" --global", ""), "node_modules/.bin", buildCache],
+  ["globally", documentedCommands("git+https"), "global/bin", {}],
 ])(
   "the documented commands install %s, and the installed CLI runs a cluster",
-  { timeout: installMs + 100_000 },
-  async (name, install, binaries) => {
+  async (name, install, binaries, cache) => {
     const cwd = join(folder, name);
     mkdirSync(join(cwd, "global/lib"), { recursive: true });
     writeFileSync(join(cwd, "package.json"), JSON.stringify({ name: "user", private: true, type: "module" }));
     writeFileSync(join(cwd, "counter.ts"), counter);
     const env = { PATH: [join(cwd, binaries), ...systemPath].join(delimiter) };
-    const settings = { npm_config_prefer_offline: "true", npm_config_prefix: join(cwd, "global") };
-    const installed = await run("bash", ["-ec", install], { cwd, env: { ...env, ...settings }, deadlineMs: installMs });
+    const settings = { ...cache, npm_config_prefer_offline: "true", npm_config_prefix: join(cwd, "global") };
+    const installed = await run("bash", ["-ec", install], { cwd, env: { ...env, ...settings }, ...lowPriority });
     expect(installed.code, installed.output).toBe(0);
     expect(existsSync(join(cwd, binaries, "node")), "the user's own node is not shadowed").toBe(false);
 
@@ -70,11 +75,11 @@ it.each([
   },
 );
 
-it("the documented commands build the tarballs in a fresh clone", { timeout: installMs + 100_000 }, async () => {
-  // Git names a clone after its source, which need not be called quorate. The build cache saves a third full build.
+it("the documented commands build the tarballs in a fresh clone", async () => {
+  // Git names a clone after its source, which need not be called quorate.
   const script = documentedCommands("git clone").replace(/^git clone .*/, "$& quorate");
-  const env = { PATH: systemPath.join(delimiter), TURBO_CACHE_DIR: join(root, ".turbo/cache") };
-  const { code, output } = await run("bash", ["-ec", script], { cwd: folder, env, deadlineMs: installMs });
+  const env = { PATH: systemPath.join(delimiter), ...buildCache };
+  const { code, output } = await run("bash", ["-ec", script], { cwd: folder, env, ...lowPriority });
   expect(code, output).toBe(0);
   expect(readdirSync(join(folder, "quorate/packed"))).toEqual(
     expect.arrayContaining(["quorate-client.tgz", "quorate-node.tgz"]),

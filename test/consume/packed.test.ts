@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { runExample } from "../../tools/checks/examples.ts";
 import { run, runPnpm } from "../../tools/run.ts";
+import { removeInstallations } from "../support/installations.ts";
 
 // Tests the output of `npm run pack`, installed without anything else from this repository.
 
@@ -27,7 +28,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await git("branch", "--delete", "--force", branch);
-  rmSync(folder, { recursive: true, force: true });
+  removeInstallations(folder);
 });
 
 async function git(...args: readonly string[]): Promise<string> {
@@ -67,13 +68,13 @@ it("npm installs the CLI from a single tarball, with an empty home directory", a
 
 it("npm run pack commits the built program to an installable branch, with its unpublished dependencies bundled", async () => {
   const manifest = JSON.parse(await git("show", `${branch}:package.json`)) as {
-    readonly bin: { readonly quorate: string };
+    readonly bin: Readonly<Record<string, string>>;
     readonly scripts: object;
     readonly dependencies: Readonly<Record<string, string>>;
     readonly bundleDependencies: readonly string[];
   };
   const files = new Set((await git("ls-tree", "-r", "--name-only", branch)).split("\n"));
-  expect(files).toContain(manifest.bin.quorate.replace("./", ""));
+  for (const name of ["quorate", "quorate-etcd"]) expect(files).toContain(manifest.bin[name]?.replace("./", ""));
   expect(manifest.scripts).toEqual({});
   for (const [name, range] of Object.entries(manifest.dependencies)) {
     if (manifest.bundleDependencies.includes(name)) expect(files).toContain(`node_modules/${name}/package.json`);

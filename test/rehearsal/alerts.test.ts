@@ -238,6 +238,16 @@ const cases: readonly Case[] = [
     clusterSeries({ 'quorate_machine_failures_stored{kind="effect"}': up }),
     ["QuorateUnresolvedFailures"],
   ],
+  [
+    "an effect without a worker",
+    clusterSeries({ 'quorate_machine_effect_wait_seconds{waits_for="worker"}': "0+60x30" }),
+    ["QuorateEffectsNotStarting"],
+  ],
+  [
+    "a backlog behind a limit",
+    clusterSeries({ 'quorate_machine_effect_wait_seconds{waits_for="limit"}': "0+60x30" }),
+    [],
+  ],
   ["two voters and a witness", witnessClusterSeries({}), []],
   [
     "a rolling restart with a witness",

@@ -24,7 +24,7 @@ export async function prepareImageContext(tarball: string, context: string): Pro
   cpSync(join(root, "deploy/src/pod"), pod, { recursive: true, filter: (file) => !file.endsWith(".test.ts") });
   writeFileSync(join(pod, "package.json"), '{"type":"module"}');
   // Set the file modes explicitly, because Git records only the executable bit.
-  for (const name of ["quorate", "quorate-pod"]) chmodSync(join(image, "usr/local/bin", name), 0o755);
+  for (const name of ["quorate", "quorate-etcd", "quorate-pod"]) chmodSync(join(image, "usr/local/bin", name), 0o755);
   mkdirSync(join(context, "volumes/data"), { recursive: true });
   // Writable by group 0, which includes the arbitrary user IDs that some platforms assign.
   chmodSync(join(context, "volumes/data"), 0o770);

@@ -10,7 +10,7 @@ export async function extractPackage(tarball: string, folder: string): Promise<M
   return readManifestIn(folder);
 }
 
-/** Unpacks the tarball of `@quorate/node` into a folder and adds its dependencies, as the lockfile pins them. */
+/** Unpacks the program's tarball into a folder and adds its dependencies, as the lockfile pins them. */
 export async function unpackProgram(tarball: string, folder: string): Promise<void> {
   const manifest = await extractPackage(tarball, folder);
   const modules = join(folder, "node_modules");

@@ -11,8 +11,9 @@ import { type Manifest, root } from "../workspace.ts";
 // `npm run pack [-- FOLDER]`: packs every published package into a self-contained tarball. Each bundles the workspace
 // packages that it depends on, so any package manager can install it without a registry that has them.
 //
+// "The program" is `@quorate/node` with `@quorate/etcd` bundled, so that one installation has both commands.
 // `--branch NAME` also commits the program to a branch of this clone, from whose URL npm can install it.
-// `--program` also unpacks `@quorate/node` with all its dependencies into `program`, next to the tarballs.
+// `--program` also unpacks the program with all its dependencies into `program`, next to the tarballs.
 // `--image` also prepares the build context of the container image in `image`, next to the tarballs.
 
 /** An unpacked tarball of `pnpm pack`, whose manifest has real versions in place of `workspace:*` and `catalog:`. */
@@ -33,23 +34,36 @@ try {
     packages.set(manifest.name, { folder, manifest });
   }
   mkdirSync(target, { recursive: true });
-  for (const one of packages.values()) console.log(await packSelfContained(one, packages));
-  if (values.branch !== undefined) console.log(await commitProgram(values.branch));
+  for (const one of packages.values()) console.log(await packSelfContained(one, packages, target));
+  const program = await packProgram(packages);
+  if (values.branch !== undefined) console.log(await commitProgram(program, values.branch));
   if (values.program === true) {
     rmSync(join(target, "program"), { recursive: true, force: true });
-    await unpackProgram(join(target, "quorate-node.tgz"), join(target, "program"));
+    await unpackProgram(program, join(target, "program"));
   }
   if (values.image === true) {
     const context = join(target, "image");
     rmSync(context, { recursive: true, force: true });
-    await prepareImageContext(join(target, "quorate-node.tgz"), context);
+    await prepareImageContext(program, context);
     console.log(`docker build --tag quorate ${context}`);
   }
 } finally {
   rmSync(work, { recursive: true });
 }
 
-async function packSelfContained({ manifest }: Unpacked, packages: ReadonlyMap<string, Unpacked>): Promise<string> {
+function packProgram(packages: ReadonlyMap<string, Unpacked>): Promise<string> {
+  const { folder, manifest } = packages.get("@quorate/node") as Unpacked;
+  const dependencies = { ...manifest.dependencies, "@quorate/etcd": manifest.version };
+  const bin = { quorate: "./dist/main.js", "quorate-etcd": "./node_modules/@quorate/etcd/dist/main.js" };
+  const program = { folder, manifest: { ...manifest, dependencies, bin } };
+  return packSelfContained(program, new Map([...packages, [manifest.name, program]]), work);
+}
+
+async function packSelfContained(
+  { manifest }: Unpacked,
+  packages: ReadonlyMap<string, Unpacked>,
+  folder: string,
+): Promise<string> {
   const needed = withDependencies(manifest.name, packages);
   const staging = mkdtempSync(join(work, "whole-"));
   for (const [name, one] of needed) {
@@ -64,15 +78,15 @@ async function packSelfContained({ manifest }: Unpacked, packages: ReadonlyMap<s
   // Remove the scripts, or npm would rebuild the package when installing it from a Git repository.
   const whole = { ...manifest, scripts: {}, dependencies, bundleDependencies };
   writeFileSync(join(staging, "package/package.json"), `${JSON.stringify(whole, null, 2)}\n`);
-  const tarball = join(target, `${manifest.name.replace("@", "").replace("/", "-")}.tgz`);
+  const tarball = join(folder, `${manifest.name.replace("@", "").replace("/", "-")}.tgz`);
   await captureOutput("tar", ["-czf", tarball, "-C", staging, "package"]);
   return tarball;
 }
 
 /** Commits the contents of the program's tarball on top of the branch. Returns the command that installs it. */
-async function commitProgram(branch: string): Promise<string> {
+async function commitProgram(tarball: string, branch: string): Promise<string> {
   const folder = join(work, "program");
-  await extractPackage(join(target, "quorate-node.tgz"), folder);
+  await extractPackage(tarball, folder);
   // A separate index leaves this clone's working tree and staged changes untouched.
   const [name, email] = ["quorate", "quorate@localhost"];
   // The commit is generated, so it must not require a configured Git identity.

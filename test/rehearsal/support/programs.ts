@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { run } from "../../../tools/run.ts";
 import { root } from "../../../tools/workspace.ts";
@@ -34,7 +35,8 @@ export async function ensureCondaPrograms(programs: readonly string[], packages:
   if (missing.length === 0) return folder;
   const advice = `${missing.join(", ")} missing: they come from conda-forge, by micromamba`;
   if (findOnPath("micromamba") === undefined) throw new Error(`${advice}, which is not installed`);
-  const args = ["create", "--yes", "--prefix", prefix, "--channel", "conda-forge", ...packages];
+  const action = existsSync(join(prefix, "conda-meta")) ? "install" : "create";
+  const args = [action, "--yes", "--prefix", prefix, "--channel", "conda-forge", ...packages];
   const { code, output } = await run("micromamba", args, { deadlineMs: installMs });
   if (code !== 0) throw new Error(`${advice}, which failed: ${output.trim().split("\n").at(-1)}`);
   return folder;

@@ -1,0 +1,68 @@
+import { readFileSync } from "node:fs";
+import { type Client, connect } from "@quorate/client";
+import { messageOf } from "@quorate/primitives";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { UsageError, parseBoolean } from "./flag-values.ts";
+
+/** The flags that select a quorate cluster and a namespace in it. */
+export interface ClusterFlags {
+  readonly endpoints?: string;
+  readonly namespace: string;
+  readonly discovery: boolean;
+  readonly cacert?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly insecureSkipTlsVerify?: boolean;
+  readonly token?: string;
+  readonly tokenFile?: string;
+}
+
+/** Adds the {@link ClusterFlags}, under the names that the `quorate` command uses. */
+export function addClusterFlags(command: Command): Command {
+  const options = [
+    new Option("--endpoints <urls>", "comma-separated URLs of quorate nodes (default: 127.0.0.1:4270)").env(
+      "QUORATE_ENDPOINTS",
+    ),
+    new Option("--namespace <name>", "store the data under etcd/NAME/").default("default").argParser(parseNamespace),
+    new Option("--no-discovery", "connect only to --endpoints and not to other members (env: QUORATE_DISCOVERY=false)"),
+    new Option("--cacert <file>", "CA certificate for verifying the nodes").env("QUORATE_CACERT"),
+    new Option("--cert <file>", "client certificate, for nodes that require one").env("QUORATE_CERT"),
+    new Option("--key <file>", "private key of --cert").env("QUORATE_KEY"),
+    new Option("--insecure-skip-tls-verify [bool]", "do not verify the nodes' certificates").argParser(parseBoolean),
+    new Option("--token-file <file>", "file with the authentication token (env: QUORATE_TOKEN_FILE)"),
+    new Option("--token <token>", "authentication token; prefer --token-file (env: QUORATE_TOKEN)").conflicts(
+      "tokenFile",
+    ),
+  ];
+  for (const option of options) command.addOption(option.helpGroup("Connection to the quorate cluster:"));
+  return command;
+}
+
+/** Creates a client, which connects on first use. Throws a {@link UsageError} if a flag or its file is invalid. */
+export function connectCluster(flags: ClusterFlags): Client {
+  // An empty environment variable counts as unset.
+  const [ca, cert, key] = [flags.cacert, flags.cert, flags.key].map((file) => file || undefined);
+  const insecureSkipVerify = flags.insecureSkipTlsVerify;
+  const tls = (ca ?? cert ?? key ?? insecureSkipVerify) ? { ca, cert, key, insecureSkipVerify } : undefined;
+  const endpoints = (flags.endpoints || `${tls ? "https" : "http"}://127.0.0.1:4270`)
+    .split(",")
+    .map((url) => url.trim());
+  try {
+    const discovery = flags.discovery && !/^(false|0)$/.test(process.env["QUORATE_DISCOVERY"] ?? "");
+    return connect({ endpoints, discovery, tls, token: readToken(flags)?.trim() });
+  } catch (error) {
+    throw new UsageError(`invalid settings for the quorate cluster: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+function readToken({ token, tokenFile }: ClusterFlags): string | undefined {
+  const read = (file: string | undefined): string | undefined => file && readFileSync(file === "-" ? 0 : file, "utf8");
+  return (
+    token ?? read(tokenFile) ?? (process.env["QUORATE_TOKEN"] || read(process.env["QUORATE_TOKEN_FILE"] || undefined))
+  );
+}
+
+function parseNamespace(text: string): string {
+  if (/^[\w.-]{1,64}$/.test(text)) return text;
+  throw new InvalidArgumentError('It must be 1 to 64 letters, digits, ".", "_" or "-".');
+}

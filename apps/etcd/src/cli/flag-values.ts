@@ -1,0 +1,35 @@
+import { InvalidArgumentError } from "commander";
+
+/** An invalid command line. The process exits with code 2. */
+export class UsageError extends Error {}
+
+/** Returns a parser for integers in a range. */
+export function integerBetween(min: number, max: number): (text: string) => number {
+  return (text) => {
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It must be an integer between ${min} and ${max}.`);
+  };
+}
+
+export function parseBoolean(text: string): boolean {
+  if (!/^(true|false|1|0)$/.test(text)) throw new InvalidArgumentError("It must be true or false.");
+  return text === "true" || text === "1";
+}
+
+const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+
+/** Converts a duration such as `1h30m` to milliseconds. Returns NaN for other text. */
+export function durationMs(text: string): number {
+  const part = /(\d+(?:\.\d+)?)(ms|s|m|h)/g;
+  if (text === "" || text.replaceAll(part, "") !== "") return Number.NaN;
+  return [...text.matchAll(part)].reduce((sum, [, count, unit = ""]) => sum + Number(count) * (unitsMs[unit] ?? 0), 0);
+}
+
+/** Parses a comma-separated list of URLs that have a port and no path. */
+export function parseUrls(text: string): readonly string[] {
+  return text.split(",").map((item) => {
+    const url = item.trim().replace(/\/$/, "");
+    if (/^https?:\/\/[^/@?#]+:\d+$/.test(url) && URL.canParse(url)) return url;
+    throw new InvalidArgumentError(`A URL must be http://HOST:PORT or https://HOST:PORT, got "${item}".`);
+  });
+}

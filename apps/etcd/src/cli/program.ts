@@ -1,0 +1,33 @@
+import { createRequire } from "node:module";
+import { TlsError } from "@quorate/client/tls";
+import { messageOf } from "@quorate/primitives";
+import { Command, CommanderError } from "commander";
+import { etcdVersion } from "../gateway/api.ts";
+import { UsageError } from "./flag-values.ts";
+import { migrateCommand } from "./migrate.ts";
+import { addServeFlags } from "./serve-flags.ts";
+import { serve } from "./serve.ts";
+
+/** Runs `quorate-etcd`, and resolves with its exit code: 2 for invalid arguments, and 1 for any other failure. */
+export async function runProgram(args: readonly string[]): Promise<number> {
+  const { version } = createRequire(import.meta.url)("../../package.json") as { readonly version: string };
+  const program = addServeFlags(new Command("quorate-etcd"))
+    .description("Serve the etcd v3 API from a quorate cluster.")
+    .version(`quorate-etcd ${version} (etcd API ${etcdVersion})`)
+    .enablePositionalOptions()
+    .hook("preSubcommand", (_, command) => {
+      // They would be read as flags of the server, and the subcommand would use the default cluster.
+      if (args[0] !== command.name()) throw new UsageError(`flags must follow the command ${command.name()}`);
+    })
+    .addCommand(migrateCommand())
+    .action(serve);
+  for (const command of [program, ...program.commands]) command.exitOverride();
+  try {
+    await program.parseAsync(args, { from: "user" });
+    return 0;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
+    process.stderr.write(`error: ${messageOf(error)}\n`);
+    return error instanceof UsageError || error instanceof TlsError ? 2 : 1;
+  }
+}

@@ -1,0 +1,107 @@
+import type { Client } from "@quorate/client";
+import type { LogSizes, LogStatus, PeerTransport, Registers } from "../log/api.ts";
+import type { EtcdError } from "../wire/errors.ts";
+import type * as wire from "../wire/messages.ts";
+
+/** The version that the gateway reports. kube-apiserver sends progress requests only to 3.5.13 or later. */
+export const etcdVersion = "3.5.16";
+
+/** The history that automatic compaction keeps. */
+export type Compaction =
+  | { readonly mode: "periodic"; readonly retentionMs: number }
+  | { readonly mode: "revision"; readonly revisions: number }
+  | { readonly mode: "off" };
+
+export interface GatewayOptions {
+  readonly client: Registers & Pick<Client, "list" | "members">;
+  readonly namespace: string;
+  readonly name: string;
+  readonly clientUrls: readonly string[];
+  /** The URL at which the other gateways reach this one. The member id derives from it. */
+  readonly peerUrl: string;
+  readonly transport: PeerTransport;
+  /** Reports a failure of background work or of an attempt to open, which is retried. */
+  readonly onError: (task: string, error: unknown) => void;
+  /** Called at most once, after opening, if the cluster was replaced or the log is unreadable. The process must exit. */
+  readonly onFatal: (error: Error) => void;
+  /** Cancels opening, which otherwise waits until the cluster is available. */
+  readonly signal?: AbortSignal | undefined;
+  /** Defaults to 2 GiB. */
+  readonly quotaBytes?: number | undefined;
+  /** The limit of a write, and the size of a watch fragment. Defaults to 1.5 MiB. */
+  readonly maxRequestBytes?: number | undefined;
+  /** Defaults to 128. */
+  readonly maxTxnOps?: number | undefined;
+  /** By default, history is limited by its size. */
+  readonly compaction?: Compaction | undefined;
+  /** The interval of progress notifications. Defaults to 10 minutes. */
+  readonly progressIntervalMs?: number | undefined;
+  /** The timeout of a request. Defaults to 7 seconds. */
+  readonly timeoutMs?: number | undefined;
+  readonly sizes?: LogSizes | undefined;
+}
+
+/** etcd's calls with one response per request. They validate it, and reject with an {@link EtcdError}. */
+export interface Calls {
+  readonly range: Call<wire.RangeRequest, wire.RangeResponse>;
+  readonly put: Call<wire.PutRequest, wire.PutResponse>;
+  readonly deleteRange: Call<wire.DeleteRangeRequest, wire.DeleteRangeResponse>;
+  readonly txn: Call<wire.TxnRequest, wire.TxnResponse>;
+  readonly compact: Call<wire.CompactionRequest, wire.CompactionResponse>;
+  readonly leaseGrant: Call<wire.LeaseGrantRequest, wire.LeaseGrantResponse>;
+  readonly leaseRevoke: Call<wire.LeaseRevokeRequest, wire.LeaseRevokeResponse>;
+  /** Handles one message of the stream. Each is a write, so a stream should have many in flight. */
+  readonly leaseKeepAlive: Call<wire.LeaseKeepAliveRequest, wire.LeaseKeepAliveResponse>;
+  readonly leaseTimeToLive: Call<wire.LeaseTimeToLiveRequest, wire.LeaseTimeToLiveResponse>;
+  readonly leaseLeases: Call<unknown, wire.LeaseLeasesResponse>;
+  readonly status: Call<unknown, wire.StatusResponse>;
+  readonly memberList: Call<unknown, wire.MemberListResponse>;
+  readonly alarm: Call<wire.AlarmRequest, wire.AlarmResponse>;
+}
+
+type Call<Request, Response> = (request: Request) => Promise<Response>;
+
+/** The connection of a watch stream. */
+export interface WatchSink {
+  /** Returns false if its buffer is full. The stream then sends nothing until {@link WatchStream.resume}. */
+  send(response: wire.WatchResponse): boolean;
+  /** Ends the call. The stream is already closed. */
+  fail(error: EtcdError): void;
+}
+
+export interface WatchStream {
+  /** Handles requests in the order of the calls, and never rejects. The caller bounds the number of pending ones. */
+  handle(request: wire.WatchRequest): Promise<void>;
+  resume(): void;
+  /** Cancels all watches. They continue if the client only closes its side of the call. */
+  close(): void;
+}
+
+export interface GatewayMetrics extends LogStatus {
+  readonly revision: number;
+  readonly compactRevision: number;
+  readonly sizeBytes: number;
+  readonly quotaBytes: number;
+  readonly leases: number;
+  readonly watchers: number;
+}
+
+/** etcd's services on decoded messages. `openGateway` creates one. */
+export interface Gateway {
+  readonly calls: Calls;
+  /**
+   * False once the cluster has been unreachable for longer than a failover takes. Calls with the metadata `hasleader`
+   * must then fail with etcd's no-leader error.
+   */
+  readonly hasLeader: boolean;
+  readonly metrics: GatewayMetrics;
+  /** Calls the listener whenever `hasLeader` becomes false, until the returned function is called. */
+  onLeaderLost(listener: () => void): () => void;
+  watch(sink: WatchSink): WatchStream;
+  /** Resolves with the `reason` that `/health` reports, or with undefined if the gateway is healthy. */
+  checkHealth(options: { readonly serializable: boolean }): Promise<string | undefined>;
+  /** Answers a request from another gateway's transport. */
+  servePeer(request: Uint8Array): Promise<Uint8Array>;
+  /** Fails pending calls and watch streams, and leaves the member list. It does not close the client. */
+  close(): Promise<void>;
+}

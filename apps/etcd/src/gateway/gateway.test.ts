@@ -1,0 +1,137 @@
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { clientError, settle } from "../log/logs.test-support.ts";
+import type { Gateway } from "./api.ts";
+import { TestCluster, bytes, call, openWatch, put, unreachable } from "./gateways.test-support.ts";
+
+const key = bytes("k");
+const advance = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+const failWrites = (error: Error) => (name: string) => (name.endsWith("write") ? error : undefined);
+let cluster: TestCluster;
+let a: Gateway;
+
+beforeEach(async () => {
+  cluster = new TestCluster();
+  a = await cluster.open("a");
+});
+
+describe("KV", () => {
+  it("a read-only transaction sees another gateway's write without a log entry", async () => {
+    const b = await cluster.open("b");
+    const revision = await put(a, "k");
+    const { position } = a.metrics;
+    expect(await call(b, "txn", { success: [{ requestRange: { key } }] })).toMatchObject({ header: { revision } });
+    expect(b.metrics.position).toBe(position);
+  });
+
+  it.each([
+    [clientError("NOSPACE"), "etcdserver: mvcc: database space exceeded"],
+    [clientError("NOSPACE", "unknown"), "etcdserver: request timed out"],
+    [clientError("PERMISSION_DENIED"), "quorate: PERMISSION_DENIED"],
+  ])("reports %s as %s", async (error, message) => {
+    cluster.failure = failWrites(error);
+    await expect(put(a, "k")).rejects.toThrow(message);
+  });
+});
+
+describe("leases", () => {
+  it.each([true, false])("expire within a second after the TTL (the writer is up: %s)", async (isWriterUp) => {
+    const b = await cluster.open("b");
+    const { id } = await call(a, "leaseGrant", { ttl: 5 });
+    await advance(3_000);
+    await call(b, "leaseKeepAlive", { id });
+    if (!isWriterUp) await settle(a.close());
+    await advance(4_950);
+    expect(await call(b, "leaseTimeToLive", { id })).toMatchObject({ ttl: 0, grantedTtl: 5 });
+    await advance(1_000);
+    expect(await call(b, "leaseTimeToLive", { id })).toMatchObject({ ttl: -1 });
+  });
+
+  it.each([
+    ["an outage", () => unreachable],
+    ["full disks", failWrites(clientError("NOSPACE"))],
+  ])("can be renewed after %s", async (_, failure) => {
+    for (const id of [1n, 2n]) await call(a, "leaseGrant", { id, ttl: 2 });
+    cluster.failure = failure;
+    await advance(20_000);
+    cluster.failure = () => undefined;
+    await advance(2_500);
+    await call(a, "leaseKeepAlive", { id: 1n });
+    await advance(1_500);
+    expect((await call(a, "leaseLeases", {})).leases).toEqual([{ id: 1n }]);
+  });
+});
+
+describe("automatic compaction", () => {
+  it("keeps history from filling the quota", async () => {
+    const b = await cluster.open("b", { quotaBytes: 100_000 });
+    for (let index = 0; index < 50; index++) await put(b, "k", 10_000);
+    expect(b.metrics.revision - b.metrics.compactRevision).toBeGreaterThan(1);
+  });
+
+  it.each([
+    [{ mode: "periodic", retentionMs: 20_000 }, 20_000, 4],
+    [{ mode: "revision", revisions: 1 }, 300_000, 3],
+  ] as const)("follows %j", async (compaction, dueMs, revision) => {
+    for (const name of "kkk") await put(a, name);
+    await settle(a.close());
+    const b = await cluster.open("b", { compaction });
+    await advance(dueMs - 1_000);
+    expect(b.metrics.compactRevision).toBe(-1);
+    await advance(2_000);
+    expect(b.metrics.compactRevision).toBe(revision);
+  });
+});
+
+describe("availability", () => {
+  it("loses the leader in an outage, but not in a failover", async () => {
+    const onLost = vi.fn<() => void>();
+    a.onLeaderLost(onLost);
+    cluster.failure = () => unreachable;
+    await advance(3_000);
+    expect(onLost).not.toHaveBeenCalled();
+    await advance(3_000);
+    expect(onLost).toHaveBeenCalledOnce();
+    expect(await call(a, "status", {})).toMatchObject({ leader: 0n });
+    expect(await a.checkHealth({ serializable: false })).toBe("RAFT NO LEADER");
+    await expect(call(a, "range", { key })).rejects.toThrow("request timed out");
+    expect(await call(a, "range", { key, serializable: true })).toMatchObject({ count: 0 });
+    setTimeout(() => (cluster.failure = () => undefined), 1_000);
+    await cluster.open("b");
+    expect(await settle(a.checkHealth({ serializable: false }))).toBeUndefined();
+  });
+
+  it("lists the running gateways, whose ids survive a restart", async () => {
+    const b = await cluster.open("b");
+    const { members, header } = await call(a, "memberList", {});
+    expect(await call(b, "status", {})).toMatchObject({ leader: header.memberId });
+    await settle(a.close());
+    expect(await call(b, "memberList", {})).toMatchObject({ members: [{ name: "b" }] });
+    await cluster.open("a");
+    expect(await call(b, "memberList", {})).toMatchObject({ members });
+  });
+
+  it.each(["CLUSTER_ID_MISMATCH", "CORRUPT"])("%s is fatal", async (reason) => {
+    cluster.failure = () => clientError(reason);
+    await advance(7_000);
+    expect(cluster.fatalErrors).toMatchObject([{ message: reason }]);
+    await expect(cluster.open("b")).rejects.toThrow(reason);
+  });
+});
+
+it("a restore reuses no revision, and ignores the gateways of the original cluster", async () => {
+  await put(a, "k");
+  const copies = [new TestCluster(cluster), new TestCluster(cluster)];
+  await put(a, "k");
+  let highest = await put(a, "k");
+  for (const copy of copies) {
+    const restored = await copy.open("b");
+    const { header, kvs } = await call(restored, "range", { key });
+    expect(header.revision).toBeGreaterThan(highest);
+    expect(kvs).toMatchObject([{ modRevision: 2 }]);
+    const watch = openWatch(restored);
+    await watch.send({ createRequest: { key, startRevision: highest + 1 } });
+    expect(watch.take()).toContain(`0: compacted at ${header.revision}`);
+    highest = await put(restored, "k");
+  }
+  expect(await put(a, "k")).toBe(5);
+});

@@ -1,0 +1,76 @@
+import type { Lease } from "../store/records.ts";
+import type { Replica } from "./replica.ts";
+
+/** The interval of {@link LeaseExpiry.check}. */
+export const expiryIntervalMs = 250;
+/** A longer time between two successful checks is an outage, which does not count toward any TTL. */
+const outageMsMin = 1_500;
+/** How long holders and their gateways get to reconnect after an outage. */
+const graceMs = 3_000;
+/** The other gateways wait this long for the writer to expire a lease. */
+const standbyMs = 500;
+const expiriesPerCheck = 1_000;
+
+/** Counts down the leases, each from when this gateway first saw its last renewal, and proposes their expiry (E5). */
+export class LeaseExpiry {
+  readonly #replica: Replica;
+  readonly #countdowns = new Map<bigint, { readonly renewedAt: number; readonly endsAt: number }>();
+  /** The clock of the countdowns, which stops during outages. */
+  #availableMs = 0;
+  #checkedAt = performance.now();
+  #graceEndsAt = 0;
+  #hasWriteFailed = false;
+
+  constructor(replica: Replica) {
+    this.#replica = replica;
+  }
+
+  /** The remaining time as of the last check. */
+  remainingMs({ id, ttl, renewedAt }: Lease): number {
+    const countdown = this.#countdowns.get(id);
+    return countdown?.renewedAt === renewedAt ? countdown.endsAt - this.#availableMs : ttl * 1_000;
+  }
+
+  /** Notes whether a write fails. A cluster with full disks still serves reads, but renews no lease. */
+  observe<Result>(write: Promise<Result>): Promise<Result> {
+    write.catch(() => (this.#hasWriteFailed = true));
+    return write;
+  }
+
+  async check(): Promise<void> {
+    const replica = this.#replica;
+    if (replica.store.migration !== undefined) return;
+    await this.#confirmAvailability();
+    this.#advance();
+    if (this.#checkedAt < this.#graceEndsAt) return;
+    const delayMs = replica.status.isWriter ? 0 : standbyMs;
+    const writes: Promise<unknown>[] = [];
+    for (const [id, { renewedAt, endsAt }] of this.#countdowns) {
+      if (endsAt + delayMs <= this.#availableMs) writes.push(replica.write({ leaseExpire: { id, renewedAt } }));
+      if (writes.length === expiriesPerCheck) break;
+    }
+    await this.observe(Promise.all(writes));
+  }
+
+  async #confirmAvailability(): Promise<void> {
+    const replica = this.#replica;
+    if (this.#hasWriteFailed) {
+      // No lease has this id.
+      await replica.write({ leaseRenew: { id: 0n } });
+      this.#hasWriteFailed = false;
+    } else if (performance.now() - replica.status.contactAt > expiryIntervalMs) await replica.sync();
+  }
+
+  #advance(): void {
+    const now = performance.now();
+    if (now - this.#checkedAt < outageMsMin) this.#availableMs += now - this.#checkedAt;
+    else this.#graceEndsAt = now + graceMs;
+    this.#checkedAt = now;
+    const [countdowns, { leases }] = [this.#countdowns, this.#replica.store];
+    for (const { id, ttl, renewedAt } of leases.values()) {
+      if (countdowns.get(id)?.renewedAt === renewedAt) continue;
+      countdowns.set(id, { renewedAt, endsAt: this.#availableMs + ttl * 1_000 });
+    }
+    if (countdowns.size > leases.size) for (const id of countdowns.keys()) if (!leases.has(id)) countdowns.delete(id);
+  }
+}

@@ -1,0 +1,31 @@
+import type { LeaseKeepAliveResponse } from "../wire/messages.ts";
+import type { Calls } from "./api.ts";
+import type { LeaseExpiry } from "./lease-expiry.ts";
+import type { Replica } from "./replica.ts";
+
+/** etcd's Lease service. */
+export function leaseCalls(replica: Replica, expiry: LeaseExpiry): Pick<Calls, keyof Calls & `lease${string}`> {
+  return {
+    leaseGrant: ({ id, ttl }) => replica.write({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }),
+    leaseRevoke: (leaseRevoke) => replica.write({ leaseRevoke }),
+    leaseKeepAlive: (leaseRenew) => expiry.observe(replica.write<LeaseKeepAliveResponse>({ leaseRenew })),
+    async leaseTimeToLive({ id, keys }) {
+      await replica.sync();
+      const [header, lease] = [replica.header(), replica.store.leases.get(id)];
+      if (lease === undefined) return { header, id, ttl: -1, grantedTtl: 0, keys: [] };
+      // etcd rounds down, so it never reports the full TTL.
+      const ttl = Math.max(0, Math.min(lease.ttl - 1, Math.floor(expiry.remainingMs(lease) / 1_000)));
+      return { header, id, ttl, grantedTtl: lease.ttl, keys: keys ? replica.store.leaseKeys(id) : [] };
+    },
+    async leaseLeases() {
+      await replica.sync();
+      const leases = [...replica.store.leases.values()].map((lease) => [lease.id, expiry.remainingMs(lease)] as const);
+      return { header: replica.header(), leases: leases.toSorted((a, b) => a[1] - b[1]).map(([id]) => ({ id })) };
+    },
+  };
+}
+
+function randomLeaseId(): bigint {
+  const [bits = 0n] = crypto.getRandomValues(new BigUint64Array(1));
+  return (bits >> 2n) | (1n << 62n);
+}

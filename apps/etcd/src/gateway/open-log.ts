@@ -1,0 +1,76 @@
+import { QuorateError } from "@quorate/client";
+import { backoffMs, waitForCallback } from "@quorate/primitives";
+import { LogError, type LogOptions } from "../log/api.ts";
+import { openReplicatedLog } from "../log/replicated-log.ts";
+import { timers } from "../log/timing.ts";
+import { encodeCommand } from "../store/commands.ts";
+import { Store } from "../store/store.ts";
+import type { GatewayOptions } from "./api.ts";
+import { logPrefix } from "./namespace.ts";
+import type { StoreLog } from "./replica.ts";
+
+type Observer = Pick<LogOptions<Store>, "onChange" | "hasWatchers" | "onError">;
+
+const retryMs = 100;
+const retryMsMax = 2_000;
+
+/** Opens the namespace's log and adopts it for this cluster (E6). Retries while the cluster is unavailable. */
+export async function openLog(options: GatewayOptions, observer: Observer): Promise<StoreLog> {
+  const { signal } = options;
+  for (let failures = 0; ; failures++) {
+    try {
+      return await tryOpen(options, observer);
+    } catch (error) {
+      if (signal?.aborted === true || !isTransient(error)) throw error;
+      options.onError("open", error);
+    }
+    await waitForCallback(timers, backoffMs(retryMs, failures, retryMsMax), (wake) => {
+      signal?.addEventListener("abort", wake);
+      return () => signal?.removeEventListener("abort", wake);
+    });
+  }
+}
+
+/**
+ * Serves a request of another gateway. A restored log still names its last writer, which may be running on the original
+ * cluster, so requests carry the cluster's id (E6).
+ */
+export async function servePeer(log: StoreLog, request: Uint8Array): Promise<Uint8Array> {
+  const tag = tagOf(log.machine.clusterId);
+  if (!tag.equals(request.subarray(0, tag.length))) throw new Error("the gateway serves another cluster");
+  return await log.serve(request.subarray(tag.length));
+}
+
+async function tryOpen(options: GatewayOptions, observer: Observer): Promise<StoreLog> {
+  const { client, signal, sizes, timeoutMs = 7_000 } = options;
+  const { clusterId } = await client.members({ signal });
+  const tag = tagOf(clusterId);
+  const log: StoreLog = await openReplicatedLog({
+    ...observer,
+    client,
+    prefix: logPrefix(options.namespace),
+    url: options.peerUrl,
+    transport: (url, request, cancellation) => options.transport(url, Buffer.concat([tag, request]), cancellation),
+    createMachine: () => new Store(),
+    timeoutMs,
+    signal,
+    sizes,
+  });
+  try {
+    const adopt = { clusterId, revision: Date.now() * 1_000 };
+    if (log.machine.clusterId !== clusterId) await log.submit(encodeCommand({ adopt }));
+    return log;
+  } catch (error) {
+    await log.close();
+    throw error;
+  }
+}
+
+function tagOf(clusterId: string): Buffer {
+  return Buffer.from(`${clusterId}\n`);
+}
+
+function isTransient(error: unknown): boolean {
+  if (error instanceof LogError) return error.reason === "timeout" || isTransient(error.cause);
+  return error instanceof QuorateError && (error.retryable || error.outcome === "unknown");
+}

@@ -1,0 +1,83 @@
+import { hash } from "node:crypto";
+import { QuorateError } from "@quorate/client";
+import { LogError, type LogStatus, type ReplicatedLog } from "../log/api.ts";
+import { type Command, defaultQuotaBytes, encodeCommand } from "../store/commands.ts";
+import type { Result, Store } from "../store/store.ts";
+import type { Sparse } from "../wire/codec.ts";
+import { EtcdError, etcdError } from "../wire/errors.ts";
+import type { Response, ResponseHeader } from "../wire/messages.ts";
+import type { GatewayOptions } from "./api.ts";
+
+export type StoreLog = ReplicatedLog<Store, Result>;
+
+/** The log has no terms, and Patroni rejects a term that goes back. */
+export const raftTerm = 2;
+const unavailable = 14;
+
+/** This gateway's replica of the store, with etcd's headers and errors. */
+export class Replica {
+  readonly quotaBytes: number;
+  readonly maxRequestBytes: number;
+  readonly memberId: bigint;
+  readonly #clusterId: bigint;
+  readonly #log: StoreLog;
+
+  constructor(log: StoreLog, options: GatewayOptions) {
+    this.#log = log;
+    this.quotaBytes = options.quotaBytes ?? defaultQuotaBytes;
+    this.maxRequestBytes = options.maxRequestBytes ?? 1.5 * 2 ** 20;
+    this.memberId = idOf(options.peerUrl);
+    this.#clusterId = idOf(`${log.machine.clusterId}/${options.namespace}`);
+  }
+
+  /** It can be replaced at any `await`. */
+  get store(): Store {
+    return this.#log.machine;
+  }
+
+  get status(): LogStatus {
+    return this.#log.status;
+  }
+
+  header(revision: number = this.store.revision): ResponseHeader {
+    return { clusterId: this.#clusterId, memberId: this.memberId, revision, raftTerm };
+  }
+
+  withHeader<Message extends Response>(response: Message): Message {
+    return { ...response, header: this.header(response.header.revision) };
+  }
+
+  /** Waits until the store has every committed write (E3). */
+  async sync(): Promise<void> {
+    await this.#log.sync().catch(throwEtcdError);
+    const { migration } = this.store;
+    if (migration !== undefined) throw new EtcdError(unavailable, `the migration from ${migration} has not finished`);
+  }
+
+  async write<Message extends Response>(command: Sparse<Command>): Promise<Message> {
+    const encoded = encodeCommand({ ...command, quotaBytes: this.quotaBytes });
+    if (encoded.length > this.maxRequestBytes) throw etcdError("requestTooLarge");
+    const result = await this.#log.submit(encoded).catch(throwEtcdError);
+    if (result instanceof EtcdError) throw result;
+    return this.withHeader(result as Message);
+  }
+}
+
+/** Derives an id that also fits the signed integers of some clients. */
+export function idOf(text: string): bigint {
+  return hash("sha256", text, "buffer").readBigUInt64BE() >> 1n;
+}
+
+function throwEtcdError(cause: unknown): never {
+  throw cause instanceof LogError ? Object.assign(toEtcdError(cause), { cause }) : cause;
+}
+
+function toEtcdError({ reason, outcome, message, cause }: LogError): EtcdError {
+  // This is the error that etcd's clients know to be ambiguous.
+  if (outcome === "unknown" || reason === "timeout") return etcdError("timeout");
+  if (reason === "overloaded") return etcdError("tooManyRequests");
+  if (reason === "closed") return etcdError("stopped");
+  if (cause instanceof QuorateError && cause.reason === "NOSPACE") return etcdError("noSpace");
+  if (cause instanceof QuorateError && cause.retryable) return etcdError("timeout");
+  return new EtcdError(unavailable, `quorate: ${message}`);
+}

@@ -1,0 +1,198 @@
+import { messageOf } from "@quorate/primitives";
+import { Condition } from "../log/timing.ts";
+import { EtcdError } from "../wire/errors.ts";
+import type { WatchCreateRequest, WatchRequest, WatchResponse } from "../wire/messages.ts";
+import type { WatchSink, WatchStream } from "./api.ts";
+import type { Replica } from "./replica.ts";
+import type { WatchHub } from "./watch-hub.ts";
+import { Watcher, toFragments } from "./watcher.ts";
+
+/** The id in a response for the whole stream, or for a watch that was not created. */
+const noWatchId = -1n;
+const watchersMax = 1_000_000;
+/** After scanning this many changes, a stream yields to other work. */
+const changesPerTurn = 16_384;
+const internal = 13;
+
+/** One call of etcd's Watch service. */
+export class Stream implements WatchStream {
+  readonly #replica: Replica;
+  readonly #hub: WatchHub;
+  readonly #sink: WatchSink;
+  readonly #onClose: () => void;
+  /** As in etcd, a compacted watch keeps its id until the client cancels it. */
+  readonly #watchers = new Map<bigint, Watcher>();
+  /** The watchers with a backlog, which take turns. */
+  readonly #behind = new Set<Watcher>();
+  /** At most one batch of events or notifications, and the response to one request. */
+  readonly #outbox: WatchResponse[] = [];
+  readonly #resumed = new Condition();
+  #requests: Promise<void> = Promise.resolve();
+  #nextId = 0n;
+  #state: "writable" | "full" | "closed" = "writable";
+  #isFlushScheduled = false;
+  #owesProgress = false;
+
+  constructor(replica: Replica, hub: WatchHub, sink: WatchSink, onClose: () => void) {
+    this.#replica = replica;
+    this.#hub = hub;
+    this.#sink = sink;
+    this.#onClose = onClose;
+  }
+
+  handle(request: WatchRequest): Promise<void> {
+    // A watch must not start at a stale revision, or report one. Pipelined requests share the read.
+    const synced = request.cancelRequest ? undefined : this.#replica.sync();
+    this.#requests = Promise.all([this.#requests, synced])
+      .then(() => this.#process(request))
+      .catch((error: unknown) => this.fail(error));
+    return this.#requests;
+  }
+
+  resume(): void {
+    if (this.#state !== "full") return;
+    this.#state = "writable";
+    this.flush();
+    this.#resumed.notifyAll();
+  }
+
+  close(): void {
+    this.#state = "closed";
+    for (const watcher of this.#watchers.values()) this.#hub.delete(watcher);
+    this.#resumed.notifyAll();
+    this.#onClose();
+  }
+
+  fail(error: unknown): void {
+    if (this.#state === "closed") return;
+    this.close();
+    this.#sink.fail(error instanceof EtcdError ? error : new EtcdError(internal, messageOf(error)));
+  }
+
+  /** Sends the periodic notification to the watchers that asked for it, and have had no events since the last call. */
+  notifyProgress(): void {
+    if (this.#state !== "writable") return;
+    const header = this.#replica.header();
+    for (const watcher of this.#watchers.values()) {
+      const { progressNotify, startRevision } = watcher.options;
+      if (progressNotify && watcher.isQuiet && watcher.backlog === undefined && startRevision <= header.revision) {
+        this.#outbox.push({ header, watchId: watcher.id });
+      }
+      watcher.isQuiet = true;
+    }
+    this.flush();
+  }
+
+  /** Sends until the connection is full. It never throws, because the log calls it. */
+  flush(): void {
+    this.#hub.ready.delete(this);
+    try {
+      const turns = this.#behind.values();
+      for (let scanned = 0; this.#sendOutbox(); ) {
+        if (scanned >= changesPerTurn) return this.#flushLater();
+        const watcher = turns.next().value;
+        if (watcher !== undefined) scanned += this.#advance(watcher);
+        else if (this.#owesProgress) this.#reportProgress();
+        else return;
+      }
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  /** Returns whether the connection can take more. */
+  #sendOutbox(): boolean {
+    while (this.#state === "writable" && this.#outbox.length > 0) {
+      const hasRoom = this.#sink.send(this.#outbox.shift() as WatchResponse);
+      if (!hasRoom && this.#state === "writable") this.#state = "full";
+    }
+    return this.#state === "writable";
+  }
+
+  #flushLater(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    setImmediate(() => {
+      this.#isFlushScheduled = false;
+      this.flush();
+    });
+  }
+
+  async #process({ createRequest, cancelRequest, progressRequest }: WatchRequest): Promise<void> {
+    if (this.#state === "closed") return;
+    if (createRequest) this.#create(createRequest);
+    else if (cancelRequest) this.#cancel(cancelRequest.watchId);
+    else if (progressRequest) this.#owesProgress = true;
+    const response = this.#outbox.at(-1);
+    this.flush();
+    while (this.#state === "full" && this.#outbox.some((queued) => queued === response)) {
+      await this.#resumed.wait(Number.POSITIVE_INFINITY);
+    }
+  }
+
+  #create(request: WatchCreateRequest): void {
+    const header = this.#replica.header();
+    let watchId = request.watchId;
+    if (watchId === 0n) for (watchId = this.#nextId; this.#watchers.has(watchId); ) watchId++;
+    const watcher = new Watcher(watchId, request, this.#enqueue);
+    const cancelReason = this.#findProblem(watcher);
+    if (cancelReason !== undefined) {
+      return void this.#outbox.push({ header, watchId: noWatchId, created: true, canceled: true, cancelReason });
+    }
+    if (request.watchId === 0n) this.#nextId = watchId + 1n;
+    this.#watchers.set(watchId, watcher);
+    this.#hub.add(watcher);
+    this.#outbox.push({ header, watchId, created: true });
+    if (request.startRevision !== 0) watcher.addBacklog(request.startRevision, header.revision);
+  }
+
+  #findProblem({ id, start, end }: Watcher): string | undefined {
+    if (start >= end) return "mvcc: watcher range is empty";
+    if (this.#watchers.has(id)) return "mvcc: duplicate watch ID provided on the WatchStream";
+    if (Math.max(this.#hub.size, this.#watchers.size) < watchersMax) return undefined;
+    return `a gateway serves at most ${watchersMax} watches`;
+  }
+
+  #cancel(watchId: bigint): void {
+    const watcher = this.#watchers.get(watchId);
+    if (watcher === undefined) return;
+    this.#watchers.delete(watchId);
+    this.#behind.delete(watcher);
+    this.#hub.delete(watcher);
+    this.#outbox.push({ header: this.#replica.header(), watchId, canceled: true });
+  }
+
+  readonly #enqueue = (watcher: Watcher): void => {
+    this.#behind.add(watcher);
+    this.#hub.ready.add(this);
+  };
+
+  /** Queues a watcher's next response. Returns the number of changes that it scanned. */
+  #advance(watcher: Watcher): number {
+    const [replica, watchId] = [this.#replica, watcher.id];
+    const { compactRevision } = replica.store;
+    this.#behind.delete(watcher);
+    if (watcher.backlog !== undefined && watcher.backlog.first < compactRevision) {
+      this.#hub.delete(watcher);
+      this.#outbox.push({ header: replica.header(0), watchId, canceled: true, compactRevision });
+      return 0;
+    }
+    const { events, scanned } = watcher.read(replica.store);
+    if (watcher.backlog !== undefined) this.#behind.add(watcher);
+    if (events.length === 0) return scanned;
+    watcher.isQuiet = false;
+    // Some clients resume after the header's revision, so it must not pass unsent events.
+    const header = replica.header(watcher.backlog && watcher.backlog.first - 1);
+    const parts = watcher.options.fragment ? toFragments(events, replica.maxRequestBytes) : [events];
+    for (const part of parts) this.#outbox.push({ header, watchId, events: part, fragment: part !== parts.at(-1) });
+    return scanned;
+  }
+
+  #reportProgress(): void {
+    this.#owesProgress = false;
+    const header = this.#replica.header();
+    // A client would move a watch that starts in the future back to this revision.
+    const haveStarted = [...this.#watchers.values()].every(({ options }) => options.startRevision <= header.revision);
+    if (this.#watchers.size > 0 && haveStarted) this.#outbox.push({ header, watchId: noWatchId });
+  }
+}

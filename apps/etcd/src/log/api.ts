@@ -1,0 +1,108 @@
+import type { Client } from "@quorate/client";
+
+/**
+ * A deterministic state machine. The log orders its commands, and checkpoints store its records: the changes that the
+ * commands made. Byte arguments are views of larger buffers, so the machine must copy what it keeps.
+ */
+export interface StateMachine<Result> {
+  /**
+   * Applies a command of the entry at `position`, and passes each change to `emit`. It must not throw, whatever the
+   * bytes are. The result is used only if `isLocal`, which must not affect the state or the records.
+   */
+  apply(command: Uint8Array, position: number, isLocal: boolean, emit: (record: Uint8Array) => void): Result;
+  /**
+   * Applies a record instead of its command. Records arrive in their original order. A new machine gets those that
+   * sweeps have kept, and a lagging machine gets all that it has missed.
+   */
+  restore(record: Uint8Array): void;
+  /**
+   * Starts a pass over the records emitted so far, oldest first, and returns the test for whether one is still needed.
+   * Commands are applied during the pass, and it can stop anywhere. At every point, the remaining records must restore
+   * the current state. A deletion may therefore be dropped only if it was obsolete when the pass started.
+   */
+  startSweep(): (record: Uint8Array) => boolean;
+  /** An estimate of the total size of the records that a sweep would keep. */
+  readonly liveBytes: number;
+}
+
+/** Passes a request to {@link ReplicatedLog.serve} of the gateway at `url`. It must not retry. */
+export type PeerTransport = (url: string, request: Uint8Array, signal: AbortSignal) => Promise<Uint8Array>;
+
+/** The client methods that the log requires. */
+export type Registers = Pick<Client, "get" | "put" | "compareAndSet" | "delete" | "listKeys">;
+
+/** The sizes of a log. Tests reduce them. All gateways of a namespace must agree on `ringSize`. */
+export interface LogSizes {
+  /** The number of registers that hold recent entries. A checkpoint is due after a quarter of them. */
+  readonly ringSize: number;
+  /** The most data in one register. */
+  readonly chunkBytes: number;
+  /** The target size of a checkpoint segment. */
+  readonly segmentBytes: number;
+}
+
+export interface LogOptions<Machine> {
+  readonly client: Registers;
+  /** The prefix of the log's keys, which ends with a slash. */
+  readonly prefix: string;
+  /** The URL at which the other gateways reach this one. */
+  readonly url: string;
+  readonly transport: PeerTransport;
+  readonly createMachine: () => Machine;
+  /** Called after the machine has changed or been replaced. Not called before the log is open. */
+  readonly onChange: () => void;
+  /** Whether entries of other gateways are needed at once, as for a watch. Otherwise they are fetched periodically. */
+  readonly hasWatchers: () => boolean;
+  /** Reports a failure of background work, which is retried. */
+  readonly onError: (task: "follow" | "forward" | "checkpoint", error: unknown) => void;
+  /** The timeout of `submit` and `sync`. */
+  readonly timeoutMs: number;
+  /** Cancels opening. */
+  readonly signal?: AbortSignal | undefined;
+  readonly sizes?: LogSizes | undefined;
+}
+
+export interface LogStatus {
+  /** The position of the last applied entry. */
+  readonly position: number;
+  /** The last position that is known to be in a checkpoint. */
+  readonly checkpointPosition: number;
+  /** The URL of the gateway that wrote the last entry, if known. */
+  readonly writerUrl: string | undefined;
+  readonly isWriter: boolean;
+  /** The `performance.now()` at which the log was last read or written. This happens several times a second. */
+  readonly contactAt: number;
+  readonly queuedCommands: number;
+}
+
+/** One gateway's replica of a state machine. Its operations reject with a {@link LogError}. */
+export interface ReplicatedLog<Machine, Result> {
+  /** The state after some committed entry. It never goes back, but the object is replaced after a long lag. */
+  readonly machine: Machine;
+  readonly status: LogStatus;
+  /** Commits a command at most once, and resolves with its result once `machine` has applied it. */
+  submit(command: Uint8Array): Promise<Result>;
+  /** Resolves once `machine` has every command that was committed before the call. Concurrent calls share a read. */
+  sync(): Promise<void>;
+  /** Tells the log that `hasWatchers` has become true. */
+  wake(): void;
+  /** Answers a request from another gateway's {@link PeerTransport}. Rejects if it is malformed. */
+  serve(request: Uint8Array): Promise<Uint8Array>;
+  /** Rejects pending operations and stops background work. It does not close the client. */
+  close(): Promise<void>;
+}
+
+/**
+ * A failed operation of the log. `storage` has the client's error as its cause. `format` means that the stored data is
+ * corrupt, is from a newer release, or could not be applied.
+ */
+export class LogError extends Error {
+  readonly reason: "timeout" | "overloaded" | "closed" | "storage" | "format";
+  readonly outcome: "not-applied" | "unknown";
+
+  constructor(reason: LogError["reason"], outcome: LogError["outcome"], message: string, cause?: unknown) {
+    super(message, { cause });
+    this.reason = reason;
+    this.outcome = outcome;
+  }
+}

@@ -1,0 +1,137 @@
+import type { StateMachine } from "./api.ts";
+import { type Changes, type Manifest, type Segment, segmentCodec } from "./format.ts";
+import type { AnyState } from "./local-state.ts";
+import { findMerge, sizeOf, splitIntoSegments, takeBytes } from "./segments.ts";
+import type { Storage } from "./storage.ts";
+
+/** Writes wait while the unsaved changes would fill more segments than this. */
+const unsavedSegmentsMax = 8;
+
+/** A pass that rewrites the segments without their obsolete records, oldest first (E4). */
+interface Sweep {
+  readonly machine: StateMachine<unknown>;
+  readonly isNeeded: (record: Uint8Array) => boolean;
+  remaining: readonly Segment[];
+}
+
+/**
+ * Saves changes in segments, trims the ring behind them, and reclaims space. Each step is one compare-and-set of the
+ * manifest, so any number of gateways may run it, and may stop anywhere.
+ */
+export class Checkpointer {
+  readonly #state: AnyState;
+  readonly #storage: Storage;
+  #running: Promise<void> | undefined;
+  #sweep: Sweep | undefined;
+  #sweepStartedAt = 0;
+  /** The size of the checkpoint. Unknown until the first step, which also prepares the ring. */
+  #storedBytes: number | undefined;
+
+  constructor(state: AnyState, storage: Storage) {
+    this.#state = state;
+    this.#storage = storage;
+  }
+
+  get isDue(): boolean {
+    const { position, checkpointPosition, unsavedBytes } = this.#state;
+    const { ringSize, segmentBytes } = this.#storage.sizes;
+    if (position - checkpointPosition >= ringSize / 4 || unsavedBytes >= segmentBytes) return true;
+    return this.#sweep !== undefined || this.#storedBytes === undefined || this.#needsSweep(this.#storedBytes);
+  }
+
+  /** Whether the next entry may be written. It replaces an earlier one, which must be in a checkpoint (E4). */
+  get hasRoom(): boolean {
+    const { position, checkpointPosition, unsavedBytes } = this.#state;
+    const { ringSize, segmentBytes } = this.#storage.sizes;
+    return position - checkpointPosition < ringSize && unsavedBytes < unsavedSegmentsMax * segmentBytes;
+  }
+
+  /** Runs one step, or joins the one in progress. */
+  step(): Promise<void> {
+    this.#running ??= this.#step().finally(() => (this.#running = undefined));
+    return this.#running;
+  }
+
+  async #step(): Promise<void> {
+    const [state, storage] = [this.#state, this.#storage];
+    const { manifest, expected } = await storage.readManifest();
+    state.noteCheckpoint(manifest.position);
+    this.#storedBytes = sizeOf(manifest.segments);
+    if (manifest.position > state.position) return;
+    const sweep = (this.#sweep = this.#currentSweep(manifest));
+    // A sweep must outpace the writes, or it would never end.
+    const replaced = sweep
+      ? takeBytes(sweep.remaining, 2 * Math.max(storage.sizes.segmentBytes, state.unsavedBytes))
+      : findMerge(manifest.segments, storage.sizes.segmentBytes);
+    const rewritten = await this.#readChanges(replaced, manifest);
+    if (rewritten === undefined || (sweep && sweep.machine !== state.machine)) return;
+
+    // The position, the unsaved changes and the sweep's decisions must come from one state, so nothing is awaited here.
+    state.requireIntact();
+    const { position } = state;
+    const unsaved = [...state.unsaved];
+    const kept = sweep ? rewritten.map((old) => ({ ...old, records: old.records.filter(sweep.isNeeded) })) : rewritten;
+
+    const generation = manifest.generation + 1;
+    const added = await this.#writeSegments(generation, [kept, unsaved]);
+    const segments = [...manifest.segments.filter((segment) => !includes(replaced, segment)), ...added];
+    segments.sort((a, b) => a.last - b.last);
+    const sweptThrough = Math.max(manifest.sweptThrough, sweep ? (replaced.at(-1)?.last ?? 0) : 0);
+    if (!(await storage.writeManifest({ generation, position, sweptThrough, segments }, expected))) {
+      return await storage.deleteBlobs(added);
+    }
+    state.noteCheckpoint(position);
+    this.#storedBytes = sizeOf(segments);
+    if (sweep) sweep.remaining = sweep.remaining.slice(replaced.length);
+    if (sweep?.remaining.length === 0) this.#sweep = undefined;
+    // The entries of the new checkpoint stay for gateways that lag slightly.
+    await Promise.all([storage.deleteBlobs(replaced), storage.trim(manifest.position, state.position)]);
+    if (sweep?.remaining.length !== 0) return;
+    // Earlier writers can leave blobs behind. No later manifest can add a segment of this generation or an older one.
+    await storage.collectBlobs("segments", generation, segments);
+    await storage.collectBlobs("entries", manifest.position, []);
+  }
+
+  /** A sweep at least halves the checkpoint, so its cost is proportional to the writes. */
+  #needsSweep(storedBytes: number): boolean {
+    const { position, machine } = this.#state;
+    return position > this.#sweepStartedAt && storedBytes > 2 * machine.liveBytes + this.#storage.sizes.segmentBytes;
+  }
+
+  #currentSweep({ segments }: Manifest): Sweep | undefined {
+    const { machine, position } = this.#state;
+    const keys = new Set(segments.map(({ key }) => key));
+    if (this.#sweep?.machine === machine && this.#sweep.remaining.every(({ key }) => keys.has(key))) return this.#sweep;
+    if (!this.#needsSweep(sizeOf(segments))) return undefined;
+    this.#sweepStartedAt = position;
+    return { machine, isNeeded: machine.startSweep(), remaining: segments };
+  }
+
+  /** Resolves with undefined if another gateway has replaced one of the segments. */
+  async #readChanges(segments: readonly Segment[], { generation }: Manifest): Promise<Changes[] | undefined> {
+    const blobs = await Promise.all(segments.map((segment) => this.#storage.readBlob(segment)));
+    if (blobs.every((blob) => blob !== undefined)) return blobs.flatMap((blob) => segmentCodec.decode(blob));
+    if ((await this.#storage.readManifest()).manifest.generation > generation) return undefined;
+    throw new Error(`the checkpoint is corrupt: ${segments[blobs.indexOf(undefined)]?.key} is missing`);
+  }
+
+  async #writeSegments(generation: number, ranges: readonly (readonly Changes[])[]): Promise<Segment[]> {
+    const segments: Segment[] = [];
+    try {
+      for (const part of ranges.flatMap((range) => splitIntoSegments(range, this.#storage.sizes.segmentBytes))) {
+        const encoded = segmentCodec.encode(part);
+        const blob = await this.#storage.writeBlob("segments", generation, encoded);
+        segments.push({ ...blob, bytes: encoded.length, last: (part.at(-1) as Changes).position });
+      }
+      return segments;
+    } catch (error) {
+      // The next sweep collects whatever this leaves.
+      this.#storage.deleteBlobs(segments).catch(() => undefined);
+      throw error;
+    }
+  }
+}
+
+function includes(segments: readonly Segment[], segment: Segment): boolean {
+  return segments.some(({ key }) => key === segment.key);
+}

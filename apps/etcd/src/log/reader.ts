@@ -1,0 +1,139 @@
+import { LogError, type StateMachine } from "./api.ts";
+import { type Changes, type Manifest, type Segment, segmentCodec } from "./format.ts";
+import type { AnyState } from "./local-state.ts";
+import type { Storage } from "./storage.ts";
+import { timers } from "./timing.ts";
+
+const concurrentEntries = 32;
+const concurrentSegments = 4;
+
+/** A new machine that is being restored. Its state is meaningless until it has all segments of a manifest. */
+interface Rebuild {
+  readonly machine: StateMachine<unknown>;
+  readonly loaded: Segment[];
+}
+
+/** Brings the local state up to date from the registers. */
+export class Reader {
+  /** When the end of the log was last found. */
+  syncedAt: number = timers.now();
+  readonly #state: AnyState;
+  readonly #storage: Storage;
+  readonly #createMachine: () => StateMachine<unknown>;
+  #running: Promise<unknown> = Promise.resolve();
+  #next: Promise<void> | undefined;
+  #lastStart = 0;
+  /** Kept after a failed read, so that the next attempt continues it. */
+  #rebuild: Rebuild | undefined;
+
+  constructor(state: AnyState, storage: Storage, createMachine: () => StateMachine<unknown>) {
+    this.#state = state;
+    this.#storage = storage;
+    this.#createMachine = createMachine;
+  }
+
+  /** Applies every entry that was committed before the call. Callers share only a read that has not started (E3). */
+  sync(): Promise<void> {
+    this.#next ??= this.#running.then(async () => {
+      // Requests that have already arrived share the read.
+      await new Promise((resolve) => setImmediate(resolve));
+      this.#next = undefined;
+      const reading = this.#readToEnd();
+      this.#running = reading.catch(() => undefined);
+      await reading;
+    });
+    return this.#next;
+  }
+
+  async #readToEnd(): Promise<void> {
+    const state = this.#state;
+    // While the log grows, a reader of one position at a time might never find an empty one.
+    let count = state.position === this.#lastStart ? 1 : 2;
+    this.#lastStart = state.position;
+    for (; ; count = Math.min(concurrentEntries, count * 4)) {
+      const first = state.position + 1;
+      const reads = Array.from({ length: count }, (_, index) => this.#storage.readEntry(first + index));
+      for (const [index, entry] of (await Promise.all(reads)).entries()) {
+        if (entry === undefined) {
+          this.syncedAt = timers.now();
+          this.#rebuild = undefined;
+          return;
+        }
+        if (entry === "trimmed") await this.#restoreThrough(first + index);
+        else state.apply(first + index, entry);
+      }
+    }
+  }
+
+  /** Moves the state past a trimmed position. */
+  async #restoreThrough(position: number): Promise<void> {
+    // A segment can be replaced while it is read, but only together with the manifest.
+    for (let generation = -1; this.#state.position < position; ) {
+      const { manifest } = await this.#storage.readManifest();
+      if (manifest.generation === generation) {
+        throw new LogError("format", "not-applied", `the log is corrupt: no complete checkpoint has entry ${position}`);
+      }
+      generation = manifest.generation;
+      // A sweep may have dropped the deletion of something that the current machine still has (E4).
+      if (this.#state.position < manifest.sweptThrough) await this.#restoreAll(manifest);
+      else await this.#restoreMissed(manifest);
+    }
+  }
+
+  async #restoreMissed(manifest: Manifest): Promise<void> {
+    const state = this.#state;
+    const isComplete = await this.#readSegments(manifest, state.position, ({ last }, changes) => {
+      state.change(() => restoreAfter(state.machine, state.position, changes));
+      state.skipTo(last, state.machine);
+    });
+    if (isComplete) state.skipTo(manifest.position, state.machine);
+  }
+
+  async #restoreAll(manifest: Manifest): Promise<void> {
+    if (this.#rebuild === undefined || !canContinue(this.#rebuild.loaded, manifest)) {
+      this.#rebuild = { machine: this.#createMachine(), loaded: [] };
+    }
+    const { machine, loaded } = this.#rebuild;
+    const isComplete = await this.#readSegments(manifest, endOf(loaded), (segment, changes) => {
+      this.#state.change(() => restoreAfter(machine, endOf(loaded), changes));
+      loaded.push(segment);
+    });
+    if (!isComplete) return;
+    this.#rebuild = undefined;
+    this.#state.skipTo(manifest.position, machine);
+  }
+
+  /** Reads the segments after a position, in order. Resolves with false at one that has been deleted. */
+  async #readSegments(
+    { segments }: Manifest,
+    position: number,
+    visit: (segment: Segment, changes: readonly Changes[]) => void,
+  ): Promise<boolean> {
+    const remaining = segments.filter(({ last }) => last > position);
+    while (remaining.length > 0) {
+      const group = remaining.splice(0, concurrentSegments);
+      const blobs = await Promise.all(group.map((segment) => this.#storage.readBlob(segment)));
+      for (const [index, segment] of group.entries()) {
+        const blob = blobs[index];
+        if (blob === undefined) return false;
+        visit(segment, segmentCodec.decode(blob));
+      }
+    }
+    return true;
+  }
+}
+
+function restoreAfter(machine: StateMachine<unknown>, after: number, changes: readonly Changes[]): void {
+  for (const { position, records } of changes) {
+    if (position > after) for (const record of records) machine.restore(record);
+  }
+}
+
+/** Whether the rest of a newer manifest has every deletion that the loaded segments need. */
+function canContinue(loaded: readonly Segment[], { sweptThrough, segments }: Manifest): boolean {
+  return endOf(loaded) >= sweptThrough || loaded.every(({ key }, index) => segments[index]?.key === key);
+}
+
+function endOf(segments: readonly Segment[]): number {
+  return segments.at(-1)?.last ?? 0;
+}

@@ -1,0 +1,162 @@
+import { sleep } from "@quorate/primitives";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import type { LogSizes } from "./api.ts";
+import { type CounterLog, TestLogs, clientError, settle } from "./logs.test-support.ts";
+import { timers } from "./timing.ts";
+
+let logs: TestLogs;
+let a: CounterLog;
+let b: CounterLog;
+
+const submit = (log: CounterLog, command: string): Promise<number> => log.submit(Buffer.from(command));
+
+async function repeat(log: CounterLog, count: number, command: (index: number) => string): Promise<number[]> {
+  const results: number[] = [];
+  for (let index = 0; index < count; index++) results.push(await submit(log, command(index)));
+  return results;
+}
+
+async function start(sizes: LogSizes): Promise<void> {
+  logs = new TestLogs(sizes);
+  a = await settle(logs.open("a"));
+  await settle(submit(a, "+first"));
+  b = await settle(logs.open("b"));
+}
+
+beforeEach(async () => {
+  vi.useFakeTimers();
+  await start({ ringSize: 8, chunkBytes: 200, segmentBytes: 300 });
+});
+
+afterEach(async () => {
+  await settle(logs.close());
+  vi.useRealTimers();
+});
+
+it("orders concurrent commands through one writer", async () => {
+  const results = await settle(Promise.all([a, b, b].map((log) => repeat(log, 30, () => "+n"))));
+  expect(results.flat().toSorted((x, y) => x - y)).toEqual(Array.from({ length: 90 }, (_, index) => index + 1));
+  expect([b.status.writerUrl, logs.errors]).toEqual(["a", []]);
+});
+
+it("a sync does not share a read that started before it", async () => {
+  logs.intercept = (call, run) =>
+    call.startsWith("b ") ? run().then((result) => sleep(timers, 80).then(() => result)) : run();
+  const early = b.sync();
+  await settle(sleep(timers, 5).then(() => repeat(a, 2, () => "+n")));
+  expect(await settle(b.sync().then(() => b.machine.values.get("n")))).toBe(2);
+  await early;
+});
+
+it.each([1, 20])("a forwarded batch that arrives %i entries after a takeover is not applied again", async (entries) => {
+  const release = logs.hold(/^b peer/);
+  expect(await settle(submit(b, "+n"))).toBe(1);
+  await settle(a.sync());
+  logs.intercept = (call, run) => (call.includes(" peer ") ? Promise.reject(new Error("refused")) : run());
+  await settle(repeat(a, entries, () => "+other"));
+  release();
+  await vi.advanceTimersByTimeAsync(100);
+  expect(await settle(submit(a, "+n"))).toBe(2);
+});
+
+it.each([/^b peer/, /^a write log\/ring/])(
+  "a command gets its result although responses are lost: %s",
+  async (lost) => {
+    logs.intercept = async (call, run) => {
+      const result = await run();
+      if (lost.test(call)) throw clientError("OUTCOME_UNKNOWN", "unknown");
+      return result;
+    };
+    expect(await settle(repeat(b, 3, () => "+n"))).toEqual([1, 2, 3]);
+  },
+);
+
+it("a write that is trimmed before it is confirmed has an unknown outcome", async () => {
+  logs.intercept = async (call, run) => {
+    if (call.startsWith("b peer")) return await run().then(() => Promise.reject(new Error("reset")));
+    if (call.startsWith("b ")) await sleep(timers, 500);
+    return await run();
+  };
+  const submitting = submit(b, "+n").catch((error: unknown) => error);
+  await settle(repeat(a, 30, () => "+other"));
+  logs.intercept = (_call, run) => run();
+  expect(await settle(submitting)).toMatchObject({ outcome: "unknown" });
+  expect(await settle(submit(a, "+n"))).toBe(2);
+});
+
+it("a busy writer does not starve a gateway that cannot reach it", async () => {
+  // A small ring would make the writer wait for checkpoints.
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 10_000 });
+  logs.intercept = (call, run) => (call.includes(" peer ") ? Promise.reject(new Error("refused")) : run());
+  await vi.advanceTimersByTimeAsync(300);
+  const busy = repeat(a, 400, () => "+other");
+  await vi.advanceTimersByTimeAsync(20);
+  await settle(submit(b, "+n"));
+  expect(a.machine.values.get("other")).toBeLessThan(200);
+  await settle(busy);
+});
+
+it("a lagging gateway reads only the segments that it missed", async () => {
+  const { machine } = b;
+  const release = logs.hold(/^b /);
+  await settle(repeat(a, 100, (index) => `+counter${index}`));
+  release();
+  await settle(b.sync());
+  expect(b.machine).toBe(machine);
+  expect(machine.values).toEqual(a.machine.values);
+});
+
+it("a gateway that lagged or loaded during a sweep does not keep deleted data", async () => {
+  await settle(repeat(a, 10, () => `+${"n".repeat(300)}`));
+  await settle(repeat(a, 12, (index) => `+${String(index).repeat(300)}`));
+  const segment = [...logs.entries.keys()].filter((key) => /segments.*\/0$/.test(key))[5];
+  const release = logs.hold(new RegExp(`^b |^c get ${segment}`));
+  const opening = logs.open("c");
+  await vi.advanceTimersByTimeAsync(100);
+  await settle(submit(a, "-first"));
+  await settle(repeat(a, 60, () => `+${"n".repeat(300)}`));
+  release();
+  const [c] = await settle(Promise.all([opening, b.sync()]));
+  expect([b.machine.values, c.machine.values]).toEqual([a.machine.values, a.machine.values]);
+});
+
+it("the number of registers stays level, and abandoned blobs are deleted", async () => {
+  logs.entries.set("log/segments/1-abandoned/0", { value: Buffer.of(1), revision: "0", version: 1 });
+  await settle(repeat(a, 200, () => `+${"n".repeat(250)}`));
+  await vi.advanceTimersByTimeAsync(200);
+  expect(logs.entries.size).toBeLessThan(30);
+  expect([logs.entries.has("log/segments/1-abandoned/0"), logs.errors]).toEqual([false, []]);
+});
+
+it("writes wait instead of replacing entries that are in no checkpoint", async () => {
+  const release = logs.hold(/write log\/manifest/);
+  await expect(settle(repeat(a, 20, () => "+n"))).rejects.toMatchObject({ reason: "timeout", outcome: "not-applied" });
+  expect((await settle(logs.open("c"))).machine.values.get("n")).toBe(8);
+  release();
+  expect(await settle(submit(a, "+n"))).toBe(9);
+});
+
+it("a full disk rejects direct and forwarded writes as not applied", async () => {
+  logs.intercept = (call, run) => (call.includes(" write ") ? Promise.reject(clientError("NOSPACE")) : run());
+  for (const log of [a, b]) {
+    const failure = { outcome: "not-applied", cause: { reason: "NOSPACE" } };
+    await expect(settle(submit(log, "+n"))).rejects.toMatchObject(failure);
+  }
+  logs.intercept = (_call, run) => run();
+  expect(await settle(submit(b, "+n"))).toBe(1);
+});
+
+it("refuses to open a log that lacks a segment", async () => {
+  await settle(repeat(a, 20, () => "+n"));
+  logs.entries.delete([...logs.entries.keys()].find((key) => key.includes("segments")) as string);
+  await expect(settle(logs.open("c"))).rejects.toMatchObject({ reason: "format" });
+});
+
+it("a partly applied entry is not applied again", async () => {
+  vi.spyOn(a.machine, "restore").mockImplementationOnce(() => {
+    throw new RangeError("Array buffer allocation failed");
+  });
+  await expect(settle(submit(a, "+n"))).rejects.toMatchObject({ outcome: "unknown" });
+  await expect(settle(a.sync())).rejects.toMatchObject({ reason: "format" });
+});

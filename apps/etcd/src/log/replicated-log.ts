@@ -1,0 +1,183 @@
+import { backoffMs, withTimeout } from "@quorate/primitives";
+import {
+  LogError,
+  type LogOptions,
+  type LogSizes,
+  type LogStatus,
+  type ReplicatedLog,
+  type StateMachine,
+} from "./api.ts";
+import { Checkpointer } from "./checkpointer.ts";
+import { type Peer, requestCodec, responseCodec } from "./format.ts";
+import { LocalState } from "./local-state.ts";
+import { PeerClient, pollMs } from "./peer-client.ts";
+import { Proposals } from "./proposals.ts";
+import { Reader } from "./reader.ts";
+import { Sequencer } from "./sequencer.ts";
+import { Storage, randomId, toLogError } from "./storage.ts";
+import { Condition, timers } from "./timing.ts";
+
+const defaultSizes: LogSizes = { ringSize: 512, chunkBytes: 512 * 1_024, segmentBytes: 2 * 2 ** 20 };
+const checkpointRetryMsMax = 5_000;
+
+/** Loads the state machine from the registers, and keeps it up to date. Rejects with a {@link LogError}. */
+export async function openReplicatedLog<Machine extends StateMachine<Result>, Result = ReturnType<Machine["apply"]>>(
+  options: LogOptions<Machine>,
+): Promise<ReplicatedLog<Machine, Result>> {
+  const log = new Log<Machine, Result>(options);
+  const close = (): void => void log.close();
+  options.signal?.addEventListener("abort", close);
+  if (options.signal?.aborted === true) close();
+  try {
+    await log.open();
+    return log;
+  } finally {
+    options.signal?.removeEventListener("abort", close);
+  }
+}
+
+class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog<Machine, Result> {
+  readonly #options: LogOptions<Machine>;
+  readonly #self: Peer;
+  readonly #closing = new AbortController();
+  readonly #state: LocalState<Machine, Result>;
+  readonly #proposals: Proposals<Result>;
+  readonly #reader: Reader;
+  readonly #checkpointer: Checkpointer;
+  readonly #peers: PeerClient;
+  readonly #sequencer: Sequencer<Result>;
+  readonly #changed = new Condition();
+  readonly #woken = new Condition();
+  readonly #closed = new Condition();
+  #changedAt = Number.NEGATIVE_INFINITY;
+  #isOpen = false;
+  #background: Promise<unknown> | undefined;
+
+  constructor(options: LogOptions<Machine>) {
+    const { client, prefix, url, createMachine, transport, timeoutMs, sizes = defaultSizes } = options;
+    this.#options = options;
+    const self = (this.#self = { id: randomId(), url });
+    const storage = new Storage(client, prefix, sizes, this.#closing.signal);
+    const proposals = (this.#proposals = new Proposals<Result>(self.id, timeoutMs, sizes.segmentBytes));
+    const recent = { entries: sizes.ringSize, bytes: 6 * sizes.segmentBytes };
+    const state = (this.#state = new LocalState<Machine, Result>(createMachine(), recent, {
+      isLocal: (batchId) => proposals.isOwn(batchId),
+      onApplied: (batchId, results) => proposals.complete(batchId, results),
+      onSkipped: () => proposals.dropInDoubt(),
+      onChange: () => this.#handleChange(),
+    }));
+    const reader = (this.#reader = new Reader(state, storage, createMachine));
+    const checkpointer = (this.#checkpointer = new Checkpointer(state, storage));
+    const peers = (this.#peers = new PeerClient(state, { transport, timeoutMs, onError: this.#report }));
+    this.#sequencer = new Sequencer({ self, timeoutMs, state, storage, reader, checkpointer, peers, proposals });
+  }
+
+  get machine(): Machine {
+    return this.#state.machine;
+  }
+
+  get status(): LogStatus {
+    const { position, checkpointPosition, writer } = this.#state;
+    return {
+      position,
+      checkpointPosition,
+      writerUrl: writer?.url,
+      isWriter: this.#sequencer.isWriter,
+      contactAt: Math.max(this.#changedAt, this.#reader.syncedAt),
+      queuedCommands: this.#proposals.queuedCommands,
+    };
+  }
+
+  async open(): Promise<void> {
+    await this.#reader.sync().catch(this.#failRead);
+    if (this.#closing.signal.aborted) throw closedError();
+    this.#isOpen = true;
+    this.#background = Promise.all([this.#follow(), this.#maintain()]);
+  }
+
+  submit(command: Uint8Array): Promise<Result> {
+    return this.#isOpen ? this.#sequencer.submit(command) : Promise.reject(closedError());
+  }
+
+  sync(): Promise<void> {
+    const { timeoutMs } = this.#options;
+    return withTimeout(timers, timeoutMs, this.#reader.sync(), () => {
+      throw new LogError("timeout", "not-applied", `the read timed out after ${timeoutMs}ms`);
+    }).catch(this.#failRead);
+  }
+
+  wake(): void {
+    this.#woken.notifyAll();
+  }
+
+  async serve(request: Uint8Array): Promise<Uint8Array> {
+    if (!this.#isOpen) throw closedError();
+    const { to, after, batch, waits } = requestCodec.decode(request);
+    if (to !== this.#self.id) throw new LogError("closed", "not-applied", "the request is for another gateway process");
+    const isDeclined = batch !== undefined && (await this.#sequencer.accept(batch, after));
+    if (waits && this.#isOpen && this.#state.position <= after) await this.#changed.wait(pollMs);
+    const entries = this.#state.entriesAfter(after)?.map(({ encoded }) => encoded) ?? [];
+    return responseCodec.encode({ entries, isDeclined });
+  }
+
+  async close(): Promise<void> {
+    this.#isOpen = false;
+    this.#proposals.failAll(closedError());
+    this.#closing.abort();
+    this.#peers.close();
+    for (const condition of [this.#changed, this.#woken, this.#closed]) condition.notifyAll();
+    await this.#background;
+  }
+
+  /** Learns the entries of other gateways: from the writer while it has any, and otherwise from the registers. */
+  async #follow(): Promise<void> {
+    const [state, sequencer] = [this.#state, this.#sequencer];
+    while (this.#isOpen) {
+      const startedAt = timers.now();
+      const { writer, position } = state;
+      try {
+        if (writer !== undefined && !sequencer.isWriter) {
+          await this.#peers.fetchEntries(writer, this.#options.hasWatchers());
+        }
+        if (state.position === position) await this.#reader.sync();
+        if (sequencer.isWriter && this.#changedAt > startedAt - pollMs) await sequencer.checkTurnRequest();
+        if (state.position > position && !sequencer.isWriter && this.#options.hasWatchers()) continue;
+      } catch (error) {
+        this.#report("follow", error);
+      }
+      if (this.#isOpen) await this.#woken.wait(startedAt + pollMs - timers.now());
+    }
+  }
+
+  /** Only the writer takes checkpoints, to avoid duplicate work. */
+  async #maintain(): Promise<void> {
+    for (let failures = 0; this.#isOpen; ) {
+      try {
+        if (this.#sequencer.isWriter && this.#checkpointer.isDue) await this.#checkpointer.step();
+        else await this.#changed.wait(Number.POSITIVE_INFINITY);
+        failures = 0;
+      } catch (error) {
+        this.#report("checkpoint", error);
+        if (this.#isOpen) await this.#closed.wait(backoffMs(pollMs, failures++, checkpointRetryMsMax));
+      }
+    }
+  }
+
+  #handleChange(): void {
+    this.#changedAt = timers.now();
+    this.#changed.notifyAll();
+    if (this.#isOpen) this.#options.onChange();
+  }
+
+  readonly #report: LogOptions<Machine>["onError"] = (task, error) => {
+    if (this.#isOpen) this.#options.onError(task, toLogError(error, "not-applied"));
+  };
+
+  readonly #failRead = (error: unknown): never => {
+    throw this.#closing.signal.aborted ? closedError() : toLogError(error, "not-applied");
+  };
+}
+
+function closedError(): LogError {
+  return new LogError("closed", "not-applied", "the log is closed");
+}

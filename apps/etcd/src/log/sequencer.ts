@@ -1,0 +1,147 @@
+import { QuorateError } from "@quorate/client";
+import { backoffMs, sleep, withJitter } from "@quorate/primitives";
+import type { Checkpointer } from "./checkpointer.ts";
+import { type Batch, type Peer, entryCodec } from "./format.ts";
+import type { AnyState } from "./local-state.ts";
+import { type PeerClient, pollMs } from "./peer-client.ts";
+import type { Proposal, Proposals } from "./proposals.ts";
+import type { Reader } from "./reader.ts";
+import type { Storage } from "./storage.ts";
+import { RoundTime, timers } from "./timing.ts";
+
+/** The shortest timeout of one attempt to write an entry. The next attempt can use another node. */
+const attemptMsMin = 1_000;
+const retryMs = 10;
+/** After losing this many positions in a row, a gateway asks the writer for a turn. */
+const lossesMax = 2;
+
+interface SequencerParts<Result> {
+  readonly self: Peer;
+  readonly timeoutMs: number;
+  readonly state: AnyState;
+  readonly storage: Storage;
+  readonly reader: Reader;
+  readonly checkpointer: Checkpointer;
+  readonly peers: PeerClient;
+  readonly proposals: Proposals<Result>;
+}
+
+/**
+ * Gets proposals into the log. A gateway forwards them to the one that wrote last, and writes them itself if that fails.
+ * The choice affects only speed: any gateway may try to write the next position at any time.
+ */
+export class Sequencer<Result> {
+  readonly #parts: SequencerParts<Result>;
+  readonly #roundTime = new RoundTime();
+  #isRunning = false;
+  /** The position at which the writer last returned a proposal without writing it. */
+  #declinedAt = -1;
+  #losses = 0;
+  #turnRequest: string | undefined;
+  #shouldPause = false;
+
+  constructor(parts: SequencerParts<Result>) {
+    this.#parts = parts;
+  }
+
+  get isWriter(): boolean {
+    return this.#parts.state.writer?.id === this.#parts.self.id;
+  }
+
+  submit(command: Uint8Array): Promise<Result> {
+    const result = this.#parts.proposals.submit(command);
+    void this.#run();
+    return result;
+  }
+
+  /** Writes another gateway's batch, which is in no entry up to `after`. Resolves with whether it is declined. */
+  async accept(batch: Batch, after: number): Promise<boolean> {
+    const { state, proposals } = this.#parts;
+    // The request may have been delayed while its sender wrote the batch itself (E2).
+    const entries = state.entriesAfter(after);
+    if (entries === undefined) return true;
+    if (entries.some(({ batchIds }) => batchIds.includes(batch.id))) return false;
+    if (!this.isWriter) return true;
+    const isDeclined = proposals.addForwarded(batch);
+    void this.#run();
+    return await isDeclined;
+  }
+
+  /** A busy writer wins every race, so it must pause for a gateway that cannot forward to it. */
+  async checkTurnRequest(): Promise<void> {
+    const request = await this.#parts.storage.readTurnRequest();
+    this.#shouldPause ||= request !== this.#turnRequest;
+    this.#turnRequest = request;
+  }
+
+  async #run(): Promise<void> {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    const { proposals } = this.#parts;
+    for (let failures = 0; !proposals.isEmpty; ) {
+      // Requests that have already arrived join the batch.
+      await new Promise((resolve) => setImmediate(resolve));
+      try {
+        await this.#step();
+        failures = 0;
+      } catch (error) {
+        if (isTransient(error)) {
+          proposals.dropForwarded();
+          await sleep(timers, withJitter(backoffMs(retryMs, failures++, pollMs), 0.5, Math.random()));
+        } else proposals.failAll(error);
+      }
+    }
+    this.#isRunning = false;
+  }
+
+  async #step(): Promise<void> {
+    const { state, proposals, peers, checkpointer, timeoutMs } = this.#parts;
+    if (!this.isWriter) proposals.dropForwarded();
+    if (proposals.isEmpty) return;
+    const { writer, position } = state;
+    if (writer !== undefined && !this.isWriter && peers.isReachable(writer) && position !== this.#declinedAt) {
+      return await this.#forward(writer, proposals.own() as Proposal);
+    }
+    if (this.#shouldPause) {
+      this.#shouldPause = false;
+      return await sleep(timers, this.#roundTime.boundMs(retryMs, timeoutMs / 3));
+    }
+    await (checkpointer.hasRoom ? this.#write(proposals.nextEntry()) : checkpointer.step());
+  }
+
+  async #forward(writer: Peer, proposal: Proposal): Promise<void> {
+    const { state, proposals, peers, reader } = this.#parts;
+    const { position } = state;
+    proposal.attemptsInDoubt++;
+    const response = await peers.forward(writer, proposal);
+    if (response?.isDeclined === true) proposal.attemptsInDoubt--;
+    if (response === undefined || !proposals.isOwn(proposal.id)) return;
+    this.#declinedAt = position;
+    await reader.sync();
+  }
+
+  async #write(batches: readonly Proposal[]): Promise<void> {
+    const { self, state, storage, reader, timeoutMs } = this.#parts;
+    const position = state.position + 1;
+    const entry = entryCodec.encode({ writer: self, checkpointPosition: state.checkpointPosition, batches });
+    for (const batch of batches) batch.attemptsInDoubt++;
+    const noteFailure = (): void => batches.forEach((batch) => batch.attemptsInDoubt--);
+    const writing = storage.writeEntry(position, entry, this.#roundTime.boundMs(attemptMsMin, timeoutMs));
+    const stored = await this.#roundTime.measure(writing).catch((error: unknown) => {
+      if (error instanceof QuorateError && error.outcome === "not-applied") noteFailure();
+      throw error;
+    });
+    if (stored !== entry) noteFailure();
+    if (stored !== "trimmed") state.apply(position, stored);
+    if (stored !== "trimmed" && this.isWriter) {
+      this.#losses = 0;
+      return;
+    }
+    await Promise.all([reader.sync(), ++this.#losses % lossesMax === 0 ? storage.requestTurn() : undefined]);
+  }
+}
+
+function isTransient(error: unknown): boolean {
+  if (!(error instanceof QuorateError) || error.reason === "NOSPACE") return false;
+  return error.retryable || error.outcome !== "not-applied";
+}

@@ -1,0 +1,153 @@
+import { type CallOptions, type ExpectedEntry, QuorateError } from "@quorate/client";
+import { type Ring, openRing } from "@quorate/log";
+import { mapConcurrently, messageOf } from "@quorate/primitives";
+import { LogError, type LogSizes, type Registers } from "./api.ts";
+import { type BlobRef, type Manifest, manifestCodec, slotCodec } from "./format.ts";
+
+/** `entries` are numbered by their position, and `segments` by the generation of the manifest that adds them. */
+type BlobKind = "entries" | "segments";
+
+const concurrentChunks = 4;
+const concurrentKeys = 64;
+const emptyManifest: Manifest = { generation: 0, position: 0, sweptThrough: 0, segments: [] };
+
+/** The registers of a log: the ring of entries, immutable blobs, and the manifest. It rejects with the client's errors. */
+export class Storage {
+  readonly sizes: LogSizes;
+  readonly #client: Registers;
+  readonly #prefix: string;
+  readonly #ring: Ring;
+  readonly #options: CallOptions;
+  /** The positions of the large entries that this gateway wrote. Listing them would make the nodes read their values. */
+  readonly #largeEntries = new Map<BlobRef, number>();
+
+  constructor(client: Registers, prefix: string, sizes: LogSizes, signal: AbortSignal) {
+    this.sizes = sizes;
+    this.#client = client;
+    this.#prefix = prefix;
+    this.#ring = openRing(client, `${prefix}ring/`, sizes.ringSize);
+    this.#options = { signal };
+  }
+
+  /** Resolves with undefined if the position has not been written. */
+  async readEntry(position: number): Promise<Uint8Array | "trimmed" | undefined> {
+    const slot = await this.#ring.read(position, this.#options).catch(catchTrimmed);
+    return slot && (await this.#entryIn(slot));
+  }
+
+  /** Resolves with the entry at the position, which another gateway may have written first. */
+  async writeEntry(position: number, entry: Uint8Array, timeoutMs: number): Promise<Uint8Array | "trimmed"> {
+    const blob = entry.length > this.sizes.chunkBytes ? await this.writeBlob("entries", position, entry) : undefined;
+    if (blob !== undefined) this.#largeEntries.set(blob, position);
+    const slot = slotCodec.encode(blob ?? entry);
+    const stored = await this.#ring.write(position, slot, { ...this.#options, timeoutMs }).catch(catchTrimmed);
+    return stored === slot ? entry : await this.#entryIn(stored);
+  }
+
+  /** Discards the entries up to `through`, and prepares the free registers for the positions after `end`. */
+  async trim(through: number, end: number): Promise<void> {
+    const free = Array.from({ length: through + this.sizes.ringSize - end }, (_, index) => end + 1 + index);
+    await mapConcurrently(free, concurrentKeys, (position) => this.#ring.reserve(position, this.#options));
+    const discarded = [...this.#largeEntries].filter(([, position]) => position <= through).map(([blob]) => blob);
+    await this.deleteBlobs(discarded);
+    for (const blob of discarded) this.#largeEntries.delete(blob);
+  }
+
+  async readManifest(): Promise<{ readonly manifest: Manifest; readonly expected: ExpectedEntry }> {
+    const stored = await this.#client.get(`${this.#prefix}manifest`, this.#options);
+    if (stored === undefined) return { manifest: emptyManifest, expected: { absent: true } };
+    return { manifest: manifestCodec.decode(stored.value), expected: { revision: stored.revision } };
+  }
+
+  /** Resolves with false if another gateway changed the manifest first. */
+  async writeManifest(manifest: Manifest, expected: ExpectedEntry): Promise<boolean> {
+    const value = manifestCodec.encode(manifest);
+    try {
+      await this.#client.compareAndSet(`${this.#prefix}manifest`, expected, value, this.#options);
+      return true;
+    } catch (error) {
+      if (hasReason(error, "REVISION_MISMATCH") || hasReason(error, "KEY_EXISTS")) return false;
+      throw error;
+    }
+  }
+
+  /** Deletes what it has written if it fails, so that retries cannot fill the disks. */
+  async writeBlob(kind: BlobKind, number: number, value: Uint8Array): Promise<BlobRef> {
+    const { chunkBytes } = this.sizes;
+    const blob = { key: `${kind}/${number}-${randomId()}`, chunks: Math.ceil(value.length / chunkBytes) };
+    try {
+      await mapConcurrently(this.#keysOf(blob), concurrentChunks, (key, index) =>
+        this.#client.put(key, value.subarray(index * chunkBytes, (index + 1) * chunkBytes), this.#options),
+      );
+      return blob;
+    } catch (error) {
+      // `collectBlobs` finds whatever this leaves.
+      this.deleteBlobs([blob]).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** Resolves with undefined if the blob has been deleted. */
+  async readBlob(blob: BlobRef): Promise<Uint8Array | undefined> {
+    const read = (key: string) => this.#client.get(key, this.#options);
+    const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, read);
+    return chunks.every((chunk) => chunk !== undefined) ? Buffer.concat(chunks.map(({ value }) => value)) : undefined;
+  }
+
+  deleteBlobs(blobs: readonly BlobRef[]): Promise<void> {
+    return this.#deleteKeys(blobs.flatMap((blob) => this.#keysOf(blob)));
+  }
+
+  /** Deletes the blobs that are numbered up to `through`, except those in `kept`. */
+  async collectBlobs(kind: BlobKind, through: number, kept: readonly BlobRef[]): Promise<void> {
+    const prefix = `${this.#prefix}${kind}/`;
+    const keptKeys = new Set(kept.flatMap((blob) => this.#keysOf(blob)));
+    const garbage: string[] = [];
+    for await (const key of this.#client.listKeys({ prefix, ...this.#options })) {
+      if (Number.parseInt(key.slice(prefix.length), 10) <= through && !keptKeys.has(key)) garbage.push(key);
+    }
+    await this.#deleteKeys(garbage);
+  }
+
+  /** Asks the writer to pause. */
+  async requestTurn(): Promise<void> {
+    await this.#client.put(`${this.#prefix}turn`, "", this.#options);
+  }
+
+  /** Resolves with a value that changes with each {@link requestTurn}. */
+  async readTurnRequest(): Promise<string | undefined> {
+    return (await this.#client.get(`${this.#prefix}turn`, this.#options))?.revision;
+  }
+
+  async #entryIn(slot: Uint8Array | "trimmed"): Promise<Uint8Array | "trimmed"> {
+    if (slot === "trimmed") return slot;
+    const content = slotCodec.decode(slot);
+    return "key" in content ? ((await this.readBlob(content)) ?? "trimmed") : content;
+  }
+
+  async #deleteKeys(keys: readonly string[]): Promise<void> {
+    await mapConcurrently(keys, concurrentKeys, (key) => this.#client.delete(key, this.#options));
+  }
+
+  #keysOf({ key, chunks }: BlobRef): string[] {
+    return Array.from({ length: chunks }, (_, index) => `${this.#prefix}${key}/${index}`);
+  }
+}
+
+export function randomId(): string {
+  return Buffer.from(crypto.getRandomValues(new Uint8Array(12))).toString("base64url");
+}
+
+export function toLogError(error: unknown, outcome: LogError["outcome"]): LogError {
+  if (error instanceof LogError) return new LogError(error.reason, outcome, error.message, error.cause);
+  return new LogError(hasReason(error, "CORRUPT") ? "format" : "storage", outcome, messageOf(error), error);
+}
+
+function hasReason(error: unknown, reason: string): boolean {
+  return error instanceof QuorateError && error.reason === reason;
+}
+
+function catchTrimmed(error: unknown): "trimmed" {
+  if (hasReason(error, "LOG_TRIMMED")) return "trimmed";
+  throw error;
+}

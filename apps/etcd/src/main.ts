@@ -1,0 +1,11 @@
+#!/usr/bin/env node
+
+const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+
+if (major < 22 || (major === 22 && minor < 18)) {
+  process.stderr.write(`error: Node.js must be 22.18 or later, got ${process.versions.node}\n`);
+  process.exitCode = 1;
+} else {
+  const { runProgram } = await import("./cli/program.ts");
+  process.exitCode = await runProgram(process.argv.slice(2));
+}

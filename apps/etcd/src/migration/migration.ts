@@ -1,0 +1,147 @@
+import { messageOf } from "@quorate/primitives";
+import type { ReplicatedLog } from "../log/api.ts";
+import { type Command, encodeCommand, type MigrationLoad } from "../store/commands.ts";
+import type { Result, Store } from "../store/store.ts";
+import { noBytes, type Sparse } from "../wire/codec.ts";
+import { EtcdError } from "../wire/errors.ts";
+import type { KeyValue } from "../wire/messages.ts";
+import { methods } from "../wire/methods.ts";
+import { allKeys, isEtcdError, type Source } from "./source.ts";
+
+export interface MigrationOptions {
+  readonly source: Source;
+  readonly log: Pick<ReplicatedLog<Store, Result>, "machine" | "submit" | "sync">;
+  /** The ID of the quorate cluster. */
+  readonly clusterId: string;
+  readonly quotaBytes: number | undefined;
+  readonly report: (message: string) => void;
+}
+
+/**
+ * Copies etcd into a namespace: the keys at the oldest revision, then every later event, then the leases. All progress
+ * is in the namespace and loads are idempotent, so a process can stop anywhere, and another can continue or overlap it.
+ */
+export class Migration {
+  readonly #options: MigrationOptions;
+  /** Unique to each copy, so that a process cannot add to a copy that replaced its own. */
+  #name = "";
+
+  constructor(options: MigrationOptions) {
+    this.#options = options;
+  }
+
+  get #store(): Store {
+    return this.#options.log.machine;
+  }
+
+  /** Whether any process has finished the migration that {@link copy} started. */
+  async isFinished(): Promise<boolean> {
+    await this.#options.log.sync();
+    return this.#store.migration === undefined;
+  }
+
+  /** Copies everything up to etcd's current revision, and compares the result. It does not change etcd. */
+  async copy(): Promise<void> {
+    const { source, report } = this.#options;
+    await this.#beginOrResume();
+    const first = this.#store.compactRevision;
+    if (this.#store.revision === first) {
+      for await (const page of source.pages(first)) {
+        // The keys that the first revision wrote arrive as its events.
+        await this.#load({ kvs: page.filter(({ modRevision }) => modRevision < first) });
+      }
+      const { revision } = await source.header();
+      for await (const events of source.history(first, revision)) await this.#load({ events });
+    }
+    const revision = await this.catchUp();
+    report(`verified ${await this.#verify(revision)} keys against etcd at revision ${revision}`);
+  }
+
+  /** Copies the events up to etcd's current revision, and returns that revision. */
+  async catchUp(): Promise<number> {
+    const { source } = this.#options;
+    const { revision } = await source.header();
+    if (this.#store.revision < revision) {
+      // The overlap of one revision lets `history` detect a gap at the start.
+      for await (const events of source.history(this.#store.revision, revision)) await this.#load({ events });
+    }
+    return revision;
+  }
+
+  /** Makes etcd read-only, copies the rest, and opens the namespace to clients. */
+  async finish(): Promise<void> {
+    const { source, clusterId, report } = this.#options;
+    // Otherwise a backup from before the first gateway started would not be recognized as one.
+    await this.#submit({ adopt: { clusterId } });
+    await this.catchUp();
+    report("making etcd read-only with its CORRUPT alarm");
+    try {
+      await source.freeze();
+      const revision = await this.catchUp();
+      const leases = await source.leases();
+      await this.#load({ leases });
+      if (!(await source.isFrozen()) || (await source.header()).revision !== revision) {
+        throw new Error("etcd accepted writes after the alarm");
+      }
+      await this.#submit({ migrationFinish: { source: this.#name, revision } });
+      report(`finished: copied revisions ${this.#store.compactRevision} to ${revision}, and ${leases.length} leases`);
+    } catch (cause) {
+      const advice = 'Run the command again, or return to etcd with "etcdctl alarm disarm"';
+      throw new Error(`${messageOf(cause)}\netcd may be read-only. ${advice}`, { cause });
+    }
+  }
+
+  async #beginOrResume(): Promise<void> {
+    const { source, log, report } = this.#options;
+    await log.sync();
+    const { migration, revision: copied } = this.#store;
+    const [{ clusterId = 0n, revision }, oldest] = [await source.header(), await source.oldestRevision()];
+    const cluster = `etcd cluster ${clusterId.toString(16)}`;
+    if (migration?.startsWith(`${cluster} `) && copied >= oldest && copied <= revision) {
+      this.#name = migration;
+      return report(`resuming the copy of ${cluster} at revision ${copied}`);
+    }
+    const name = `${cluster} (copy ${crypto.randomUUID()})`;
+    await this.#submit({ migrationBegin: { source: name, revision: oldest } });
+    this.#name = name;
+    if (migration !== undefined) report("discarded an unfinished copy that cannot be resumed");
+    report(`copying ${cluster} from revision ${oldest}`);
+  }
+
+  /** Compares every key with etcd, and returns their number. */
+  async #verify(revision: number): Promise<number> {
+    const request = { ...methods.range.request.decode(noBytes), ...allKeys, revision };
+    const encode = (kvs: readonly KeyValue[]): Uint8Array => methods.range.response.encode({ kvs });
+    let [count, isEqual] = [0, true];
+    for await (const page of this.#options.source.pages(revision)) {
+      const { kvs } = this.#store.rangeOfCopy({ ...request, key: page[0]?.key ?? noBytes, limit: page.length });
+      isEqual &&= Buffer.compare(encode(kvs), encode(page)) === 0;
+      count += page.length;
+    }
+    if (isEqual && count === this.#store.rangeOfCopy({ ...request, countOnly: true }).count) return count;
+    return await this.#discard(`the copy differs from etcd at revision ${revision}; run the command again`);
+  }
+
+  async #load(load: Partial<MigrationLoad>): Promise<void> {
+    try {
+      await this.#submit({ migrationLoad: { ...load, source: this.#name } });
+    } catch (error) {
+      if (!isEtcdError(error, "noSpace")) throw error;
+      await this.#discard(
+        "the copy exceeds the quota; compact etcd or raise --quota-backend-bytes, and run the command again",
+      );
+    }
+  }
+
+  /** Makes the next run start over, because resuming would fail in the same way. */
+  async #discard(reason: string): Promise<never> {
+    if (this.#store.migration === this.#name) await this.#submit({ migrationBegin: { source: "etcd", revision: 1 } });
+    throw new Error(reason);
+  }
+
+  async #submit(command: Sparse<Command>): Promise<void> {
+    const { log, quotaBytes } = this.#options;
+    const result = await log.submit(encodeCommand({ ...command, quotaBytes }));
+    if (result instanceof EtcdError) throw result;
+  }
+}

@@ -1,0 +1,214 @@
+import { once } from "node:events";
+import type { Readable, Writable } from "node:stream";
+import type { Logger } from "pino";
+import { EtcdError, etcdError } from "../wire/errors.ts";
+import type { Rpc, StreamHandler, UnaryHandler } from "./rpcs.ts";
+
+/** One call in the encoding of gRPC or the JSON API. */
+export interface Channel {
+  readonly input: Readable;
+  readonly output: Writable;
+  readonly timeoutMs: number | undefined;
+  readonly requiresLeader: boolean;
+  /** The size of an incomplete request. */
+  readonly bufferedBytes: number;
+  /** The requests that a chunk of the input completes. */
+  read(chunk: Buffer): Iterable<Uint8Array>;
+  /** The request of a unary call without input, if that is allowed. */
+  readonly defaultRequest?: Uint8Array;
+  write(response: Uint8Array): void;
+  end(error: EtcdError | undefined): void;
+}
+
+export interface CallLimits {
+  readonly calls: number;
+  /** The total size of unanswered requests and unsent responses. */
+  readonly bufferedBytes: number;
+}
+
+/** Receives the gRPC status code and the duration of each call. */
+export type CallObserver = (path: string, isStream: boolean, code: number, durationMs: number) => void;
+
+interface Call {
+  readonly path: string;
+  readonly channel: Channel;
+  readonly startedAt: number;
+  readonly stream: AbortController | undefined;
+  timer: NodeJS.Timeout | undefined;
+  isEnded: boolean;
+}
+
+const cancelled = new EtcdError(1, "context canceled");
+const noLeader = etcdError("noLeader");
+const stopped = etcdError("stopped");
+
+/** Runs calls, and limits their number and memory. */
+export class Calls {
+  readonly #limits: CallLimits;
+  readonly #observe: CallObserver;
+  readonly #log: Logger;
+  readonly #open = new Set<Call>();
+  /** The bytes that each call holds, starting with the call that has gone longest without progress. */
+  readonly #buffers = new Map<Call, number>();
+  #bufferedBytes = 0;
+  #onDrained: (() => void) | undefined;
+
+  constructor(limits: CallLimits, observe: CallObserver, log: Logger) {
+    this.#limits = limits;
+    this.#observe = observe;
+    this.#log = log;
+  }
+
+  start(rpc: Rpc, channel: Channel, hasLeader: boolean): void {
+    const { path } = rpc.method;
+    const stream = "stream" in rpc ? new AbortController() : undefined;
+    const call: Call = { path, channel, startedAt: performance.now(), stream, timer: undefined, isEnded: false };
+    if (this.#open.size >= this.#limits.calls) return this.#end(call, etcdError("tooManyRequests"));
+    if (this.#onDrained !== undefined && stream !== undefined) return this.#end(call, stopped);
+    if (channel.requiresLeader && !hasLeader) return this.#end(call, noLeader);
+    this.#open.add(call);
+    channel.output.on("close", () => this.#release(call));
+    if (channel.timeoutMs !== undefined) {
+      call.timer = setTimeout(() => this.#end(call, new EtcdError(4, "context deadline exceeded")), channel.timeoutMs);
+    }
+    const running = "stream" in rpc ? this.#runStream(call, rpc.stream) : this.#runUnary(call, rpc.unary);
+    running.then(
+      () => this.#end(call, undefined),
+      (error: unknown) => this.#fail(call, error),
+    );
+  }
+
+  /** Ends the streams that require a leader. Unary calls continue, because a write may still be applied. */
+  handleLeaderLost(): void {
+    for (const call of this.#open)
+      if (call.stream !== undefined && call.channel.requiresLeader) this.#end(call, noLeader);
+  }
+
+  /** Ends the streams with an error that makes clients resume elsewhere. Resolves when no call is left. */
+  drain(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onDrained = resolve;
+      for (const call of this.#open) if (call.stream !== undefined) this.#end(call, stopped);
+      if (this.#open.size === 0) resolve();
+    });
+  }
+
+  async #runUnary(call: Call, handle: UnaryHandler): Promise<void> {
+    const request = await this.#readRequest(call);
+    if (!call.isEnded) this.#write(call, await handle(request));
+  }
+
+  /** Uses events, which cost much less than an async iterator. */
+  #readRequest(call: Call): Promise<Uint8Array> {
+    const { channel } = call;
+    return new Promise((resolve) => {
+      let request: Uint8Array | undefined;
+      channel.input.on("data", (chunk: Buffer) => {
+        if (call.isEnded) return;
+        try {
+          for (const message of channel.read(chunk)) {
+            if (request !== undefined) throw new EtcdError(3, `${call.path} takes one request, got several`);
+            request = message;
+          }
+          this.#account(call, request?.length);
+        } catch (error) {
+          this.#fail(call, error);
+        }
+      });
+      channel.input.on("end", () => {
+        request ??= channel.defaultRequest;
+        if (request === undefined || channel.bufferedBytes > 0) this.#end(call, truncated());
+        else resolve(request);
+      });
+    });
+  }
+
+  async #runStream(call: Call, handle: StreamHandler): Promise<void> {
+    const { output } = call.channel;
+    const { signal } = call.stream as AbortController;
+    output.on("drain", () => this.#account(call));
+    await handle({
+      requests: this.#readRequests(call),
+      signal,
+      send: (response) => {
+        this.#write(call, response);
+        return !output.writableNeedDrain;
+      },
+      drained: async () => {
+        if (output.writableNeedDrain) await once(output, "drain", { signal }).catch(() => this.#end(call, cancelled));
+      },
+      fail: (error) => this.#fail(call, error),
+    });
+  }
+
+  async *#readRequests(call: Call): AsyncGenerator<Uint8Array> {
+    const { channel } = call;
+    try {
+      for await (const chunk of channel.input.iterator({ destroyOnReturn: false })) {
+        if (call.isEnded) return;
+        yield* channel.read(chunk as Buffer);
+        this.#account(call);
+      }
+      if (channel.bufferedBytes > 0) throw truncated();
+    } catch (error) {
+      this.#end(call, error instanceof EtcdError ? error : cancelled);
+    } finally {
+      channel.input.resume();
+    }
+  }
+
+  #write(call: Call, response: Uint8Array): void {
+    if (call.isEnded) return;
+    call.channel.write(response);
+    this.#account(call);
+  }
+
+  /** Over the limit, it resets the most stalled calls. Rejecting new calls instead would let one client block all. */
+  #account(call: Call, requestBytes: number = 0): void {
+    if (call.isEnded) return;
+    const { bufferedBytes, output } = call.channel;
+    // A stream emits no event when a small write completes, so only writes that await `drain` can be counted.
+    const unsentBytes = call.stream === undefined || output.writableNeedDrain ? output.writableLength : 0;
+    // The cap lets a response that is larger than the limit complete.
+    this.#setBuffered(call, Math.min(requestBytes + bufferedBytes + unsentBytes, this.#limits.bufferedBytes / 4));
+    while (this.#bufferedBytes > this.#limits.bufferedBytes) {
+      const stalled = this.#buffers.keys().next().value as Call;
+      stalled.channel.output.destroy(new Error("the server's buffers are full"));
+      this.#end(stalled, new EtcdError(8, "the server's buffers are full"));
+      this.#release(stalled);
+    }
+  }
+
+  #setBuffered(call: Call, bytes: number): void {
+    this.#bufferedBytes += bytes - (this.#buffers.get(call) ?? 0);
+    this.#buffers.delete(call);
+    if (bytes > 0) this.#buffers.set(call, bytes);
+  }
+
+  #fail(call: Call, error: unknown): void {
+    if (error instanceof EtcdError) return this.#end(call, error);
+    if (!call.isEnded) this.#log.error({ err: error }, `${call.path} failed`);
+    this.#end(call, new EtcdError(13, "internal error; see the log of the gateway"));
+  }
+
+  #end(call: Call, error: EtcdError | undefined): void {
+    if (call.isEnded) return;
+    call.isEnded = true;
+    clearTimeout(call.timer);
+    call.stream?.abort();
+    call.channel.end(error);
+    call.channel.input.resume();
+    this.#observe(call.path, call.stream !== undefined, error?.code ?? 0, performance.now() - call.startedAt);
+  }
+
+  #release(call: Call): void {
+    this.#end(call, cancelled);
+    this.#setBuffered(call, 0);
+    this.#open.delete(call);
+    if (this.#open.size === 0) this.#onDrained?.();
+  }
+}
+
+function truncated(): EtcdError {
+  return new EtcdError(3, "unexpected EOF");
+}

@@ -1,0 +1,108 @@
+import { STATUS_CODES } from "node:http";
+import type { Readable, Writable } from "node:stream";
+import { EtcdError } from "../wire/errors.ts";
+import type { Rpc } from "./rpcs.ts";
+import type { Channel } from "./calls.ts";
+import { messageTooLarge } from "./grpc-frames.ts";
+import { fromJson, toJson } from "./json-codec.ts";
+import { type Exchange, respond } from "./listener.ts";
+
+/** The HTTP status for each gRPC code. */
+const httpStatuses = [200, 408, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401];
+const jsonType = "application/json";
+
+/** The fields of an error differ between builds of etcd 3.5, so errors have those of all. */
+export function respondWithError(exchange: Exchange, { code, message }: EtcdError): void {
+  respond(exchange, httpStatuses[code] ?? 500, JSON.stringify({ error: message, code, message }), jsonType);
+}
+
+/** A call of the JSON API. A stream reads consecutive objects, and writes one per line and HTTP chunk. */
+export class JsonChannel implements Channel {
+  readonly input: Readable;
+  readonly output: Writable;
+  readonly timeoutMs: undefined;
+  readonly requiresLeader: boolean;
+  readonly defaultRequest: Uint8Array = new Uint8Array();
+  readonly #exchange: Exchange;
+  readonly #rpc: Rpc;
+  readonly #maxBytes: number;
+  readonly #objects = new ObjectSplitter();
+  #hasResponded = false;
+
+  constructor(exchange: Exchange, rpc: Rpc, maxBytes: number) {
+    this.input = exchange.input;
+    this.output = exchange.output;
+    this.requiresLeader = exchange.headers["grpc-metadata-hasleader"] === "true";
+    this.#exchange = exchange;
+    this.#rpc = rpc;
+    this.#maxBytes = maxBytes;
+  }
+
+  get bufferedBytes(): number {
+    return this.#objects.pending.length;
+  }
+
+  *read(chunk: Buffer): Iterable<Uint8Array> {
+    for (const text of this.#objects.push(chunk)) {
+      const request = fromJson(this.#rpc.method.request.type, text);
+      if (request.length > this.#maxBytes) throw messageTooLarge(request.length, this.#maxBytes);
+      yield request;
+    }
+    // The factor leaves room for base64 and the field names.
+    if (this.bufferedBytes > 2 * this.#maxBytes) throw messageTooLarge(this.bufferedBytes, 2 * this.#maxBytes);
+  }
+
+  write(response: Uint8Array): void {
+    const json = toJson(this.#rpc.method.response.type, response);
+    if ("unary" in this.#rpc) respond(this.#exchange, 200, json, jsonType);
+    else {
+      if (!this.#hasResponded) this.#exchange.writeHead(200, { "content-type": jsonType });
+      this.output.write(`{"result":${json}}\n`);
+    }
+    this.#hasResponded = true;
+  }
+
+  end(error: EtcdError | undefined): void {
+    if (this.output.writableEnded || this.output.destroyed) return;
+    if (this.#hasResponded) this.output.end(error && formatStreamError(error));
+    else if (error === undefined) respond(this.#exchange, 200, "", jsonType);
+    else respondWithError(this.#exchange, error);
+  }
+}
+
+function formatStreamError({ code, message }: EtcdError): string {
+  const status = httpStatuses[code] ?? 500;
+  return JSON.stringify({
+    error: { code, grpc_code: code, http_code: status, message, http_status: STATUS_CODES[status] },
+  });
+}
+
+/** Finds the ends of consecutive JSON objects, which need no separator. */
+class ObjectSplitter {
+  /** The start of an incomplete object, with one character per byte. */
+  pending = "";
+  #depth = 0;
+  #state: "structure" | "string" | "escape" = "structure";
+
+  *push(chunk: Buffer): Iterable<string> {
+    const text = chunk.toString("latin1");
+    let start = 0;
+    for (let index = 0; index < text.length; index++) {
+      const character = text.charAt(index);
+      if (this.#depth === 0 && character !== "{") {
+        if (!" \t\r\n".includes(character))
+          throw new EtcdError(3, `a request must be a JSON object, got '${character}'`);
+        start = index + 1;
+      } else if (this.#state === "escape") this.#state = "string";
+      else if (character === '"') this.#state = this.#state === "string" ? "structure" : "string";
+      else if (this.#state === "string") this.#state = character === "\\" ? "escape" : "string";
+      else if (character === "{") this.#depth++;
+      else if (character === "}" && --this.#depth === 0) {
+        const object = this.pending + text.slice(start, index + 1);
+        [this.pending, start] = ["", index + 1];
+        yield Buffer.from(object, "latin1").toString();
+      }
+    }
+    this.pending += text.slice(start);
+  }
+}

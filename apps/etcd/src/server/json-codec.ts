@@ -1,0 +1,81 @@
+import { messageOf } from "@quorate/primitives";
+import protobuf, { type Field, type Type } from "protobufjs";
+import { EtcdError } from "../wire/errors.ts";
+
+type Fields = Record<string, unknown>;
+
+/** Converts a JSON request to protobuf. Like etcd, it ignores unknown fields and also accepts names in camel case. */
+export function fromJson(type: Type, text: string): Uint8Array {
+  try {
+    return type.encode(readMessage(type, JSON.parse(text, keepLargeIntegers))).finish();
+  } catch (error) {
+    throw new EtcdError(3, messageOf(error));
+  }
+}
+
+/** Converts a protobuf response to JSON, in which 64-bit integers are strings and default values are omitted. */
+export function toJson(type: Type, message: Uint8Array): string {
+  return JSON.stringify(type.toObject(type.decode(message), { longs: String, enums: String, bytes: String }));
+}
+
+/** Python clients send lease IDs as numbers, which a double would round. */
+function keepLargeIntegers(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
+  return typeof value === "number" && !Number.isSafeInteger(value) ? context?.source : value;
+}
+
+function readMessage(type: Type, json: unknown): Fields {
+  if (typeof json !== "object" || json === null || Array.isArray(json)) throw mismatch(type, "an object", json);
+  const message: Fields = {};
+  for (const field of type.fieldsArray) {
+    const value = (json as Fields)[protobuf.util.camelCase(field.name)] ?? (json as Fields)[field.name];
+    if (value === undefined || value === null) continue;
+    if (field.repeated && !Array.isArray(value)) throw mismatch(field, "an array", value);
+    message[field.name] = field.repeated
+      ? (value as unknown[]).map((item) => readValue(field, item))
+      : readValue(field, value);
+  }
+  return message;
+}
+
+function readValue(field: Field, value: unknown): unknown {
+  const { type, resolvedType } = field;
+  if (resolvedType instanceof protobuf.Type) return readMessage(resolvedType, value);
+  if (resolvedType instanceof protobuf.Enum) {
+    const { values } = resolvedType;
+    if (typeof value === "number" && value === (value | 0)) return value;
+    if (typeof value === "string" && Object.hasOwn(values, value)) return values[value];
+    throw mismatch(field, `one of ${Object.keys(values).join(", ")}`, value);
+  }
+  if (type === "bytes") return readBytes(field, value);
+  if (field.long) return readInteger(field, value);
+  if (typeof value === (type === "bool" ? "boolean" : type)) return value;
+  throw mismatch(field, `a ${type}`, value);
+}
+
+function readBytes(field: Field, value: unknown): Buffer {
+  if (Array.isArray(value) && value.every((byte) => byte === (byte & 0xff))) return Buffer.from(value);
+  // The `base64` command wraps its output.
+  const text = typeof value === "string" ? value.replaceAll(/[\r\n]/g, "") : undefined;
+  if (
+    text !== undefined &&
+    /^[\w+/-]*={0,2}$/.test(text) &&
+    (text.endsWith("=") ? text.length % 4 === 0 : text.length % 4 !== 1)
+  )
+    return Buffer.from(text, "base64");
+  throw mismatch(field, "base64", value);
+}
+
+function readInteger(field: Field, value: unknown): protobuf.Long {
+  const unsigned = field.type === "uint64";
+  if ((typeof value === "string" || typeof value === "number") && /^-?\d{1,20}$/.test(String(value))) {
+    const integer = BigInt(value);
+    if (integer === (unsigned ? BigInt.asUintN(64, integer) : BigInt.asIntN(64, integer))) {
+      return { low: Number(BigInt.asIntN(32, integer)), high: Number(BigInt.asIntN(32, integer >> 32n)), unsigned };
+    }
+  }
+  throw mismatch(field, `of type ${field.type}`, value);
+}
+
+function mismatch({ name }: Field | Type, expected: string, value: unknown): Error {
+  return new Error(`${name} must be ${expected}, got ${JSON.stringify(value).slice(0, 64)}`);
+}

@@ -1,0 +1,181 @@
+import { once } from "node:events";
+import http from "node:http";
+import http2 from "node:http2";
+import net from "node:net";
+import type { Readable, Writable } from "node:stream";
+import tls from "node:tls";
+import { messageOf } from "@quorate/primitives";
+import type { Logger } from "pino";
+import type { Certificates } from "./certificates.ts";
+
+/** A request of either HTTP version. */
+export interface Exchange {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: http.IncomingHttpHeaders;
+  readonly input: Readable;
+  readonly output: Writable;
+  writeHead(status: number, headers: http.OutgoingHttpHeaders): void;
+}
+
+/** Sends a complete response. */
+export function respond(
+  exchange: Exchange,
+  status: number,
+  body: string,
+  type: string = "text/plain; charset=utf-8",
+): void {
+  exchange.writeHead(status, { "content-type": type, "content-length": Buffer.byteLength(body) });
+  exchange.output.end(body);
+}
+
+export interface Handlers {
+  readonly http: (exchange: Exchange) => void;
+  readonly grpc?: (stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders) => void;
+  readonly tunnel?: (request: http.IncomingMessage, socket: net.Socket) => void;
+  /** While false, HTTP/2 connections are closed, so that gRPC clients use their other endpoints. */
+  readonly isReady: () => boolean;
+}
+
+const connectionsMax = 20_000;
+const handshakeMs = 10_000;
+const headersMs = 60_000;
+const warningIntervalMs = 10_000;
+const connectionWindowBytes = 4 * 2 ** 20;
+const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
+const http2Options = {
+  settings: { initialWindowSize: 256 * 1_024 },
+  // `Calls` limits streams and memory for the whole process. The default would refuse calls during a large response.
+  maxSessionMemory: 2 ** 20,
+  // A client that shuts down cancels all its watches at once.
+  streamResetBurst: 100_000,
+  streamResetRate: 10_000,
+};
+
+/** Serves HTTP/1.1 and HTTP/2 on the same ports, with or without TLS. */
+export class Listener {
+  readonly #handlers: Handlers;
+  readonly #certificates: Certificates;
+  readonly #log: Logger;
+  readonly #servers: net.Server[] = [];
+  readonly #sockets = new Set<net.Socket>();
+  readonly #sessions = new Set<http2.ServerHttp2Session>();
+  // The body of a watch never ends, and closing an idle connection can fail a write that is already on its way.
+  readonly #http1 = http.createServer({ requestTimeout: 0, headersTimeout: headersMs, keepAliveTimeout: 0 });
+  readonly #http2 = http2.createServer(http2Options);
+  #tls: { readonly options: tls.SecureContextOptions; readonly server: tls.Server } | undefined;
+  #warnedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(handlers: Handlers, certificates: Certificates, log: Logger) {
+    this.#handlers = handlers;
+    this.#certificates = certificates;
+    this.#log = log;
+    this.#http1.on("request", (input, output) => {
+      const { method = "", url = "", headers } = input;
+      handlers.http({ method, url, headers, input, output, writeHead: (...head) => output.writeHead(...head) });
+    });
+    if (handlers.tunnel !== undefined) this.#http1.on("connect", handlers.tunnel);
+    // The server enforces its timeouts only after this event.
+    this.#http1.emit("listening");
+    this.#http2.on("stream", (stream: http2.ServerHttp2Stream, headers) => this.#handleStream(stream, headers));
+    this.#http2.on("session", (session) => {
+      session.setLocalWindowSize(connectionWindowBytes);
+      this.#sessions.add(session.once("close", () => this.#sessions.delete(session)));
+    });
+  }
+
+  /** Resolves with the URL, in which port 0 is replaced by the assigned port. */
+  async listen(url: string): Promise<string> {
+    const { protocol, hostname, port } = new URL(url);
+    const isSecure = protocol === "https:";
+    const server = net.createServer(socketOptions, (socket) => {
+      this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
+      if (isSecure) this.#tlsServer().emit("connection", socket);
+      else this.#detectVersion(socket);
+    });
+    server.maxConnections = connectionsMax;
+    this.#servers.push(server);
+    server.listen(Number(port || (isSecure ? 443 : 80)), hostname.replaceAll(/[[\]]/g, ""));
+    await once(server, "listening").catch((error: unknown) => {
+      throw new Error(`cannot listen on ${url}: ${messageOf(error)}`, { cause: error });
+    });
+    server.on("error", (error) => this.#warn(error.message));
+    server.on("drop", () => this.#warn(`${connectionsMax} connections are open`));
+    return `${protocol}//${hostname}:${(server.address() as net.AddressInfo).port}`;
+  }
+
+  /** Stops accepting connections, and tells clients to send further requests elsewhere. Resolves when HTTP/2 clients have left. */
+  async drain(): Promise<void> {
+    for (const server of this.#servers.splice(0)) server.close();
+    // `http.Server.close` would cut off responses that are complete but not yet sent.
+    this.#http1.prependListener("request", (_, response) => response.setHeader("connection", "close"));
+    await Promise.all(
+      [...this.#sessions].map((session) => new Promise((resolve) => session.once("close", resolve).close())),
+    );
+  }
+
+  close(): void {
+    for (const server of this.#servers.splice(0)) server.close();
+    this.#http1.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #tlsServer(): tls.Server {
+    const options = this.#certificates();
+    if (this.#tls?.options === options) return this.#tls.server;
+    // As in etcd, a trusted CA makes client certificates mandatory.
+    const verification = { requestCert: options.ca !== undefined, rejectUnauthorized: true };
+    const server = tls.createServer(
+      { ...options, ...verification, ALPNProtocols: ["h2", "http/1.1"], handshakeTimeout: handshakeMs },
+      (socket) => this.#serve(socket.on("error", ignore), socket.alpnProtocol === "h2"),
+    );
+    // `tls.Server` ignores the option `allowPartialTrustChain`, without which it cannot trust an intermediate CA.
+    const shared = Reflect.get(server, "_sharedCreds") as
+      | { context?: { setAllowPartialTrustChain?(): void } }
+      | undefined;
+    if (options.ca !== undefined) shared?.context?.setAllowPartialTrustChain?.();
+    server.on("tlsClientError", ({ reason }: Error & { readonly reason?: string }, socket) => {
+      const cause = (socket.authorizationError as Error | null)?.toString() ?? reason;
+      if (cause !== undefined) this.#warn(`the TLS handshake failed: ${cause}`);
+      socket.destroy();
+    });
+    this.#tls = { options, server };
+    return server;
+  }
+
+  #detectVersion(socket: net.Socket): void {
+    const destroy = (): void => void socket.destroy();
+    const peek = (): void => {
+      const start = socket.read(3) as Buffer | null;
+      if (start === null) return;
+      socket.setTimeout(0).off("timeout", destroy).off("readable", peek).unshift(start);
+      this.#serve(socket, start.toString("latin1") === "PRI");
+    };
+    socket.setTimeout(headersMs, destroy).on("readable", peek).on("error", ignore);
+  }
+
+  #serve(socket: net.Socket, isHttp2: boolean): void {
+    if (isHttp2 && !this.#handlers.isReady()) socket.destroy();
+    else (isHttp2 ? this.#http2 : this.#http1).emit("connection", socket);
+  }
+
+  #handleStream(stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders): void {
+    stream.on("error", ignore);
+    const { grpc } = this.#handlers;
+    const { ":method": method = "", ":path": url = "", "content-type": type = "" } = headers;
+    if (grpc !== undefined && method === "POST" && type.startsWith("application/grpc")) return grpc(stream, headers);
+    const writeHead: Exchange["writeHead"] = (status, fields) => {
+      if (!stream.closed && !stream.destroyed) stream.respond({ ":status": status, ...fields });
+    };
+    this.#handlers.http({ method, url, headers, input: stream, output: stream, writeHead });
+  }
+
+  #warn(cause: string): void {
+    if (performance.now() < this.#warnedAt + warningIntervalMs) return;
+    this.#warnedAt = performance.now();
+    this.#log.warn(`rejected a connection: ${cause}`);
+  }
+}
+
+/** A failed connection or stream also emits `close`, which ends its calls. */
+function ignore(): void {}

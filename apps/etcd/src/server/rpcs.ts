@@ -1,0 +1,93 @@
+import type { Gateway } from "../gateway/api.ts";
+import { methods } from "../wire/methods.ts";
+
+/** The server's side of a streaming call. */
+export interface Stream {
+  readonly requests: AsyncIterable<Uint8Array>;
+  /** Aborted when the call ends for any reason. */
+  readonly signal: AbortSignal;
+  /** Returns false if the caller must wait for `drained`. */
+  send(response: Uint8Array): boolean;
+  /** Resolves when the client has room for a response, or the call has ended. */
+  drained(): Promise<void>;
+  fail(error: unknown): void;
+}
+
+export type UnaryHandler = (request: Uint8Array) => Promise<Uint8Array>;
+export type StreamHandler = (stream: Stream) => Promise<void>;
+
+/** A method and its handler for encoded messages. */
+export type Rpc = { readonly method: (typeof methods)[keyof typeof methods] } & (
+  | { readonly unary: UnaryHandler }
+  | { readonly stream: StreamHandler }
+);
+
+/** Requests of one stream overlap, so that they can share a round trip to the cluster. */
+const pendingRequestsMax = 1_024;
+const pendingBytesMax = 64 * 1_024;
+
+/** The methods that a gateway serves, by gRPC path. */
+export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
+  const { leaseKeepAlive: _, ...unaryCalls } = gateway.calls;
+  const rpcs: Rpc[] = [
+    ...Object.entries(unaryCalls).map(([name, call]): Rpc => {
+      const method = methods[name as keyof typeof unaryCalls];
+      return {
+        method,
+        unary: async (request) => method.response.encode(await call(method.request.decode(request) as never)),
+      };
+    }),
+    { method: methods.watch, stream: (stream) => serveWatch(gateway, stream) },
+    { method: methods.leaseKeepAlive, stream: (stream) => serveKeepAlive(gateway, stream) },
+  ];
+  return new Map(rpcs.map((rpc) => [rpc.method.path, rpc]));
+}
+
+async function serveWatch(gateway: Gateway, stream: Stream): Promise<void> {
+  const watches = gateway.watch({
+    send(response) {
+      const hasRoom = stream.send(methods.watch.response.encode(response));
+      if (!hasRoom)
+        stream
+          .drained()
+          .then(() => watches.resume())
+          .catch((error: unknown) => stream.fail(error));
+      return hasRoom;
+    },
+    fail: (error) => stream.fail(error),
+  });
+  const ended = new Promise<void>((resolve) => stream.signal.addEventListener("abort", () => resolve(watches.close())));
+  await forEachRequest(stream, (request) => watches.handle(methods.watch.request.decode(request)));
+  await ended;
+}
+
+async function serveKeepAlive(gateway: Gateway, stream: Stream): Promise<void> {
+  const method = methods.leaseKeepAlive;
+  let previous: Promise<unknown> = Promise.resolve();
+  await forEachRequest(stream, (request) => {
+    const renewing = gateway.calls.leaseKeepAlive(method.request.decode(request));
+    // Responses keep the order of the requests.
+    previous = Promise.all([renewing, previous]).then(([response]) => stream.send(method.response.encode(response)));
+    return previous;
+  });
+}
+
+/** Stops reading while too many requests are pending, or the client does not read its responses. */
+async function forEachRequest(stream: Stream, handle: (request: Uint8Array) => Promise<unknown>): Promise<void> {
+  const pending = new Set<Promise<unknown>>();
+  let pendingBytes = 0;
+  for await (const request of stream.requests) {
+    if (stream.signal.aborted) return;
+    pendingBytes += request.length;
+    const handling = handle(request)
+      .catch((error: unknown) => stream.fail(error))
+      .finally(() => {
+        pendingBytes -= request.length;
+        pending.delete(handling);
+      });
+    pending.add(handling);
+    if (pending.size >= pendingRequestsMax || pendingBytes >= pendingBytesMax) await Promise.all(pending);
+    await stream.drained();
+  }
+  await Promise.all(pending);
+}

@@ -1,0 +1,251 @@
+import { once } from "node:events";
+import http2 from "node:http2";
+import { buffer, text } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
+import { pino } from "pino";
+import { Registry } from "prom-client";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import type { Calls, Gateway } from "../gateway/api.ts";
+import { methods } from "../wire/methods.ts";
+import type { CallLimits } from "./calls.ts";
+import { FrameReader, frame } from "./grpc-frames.ts";
+import { PeerTunnels } from "./peers.ts";
+import { Server } from "./server.ts";
+
+const header = { revision: 1 };
+const key = Buffer.from("a");
+const putRequest = methods.put.request.encode({ key });
+const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: 20_000, interval: 2 });
+
+/** A gateway whose watch sends large responses for as long as there is room. */
+function fakeGateway() {
+  const state = { sent: 0, closed: 0, loseLeader: (): void => {} };
+  const put = vi.fn<Calls["put"]>(async () => ({ header }));
+  const leaseKeepAlive = vi.fn<Calls["leaseKeepAlive"]>(async ({ id }) => ({ header, id, ttl: 5 }));
+  const servePeer = vi.fn<Gateway["servePeer"]>(async (request) => request);
+  const watch: Gateway["watch"] = (sink) => {
+    let isOpen = true;
+    const resume = (): void => {
+      while (isOpen && ++state.sent < 50 && sink.send({ header, watchId: 0n, cancelReason: "x".repeat(200_000) }));
+    };
+    const close = (): void => {
+      isOpen = false;
+      state.closed++;
+    };
+    return { handle: async () => resume(), resume, close };
+  };
+  const onLeaderLost = (listener: () => void) => (state.loseLeader = listener);
+  const checkHealth = async () => "RAFT NO LEADER";
+  const gateway = { calls: { put, leaseKeepAlive }, hasLeader: true, watch, servePeer, onLeaderLost, checkHealth };
+  return { gateway, state, put, leaseKeepAlive, servePeer };
+}
+
+async function start(limits?: CallLimits) {
+  const fake = fakeGateway();
+  const log = pino({ level: "silent" });
+  const server = new Server({
+    certificates: () => ({}),
+    maxRequestBytes: 1_024,
+    registry: new Registry(),
+    log,
+    limits,
+  });
+  const url = await server.clients.listen("http://127.0.0.1:0");
+  server.serve(fake.gateway as unknown as Gateway);
+  const session = http2.connect(url).on("error", () => {});
+  onTestFinished(async () => {
+    session.destroy();
+    await server.close(0);
+  });
+  const open = (path: string, headers: http2.OutgoingHttpHeaders = {}) => {
+    const stream = session.request({
+      ":method": "POST",
+      ":path": path,
+      "content-type": "application/grpc",
+      ...headers,
+    });
+    const status = new Promise<string>((resolve) => {
+      const read = ({ "grpc-status": code, "grpc-message": message = "" }: http2.IncomingHttpHeaders): void => {
+        if (code !== undefined) resolve(`${String(code)} ${String(message)}`.trim());
+      };
+      stream
+        .on("response", read)
+        .on("trailers", read)
+        .on("error", () => resolve("reset"));
+    });
+    return { stream, status };
+  };
+  const call = (body: Uint8Array = frame(putRequest), headers: http2.OutgoingHttpHeaders = {}): Promise<string> => {
+    const { stream, status } = open(methods.put.path, headers);
+    stream.resume().end(body);
+    return status;
+  };
+  const post = async (path: string, body: string, headers: Record<string, string> = {}): Promise<string> => {
+    const response = await fetch(url + path, { method: "POST", body, headers });
+    return `${response.status} ${await response.text()}`;
+  };
+  return { ...fake, server, url, session, open, call, post };
+}
+
+describe("gRPC", () => {
+  const gzip = { "grpc-encoding": "gzip" };
+
+  it("finds the same messages wherever the input is split", () => {
+    const messages = ["abc", "", "defghi", ""];
+    const input = Buffer.concat(messages.map((message) => frame(Buffer.from(message))));
+    for (let size = 1; size <= input.length; size++) {
+      const reader = new FrameReader(6);
+      const frames = [...input.keys()].flatMap((index) =>
+        reader.push(input.subarray(index * size, (index + 1) * size)),
+      );
+      expect(frames.map(({ message }) => message.toString())).toEqual(messages);
+    }
+  });
+
+  it.each([
+    ["no message", Buffer.alloc(0), {}, /^3 unexpected EOF/],
+    ["trailing bytes", Buffer.concat([frame(putRequest), key]), {}, /^3 unexpected EOF/],
+    ["two messages", Buffer.concat([frame(putRequest), frame(putRequest)]), {}, /^3 .* takes one request/],
+    ["invalid protobuf", frame(Buffer.of(10, 9)), {}, /^13 grpc: error unmarshalling/],
+    ["a large message", frame(Buffer.alloc(600_000)), {}, /^8 .*larger than max \(600000 vs. 525312\)/],
+    ["a large compressed message", frame(gzipSync(Buffer.alloc(600_000)), 1), gzip, /^8 /],
+    ["invalid gzip", frame(putRequest, 1), gzip, /^13 grpc: cannot decompress/],
+    ["another compression", frame(putRequest, 1), { "grpc-encoding": "100%" }, /^12 .*got 100%25$/],
+    ["another method", frame(putRequest), { ":path": "/etcdserverpb.Auth/UserAdd" }, /^12 .*Auth\/UserAdd$/],
+  ])("rejects %s, and then serves the same connection", async (_, body, headers, status) => {
+    const { call, put } = await start();
+    expect(await call(body, headers)).toMatch(status);
+    expect(put).not.toHaveBeenCalled();
+    expect(await call(frame(gzipSync(putRequest), 1), gzip)).toBe("0");
+  });
+
+  it("ends a call at its deadline, and survives an unexpected error", async () => {
+    const { call, open, put } = await start();
+    expect(await open(methods.watch.path, { "grpc-timeout": "1000u" }).status).toBe("4 context deadline exceeded");
+    put.mockRejectedValueOnce(new TypeError("a bug"));
+    expect(await call()).toMatch(/^13 internal error/);
+    expect(await call(undefined, { "grpc-timeout": "99999999H" })).toBe("0");
+  });
+
+  it("fails only the calls that require a leader when there is none", async () => {
+    const { call, open, gateway, state } = await start();
+    const strict = open(methods.watch.path, { hasleader: "true" });
+    open(methods.watch.path);
+    await call();
+    gateway.hasLeader = false;
+    state.loseLeader();
+    expect(await strict.status).toBe("14 etcdserver: no leader");
+    expect(await call(undefined, { hasleader: "true" })).toBe("14 etcdserver: no leader");
+    expect([await call(), state.closed]).toEqual(["0", 1]);
+  });
+
+  it("pauses a watch until its client reads, and closes it when the client leaves", async () => {
+    const { call, open, state } = await start();
+    const { stream } = open(methods.watch.path);
+    await once(stream.end(frame(Buffer.alloc(0))), "response");
+    expect([await call(), state.sent]).toEqual(["0", 1]);
+    stream.resume();
+    await until(() => state.sent === 50);
+    stream.close(http2.constants.NGHTTP2_CANCEL);
+    await until(() => state.closed === 1);
+  });
+
+  it("resets the most stalled call when the buffers are full, and limits the number of calls", async () => {
+    const { call, open, state } = await start({ calls: 6, bufferedBytes: 900_000 });
+    const watches = Array.from({ length: 5 }, () => open(methods.watch.path));
+    for (const { stream } of watches) await once(stream.end(frame(Buffer.alloc(0))), "response");
+    expect([await watches[0]?.status, await call(), state.closed]).toEqual(["reset", "0", 1]);
+    open(methods.watch.path);
+    open(methods.watch.path);
+    expect(await call()).toBe("8 etcdserver: too many requests");
+  });
+
+  it("overlaps a bounded number of keepalives, and answers them in order", async () => {
+    const { call, open, leaseKeepAlive } = await start();
+    const { path, request, response } = methods.leaseKeepAlive;
+    const first = Promise.withResolvers<void>();
+    leaseKeepAlive.mockImplementationOnce(({ id }) => first.promise.then(() => ({ header, id, ttl: 5 })));
+    const ids = Array.from({ length: 1_100 }, (_, index) => BigInt(index));
+    const { stream } = open(path);
+    stream.end(Buffer.concat(ids.map((id) => frame(request.encode({ id })))));
+    await until(() => leaseKeepAlive.mock.calls.length >= 1_024);
+    await call();
+    expect(leaseKeepAlive).toHaveBeenCalledTimes(1_024);
+    first.resolve();
+    expect(new FrameReader(99).push(await buffer(stream)).map(({ message }) => response.decode(message).id)).toEqual(
+      ids,
+    );
+  });
+});
+
+describe("HTTP", () => {
+  it("streams JSON without rounding 64-bit numbers", async () => {
+    const { post } = await start();
+    const line = (id: string): string => `{"result":{"header":{"revision":"1"},"ID":"${id}","TTL":"5"}}\n`;
+    const body = String.raw`{"ID":9223372036854775807,"unknown":"}\"{"} {"ID":"-2"}`;
+    expect(await post("/v3beta/lease/keepalive", body)).toBe(`200 ${line("9223372036854775807")}${line("-2")}`);
+  });
+
+  it.each([
+    ["{", "unexpected EOF"],
+    ["[]", "a request must be a JSON object, got '['"],
+    ['{"key":"a b"}', 'key must be base64, got "a b"'],
+    ['{"prevKv":"false"}', 'prev_kv must be a bool, got "false"'],
+    ['{"lease":9223372036854775808}', 'lease must be of type int64, got "9223372036854775808"'],
+  ])("rejects the body %s", async (body, message) => {
+    const { post } = await start();
+    expect(await post("/v3/kv/put", body)).toBe(`400 ${JSON.stringify({ error: message, code: 3, message })}`);
+  });
+
+  it("rejects endless bodies, browsers and other methods", async () => {
+    const { post, put } = await start();
+    expect(await post("/v3/kv/put", "{".repeat(1_200_000))).toMatch(/^429 /);
+    expect(await post("/v3/kv/put", "{}", { origin: "null" })).toMatch(/^403 /);
+    expect(await post("/v3/auth/enable", "{}")).toMatch(/^501 .*does not support \/v3\/auth\/enable/);
+    expect(put).not.toHaveBeenCalled();
+  });
+
+  it("reports health over both versions of HTTP", async () => {
+    const { url, session } = await start();
+    await text(session.request({ ":method": "HEAD", ":path": "/health" }));
+    expect(await text(session.request({ ":path": "/health" }))).toBe('{"health":"false","reason":"RAFT NO LEADER"}');
+    expect([(await fetch(`${url}/livez`)).status, (await fetch(`${url}/readyz`)).status]).toEqual([200, 503]);
+  });
+});
+
+it("ends streams but finishes other calls when it closes", async () => {
+  const { server, url, call, open, put } = await start();
+  const write = Promise.withResolvers<{ header: typeof header }>();
+  put.mockReturnValueOnce(write.promise);
+  const [watch, idleWatch, putting] = [open(methods.watch.path), open(methods.watch.path), call()];
+  watch.stream.write(frame(Buffer.alloc(0)));
+  await once(watch.stream, "response");
+  const jsonWatch = await fetch(`${url}/v3/watch`, { method: "POST", body: "{}" });
+  await until(() => put.mock.calls.length === 1);
+  const closing = server.close(Number.POSITIVE_INFINITY);
+  watch.stream.resume();
+  idleWatch.stream.resume();
+  for (const { status } of [watch, idleWatch]) expect(await status).toBe("14 etcdserver: server stopped");
+  expect((await jsonWatch.text()).split("\n").at(-1)).toContain('"grpc_code":14,"http_code":503');
+  write.resolve({ header });
+  expect(await putting).toBe("0");
+  await closing;
+});
+
+it("carries the requests of other gateways, their errors and their cancellation", async () => {
+  const { url, servePeer } = await start();
+  const peers = new PeerTunnels(() => ({}), false);
+  const { signal } = new AbortController();
+  expect((await peers.send(url, Buffer.alloc(2 ** 24), signal)).length).toBe(2 ** 24);
+  await expect(peers.send(url, Buffer.alloc(2 ** 24 + 1), signal)).rejects.toThrow();
+  servePeer.mockRejectedValueOnce(new Error("the log is closed"));
+  await expect(peers.send(url, key, signal)).rejects.toThrow("the log is closed");
+  const cancelling = new AbortController();
+  servePeer.mockImplementationOnce(async () => {
+    cancelling.abort();
+    return Buffer.from("late");
+  });
+  await expect(peers.send(url, key, cancelling.signal)).rejects.toThrow();
+  expect(await peers.send(url, key, signal)).toEqual(key);
+  await expect(new PeerTunnels(() => ({}), true).send(url, key, signal)).rejects.toThrow("does not use TLS");
+});

@@ -1,0 +1,133 @@
+import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
+import { withTimeout } from "@quorate/primitives";
+import type { Logger } from "pino";
+import type { Registry } from "prom-client";
+import type { Gateway } from "../gateway/api.ts";
+import { timers } from "../log/timing.ts";
+import { EtcdError } from "../wire/errors.ts";
+import { type CallLimits, Calls } from "./calls.ts";
+import type { Certificates } from "./certificates.ts";
+import { GrpcChannel } from "./grpc-channel.ts";
+import { JsonChannel, respondWithError } from "./json-channel.ts";
+import { type Exchange, type Handlers, Listener, respond } from "./listener.ts";
+import { observeCalls, observeGateway, serveMonitoring } from "./monitoring.ts";
+import { acceptTunnel } from "./peers.ts";
+import { type Rpc, rpcsOf } from "./rpcs.ts";
+
+export interface ServerOptions {
+  readonly certificates: Certificates;
+  readonly maxRequestBytes: number;
+  readonly registry: Registry;
+  readonly log: Logger;
+  readonly limits?: CallLimits | undefined;
+}
+
+const defaultLimits: CallLimits = { calls: 100_000, bufferedBytes: 512 * 2 ** 20 };
+/** As in etcd, a request that is only slightly too large gets the service's error, which clients recognize. */
+const requestSlackBytes = 512 * 1_024;
+
+const jsonRoutes: ReadonlyMap<string, string> = new Map([
+  ["kv/range", "KV/Range"],
+  ["kv/put", "KV/Put"],
+  ["kv/deleterange", "KV/DeleteRange"],
+  ["kv/txn", "KV/Txn"],
+  ["kv/compaction", "KV/Compact"],
+  ["watch", "Watch/Watch"],
+  ["lease/grant", "Lease/LeaseGrant"],
+  ["lease/revoke", "Lease/LeaseRevoke"],
+  ["lease/keepalive", "Lease/LeaseKeepAlive"],
+  ["lease/timetolive", "Lease/LeaseTimeToLive"],
+  ["lease/leases", "Lease/LeaseLeases"],
+  ["cluster/member/list", "Cluster/MemberList"],
+  ["maintenance/status", "Maintenance/Status"],
+  ["maintenance/alarm", "Maintenance/Alarm"],
+]);
+
+/** Routes gRPC, the JSON API, monitoring requests and the requests of other gateways to a gateway. */
+export class Server {
+  readonly clients: Listener;
+  readonly monitoring: Listener;
+  readonly #options: ServerOptions;
+  readonly #messageBytesMax: number;
+  readonly #calls: Calls;
+  #gateway: Gateway | undefined;
+  #rpcs: ReadonlyMap<string, Rpc> = new Map();
+
+  constructor(options: ServerOptions) {
+    const { certificates, registry, log, limits = defaultLimits } = options;
+    this.#options = options;
+    this.#messageBytesMax = options.maxRequestBytes + requestSlackBytes;
+    this.#calls = new Calls(limits, observeCalls(registry), log);
+    const handlers: Handlers = {
+      http: (exchange) => this.#serveHttp(exchange),
+      grpc: (stream, headers) => this.#serveGrpc(stream, headers),
+      tunnel: (request, socket) =>
+        acceptTunnel(request, socket, (message) => this.#gateway?.servePeer(message) ?? Promise.reject(starting())),
+      isReady: () => this.#gateway !== undefined,
+    };
+    this.clients = new Listener(handlers, certificates, log);
+    this.monitoring = new Listener(
+      { http: (exchange) => this.#serveMonitoring(exchange), isReady: () => true },
+      certificates,
+      log,
+    );
+  }
+
+  /** Call it after listening, because a gateway needs its own URL to open. Until then, only monitoring works. */
+  serve(gateway: Gateway): void {
+    this.#gateway = gateway;
+    this.#rpcs = rpcsOf(gateway);
+    gateway.onLeaderLost(() => this.#calls.handleLeaderLost());
+    observeGateway(this.#options.registry, gateway);
+  }
+
+  /** Ends the streams, waits up to `graceMs` for the other calls, and closes all connections. */
+  async close(graceMs: number): Promise<void> {
+    this.monitoring.close();
+    await withTimeout(timers, graceMs, Promise.all([this.clients.drain(), this.#calls.drain()]));
+    this.clients.close();
+  }
+
+  #serveGrpc(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+    const path = headers[":path"] ?? "";
+    const channel = new GrpcChannel(stream, headers, this.#messageBytesMax);
+    const rpc = this.#rpcs.get(path);
+    if (rpc !== undefined) return this.#calls.start(rpc, channel, this.#gateway?.hasLeader === true);
+    stream.resume();
+    channel.end(unsupported(path));
+  }
+
+  #serveHttp(exchange: Exchange): void {
+    const [url, route] = /^\/v3(?:beta)?\/(?:kv\/(?=lease\/))?([^?]*)/.exec(exchange.url) ?? [];
+    if (url === undefined) return this.#serveMonitoring(exchange);
+    const path = `/etcdserverpb.${jsonRoutes.get(route ?? "")}`;
+    const rpc = this.#rpcs.get(path);
+    if (rpc === undefined) respondWithError(exchange, this.#gateway === undefined ? starting() : unsupported(url));
+    else if (exchange.method !== "POST") respond(exchange, 405, "Method Not Allowed\n");
+    // Otherwise any web page could write to a gateway on its visitor's network.
+    else if ("origin" in exchange.headers)
+      respondWithError(exchange, new EtcdError(7, "requests from browsers are not allowed"));
+    else
+      return this.#calls.start(
+        rpc,
+        new JsonChannel(exchange, rpc, this.#messageBytesMax),
+        this.#gateway?.hasLeader === true,
+      );
+    exchange.input.resume();
+  }
+
+  #serveMonitoring(exchange: Exchange): void {
+    serveMonitoring(exchange, this.#gateway, this.#options.registry).catch((error: unknown) => {
+      this.#options.log.error({ err: error }, `${exchange.url} failed`);
+      exchange.output.destroy();
+    });
+  }
+}
+
+function starting(): EtcdError {
+  return new EtcdError(14, "the gateway is starting");
+}
+
+function unsupported(name: string): EtcdError {
+  return new EtcdError(12, `quorate-etcd does not support ${name}`);
+}

@@ -1,0 +1,113 @@
+import { deepStrictEqual } from "node:assert";
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import type { Sparse } from "../wire/codec.ts";
+import { EtcdError } from "../wire/errors.ts";
+import { type Command, encodeCommand } from "./commands.ts";
+import { fromKey } from "./keys.ts";
+import { TestStore, allKeys } from "./stores.test-support.ts";
+
+const seed = Number(process.env["SEED"]);
+const choices = fc.infiniteStream(fc.noBias(fc.nat()));
+
+function randomCommand(store: TestStore, below: (bound: number) => number): Sparse<Command> {
+  const key = () => fromKey("abcd".charAt(below(4)));
+  const [id, source, revision] = [BigInt(below(3)), "etcd", store.revision + below(2)];
+  const put = { key: key(), value: key(), lease: id };
+  const kv = (modRevision: number) => ({ ...put, createRevision: 1, modRevision, version: 2 });
+  const migrating: Sparse<Command>[] = [
+    { migrationBegin: { source, revision: 2 + below(3) } },
+    { migrationLoad: { source, kvs: [kv(store.compactRevision - 1)], leases: [{ id, ttl: 5 }] } },
+    { migrationLoad: { source, events: [{ type: below(2), kv: kv(revision) }] } },
+  ];
+  const serving: Sparse<Command>[] = [
+    { put, quotaBytes: 6000 },
+    { put: { key: key() } },
+    { deleteRange: { key: key() } },
+    {
+      txn: {
+        success: [0, 1, 2].map(() => (below(3) ? { requestPut: { key: key() } } : { requestDeleteRange: allKeys })),
+      },
+    },
+    { compact: { revision: store.revision - below(3) } },
+    { leaseGrant: { id, ttl: below(9) } },
+    { leaseRenew: { id } },
+    below(2) ? { leaseRevoke: { id } } : { leaseExpire: { id, renewedAt: store.position - below(4) } },
+  ];
+  if (below(30) === 0) return { adopt: { clusterId: String(id), revision: below(99) } };
+  if (below(12) === 0) return { migrationFinish: { source, revision } };
+  const commands = store.migration || store.position === 0 ? migrating : serving;
+  return commands.at(below(commands.length))!;
+}
+
+function observe(store: TestStore): object {
+  const { revision, compactRevision, clusterId, migration, sizeBytes, historyBytes, liveBytes, leases } = store;
+  return {
+    totals: { revision, compactRevision, clusterId, migration, sizeBytes, historyBytes, liveBytes },
+    leases,
+    attached: [1n, 2n].map((id) => store.leaseKeys(id)),
+    events: [...store.changesFrom(0)].map((change) => store.toEvent(change, true)),
+    lists: migration ?? [store.list({ revision: compactRevision }), store.list()],
+  };
+}
+
+function restore(records: readonly Uint8Array[]): TestStore {
+  const store = new TestStore();
+  for (const record of records) store.restore(record);
+  return store;
+}
+
+it("restores the same state at any point of interleaved commands and partial sweeps", () => {
+  const property = fc.property(choices, (stream) => {
+    const below = (bound: number): number => stream.next().value % bound;
+    const store = new TestStore();
+    let sweep = { isNeeded: store.startSweep(), remaining: [] as Uint8Array[] };
+    for (let step = 0; step < 80; step++) {
+      if (sweep.remaining.length === 0 || below(25) === 0)
+        sweep = { isNeeded: store.startSweep(), remaining: [...store.records] };
+      const dropped = sweep.remaining.splice(0, below(3) ** 2).filter((record) => !sweep.isNeeded(record));
+      store.records = store.records.filter((record) => !dropped.includes(record));
+      const restored = restore(store.records);
+      deepStrictEqual(observe(restored), observe(store));
+
+      // An entry can hold several commands.
+      if (store.position > 0) store.position -= below(2);
+      restored.position = store.position;
+      const [command, count] = [randomCommand(store, below), store.records.length];
+      const result = store.attempt(command);
+      restored.attempt(command, false);
+      deepStrictEqual(restored.records, store.records.slice(count));
+      if (result instanceof EtcdError) deepStrictEqual(restored.records, []);
+    }
+    if (store.migration) return;
+    const expectedBytes = store.sizeBytes - store.historyBytes;
+    store.attempt({ compact: { revision: store.revision } });
+    expect([store.sizeBytes, store.historyBytes]).toEqual([expectedBytes, 0]);
+    expect(Buffer.concat(store.records.filter(store.startSweep())).length).toBeLessThanOrEqual(store.liveBytes);
+  });
+  fc.assert(property, { seed, numRuns: 60 });
+});
+
+it("keeps a tombstone that was compacted after the sweep had kept its value", () => {
+  const store = new TestStore();
+  store.run({ put: { key: fromKey("a") } }, { deleteRange: allKeys }, { put: { key: fromKey("b") } });
+  const isNeeded = store.startSweep();
+  expect(isNeeded(store.records.at(0)!)).toBe(true);
+  store.run({ compact: { revision: 4 } });
+  expect(isNeeded(store.records.at(1)!)).toBe(true);
+  expect(store.records.map(store.startSweep())).toEqual([false, false, true, true]);
+});
+
+it("applies damaged commands without throwing", () => {
+  const property = fc.property(choices, (stream) => {
+    const below = (bound: number): number => stream.next().value % bound;
+    const store = new TestStore();
+    for (let step = 0; step < 60; step++) {
+      const command = encodeCommand(randomCommand(store, below));
+      if (below(2)) command[below(command.length)] = below(256);
+      store.apply(command, ++store.position, true, (record) => store.records.push(record));
+    }
+    deepStrictEqual(observe(restore(store.records)), observe(store));
+  });
+  fc.assert(property, { seed, numRuns: 40 });
+});

@@ -1,0 +1,143 @@
+import type { StateMachine } from "../log/api.ts";
+import { EtcdError } from "../wire/errors.ts";
+import * as wire from "../wire/messages.ts";
+import { decodeCommand } from "./commands.ts";
+import { execute } from "./execute.ts";
+import { fromKey } from "./keys.ts";
+import { checkNotMigrating } from "./migration.ts";
+import { type Lease, type StoreRecord, recordCodec } from "./records.ts";
+import { State } from "./state.ts";
+import { Transaction } from "./transaction.ts";
+import { type Version, countBefore, toKeyValue } from "./versions.ts";
+
+/** The response of the call that a command stands for, or its error. */
+export type Result = wire.Response | EtcdError;
+
+/** etcd's multi-version store as a deterministic state machine. Callers must not modify the bytes that it returns. */
+export class Store implements StateMachine<Result> {
+  #state = new State(0);
+  readonly #onLease: ((id: bigint) => void) | undefined;
+
+  /** `onLease` is called after a command or a restored record has granted, renewed or ended a lease. */
+  constructor(onLease?: (id: bigint) => void) {
+    this.#onLease = onLease;
+  }
+
+  get revision(): number {
+    return this.#state.revision;
+  }
+
+  /** The oldest revision that can be read or watched, or -1 before the first compaction. */
+  get compactRevision(): number {
+    return this.#state.compactRevision;
+  }
+
+  /** The quorate cluster that was adopted last, or empty. */
+  get clusterId(): string {
+    return this.#state.clusterId;
+  }
+
+  /** The source of an unfinished migration. */
+  get migration(): string | undefined {
+    return this.#state.migration || undefined;
+  }
+
+  /** The size that counts against the quota. */
+  get sizeBytes(): number {
+    return this.#state.sizeBytes;
+  }
+
+  /** The part of `sizeBytes` that a compaction at the current revision would free. */
+  get historyBytes(): number {
+    return this.#state.historyBytes;
+  }
+
+  get liveBytes(): number {
+    return this.#state.recordBytes;
+  }
+
+  get leases(): ReadonlyMap<bigint, Lease> {
+    return this.#state.leases;
+  }
+
+  leaseKeys(id: bigint): Uint8Array[] {
+    return this.#state.leaseKeys(id).map(fromKey);
+  }
+
+  /** Throws an `EtcdError` if the request cannot be served. */
+  range(request: wire.RangeRequest): wire.RangeResponse {
+    checkNotMigrating(this.#state);
+    return this.#read().range(request);
+  }
+
+  /** Like `range`, but also during a migration, which verifies its copy before it finishes. */
+  rangeOfCopy(request: wire.RangeRequest): wire.RangeResponse {
+    return this.#read().range(request);
+  }
+
+  /** Like `range`, for a read-only transaction. */
+  readTxn(request: wire.TxnRequest): wire.TxnResponse {
+    checkNotMigrating(this.#state);
+    return this.#read().txn(request);
+  }
+
+  /** Yields the changes in order, from a revision that is not compacted. The store must not change meanwhile. */
+  *changesFrom(revision: number): Generator<Version> {
+    const { changes } = this.#state;
+    for (let index = countBefore(changes, revision); index < changes.length; index++) yield changes[index] as Version;
+  }
+
+  /** As in etcd, an event at the compacted revision has no previous value. */
+  toEvent(change: Version, withPrevKv: boolean): wire.Event {
+    const { key, version, modRevision } = change;
+    const previous = withPrevKv && version !== 1 ? this.#state.get(key, modRevision - 1) : undefined;
+    const type = version === 0 ? wire.EventType.delete : wire.EventType.put;
+    return { type, kv: toKeyValue(change), prevKv: previous && toKeyValue(previous) };
+  }
+
+  apply(encoded: Uint8Array, position: number, isLocal: boolean, emit: (record: Uint8Array) => void): Result {
+    const state = this.#state;
+    const write = (fields: Partial<StoreRecord>): void => {
+      const record = { epoch: state.epoch, ...fields };
+      this.#applyRecord(record);
+      emit(recordCodec.encode(record));
+    };
+    try {
+      const command = decodeCommand(encoded);
+      const response = execute({ state, position, quotaBytes: command.quotaBytes, isLocal, write }, command);
+      return response ?? { header: { revision: this.revision } };
+    } catch (error) {
+      if (error instanceof EtcdError) return error;
+      // A failed allocation is not the same on every gateway, so it cannot be the command's result.
+      throw error;
+    }
+  }
+
+  restore(record: Uint8Array): void {
+    this.#applyRecord(recordCodec.decode(record));
+  }
+
+  startSweep(): (record: Uint8Array) => boolean {
+    const { compactRevision } = this.#state;
+    return (record) => this.#state.needs(recordCodec.decode(record), compactRevision);
+  }
+
+  #applyRecord(record: StoreRecord): void {
+    if (record.epoch !== this.#state.epoch) {
+      const discarded = this.#state.leases;
+      this.#state = new State(record.epoch);
+      for (const id of discarded.keys()) this.#onLease?.(id);
+    }
+    this.#state.apply(record);
+    const id = record.lease?.id ?? record.endedLeaseId;
+    if (id !== undefined) this.#onLease?.(id);
+  }
+
+  #read(): Transaction {
+    return new Transaction({ state: this.#state, position: 0, quotaBytes: 0, isLocal: true, write: rejectWrite });
+  }
+}
+
+function rejectWrite(): never {
+  throw new Error("a transaction that writes must be submitted as a command");
+}

@@ -1,0 +1,36 @@
+/** A failed call, with its gRPC status code. */
+export class EtcdError extends Error {
+  readonly code: number;
+
+  constructor(code: number, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+const statuses = {
+  emptyKey: [3, "key is not provided"],
+  keyNotFound: [3, "key not found"],
+  valueProvided: [3, "value is provided"],
+  leaseProvided: [3, "lease is provided"],
+  tooManyOps: [3, "too many operations in txn request"],
+  duplicateKey: [3, "duplicate key given in txn request"],
+  invalidSortOption: [3, "invalid sort option"],
+  requestTooLarge: [3, "request is too large"],
+  leaseNotFound: [5, "requested lease not found"],
+  noSpace: [8, "mvcc: database space exceeded"],
+  tooManyRequests: [8, "too many requests"],
+  leaseExists: [9, "lease already exists"],
+  compacted: [11, "mvcc: required revision has been compacted"],
+  futureRevision: [11, "mvcc: required revision is a future revision"],
+  leaseTtlTooLarge: [11, "too large lease TTL"],
+  noLeader: [14, "no leader"],
+  stopped: [14, "server stopped"],
+  timeout: [14, "request timed out"],
+} as const;
+
+/** Creates one of etcd's errors. Clients recognize them by their exact text. */
+export function etcdError(name: keyof typeof statuses): EtcdError {
+  const [code, text] = statuses[name];
+  return new EtcdError(code, `etcdserver: ${text}`);
+}
