@@ -9,7 +9,7 @@ import {
 } from "@quorate/simulator/explorer";
 
 // Searches for a violation, in a process that may have loaded a mutant: `hunt.ts explorer SCOPE STATES`, or
-// `hunt.ts simulator|lock-simulation|client-simulation FROM TO`. Prints a {@link KillResult} as JSON.
+// `hunt.ts simulator|lock-simulation|client-simulation|etcd-simulation FROM TO`. Prints a {@link KillResult} as JSON.
 
 /** The result of an attempt to kill a mutant. */
 export interface KillResult {
@@ -41,9 +41,18 @@ function runWithLocks(seed: number): Promise<SeedResult> {
   return runSeed(seed, { plan: planWith(planOfSeed(seed), locksOnly) });
 }
 
+async function loadSimulation(
+  by: string | undefined,
+): Promise<(seed: number) => Promise<Pick<SeedResult, "violation">>> {
+  if (by === "simulator") return runSeed;
+  if (by === "lock-simulation") return runWithLocks;
+  const clients = await import("../simulation/run.ts");
+  const { firstEtcdSeed } = await import("../simulation/workloads/etcd.ts");
+  return (seed) => clients.runSeed(by === "etcd-simulation" ? firstEtcdSeed + seed : seed);
+}
+
 async function runSeeds(by: string | undefined, from: number, to: number): Promise<KillResult> {
-  const runReplicas = by === "lock-simulation" ? runWithLocks : runSeed;
-  const run = by === "client-simulation" ? (await import("../simulation/run.ts")).runSeed : runReplicas;
+  const run = await loadSimulation(by);
   for (let seed = from; seed <= to; seed++) {
     const { violation } = await run(seed);
     if (violation !== undefined) return { killed: true, effort: seed, what: violation.invariant };

@@ -26,6 +26,7 @@ export async function killMutant(mutant: Mutant): Promise<KillResult> {
   switch (killer.by) {
     case "simulator":
     case "lock-simulation":
+    case "etcd-simulation":
     case "client-simulation": {
       const end = await runSearch(mutant, [killer.by, "1", String(killer.seeds)]);
       const seed = String(end.effort);

@@ -14,6 +14,8 @@ export type Killer =
   | { readonly by: "lock-simulation"; readonly seeds: number }
   /** The simulation of clients, services and replicas finds a violation within this many seeds, starting at 1. */
   | { readonly by: "client-simulation"; readonly seeds: number }
+  /** Like `client-simulation`, with the seeds that run only etcd gateways. */
+  | { readonly by: "etcd-simulation"; readonly seeds: number }
   /** The explorer finds a violation in this scope within this many states. */
   | { readonly by: "explorer"; readonly scope: string; readonly states: number }
   /** Tests in this file fail. `test` selects them by name. */

@@ -47,6 +47,8 @@ function describeKiller(killer: Killer): string {
       return "simulator with locks";
     case "client-simulation":
       return "simulator with clients";
+    case "etcd-simulation":
+      return "simulator with etcd gateways";
     case "explorer":
       return `explorer, ${killer.scope}`;
     case "scenario":
@@ -59,6 +61,7 @@ function describeBudget(killer: Killer): string {
     case "simulator":
     case "lock-simulation":
     case "client-simulation":
+    case "etcd-simulation":
       return `${killer.seeds.toLocaleString("en")} seeds`;
     case "explorer":
       return `${killer.states.toLocaleString("en")} states`;

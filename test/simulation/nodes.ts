@@ -20,6 +20,9 @@ import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
 import { type Version, paymentMachines } from "./payments.ts";
+import { workflow } from "./workloads/results.ts";
+import { throttled } from "./workloads/effect-limits.ts";
+import { metronome } from "./workloads/recurring-alarms.ts";
 import { type Plan, zoneOf } from "./plan.ts";
 import { simulateSandbox } from "./sandbox.ts";
 import { runStandbyLifecycle } from "./standbys.ts";
@@ -66,7 +69,12 @@ export class Nodes {
     const clock: Clock = { ...steady, wall: () => epochMs + time.nowMs };
     const { sandboxMs, requestTimeoutMs, layout, sizes } = this.#plan;
     const delay = () => sleep(clock, stream.between(0, sandboxMs));
-    const machines = [account, article, order, ...this.#paymentMachinesOf(name)];
+    const loadMachines = () => {
+      const machines = [account, article, metronome, order, throttled, workflow, ...this.#paymentMachinesOf(name)];
+      return sandboxMs === 0
+        ? inlineMachines(machines)
+        : new Map(machines.flatMap((machine) => [...simulateSandbox(machine, delay)]));
+    };
     const ignore = (): void => {};
     const error = (...args: readonly unknown[]): void => {
       // The shop workload causes failures on purpose and checks them itself, so ignore their log messages.
@@ -78,10 +86,8 @@ export class Nodes {
       clock,
       random: stream.fork("random"),
       log: { debug: ignore, info: ignore, warn: ignore, error },
-      machines:
-        sandboxMs === 0
-          ? inlineMachines(machines)
-          : new Map(machines.flatMap((machine) => [...simulateSandbox(machine, delay)])),
+      machines: loadMachines(),
+      machineSource: { load: async () => loadMachines() },
       requestTimeoutMs,
       ...(sizes && { valueBytesMax: sizes.valueBytesMax }),
       zone: layout && zoneOf(layout, name),
@@ -106,7 +112,7 @@ export class Nodes {
     return { clock, ...services.replicaOptions, onRelay, opened, ...this.limits() };
   }
 
-  /** Sets the version that a node loads at its next start. Without a name, it sets the version of new nodes. */
+  /** Sets the version that a node loads at its next start or reload. Without a name, it sets the version of new nodes. */
   deploy(name: string | undefined, version: Version): void {
     if (name === undefined) this.#newNodeVersion = version;
     else this.#versions.set(name, version);

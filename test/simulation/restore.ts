@@ -1,19 +1,18 @@
+import type { BackupEntry } from "@quorate/client";
 import type { Simulation } from "@quorate/simulator/services";
-import type { ShopBackup } from "./workloads/actors.ts";
 
 /**
- * Writes the shop's registers from a backup into a new cluster whose nodes run no services, calls `onLoaded`, and restarts
+ * Writes registers from a backup into a new cluster whose nodes run no services, calls `onLoaded`, and restarts
  * the nodes. As in a real restore, the registers get new revisions, and the services find their pending work on start.
  */
-export async function restoreShop(
+export async function restoreRegisters(
   simulation: Simulation,
-  { entries }: ShopBackup,
+  entries: readonly BackupEntry[],
   onLoaded: () => void,
 ): Promise<void> {
   const { cluster } = simulation;
   const node = (await simulation.stableMembers()).at(0)!;
   for (const { key, value, tag } of entries) {
-    if (!/^(machine|failure)\/(order|article)\//.test(key)) continue;
     const write = { kind: "write", payload: value, tag, output: undefined } as const;
     await cluster.call(node, (replica, nowMs) => replica.change(key, () => write, nowMs + 30_000));
   }

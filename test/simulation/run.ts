@@ -9,16 +9,21 @@ import { History } from "./history.ts";
 import { absent } from "./model.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { type Plan, generatePlan } from "./plan.ts";
-import { restoreShop } from "./restore.ts";
+import { restoreRegisters } from "./restore.ts";
 import { ActorWorkload, type ShopBackup, hasShopWorkload } from "./workloads/actors.ts";
 import { checkContention } from "./workloads/contention.ts";
+import { ResultWorkload, hasResultWorkload } from "./workloads/results.ts";
 import { DeploymentWorkload } from "./workloads/deployment.ts";
+import { EffectLimitWorkload, hasEffectLimitWorkload } from "./workloads/effect-limits.ts";
+import { EtcdWorkload, hasEtcdWorkload, hasOnlyEtcdWorkload } from "./workloads/etcd.ts";
+import { type EtcdBackup, EtcdRestoreWorkload } from "./workloads/etcd-restore.ts";
 import { FollowedBankWorkload } from "./workloads/followed-bank.ts";
 import { LargeLeaseWorkload } from "./workloads/large-lease.ts";
 import { LargeTransactionWorkload } from "./workloads/large-transactions.ts";
 import { LockQueueWorkload } from "./workloads/lock-queue.ts";
 import { LockWorkload } from "./workloads/locks.ts";
 import { LogWorkload } from "./workloads/log.ts";
+import { RecurringAlarmWorkload, hasRecurringAlarmWorkload } from "./workloads/recurring-alarms.ts";
 import { StoreWorkload } from "./workloads/store.ts";
 import { WatchWorkload } from "./workloads/watch.ts";
 import type { Workload } from "./workloads/workload.ts";
@@ -36,6 +41,13 @@ export interface RunResult {
   readonly trace: readonly TraceEvent[];
 }
 
+/** The API that the workloads of a run use. */
+type Api = "native" | "etcd";
+
+type Backup = ShopBackup | EtcdBackup;
+
+/** Long enough for a lease of the etcd API to be renewed and to expire. */
+const etcdWorkloadMs = 6_000;
 /** The workloads and the faults stop after this long, even if operations are left. */
 const workloadMsMax = 2_500;
 /** With autopilot, the workloads and the faults last long enough for a few replacements. */
@@ -49,16 +61,29 @@ const nodesMax = 11;
 
 /** Runs one seed: the real client, services and replicas in virtual time. Runs in one thread must not overlap. */
 export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult> {
+  if (hasOnlyEtcdWorkload(seed)) return await runAndRestore(seed, traceEvents, "etcd");
+  const result = await runAndRestore(seed, traceEvents, "native");
+  if (result.violation !== undefined || !hasEtcdWorkload(seed)) return result;
+  return combine(result, await runAndRestore(seed, traceEvents, "etcd"), "cluster of the etcd gateways");
+}
+
+/** Runs the workloads of an API. If they take a backup, continues from it on a new cluster. */
+async function runAndRestore(seed: number, traceEvents: number, api: Api): Promise<RunResult> {
   const run = new SeedRun(seed, traceEvents);
-  const first = await executeRun(run);
-  if (first.violation !== undefined || run.backup === undefined) return first;
-  const second = await executeRun(new SeedRun(seed, traceEvents, run.backup));
-  const { violation } = second;
-  const counts: Record<string, number> = { ...first.counts, "backup restored": 1 };
+  const result = await executeRun(run, api);
+  if (result.violation !== undefined || run.backup === undefined) return result;
+  const restored = await executeRun(new SeedRun(seed, traceEvents, run.backup), api);
+  return combine({ ...result, counts: { ...result.counts, "backup restored": 1 } }, restored, "restored cluster");
+}
+
+/** Adds the run on a further cluster to one that found no violation. */
+function combine(first: RunResult, second: RunResult, cluster: string): RunResult {
+  const { seed, violation } = second;
+  const counts = { ...first.counts };
   for (const [name, count] of Object.entries(second.counts)) counts[name] = (counts[name] ?? 0) + count;
   return {
     seed,
-    violation: violation && { ...violation, detail: `in the restored cluster: ${violation.detail}` },
+    violation: violation && { ...violation, detail: `in the ${cluster}: ${violation.detail}` },
     hash: second.hash,
     virtualMs: first.virtualMs + second.virtualMs,
     counts,
@@ -66,12 +91,12 @@ export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult>
   };
 }
 
-async function executeRun(run: SeedRun): Promise<RunResult> {
+async function executeRun(run: SeedRun, api: Api): Promise<RunResult> {
   const onRejection = (error: unknown): void => run.fail(error);
   // From here on the run continues in microtasks, as `drainMicrotasks` requires.
   await new Promise(setImmediate);
   process.on("unhandledRejection", onRejection);
-  await run.execute();
+  await run.execute(api);
   // Node.js reports unhandled rejections only before the next turn of the event loop.
   await new Promise(setImmediate);
   process.off("unhandledRejection", onRejection);
@@ -100,10 +125,11 @@ class SeedRun {
   readonly #counts: Record<string, number> = {};
   readonly #shop: ActorWorkload | undefined;
   /** The backup that this run starts from. No services run until it is loaded. */
-  #restoring: ShopBackup | undefined;
+  #restoring: Backup | undefined;
+  #etcd: EtcdWorkload | undefined;
   #isOver = false;
 
-  constructor(seed: number, traceEvents: number, restored?: ShopBackup) {
+  constructor(seed: number, traceEvents: number, restored?: Backup) {
     const plan = generatePlan(seed);
     const simulation = new Simulation(restored === undefined ? seed : (seed + 2 ** 31) % 2 ** 32, {
       plan: { ...randomReplicaConditions(seed), ...plan.cluster },
@@ -126,23 +152,25 @@ class SeedRun {
     this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count, report };
     this.#autopilot = plan.layout?.event && new AutopilotScenario(this.#context, plan.layout);
     this.#restoring = restored;
+    const shopBackup = restored !== undefined && "placed" in restored ? restored : undefined;
     this.#shop = hasShopWorkload(seed)
-      ? new ActorWorkload(this.#context, (name) => this.#createClientProcess(name), restored)
+      ? new ActorWorkload(this.#context, (name) => this.#createClientProcess(name), shopBackup)
       : undefined;
   }
 
-  /** The backup of the shop workload with pending work, if the run took one. */
-  get backup(): ShopBackup | undefined {
-    return this.#shop?.backup;
+  /** The backup to restore, if the run took one. */
+  get backup(): Backup | undefined {
+    return this.#etcd?.backup ?? this.#shop?.backup;
   }
 
-  async execute(): Promise<void> {
+  async execute(api: Api): Promise<void> {
     const simulation = this.#simulation;
     const globals = new VirtualGlobals(simulation.time, simulation.stream.fork("globals"));
     try {
       const isFormed = await simulation.bootstrap();
       const limitMs = 10 * recoveryMsMax * slowdownFactor(this.#plan);
-      if (!isFormed || !(await simulation.run("workload", limitMs, () => this.#runScenario(globals)))) return;
+      const scenario = () => (api === "etcd" ? this.#runEtcdScenario(globals) : this.#runScenario(globals));
+      if (!isFormed || !(await simulation.run("workload", limitMs, scenario)) || api === "etcd") return;
       this.#context.count(this.#context.history.check() ? "history decided" : "history undecided");
     } catch (error) {
       this.fail(error);
@@ -167,8 +195,7 @@ class SeedRun {
   async #runScenario(globals: VirtualGlobals): Promise<void> {
     const [plan, simulation, context] = [this.#plan, this.#simulation, this.#context];
     const { time, stream } = simulation;
-    if (this.#restoring !== undefined)
-      await restoreShop(simulation, this.#restoring, () => (this.#restoring = undefined));
+    if (this.#restoring !== undefined) await this.#restore(this.#restoring);
     for (let added = 0; added < (plan.layout?.standbys ?? 0); added++) simulation.cluster.add();
     const processes = Array.from({ length: plan.clients }, (_, index) => this.#createClientProcess(`c${index + 1}`));
     const spawn = (count: number, first: number, work: (process: ClientProcess) => Promise<void>): Promise<void>[] =>
@@ -237,11 +264,47 @@ class SeedRun {
     await this.#checkResources([...processes, auditor, ...(await this.#checkContention())], globals);
   }
 
+  #restore({ entries }: Backup): Promise<void> {
+    return restoreRegisters(this.#simulation, entries, () => (this.#restoring = undefined));
+  }
+
+  async #runEtcdScenario(globals: VirtualGlobals): Promise<void> {
+    const [plan, simulation, backup] = [this.#plan, this.#simulation, this.#restoring];
+    if (backup !== undefined) await this.#restore(backup);
+    for (let added = 0; added < (plan.layout?.standbys ?? 0); added++) simulation.cluster.add();
+    const createProcess = (name: string): ClientProcess => this.#createClientProcess(name);
+    const workload =
+      backup !== undefined && "history" in backup
+        ? new EtcdRestoreWorkload(this.#context, createProcess, backup)
+        : (this.#etcd = new EtcdWorkload(this.#context, createProcess));
+    // A gateway never closes its client. The workload adds faults of its own, so these are less frequent.
+    const kinds = plan.faults.map((kind) => (kind === "closeClient" ? "reset" : kind));
+    const context = { ...this.#context, plan: { ...plan, faults: kinds, faultMs: 3 * plan.faultMs } };
+    const faults = new ClientFaults(context, this.#network, workload.processes);
+    simulation.startFaults();
+    faults.resetDeadConnections();
+    const running = Promise.all([workload.run(), simulation.changeMembers(), faults.inject(), this.#runAutopilot()]);
+    await simulation.time.sleep((backup === undefined ? etcdWorkloadMs : workloadMsMin) * slowdownFactor(plan));
+    this.#isOver = true;
+    simulation.stopFaults();
+    await running;
+    await simulation.time.sleep(faults.endsAtMs - simulation.time.nowMs);
+    await this.#waitForStableMembership();
+    const auditor = this.#createClientProcess("auditor");
+    await auditor.spawn(() => this.#drainWorkloads([workload], auditor));
+    await this.#checkResources([...workload.processes, auditor], globals);
+  }
+
   #optionalWorkloads(): readonly Workload[] {
     const [context, { sizes, deployment }] = [this.#context, this.#plan];
     return [
       this.#shop,
+      hasRecurringAlarmWorkload(this.#seed) ? new RecurringAlarmWorkload(context) : undefined,
+      hasEffectLimitWorkload(this.#seed)
+        ? new EffectLimitWorkload(context, (name) => this.#createClientProcess(name))
+        : undefined,
       deployment && new DeploymentWorkload(context, deployment, this.#nodes, (name) => this.#createClientProcess(name)),
+      hasResultWorkload(this.#seed) ? new ResultWorkload(context, this.#createClientProcess("waiter")) : undefined,
       sizes && new LargeTransactionWorkload(context, sizes),
       sizes && new LargeLeaseWorkload(context, sizes, this.#createClientProcess("holder")),
     ].filter((workload) => workload !== undefined);

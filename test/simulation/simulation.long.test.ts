@@ -14,9 +14,7 @@ async function simulate(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-it("the client simulation finds no violation in 200 seeds, which exercise every workload", {
-  timeout: 900_000,
-}, async () => {
+it("the client simulation finds no violation in 200 seeds, which exercise every workload", async () => {
   const output = await simulate("--from", process.env["SEED"] ?? "1", "--seeds", "200", "--jobs", "1");
   expect(output).toMatch(/^200 of 200 seeds in .*, 0 violations$/m);
   for (const expected of [
@@ -30,6 +28,7 @@ it("the client simulation finds no violation in 200 seeds, which exercise every 
     /^retried: alarm \d+, effect \d+, message/m,
     /^worker: close \d+, crash/m,
     /^deployment: rollback \d+, step \d+, with pending work/m,
+    /^reload: .*of one node/m,
     /^large: change followed \d+, lease abandoned \d+, lease revoked \d+, lease succeeded/m,
     /^contended: transaction/m,
   ]) {
@@ -37,6 +36,12 @@ it("the client simulation finds no violation in 200 seeds, which exercise every 
   }
   // A history that the checker cannot decide proves nothing, so that must stay rare.
   expect(Number(/^history: decided (\d+)/m.exec(output)?.[1])).toBeGreaterThanOrEqual(190);
+});
+
+it("the client simulation finds no violation in etcd gateways, whose logs are checkpointed and swept", async () => {
+  const output = await simulate("--from", "8000000", "--seeds", "6", "--jobs", "1");
+  expect(output).toMatch(/^6 of 6 seeds in .*, 0 violations$/m);
+  expect(output).toMatch(/^etcd: lag behind a checkpoint .* large entry read .* lease renewed .*, sweep /m);
 });
 
 it("the client simulation replays a single seed", async () => {

@@ -4,15 +4,16 @@
 export const rulesFile = "docs/internals/rules.md";
 
 /** Rule numbers start at R1. R0 is excluded, because tests use it as a placeholder. A suffix makes a citation undefined. */
-const citation = /\b(?:R[1-9]\d?|[GTW][1-9])[a-z]?\b/g;
-const heading = /^#+ ([GRTW]\d+) /gm;
+const citation = /(?<!%)\b(?:R[1-9]\d?|[EGTW][1-9])[a-z]?\b/g;
+const heading = /^#+ ([EGRTW]\d+) /gm;
 
 /** Finds rules that are cited but not defined, or defined but never cited. `texts` are the sources by path. */
 export function findRuleProblems(texts: ReadonlyMap<string, string>, rules: string): readonly string[] {
   const written = new Set([...rules.matchAll(heading)].map(([, rule]) => rule));
   const cited = new Map<string, string>();
   for (const [file, text] of texts) {
-    if (file === rulesFile) continue;
+    // A hash in the lockfile can look like a citation.
+    if (file === rulesFile || file === "pnpm-lock.yaml") continue;
     for (const [rule] of text.matchAll(citation)) if (!cited.has(rule)) cited.set(rule, file);
   }
   return [

@@ -1,10 +1,10 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
-const [call, commit, poll, results, resolve] = [
+const [call, commit, claims, results, resolve] = [
   "actors/transitions/internal-call",
   "actors/transitions/commit",
-  "actors/effects/poll",
+  "actors/effects/claims",
   "actors/effects/results",
   "actors/failures/resolve",
 ].map((name) => `${services}/${name}.ts`) as [string, string, string, string, string];
@@ -42,7 +42,7 @@ export const deployments: readonly Mutant[] = [
     name: "newer-effect-claimed-by-older-worker",
     rule: "R30",
     breaks: "a worker claims an effect that a higher version started",
-    rewrites: [{ file: poll, from: ".version <= quota.version", to: ".version > 0" }],
+    rewrites: [{ file: claims, from: ".version <= quota.version", to: ".version > 0" }],
     killer: byTest(test, "worker with an older definition"),
   },
   {

@@ -150,9 +150,7 @@ export const effects: readonly Mutant[] = [
     name: "worker-sees-forbidden-effect",
     rule: "R27",
     breaks: "a worker receives the effects of instances that it may not write",
-    rewrites: [
-      { file: `${folder}/ready-queues.ts`, from: '  if (!rights.allows("write", offer.register)) return;\n', to: "" },
-    ],
+    rewrites: [{ file: `${folder}/ready-queues.ts`, from: ' && rights.allows("write", offer.register)', to: "" }],
     killer: byTest(pollTests, "sees only the instances"),
   },
 ];

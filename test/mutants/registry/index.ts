@@ -14,7 +14,9 @@ import { copies } from "./copies.ts";
 import { snapshots } from "./snapshots.ts";
 import { deployments } from "./deployments.ts";
 import { durability } from "./durability.ts";
+import { effectLimits } from "./effect-limits.ts";
 import { effects } from "./effects.ts";
+import { etcd } from "./etcd.ts";
 import { failover } from "./failover.ts";
 import { failures } from "./failures.ts";
 import { forwarding } from "./forwarding.ts";
@@ -35,7 +37,10 @@ import { outcomes } from "./outcomes.ts";
 import { proposalRecovery } from "./proposal-recovery.ts";
 import { proposals } from "./proposals.ts";
 import { recovery } from "./recovery.ts";
+import { recurringAlarms } from "./recurring-alarms.ts";
 import { relay } from "./relay.ts";
+import { reloads } from "./reloads.ts";
+import { results } from "./results.ts";
 import { repair } from "./repair.ts";
 import { roleServices } from "./role-services.ts";
 import { roles } from "./roles.ts";
@@ -48,6 +53,7 @@ import { transactions } from "./transactions.ts";
 import { truncation } from "./truncation.ts";
 import { ttl } from "./ttl.ts";
 import { volatilePromises } from "./volatile-promises.ts";
+import { xstate } from "./xstate.ts";
 import { atomicVisibility } from "./atomic-visibility.ts";
 
 /** Every mutant, in the order of the table. */
@@ -74,9 +80,13 @@ export const mutants: readonly Mutant[] = [
   ...learning,
   ...atomicVisibility,
   ...machines,
+  ...reloads,
   ...lifecycle,
+  ...results,
   ...messages,
   ...effects,
+  ...xstate,
+  ...effectLimits,
   ...failures,
   ...transactions,
   ...proposals,
@@ -84,6 +94,7 @@ export const mutants: readonly Mutant[] = [
   ...transactionRecords,
   ...volatilePromises,
   ...lockFallback,
+  ...recurringAlarms,
   ...relay,
   ...busyReads,
   ...lockFreeReads,
@@ -102,6 +113,7 @@ export const mutants: readonly Mutant[] = [
   ...limits,
   ...recovery,
   ...clientFaults,
+  ...etcd,
 ];
 
 /** Returns the mutant with this name. Throws if it is not in the registry. */

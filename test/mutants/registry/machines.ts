@@ -35,7 +35,7 @@ export const machines: readonly Mutant[] = [
     name: "unproven-code-travels",
     rule: "R30",
     breaks: "a transition that has never finished locally is forwarded to other nodes",
-    rewrites: [{ file: suspects, from: "return this.#completed.has(`${machine}/${transition}`) &&", to: "return" }],
+    rewrites: [{ file: suspects, from: "return this.#completed.get(machine).has(transition) &&", to: "return" }],
     killer: byTest(runnerTest, "allows forwarding a transition only after it has completed locally"),
   },
   {
@@ -59,7 +59,11 @@ export const machines: readonly Mutant[] = [
     rule: "R30",
     breaks: "a transition is rejected for all inputs after failing to terminate on one",
     rewrites: [
-      { file: suspects, from: "if (!this.#completed.has(name)) return name;", to: 'if (name !== "") return name;' },
+      {
+        file: suspects,
+        from: "if (!this.#completed.get(machine).has(transition)) return name;",
+        to: 'if (name !== "") return name;',
+      },
     ],
     killer: byTest(
       "apps/node/src/sandbox/quarantine.test.ts",

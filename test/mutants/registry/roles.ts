@@ -73,8 +73,8 @@ export const roles: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/peers/wall-clocks.ts",
-        from: "membersOf(configuration).filter(",
-        to: "membersOf(configuration).filter(({ role }) => role === undefined).filter(",
+        from: "of membersOf(configuration))",
+        to: "of membersOf(configuration).filter(({ role }) => role === undefined))",
       },
     ],
     killer: byTest(

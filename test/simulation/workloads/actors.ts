@@ -156,8 +156,9 @@ export class ActorWorkload implements Workload {
       for (const [kind, count] of Object.entries(audit.pending)) {
         if (count > 0) this.#context.count(`backup with ${kind}`);
       }
-      if (pending > this.#pendingInBackup)
-        [this.backup, this.#pendingInBackup] = [{ entries, placed, discards }, pending];
+      if (pending <= this.#pendingInBackup) continue;
+      const own = entries.filter(({ key }) => /^(machine|failure)\/(order|article)\//.test(key));
+      [this.backup, this.#pendingInBackup] = [{ entries: own, placed, discards }, pending];
     }
   }
 

@@ -1,4 +1,4 @@
-import type { BackupEntry } from "@quorate/client";
+import { type BackupEntry, QuorateError } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { type ClientProcess, type Context, takeBackup, randomCallOptions, classifyFailure } from "../context.ts";
 import { type Deployment, slowdownFactor } from "../dimensions.ts";
@@ -20,6 +20,7 @@ const workerNames = ["charger1", "charger2"];
 
 /**
  * Deploys version 2 of the payment machines to one node or worker after another, rolls it back, and deploys it again.
+ * Nodes get the code by a restart, by a reload of their own, or by a reload of the whole cluster.
  * Checks that every message, alarm and effect is read as its creator meant it, and is never lost or repeated.
  */
 export class DeploymentWorkload implements Workload {
@@ -61,7 +62,8 @@ export class DeploymentWorkload implements Workload {
     await auditor.spawn(() => this.findUnfinishedWork(auditor));
     // A migration cannot be undone, so only version 2 can finish all the work.
     this.#nodes.deploy(undefined, 2);
-    for (const unit of this.#shuffledProcesses()) await this.#restart(unit, 2);
+    if (this.#stream.chance(0.5)) await this.#reloadCluster(auditor);
+    for (const unit of this.#shuffledProcesses()) await this.#deploy(unit, 2);
     await Promise.all(this.#calls);
   }
 
@@ -80,7 +82,7 @@ export class DeploymentWorkload implements Workload {
   }
 
   /**
-   * Restarts each node or worker as soon as one payment of a burst has ended, so that messages, alarms and effects are
+   * Updates each node or worker as soon as one payment of a burst has ended, so that messages, alarms and effects are
    * all pending.
    */
   async #rollOut(version: Version, units: readonly string[]): Promise<void> {
@@ -90,18 +92,47 @@ export class DeploymentWorkload implements Workload {
       const burst = Array.from({ length: this.#stream.between(1, 3) }, () => this.#pay());
       this.#calls.push(...burst);
       await Promise.race(burst);
-      await this.#restart(unit, version);
+      await this.#deploy(unit, version);
       count(version === 2 ? "deployment step" : "deployment rollback");
     }
   }
 
-  async #restart(unit: string, version: Version): Promise<void> {
+  /** Reloads version 2 on all nodes during a burst of payments, and compares the result with what they run. */
+  async #reloadCluster(operator: ClientProcess): Promise<void> {
+    const { simulation, count } = this.#context;
+    const running = simulation.cluster.nodes.filter(({ owner }) => owner.alive);
+    const before = running
+      .map(({ name }) => this.#nodes.servicesOf(name).code)
+      .map((code) => [code, code.generation] as const);
+    for (const { name } of simulation.cluster.nodes) this.#nodes.deploy(name, 2);
+    this.#calls.push(this.#pay(), this.#pay(), this.#pay());
+    const skipUnreachable = this.#stream.chance(0.5);
+    try {
+      for (const { node, error } of await operator.spawn(() => operator.client.machines.reload({ skipUnreachable }))) {
+        if (error === undefined && this.#nodes.servicesOf(node).machines.get("ledger")?.version !== 2)
+          this.#reportViolation("a reloaded node runs the new code", node);
+      }
+      count("reload of all nodes");
+    } catch (error) {
+      if (!(error instanceof QuorateError)) throw error;
+      if (error.outcome === "not-applied" && before.some(([code, generation]) => code.generation !== generation))
+        this.#reportViolation("a reload that is not applied changes no node", error.message);
+      count("reload that failed");
+    }
+  }
+
+  async #deploy(unit: string, version: Version): Promise<void> {
     if (workerNames.includes(unit)) return this.#startWorker(unit, version);
     const { cluster, time } = this.#context.simulation;
     const node = cluster.node(unit);
     this.#nodes.deploy(unit, version);
     // A node that is down gets the code when it starts.
     if (!node.owner.alive) return;
+    const { code } = this.#nodes.servicesOf(unit);
+    if (this.#stream.chance(0.5)) {
+      this.#context.count("reload of one node");
+      return await code.reload({ force: true });
+    }
     cluster.crash(node, `to run version ${version}`);
     await time.sleep(this.#stream.between(1, 100));
     cluster.start(node);

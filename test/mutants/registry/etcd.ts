@@ -1,0 +1,142 @@
+import { type Killer, type Mutant, byTest } from "../mutant.ts";
+
+const source = "apps/etcd/src";
+const logTests = `${source}/log/replicated-log.test.ts`;
+const gatewayTests = `${source}/gateway/gateway.test.ts`;
+const bySimulation: Killer = { by: "etcd-simulation", seeds: 100 };
+
+/** Mutants of the etcd gateway. */
+export const etcd: readonly Mutant[] = [
+  {
+    name: "etcd-position-overwritten",
+    rule: "E1",
+    breaks: "a gateway overwrites the entry that another wrote at the same position",
+    rewrites: [
+      {
+        file: "packages/log/src/ring.ts",
+        from: "if (slot.stage >= stage) return slot;",
+        to: "if (slot.stage > stage) return slot;",
+      },
+    ],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-lost-race-ignored",
+    rule: "E1",
+    breaks: "a gateway applies its own entry although another won the position",
+    rewrites: [{ file: `${source}/log/storage.ts`, from: "stored === slot ? entry", to: "true ? entry" }],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-delayed-batch-written-again",
+    rule: "E2",
+    breaks: "the writer does not look for a forwarded batch in the entries since it was sent",
+    rewrites: [{ file: `${source}/log/sequencer.ts`, from: "batchIds.includes(batch.id)", to: "false" }],
+    killer: byTest(logTests, "is not applied again"),
+  },
+  {
+    name: "etcd-skipped-batch-written-again",
+    rule: "E2",
+    breaks: "a gateway retries a batch that may be in the entries that it skipped",
+    rewrites: [{ file: `${source}/log/replicated-log.ts`, from: "proposals.dropInDoubt()", to: "{}" }],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-forwarded-batch-not-applied",
+    rule: "E2",
+    breaks: "a forwarded batch without a response is reported as not applied",
+    rewrites: [
+      {
+        file: `${source}/log/sequencer.ts`,
+        from: "response?.isDeclined === true",
+        to: "response?.isDeclined !== false",
+      },
+    ],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-writer-reads-locally",
+    rule: "E3",
+    breaks: "the gateway that wrote last serves reads without finding the end of the log",
+    rewrites: [{ file: `${source}/gateway/kv.ts`, from: "!request.serializable", to: "!replica.status.isWriter" }],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-watch-starts-stale",
+    rule: "E3",
+    breaks: "a watch starts at the gateway's local revision",
+    rewrites: [
+      { file: `${source}/gateway/watch-stream.ts`, from: "request.cancelRequest ? undefined", to: "true ? undefined" },
+    ],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-trim-ahead-of-checkpoint",
+    rule: "E4",
+    breaks: "entries are discarded before a checkpoint covers them",
+    rewrites: [
+      {
+        file: `${source}/log/checkpointer.ts`,
+        from: "storage.trim(manifest.position,",
+        to: "storage.trim(state.position,",
+      },
+    ],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-sweep-drops-needed-tombstone",
+    rule: "E4",
+    breaks: "a sweep drops a deletion that was compacted after the sweep began",
+    rewrites: [
+      {
+        file: `${source}/store/state.ts`,
+        from: "kv.modRevision >= compactedAtStart",
+        to: "kv.modRevision >= this.compactRevision",
+      },
+    ],
+    killer: byTest(`${source}/store/restore.test.ts`, "keeps a tombstone"),
+  },
+  {
+    name: "etcd-no-reload-after-sweep",
+    rule: "E4",
+    breaks: "a gateway that lags behind a sweep keeps its state",
+    rewrites: [
+      {
+        file: `${source}/log/reader.ts`,
+        from: "this.#state.position < manifest.sweptThrough",
+        to: "this.#state.position === 0",
+      },
+    ],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-expiry-ignores-renewal",
+    rule: "E5",
+    breaks: "an expiry ends a lease that was renewed after it was proposed",
+    rewrites: [{ file: `${source}/store/execute.ts`, from: "?.renewedAt === renewedAt", to: " !== undefined" }],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-outage-expires-leases",
+    rule: "E5",
+    breaks: "leases expire as soon as an outage ends",
+    rewrites: [{ file: `${source}/gateway/lease-expiry.ts`, from: "now - this.#checkedAt < outageMsMin", to: "true" }],
+    killer: byTest(gatewayTests, "can be renewed after"),
+  },
+  {
+    name: "etcd-restore-continues-revisions",
+    rule: "E6",
+    breaks: "a restored namespace continues at the revision of its backup",
+    rewrites: [{ file: `${source}/gateway/open-log.ts`, from: "Date.now() * 1_000", to: "0" }],
+    killer: bySimulation,
+  },
+  {
+    name: "etcd-restore-follows-original",
+    rule: "E6",
+    breaks: "a gateway of a restored cluster exchanges entries with one of the original",
+    rewrites: [
+      { file: `${source}/gateway/open-log.ts`, from: "!tag.equals(request.subarray(0, tag.length))", to: "false" },
+    ],
+    killer: byTest(gatewayTests, "a restore reuses no revision"),
+  },
+];
