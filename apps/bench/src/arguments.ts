@@ -27,11 +27,12 @@ Benchmark quorate against etcd and the limits of this machine. A cell is one wor
 
   --quick          run put, get, read-modify-write and the application workloads once (about two minutes)
   --full           run all cells (several hours); cells completed by an earlier run are skipped
-  --compare A,B,…  compare A with the other systems on fresh clusters; a system is "current", "etcd", a release
-                   (0.3.0), a git revision, or the path of a built checkout; has its own cells (see --list)
+  --compare A,B,…  compare A with the other systems on fresh clusters; a system is "current", "gateway", "etcd",
+                   "restate", a release (0.3.0), a git revision, or the path of a built checkout;
+                   has its own cells (see --list)
   --only PATTERN   run only the cells whose name matches PATTERN; * is a wildcard; repeatable
   --repetitions N  number of interleaved measurements per cell (default: 5, or 1 with --quick;
-                   with --compare: 6, or 2 with --quick)
+                   with --compare: 6, or 2 with --quick; for actors/*: 2, or 1 with --quick)
   --results DIR    directory for the table, JSON and chart (default: apps/bench/results)
   --list           list the cells and exit
   --help           show this help

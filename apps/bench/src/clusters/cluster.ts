@@ -29,6 +29,8 @@ export interface StoreNode {
 export interface StoreCluster extends AsyncDisposable {
   readonly system: System;
   readonly nodes: readonly StoreNode[];
+  /** Other processes whose CPU time counts as the cluster's. */
+  readonly gatewayPids?: readonly number[];
   /** The leader, or the first node if the system has no leader. */
   leader(): Promise<StoreNode>;
   /** Stops the nodes and removes their data. */

@@ -37,14 +37,15 @@ export async function measureUsage<Result>(
   cluster: StoreCluster,
   task: () => Promise<Result>,
 ): Promise<Usage & { readonly result: Result }> {
-  const pids = cluster.nodes.map(({ pid }) => pid);
+  const pids = [...cluster.nodes.map(({ pid }) => pid), ...(cluster.gatewayPids ?? [])];
   const before = (await scrapeMetrics(cluster)).join("\n");
   const [cpuBefore, startedAt] = [await totalCpuSeconds(pids), performance.now()];
   const result = await task();
   const seconds = (performance.now() - startedAt) / 1_000;
   const cpuSeconds = (await totalCpuSeconds(pids)) - cpuBefore;
   const after = (await scrapeMetrics(cluster)).join("\n");
-  const meanIncrease = (parse: (text: string) => number): number => (parse(after) - parse(before)) / pids.length;
+  const meanIncrease = (parse: (text: string) => number): number =>
+    (parse(after) - parse(before)) / cluster.nodes.length;
   return {
     result,
     rounds: meanIncrease((text) => parseReplicationWork(text, cluster.system).rounds),

@@ -28,6 +28,12 @@ export async function totalCpuSeconds(pids: readonly number[]): Promise<number> 
   return all.reduce((sum, one) => sum + one, 0);
 }
 
+/** These processes and the children of their main threads. */
+export async function withChildren(pids: readonly number[]): Promise<readonly number[]> {
+  const lists = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/task/${pid}/children`, "latin1")));
+  return [...pids, ...lists.flatMap((list) => list.match(/\d+/g) ?? []).map(Number)];
+}
+
 async function readCpuSeconds(pid: number): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, "latin1");
   // The command name, in parentheses, may contain any character, so split only the fields after it.

@@ -7,7 +7,7 @@ export interface QuorateOptions extends ClusterOptions {
   /** Whether the last member is a witness. */
   readonly hasWitness?: boolean;
   /** The state machine that the nodes load. Default: `tally`. */
-  readonly machine?: "tally" | "mailbox" | "none";
+  readonly machine?: "tally" | "mailbox" | "actors" | "none";
   /** The `quorate` script of another build. */
   readonly script?: string;
   /** Added to the environment of every node. */

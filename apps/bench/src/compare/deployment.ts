@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { StoreCluster } from "../clusters/cluster.ts";
 import { measureUsage, type Usage } from "../clusters/counters.ts";
 import { startEtcd } from "../clusters/etcd.ts";
+import { startGateways } from "../clusters/gateways.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import type { DriverOptions } from "../generators/driver.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
@@ -22,9 +23,9 @@ export interface Run {
 }
 
 /** A fresh three-node cluster of one system, with its load generators. */
-export interface Deployment {
+export interface Deployment<Cell = Workload> {
   /** Preloads the workload's keys if this is its first run. */
-  measure(workload: Workload, run: Run): Promise<Pick<Sample, "metrics" | "errors">>;
+  measure(workload: Cell, run: Run): Promise<Pick<Sample, "metrics" | "errors">>;
   /** May be called more than once. */
   close(): Promise<void>;
 }
@@ -40,14 +41,15 @@ export async function deploy(system: ComparedSystem, environment: Environment): 
   for (const one of cluster.nodes) {
     for (const other of cluster.nodes) proxies?.delay(one.name, other.name, ROUND_TRIP_MS / 2);
   }
-  const generators = new Map<number, Generator>();
+  const generators = new Map<string, Generator>();
   const preloaded = new Set<string>();
   return {
-    async measure({ id, operation, callers, clients, keys: count }, run) {
+    async measure({ id, operation, callers, clients, firstNode = 0, keys: count }, run) {
+      const range = [firstNode, firstNode + clients] as const;
       const generator =
-        generators.get(clients) ??
-        (await startGenerator((await driversFor(system, environment, cluster)).slice(0, clients)));
-      generators.set(clients, generator);
+        generators.get(range.join()) ??
+        (await startGenerator((await driversFor(system, environment, cluster)).slice(...range)));
+      generators.set(range.join(), generator);
       const keys: Keys = { prefix: id, count };
       if (!preloaded.has(id)) await generator.preload({ ...PRELOAD, keys });
       preloaded.add(id);
@@ -77,11 +79,12 @@ export async function deploy(system: ComparedSystem, environment: Environment): 
 }
 
 function startCluster(
-  { build }: ComparedSystem,
+  { build, gatewayScript }: ComparedSystem,
   environment: Environment,
   proxies: PeerProxies | undefined,
 ): Promise<StoreCluster> {
   const options = { members: 3, ...(proxies && { proxies }) };
+  if (gatewayScript !== undefined) return startGateways(gatewayScript, options);
   if (build === undefined) return startEtcd(options);
   const hook = new URL(`./short-record-ttl${extname(import.meta.url)}`, import.meta.url);
   const nodeOptions = `${process.env["NODE_OPTIONS"] ?? ""} --import=${hook.href}`;
@@ -105,7 +108,7 @@ async function driversFor(
 }
 
 /** The counts that only quorate reports, for an average node. */
-function countsPerOperation({ increaseOf, seconds }: Usage, perSecond: number): Sample["metrics"] {
+export function countsPerOperation({ increaseOf, seconds }: Usage, perSecond: number): Sample["metrics"] {
   if (perSecond === 0) return {};
   const perOperation = (metric: string): number => increaseOf(metric) / seconds / perSecond;
   return {

@@ -14,7 +14,7 @@ export interface Timing extends Omit<Run, "seed"> {
 export interface Rotation extends Timing {
   readonly systems: readonly ComparedSystem[];
   readonly deploy: (system: ComparedSystem, environment: Environment) => Promise<Deployment>;
-  readonly record: (workload: Workload, sample: Sample) => void;
+  readonly record: (workload: Pick<Workload, "id">, sample: Sample) => void;
 }
 
 /** Enough concurrency for V8 to optimize the hot paths, even if the workload itself has less. */
@@ -53,7 +53,12 @@ export async function runRepetition(
   }
 }
 
-async function warmUpJit(deployment: Deployment, workloads: readonly Workload[], totalMs: number): Promise<void> {
+/** Runs each workload for an equal share of `totalMs`, and discards the results. */
+export async function warmUpJit<Cell extends Pick<Workload, "callers">>(
+  deployment: Deployment<Cell>,
+  workloads: readonly Cell[],
+  totalMs: number,
+): Promise<void> {
   for (const workload of workloads) {
     const callers = Math.max(JIT_CALLERS_MIN, workload.callers);
     await deployment.measure({ ...workload, callers }, { warmUpMs: 0, measureMs: totalMs / workloads.length, seed: 0 });

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import type { RestateInstallation } from "../actors/restate.ts";
 import { UsageError } from "../arguments.ts";
 import { findTools, firstOutputLine } from "../report/machine-facts.ts";
 
@@ -11,12 +12,17 @@ export interface ComparedSystem {
   /** As given on the command line. */
   readonly name: string;
   readonly version: string;
-  /** The server and client of a quorate build. Undefined for etcd. */
+  /** The server and client of a quorate build. Undefined for other systems. */
   readonly build: { readonly script: string; readonly clientModule: string } | undefined;
+  /** The `quorate-etcd` script, if clients connect through gateways. */
+  readonly gatewayScript?: string;
+  readonly restate?: RestateInstallation;
 }
 
 const releaseCommits: ReadonlyMap<string, string> = new Map([["0.3.0", "6ac90b2f"]]);
 const repository = resolve(import.meta.dirname, "../../../..");
+/** The cache is outside the repository, where the workspace's tools would find a second copy of every package. */
+const cache = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate-bench");
 const BUILD_TIMEOUT_MS = 15 * 60_000;
 
 /** Finds a system, and builds it if it is a revision that is not cached. Throws a {@link UsageError} if there is none. */
@@ -26,6 +32,14 @@ export function resolveSystem(name: string, log: (line: string) => void): Compar
     if (version === undefined) throw new UsageError("--compare: etcd is not on the PATH (Debian package: etcd-server)");
     return { name, version, build: undefined };
   }
+  if (name === "restate") return findRestate();
+  if (name === "gateway")
+    return {
+      ...resolveSystem("current", log),
+      name,
+      build: undefined,
+      gatewayScript: join(repository, "apps/etcd/dist/main.js"),
+    };
   const checkout = findCheckout(name, log);
   const [script, client] = [join(checkout, "apps/node/dist/main.js"), join(checkout, "packages/client/dist/index.js")];
   if (!existsSync(script) || !existsSync(client))
@@ -34,19 +48,32 @@ export function resolveSystem(name: string, log: (line: string) => void): Compar
   return { name, version, build: { script, clientModule: pathToFileURL(client).href } };
 }
 
+function findRestate(): ComparedSystem {
+  const folder = resolve(process.env["BENCH_RESTATE_DIR"] || join(cache, "restate"));
+  const scope = join(folder, "node_modules/@restatedev");
+  const server = join(scope, `restate-server-${process.platform}-${process.arch}/bin/restate-server`);
+  const sdk = join(scope, "restate-sdk");
+  const version = firstOutputLine(server, ["--version"]);
+  if (version !== undefined && existsSync(sdk))
+    return { name: "restate", version, build: undefined, restate: { server, sdk } };
+  const packages = "@restatedev/restate-server@1.8.1 @restatedev/restate-sdk@1.17.2";
+  throw new UsageError(
+    `--compare: Restate is not installed; run: npm install --ignore-scripts --prefix "${folder}" ${packages}`,
+  );
+}
+
 function findCheckout(name: string, log: (line: string) => void): string {
   if (name === "current") return repository;
   if (/^[./]/.test(name)) return resolve(name);
   const revision = `${releaseCommits.get(name) ?? name}^{commit}`;
   const commit = firstOutputLine("git", ["-C", repository, "rev-parse", "--verify", "--end-of-options", revision]);
   if (commit !== undefined) return buildCommit(commit, log);
-  const expected = `"current", "etcd", a release or revision in this clone's history, or a path that starts with / or .`;
+  const expected = `"current", "gateway", "etcd", "restate", a release or revision in this clone's history, or a path that starts with / or .`;
   throw new UsageError(`--compare: a system must be ${expected}, got ${JSON.stringify(name)}`);
 }
 
-/** The cache is outside the repository, where the workspace's tools would find a second copy of every package. */
 function buildCommit(commit: string, log: (line: string) => void): string {
-  const checkout = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate-bench", commit);
+  const checkout = join(cache, commit);
   const builtMarker = join(checkout, ".git", "built");
   if (existsSync(builtMarker)) return checkout;
   log(`building ${commit} in ${checkout}`);

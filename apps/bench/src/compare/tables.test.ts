@@ -25,3 +25,15 @@ it("every ratio between workloads names existing workloads", () => {
     expect.arrayContaining(workloadRatios.flatMap(({ of, to }) => [of, to])),
   );
 });
+
+it("formatComparison judges the goals of the systems that were measured", () => {
+  const latencyOf = (system: string, p50Ms: number) => ({ ...createSample(system, 1, 1), metrics: { p50Ms } });
+  const samples = new Map([
+    ["actors/workflows", [...samplesOf("ours", [300]), ...samplesOf("restate", [100])]],
+    ["actors/workflow-latency", [latencyOf("ours", 30), latencyOf("restate", 20)]],
+  ]);
+  const text = formatComparison(samples, ["ours", "restate"]);
+  expect(text).toMatch(/^actors\/workflows: throughput vs restate +at least 3\.00 +3\.00 .* met$/m);
+  expect(text).toMatch(/^actors\/workflow-latency: p50 vs restate +at most 1\.00 +1\.50 .* MISSED$/m);
+  expect(text).not.toContain("0.3.0");
+});

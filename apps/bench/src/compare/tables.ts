@@ -10,6 +10,7 @@ import {
   type Series,
   sumErrors,
 } from "../samples/statistics.ts";
+import { goals } from "./goals.ts";
 import { workloadRatios } from "./workloads.ts";
 
 /** The samples of a comparison, by workload. */
@@ -29,9 +30,10 @@ const columns: readonly (readonly [heading: string, metric: string, format: (val
   ["keys/op", "addedKeys", twoDecimals],
 ];
 
-/** Formats the medians, the throughput of the first system relative to the others, and the ratios between workloads. */
+/** Formats the medians, the first system's relative throughput, the ratios between workloads, and the goals. */
 export function formatComparison(samples: Samples, systems: readonly string[]): string {
-  return [mediansRows(samples, systems), systemRatioRows(samples, systems), workloadRatioRows(samples, systems)]
+  return [mediansRows, systemRatioRows, workloadRatioRows, goalRows]
+    .map((rowsOf) => rowsOf(samples, systems))
     .filter((rows) => rows.length > 1)
     .map(formatTable)
     .join("\n\n");
@@ -71,6 +73,21 @@ function workloadRatioRows(samples: Samples, systems: readonly string[]): string
       ];
     });
   return [["ratio: median (min-max)", ...systems], ...rows];
+}
+
+function goalRows(samples: Samples, [subject = ""]: readonly string[]): string[][] {
+  const rows = goals.flatMap(({ cell, peer, metric, ratio }) => {
+    const seriesOf = (system: string): Series => metricSeries(samples.get(cell) ?? [], system, metric);
+    const ratios = divideSeries(seriesOf(subject), seriesOf(peer));
+    const measured = median([...ratios.values()]);
+    if (measured === undefined || peer === subject) return [];
+    const [name, bound, isMet] =
+      metric === "p50Ms" ? ["p50", "at most", measured <= ratio] : ["throughput", "at least", measured >= ratio];
+    return [
+      [`${cell}: ${name} vs ${peer}`, `${bound} ${twoDecimals(ratio)}`, formatSpread(ratios), isMet ? "met" : "MISSED"],
+    ];
+  });
+  return [[`goals of ${subject}`, "goal", "median (min-max)", "result"], ...rows];
 }
 
 function formatSpread(series: Series): string {

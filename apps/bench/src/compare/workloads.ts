@@ -1,3 +1,4 @@
+import type { ActorOperation } from "../actors/load.ts";
 import type { Operation } from "../generators/load.ts";
 
 /** The kind of cluster that a workload needs. */
@@ -22,6 +23,8 @@ export interface Workload {
   readonly callers: number;
   /** The number of nodes that have a client. */
   readonly clients: 1 | 3;
+  /** The index of the first node that has a client. Default: 0, the leader. */
+  readonly firstNode?: number;
 }
 
 function defineWorkload(id: string, what: string, load: Omit<Workload, "id" | "title">): Workload {
@@ -63,6 +66,37 @@ export const workloads: readonly Workload[] = [
     ...idempotent,
     environment: "expiring",
   }),
+];
+
+/** The cells of a comparison that includes the etcd gateway. */
+export const gatewayWorkloads: readonly Workload[] = [
+  defineWorkload("gateway/put", "puts of 3,000 keys", { ...busy, operation: "put" }),
+  defineWorkload("gateway/get", "gets of 3,000 keys", { ...busy, operation: "get" }),
+  defineWorkload("gateway/put-latency", "puts of 300 keys", { ...sequential, operation: "put" }),
+  defineWorkload("gateway/forwarded-latency", "forwarded puts of 300 keys", {
+    ...sequential,
+    operation: "put",
+    firstNode: 1,
+  }),
+];
+
+/** A cell of a comparison of actor systems. */
+export interface ActorWorkload extends Pick<Workload, "id" | "title" | "callers"> {
+  readonly environment: "actors";
+  readonly operation: ActorOperation;
+}
+
+function defineActorWorkload(id: string, what: string, operation: ActorOperation, callers: number): ActorWorkload {
+  const title = `${what}, ${callers === 1 ? "sequential" : `${callers} callers`}`;
+  return { id, title, environment: "actors", operation, callers };
+}
+
+export const actorWorkloads: readonly ActorWorkload[] = [
+  defineActorWorkload("actors/calls", "calls to 1,000 instances", "call", 64),
+  defineActorWorkload("actors/hot", "calls to one instance", "hot", 64),
+  defineActorWorkload("actors/workflow-latency", "workflows of three effects", "workflow", 1),
+  defineActorWorkload("actors/workflows", "workflows of three effects", "workflow", 64),
+  defineActorWorkload("actors/messages", "messages from 1,000 instances to 100", "message", 64),
 ];
 
 /** A ratio between two workloads on the same cluster. */

@@ -1,0 +1,26 @@
+import type { StoreCluster } from "../clusters/cluster.ts";
+
+/** The application that every actor system implements. */
+export interface ActorDriver {
+  /** Increments a counter, and resolves with its new value. */
+  add(id: string): Promise<unknown>;
+  /** Like `add`, and also sends a message that increments the counter `to`. */
+  send(id: string, to: string): Promise<unknown>;
+  read(id: string): Promise<unknown>;
+  /** Runs a workflow whose three effects each double the value, and resolves with the result. */
+  runWorkflow(id: string, value: number): Promise<unknown>;
+}
+
+/** Three nodes, a process that runs the application's handlers, and a client of the first node. */
+export interface ActorSystem extends ActorDriver {
+  /** The processes of the nodes and the handlers. */
+  readonly pids: readonly number[];
+  /** Set if the nodes report their replication work. */
+  readonly cluster?: StoreCluster;
+}
+
+/** Registers a step of a system's shutdown. The steps run in reverse order, also if the system fails to start. */
+export type OnClose = (step: () => unknown) => void;
+
+/** The time limit for starting a system, and for finishing the work of a slice. */
+export const TIMEOUT_MS = 60_000;
