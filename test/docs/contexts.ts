@@ -118,6 +118,23 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       },
     },
   },
+  "docs/guides/etcd.md": {
+    programs: ["etcd", "etcdctl", "patroni"],
+    // PostgreSQL refuses to run as root, and leaves the process group. Namespaces hide the user and end it with the page.
+    setup: `patroni() {
+      HOME=$PWD exec unshare --map-user=65534 --map-group=65534 --pid --kill-child --mount-proc patroni "$@"
+    }`,
+    blocks: {
+      "kill -9": { before: "until quorate endpoint health >&2; do sleep 0.5; done" },
+      "member list": { prints: /started, g3, .*https:\/\/127.0.0.1:2373/ },
+      "--restore": { prints: /^hello$/m },
+      "migrate.out": {
+        before: `etcd --unsafe-no-fsync --log-level error &
+          until etcdctl put origin etcd >/dev/null; do kill -0 $!; done`,
+      },
+      "--finish": { after: "etcdctl --endpoints 127.0.0.1:2375 get origin", prints: /^origin\netcd$/m },
+    },
+  },
   "docs/guides/grpc.md": {
     programs: ["grpcurl", "python-grpc-tools-protoc"],
     blocks: {
@@ -181,7 +198,13 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "election.observe": { until: "undefined" },
     },
   },
-  "docs/guides/actors.md": {
+  "docs/guides/deploying-machines.md": {
+    blocks: { "quorate machines check": { before: "start_node --machines ledger.ts", prints: /voter, ledger, 2, / } },
+  },
+  "docs/guides/results.md": {
+    blocks: { "quorate wait": { before: "start_node --machines report.ts", prints: /"pages": ?3[^]*report\.pdf/ } },
+  },
+  "docs/guides/effects.md": {
     programs: ["jq"],
     blocks: {
       "/v1/effects/signup/poll": { before: "start_node --machines signup.ts", prints: /sent as receipt 1/ },
@@ -209,7 +232,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   },
   "examples/shop/README.md": {
     blocks: {
-      "vitest run": { prints: /\b6 passed/ },
+      "vitest run": { prints: /\b9 passed/ },
       "quorate dev": {
         replace: ["node worker.ts &", "node worker.ts >worker.log &"],
         after: "await_output mail worker.log $!; cat worker.log",

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, it } from "vitest";
@@ -7,6 +7,7 @@ import { packAll } from "../../tools/pack/pack.ts";
 import { run } from "../../tools/run.ts";
 import { catalogVersion, root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
+import { removeInstallations } from "../support/installations.ts";
 import { readPages } from "./blocks.ts";
 import { contexts } from "./contexts.ts";
 import { stepMarker, buildScript } from "./script.ts";
@@ -42,7 +43,7 @@ beforeAll(async () => {
 }, 3 * deadlineMs);
 
 // Deleting all the installed packages can take minutes on a slow disk.
-afterAll(() => rmSync(folder, { recursive: true, force: true }), 3 * deadlineMs);
+afterAll(() => removeInstallations(folder), 3 * deadlineMs);
 
 const pages = [...readPages()]
   .map(([page, blocks]) => ({ page, steps: buildSteps(page, blocks).filter(isExecuted) }))
