@@ -4,6 +4,7 @@ import { type Plugin, defineConfig } from "vitest/config";
 import { chosenMutant, rewriteSource } from "./test/mutants/rewriting.ts";
 import { folders } from "./tools/layout.ts";
 import { chooseSeed } from "./tools/seed.ts";
+import { backgroundFiles, installFiles, SlowFirstSequencer } from "./tools/test-schedule.ts";
 
 // Workspace packages resolve to their sources, so no test needs a build of what it tests.
 const conditions = ["@quorate/source", "module", "node", "development|production"];
@@ -48,6 +49,9 @@ const realProcesses = {
   sequence: { groupOrder: 1 },
 };
 
+/** A background test gets little CPU time while other tests are busy, so its duration says nothing about it. */
+const background = { maxWorkers: 1, testTimeout: 3_600_000, hookTimeout: 3_600_000, sequence: { groupOrder: 2 } };
+
 export default defineConfig({
   plugins: mutant === undefined ? [] : [mutation],
   resolve: { conditions },
@@ -57,6 +61,7 @@ export default defineConfig({
     fsModuleCache: mutant === undefined,
     exclude: excluded,
     execArgv: ["--conditions=@quorate/source"],
+    sequence: { sequencer: SlowFirstSequencer },
     pool: "forks",
     teardownTimeout: 5_000,
     setupFiles: ["tools/test-setup.ts"],
@@ -75,8 +80,18 @@ export default defineConfig({
         },
       },
       { extends: true, test: { name: "cluster", include: ["test/**/*.test.ts"], exclude: long, ...realProcesses } },
-      { extends: true, test: { name: "long-unit", include: longUnit, ...units } },
-      { extends: true, test: { name: "long-cluster", include: longCluster, ...realProcesses } },
+      { extends: true, test: { name: "long-unit", include: longUnit, exclude: [...backgroundFiles], ...units } },
+      {
+        extends: true,
+        test: {
+          name: "long-cluster",
+          include: longCluster,
+          exclude: [...backgroundFiles, ...installFiles],
+          ...realProcesses,
+        },
+      },
+      { extends: true, test: { name: "long-background", include: [...backgroundFiles], ...background } },
+      { extends: true, test: { name: "long-install", include: [...installFiles], ...background } },
     ],
   },
 });

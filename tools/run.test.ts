@@ -1,3 +1,4 @@
+import { getPriority } from "node:os";
 import { describe, expect, it } from "vitest";
 import { run } from "./run.ts";
 
@@ -26,6 +27,11 @@ describe("running a command", () => {
     const ended = await run("sh", ["-c", "setsid sleep 8 & exit 5"], { deadlineMs: 9_000 });
     expect(ended.code).toBe(5);
   }, 6_000);
+
+  it("lowers its priority on request", async () => {
+    const ended = await run(process.execPath, ["-p", "os.getPriority()"], { deadlineMs: 30_000, niceness: 1 });
+    expect(Number(ended.stdout)).toBe(Math.min(getPriority() + 1, 19));
+  });
 
   it("returns 127 if the command does not exist", async () => {
     expect((await run("/nowhere/at-all", [], { deadlineMs: 9_000 })).code).toBe(127);

@@ -8,9 +8,9 @@ import { root } from "./workspace.ts";
 
 const from = process.env["SEED"] ?? "1";
 const seeds = 2_000;
-const deadlineMs = 20 * 60_000;
+const deadlineMs = 60 * 60_000;
 
-it(`${seeds} simulated clusters violate no invariant`, { timeout: deadlineMs + 10_000 }, async () => {
+it(`${seeds} simulated clusters violate no invariant`, async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-seeds-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "progress.json");

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { countTests } from "./test-run.ts";
+import { countTests, formatSlowestFiles } from "./test-run.ts";
+import { root } from "./workspace.ts";
 
 function reportJson(change: object): string {
   const good = {
@@ -12,6 +13,11 @@ function reportJson(change: object): string {
   };
   return JSON.stringify({ ...good, ...change });
 }
+
+it("formatSlowestFiles lists the slowest files first", () => {
+  const testResults = [2, 30, 4].map((n) => ({ name: `${root}/${n}.ts`, startTime: 500, endTime: n * 1_000 }));
+  expect(formatSlowestFiles(reportJson({ testResults }), 2)).toBe("    29.5 s  30.ts\n     3.5 s  4.ts");
+});
 
 describe("countTests", () => {
   it("reads the numbers of passed, failed and skipped tests from the report", () => {

@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { run } from "./run.ts";
 import { root } from "./workspace.ts";
 
@@ -26,6 +26,8 @@ interface Report {
 interface FileReport {
   readonly name: string;
   readonly status: string;
+  readonly startTime: number;
+  readonly endTime: number;
   readonly assertionResults: readonly { readonly fullName: string; readonly status: string }[];
 }
 
@@ -68,17 +70,50 @@ function failuresOf({ name, status, assertionResults }: FileReport): readonly st
   return assertionResults.filter((test) => test.status === "failed").map(({ fullName }) => `${name}: ${fullName}`);
 }
 
-/** The projects of vitest.config.ts that each suite runs, and its deadline. */
+/** Lists the files of a report whose tests took longest. */
+export function formatSlowestFiles(text: string, count: number): string {
+  return (JSON.parse(text) as Report).testResults
+    .map(({ name, startTime, endTime }) => ({ name, seconds: (endTime - startTime) / 1_000 }))
+    .toSorted((one, other) => other.seconds - one.seconds)
+    .slice(0, count)
+    .map(({ name, seconds }) => `${seconds.toFixed(1).padStart(8)} s  ${relative(root, name)}`)
+    .join("\n");
+}
+
+/** One vitest process, which runs these projects of vitest.config.ts. */
+interface VitestRun {
+  readonly projects: readonly string[];
+  readonly deadlineMs: number;
+  readonly niceness?: number;
+}
+
+/** The processes of a suite run concurrently. */
 const suites = {
-  quick: { projects: ["pure", "unit", "cluster"], deadlineMs: 20 * 60_000 },
-  long: { projects: ["long-unit", "long-cluster"], deadlineMs: 75 * 60_000 },
-};
+  quick: [{ projects: ["pure", "unit", "cluster"], deadlineMs: 20 * 60_000 }],
+  long: [
+    { projects: ["long-unit", "long-cluster"], deadlineMs: 75 * 60_000 },
+    // A tenth of the normal CPU share. With less, vitest could time out while it starts a worker.
+    { projects: ["long-background"], deadlineMs: 75 * 60_000, niceness: 10 },
+    { projects: ["long-install"], deadlineMs: 75 * 60_000 },
+  ],
+} satisfies Record<string, readonly VitestRun[]>;
+
+const SLOWEST_SHOWN = 20;
 
 /** Runs a suite with this seed, printing a line for each file as it ends, and counts its tests. */
 export async function runTests(suite: keyof typeof suites, seed: number): Promise<TestCount> {
+  const counts = await Promise.all(suites[suite].map((one) => runVitest(one, seed)));
+  return counts.reduce((sum, count) => ({
+    passed: sum.passed + count.passed,
+    failed: sum.failed + count.failed,
+    skipped: sum.skipped + count.skipped,
+    failures: [...sum.failures, ...count.failures],
+  }));
+}
+
+async function runVitest({ projects, ...limits }: VitestRun, seed: number): Promise<TestCount> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-tests-"));
   const file = join(folder, "report.json");
-  const { projects, deadlineMs } = suites[suite];
   const reporting = [
     "--reporter=default",
     "--silent=passed-only",
@@ -91,13 +126,20 @@ export async function runTests(suite: keyof typeof suites, seed: number): Promis
       join(root, "node_modules/.bin/vitest"),
       ["run", "--allowOnly=false", ...projects.map((name) => `--project=${name}`), ...reporting],
       {
-        deadlineMs,
+        ...limits,
         // Nodes start hundreds of times, and the compile cache avoids recompiling their code after the first start.
         env: { NODE_COMPILE_CACHE: join(folder, "compiled"), SEED: String(seed) },
         onOutput: (text) => process.stdout.write(text),
       },
     );
-    return countTests(readReport(file), code, process.env["CI"] === "true");
+    const report = readReport(file);
+    const count = countTests(report, code, process.env["CI"] === "true");
+    if (report !== undefined && count.passed > 0) {
+      console.log(
+        `slowest files of ${projects.join(", ")}, without their setup:\n${formatSlowestFiles(report, SLOWEST_SHOWN)}`,
+      );
+    }
+    return count;
   } finally {
     rmSync(folder, { recursive: true, maxRetries: 5 });
   }

@@ -154,7 +154,7 @@ async function setUpLiveView(page: Page, cluster: Cluster): Promise<void> {
     .waitFor();
 }
 
-/** Shows an open order, a paid one whose mail has failed, and one that is sold out. */
+/** Shows two open orders, and a paid one whose mail has failed. */
 async function setUpInstancesView(page: Page, cluster: Cluster): Promise<void> {
   const panel = region(page, "State machine instances");
   await withClient({ endpoints: cluster.endpoints("n1") }, async (client) => {
@@ -163,12 +163,12 @@ async function setUpInstancesView(page: Page, cluster: Cluster): Promise<void> {
       email: () => reject("BOUNCED", {}, "the mailbox is full"),
     };
     client.work("order", handlers, { onError: () => {} });
-    await client.machine("article", "tea").execute("supply", { count: 5, priceCents: 450 });
+    await client.machine("article", "tea").execute("supply", { count: 6, priceCents: 450 });
     await panel.getByRole("combobox", { name: "Machine" }).selectOption("order");
     for (const id of ["1001", "1002", "1003"]) {
       await client.machine("order", id).execute("place", { sku: "tea", count: 2, email: "buyer@example.com" });
       const row = panel.getByRole("row").filter({ has: page.getByRole("button", { name: id }) });
-      await row.getByText(/"(open|sold-out)"/).waitFor();
+      await row.getByText(/"open"/).waitFor();
     }
     await client.machine("order", "1001").execute("pay", { card: "4242" });
     await page.getByText("the mailbox is full").waitFor();

@@ -163,7 +163,7 @@ describe("searchForViolation", () => {
     }
   });
 
-  it("reaches the same client states as a search without state-space reduction", { timeout: 60_000 }, () => {
+  it("reaches the same client states as a search without state-space reduction", () => {
     const compiled = compilePreset("launch", { generals: 1 });
     const options = { giveUps: 1, counterMax: 3 };
     const plain = observeWithoutReductions(compiled, options);
