@@ -119,7 +119,7 @@ class Builder {
         child === undefined ? cancel(id) : limitByFuel(sendTo(child, event, options)),
         enqueueActions(({ context, enqueue }) => {
           if (context["fuel"] <= 0) return;
-          enqueue(spend as never);
+          enqueue.assign({ fuel: context["fuel"] - 1 });
           enqueue.stopChild("spawned");
           enqueue.spawnChild(kind, { id: "spawned", input: inputOf("spawned", kind === "child") });
         }),
@@ -139,7 +139,7 @@ function inputOf(id: string, isChild: boolean) {
 function limitByFuel(action: unknown) {
   return enqueueActions(({ context, enqueue }) => {
     if (context["fuel"] <= 0) return;
-    enqueue(spend as never);
+    enqueue.assign({ fuel: context["fuel"] - 1 });
     enqueue(action as never);
   });
 }

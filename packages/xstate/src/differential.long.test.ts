@@ -113,7 +113,7 @@ class Builder {
         }),
         enqueueActions(({ context, enqueue }) => {
           if (context["fuel"] <= 0) return;
-          enqueue(spend as never);
+          enqueue.assign({ fuel: context["fuel"] - 1 });
           enqueue(raise(event, options));
         }),
         cancel(id),
