@@ -3,7 +3,7 @@ import type { Replica } from "./replica.ts";
 
 /** The interval of {@link LeaseExpiry.check}. */
 export const expiryIntervalMs = 250;
-/** A longer time between two successful checks is an outage, which does not count toward any TTL. */
+/** A longer time between two successful checks is an outage, which counts as only one interval toward a TTL. */
 const outageMsMin = 1_500;
 /** How long holders and their gateways get to reconnect after an outage. */
 const graceMs = 3_000;
@@ -42,8 +42,8 @@ export class LeaseExpiry {
     if (replica.store.migration !== undefined) return;
     await this.#confirmAvailability();
     this.#advance();
-    if (this.#checkedAt < this.#graceEndsAt) return;
-    const delayMs = replica.status.isWriter ? 0 : standbyMs;
+    // The grace period only adds a delay. If it suspended expiry, frequent outages would keep every lease alive.
+    const delayMs = (replica.status.isWriter ? 0 : standbyMs) + (this.#checkedAt < this.#graceEndsAt ? graceMs : 0);
     const writes: Promise<unknown>[] = [];
     for (const [id, { renewedAt, endsAt }] of this.#countdowns) {
       if (endsAt + delayMs <= this.#availableMs) writes.push(replica.write({ leaseExpire: { id, renewedAt } }));
@@ -63,8 +63,9 @@ export class LeaseExpiry {
 
   #advance(): void {
     const now = performance.now();
-    if (now - this.#checkedAt < outageMsMin) this.#availableMs += now - this.#checkedAt;
-    else this.#graceEndsAt = now + graceMs;
+    const wasAvailable = now - this.#checkedAt < outageMsMin;
+    this.#availableMs += wasAvailable ? now - this.#checkedAt : expiryIntervalMs;
+    if (!wasAvailable) this.#graceEndsAt = now + graceMs;
     this.#checkedAt = now;
     const [countdowns, { leases }] = [this.#countdowns, this.#replica.store];
     for (const { id, ttl, renewedAt } of leases.values()) {
