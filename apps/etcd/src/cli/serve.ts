@@ -43,6 +43,7 @@ export async function serve(flags: ServeFlags): Promise<void> {
       clientUrls,
       peerUrl: clientUrls[0] as string,
       transport: peers.send,
+      isCongested: () => server.buffers.isCongested,
       onError: createErrorReporter(log, registry),
       onFatal: stopped.resolve,
       signal,

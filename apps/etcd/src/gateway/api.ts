@@ -20,6 +20,8 @@ export interface GatewayOptions {
   /** The URL at which the other gateways reach this one. The member id derives from it. */
   readonly peerUrl: string;
   readonly transport: PeerTransport;
+  /** Whether responses are piling up unsent. Large reads and watches then slow down. */
+  readonly isCongested?: (() => boolean) | undefined;
   /** Reports a failure of background work or of an attempt to open, which is retried. */
   readonly onError: (task: string, error: unknown) => void;
   /** Called at most once, after opening, if the cluster was replaced or the log is unreadable. The process must exit. */
@@ -59,7 +61,12 @@ export interface Calls {
   readonly alarm: Call<wire.AlarmRequest, wire.AlarmResponse>;
 }
 
-type Call<Request, Response> = (request: Request) => Promise<Response>;
+export interface CallContext {
+  /** Aborted when the client leaves or its deadline passes. Node.js creates it on first access, which is slow. */
+  readonly signal: AbortSignal;
+}
+
+type Call<Request, Response> = (request: Request, context?: CallContext) => Promise<Response>;
 
 /** The connection of a watch stream. */
 export interface WatchSink {

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { clientError, settle } from "../log/logs.test-support.ts";
+import { methods } from "../wire/methods.ts";
 import type { Gateway } from "./api.ts";
 import { TestCluster, bytes, call, openWatch, put, unreachable } from "./gateways.test-support.ts";
 
@@ -15,6 +16,32 @@ beforeEach(async () => {
 });
 
 describe("KV", () => {
+  it.each(["range", "txn"] as const)(
+    "congestion delays a large %s until it is canceled, but no small one",
+    async (name) => {
+      let isCongested = true;
+      const b = await cluster.open("b", { isCongested: () => isCongested });
+      await put(b, "k", 1_000_000);
+      const { encode, decode } = methods.range.request;
+      const requestRange = decode(encode({ key }));
+      const request = { ...requestRange, compare: [], success: [{ requestRange }], failure: [] };
+      let answered = 0;
+      const reads = Array.from({ length: 50 }, () => b.calls[name](request).then(() => answered++));
+      const leaving = new AbortController();
+      const abandoned = b.calls[name](request, leaving);
+      await call(b, "range", { key, keysOnly: true });
+      expect(answered).toBeLessThan(10);
+      leaving.abort();
+      await expect(abandoned).rejects.toThrow("aborted");
+      await advance(1_000);
+      expect(answered).toBeGreaterThan(10);
+      expect(answered).toBeLessThan(25);
+      isCongested = false;
+      await advance(50);
+      expect(answered).toBe(reads.length);
+    },
+  );
+
   it("a read-only transaction sees another gateway's write without a log entry", async () => {
     const b = await cluster.open("b");
     const revision = await put(a, "k");
@@ -34,6 +61,17 @@ describe("KV", () => {
 });
 
 describe("leases", () => {
+  it.each([300, 2_000])("expire although outages are only %i ms apart", async (upMs) => {
+    await call(a, "leaseGrant", { ttl: 3 });
+    for (let outage = 0; outage < 30; outage++) {
+      cluster.failure = () => unreachable;
+      await advance(2_500);
+      cluster.failure = () => undefined;
+      await advance(upMs);
+    }
+    expect(a.metrics.leases).toBe(0);
+  });
+
   it.each([true, false])("expire within a second after the TTL (the writer is up: %s)", async (isWriterUp) => {
     const b = await cluster.open("b");
     const { id } = await call(a, "leaseGrant", { ttl: 5 });

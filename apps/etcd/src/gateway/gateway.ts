@@ -10,6 +10,7 @@ import { leaseCalls } from "./leases.ts";
 import { maintenanceCalls } from "./maintenance.ts";
 import { Members, registrationIntervalMs } from "./members.ts";
 import { openLog, servePeer } from "./open-log.ts";
+import { Pacer } from "./pacer.ts";
 import { Replica, type StoreLog } from "./replica.ts";
 import { WatchHub } from "./watch-hub.ts";
 import { Stream } from "./watch-stream.ts";
@@ -53,10 +54,11 @@ class Services implements Gateway {
     this.#members = members;
     const replica = (this.#replica = new Replica(log, options));
     const expiry = new LeaseExpiry(replica);
-    this.#hub = new WatchHub(replica, () => log.wake());
+    // Watches and reads have separate pacers, so that events do not wait behind large lists.
+    this.#hub = new WatchHub(replica, new Pacer(options.isCongested), () => log.wake());
     this.#compactor = new Compactor(replica, options.compaction);
     this.calls = {
-      ...kvCalls(replica, options.maxTxnOps),
+      ...kvCalls(replica, new Pacer(options.isCongested), options.maxTxnOps),
       ...leaseCalls(replica, expiry),
       ...maintenanceCalls(replica, members, () => this.hasLeader),
     };

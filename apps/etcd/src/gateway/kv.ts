@@ -6,19 +6,34 @@ import {
   validateRange,
   validateTxn,
 } from "../store/validation.ts";
-import type { Calls } from "./api.ts";
+import type { RangeRequest, RangeResponse } from "../wire/messages.ts";
+import type { CallContext, Calls } from "./api.ts";
+import { type Pacer, keyCostBytes } from "./pacer.ts";
 import type { Replica } from "./replica.ts";
+
+// A range within both limits never waits behind larger ones.
+const smallRangeKeys = 64;
+const smallRangeBytes = 64 * 1_024;
 
 /** etcd's KV service. */
 export function kvCalls(
   replica: Replica,
+  pacer: Pacer,
   maxTxnOps = 128,
 ): Pick<Calls, "range" | "put" | "deleteRange" | "txn" | "compact"> {
+  const mustWait = (range: RangeRequest | undefined): boolean =>
+    !pacer.hasBudget && range !== undefined && isLarge(replica, range);
+  const charge = (bytes: number): void => pacer.spend(bytes > smallRangeBytes ? bytes : 0);
   return {
-    async range(request) {
+    async range(request, context) {
       validateRange(request);
       if (!request.serializable) await replica.sync();
-      return replica.withHeader(replica.store.range(request));
+      const read = () => {
+        const response = replica.store.range(request);
+        charge(costOf(response));
+        return replica.withHeader(response);
+      };
+      return mustWait(request) ? await readLater(pacer, read, context) : read();
     },
     async put(put) {
       validatePut(put);
@@ -28,12 +43,43 @@ export function kvCalls(
       validateDeleteRange(deleteRange);
       return await replica.write({ deleteRange });
     },
-    async txn(txn) {
+    async txn(txn, context) {
       validateTxn(txn, maxTxnOps);
       if (!isReadOnly(txn)) return await replica.write({ txn });
       if (!isSerializable(txn)) await replica.sync();
-      return replica.withHeader(replica.store.readTxn(txn));
+      const read = () => {
+        const response = replica.store.readTxn(txn);
+        charge(response.responses.reduce((sum, op) => sum + costOf(op.responseRange), 0));
+        return replica.withHeader(response);
+      };
+      const waits = [...txn.success, ...txn.failure].some((op) => mustWait(op.requestRange));
+      return waits ? await readLater(pacer, read, context) : read();
     },
     compact: (compact) => replica.write({ compact }),
   };
+}
+
+/** Estimates from the first keys at the current revision. */
+function isLarge({ store }: Replica, request: RangeRequest): boolean {
+  const limit = request.limit > 0 ? Math.min(request.limit, smallRangeKeys) : smallRangeKeys;
+  const sample = store.range({ ...request, limit, revision: 0, sortTarget: 0 });
+  return (sample.more && limit !== request.limit) || costOf(sample) > smallRangeBytes;
+}
+
+function costOf(response: RangeResponse | undefined): number {
+  return response?.kvs.reduce((sum, { key, value }) => sum + key.length + value.length + keyCostBytes, 0) ?? 0;
+}
+
+function readLater<Response>(pacer: Pacer, read: () => Response, context: CallContext | undefined): Promise<Response> {
+  return new Promise((resolve, reject) => {
+    const signal = context?.signal;
+    signal?.throwIfAborted();
+    // The read must spend its budget before the pacer starts the next one, so it cannot follow an `await`.
+    const task = (): void => resolve(new Promise((done) => done(read())));
+    pacer.defer(task);
+    signal?.addEventListener("abort", () => {
+      pacer.cancel(task);
+      reject(signal.reason as Error);
+    });
+  });
 }

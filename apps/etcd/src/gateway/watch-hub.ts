@@ -1,4 +1,5 @@
 import { IntervalTree } from "./interval-tree.ts";
+import type { Pacer } from "./pacer.ts";
 import type { Replica } from "./replica.ts";
 import type { Watcher } from "./watcher.ts";
 
@@ -6,14 +7,16 @@ import type { Watcher } from "./watcher.ts";
 export class WatchHub {
   /** The streams to flush at the end of the dispatch. */
   readonly ready: Set<{ flush(): void }> = new Set();
+  readonly pacer: Pacer;
   readonly #replica: Replica;
   readonly #onFirstWatcher: () => void;
   readonly #watchers = new Set<Watcher>();
   readonly #index = new IntervalTree<Watcher>();
   #revision: number;
 
-  constructor(replica: Replica, onFirstWatcher: () => void) {
+  constructor(replica: Replica, pacer: Pacer, onFirstWatcher: () => void) {
     this.#replica = replica;
+    this.pacer = pacer;
     this.#onFirstWatcher = onFirstWatcher;
     this.#revision = replica.store.revision;
   }

@@ -10,8 +10,6 @@ import { Watcher, toFragments } from "./watcher.ts";
 /** The id in a response for the whole stream, or for a watch that was not created. */
 const noWatchId = -1n;
 const watchersMax = 1_000_000;
-/** After scanning this many changes, a stream yields to other work. */
-const changesPerTurn = 16_384;
 const internal = 13;
 
 /** One call of etcd's Watch service. */
@@ -30,7 +28,6 @@ export class Stream implements WatchStream {
   #requests: Promise<void> = Promise.resolve();
   #nextId = 0n;
   #state: "writable" | "full" | "closed" = "writable";
-  #isFlushScheduled = false;
   #owesProgress = false;
 
   constructor(replica: Replica, hub: WatchHub, sink: WatchSink, onClose: () => void) {
@@ -58,6 +55,7 @@ export class Stream implements WatchStream {
 
   close(): void {
     this.#state = "closed";
+    this.#hub.pacer.cancel(this.flush);
     for (const watcher of this.#watchers.values()) this.#hub.delete(watcher);
     this.#resumed.notifyAll();
     this.#onClose();
@@ -84,21 +82,22 @@ export class Stream implements WatchStream {
   }
 
   /** Sends until the connection is full. It never throws, because the log calls it. */
-  flush(): void {
-    this.#hub.ready.delete(this);
+  readonly flush = (): void => {
+    const { ready, pacer } = this.#hub;
+    ready.delete(this);
     try {
       const turns = this.#behind.values();
-      for (let scanned = 0; this.#sendOutbox(); ) {
-        if (scanned >= changesPerTurn) return this.#flushLater();
+      while (this.#sendOutbox()) {
+        if (this.#behind.size > 0 && !pacer.hasBudget) return pacer.defer(this.flush);
         const watcher = turns.next().value;
-        if (watcher !== undefined) scanned += this.#advance(watcher);
+        if (watcher !== undefined) pacer.spend(this.#advance(watcher));
         else if (this.#owesProgress) this.#reportProgress();
         else return;
       }
     } catch (error) {
       this.fail(error);
     }
-  }
+  };
 
   /** Returns whether the connection can take more. */
   #sendOutbox(): boolean {
@@ -107,15 +106,6 @@ export class Stream implements WatchStream {
       if (!hasRoom && this.#state === "writable") this.#state = "full";
     }
     return this.#state === "writable";
-  }
-
-  #flushLater(): void {
-    if (this.#isFlushScheduled) return;
-    this.#isFlushScheduled = true;
-    setImmediate(() => {
-      this.#isFlushScheduled = false;
-      this.flush();
-    });
   }
 
   async #process({ createRequest, cancelRequest, progressRequest }: WatchRequest): Promise<void> {
@@ -167,7 +157,7 @@ export class Stream implements WatchStream {
     this.#hub.ready.add(this);
   };
 
-  /** Queues a watcher's next response. Returns the number of changes that it scanned. */
+  /** Queues a watcher's next response. Returns its cost for the pacer. */
   #advance(watcher: Watcher): number {
     const [replica, watchId] = [this.#replica, watcher.id];
     const { compactRevision } = replica.store;
@@ -177,15 +167,15 @@ export class Stream implements WatchStream {
       this.#outbox.push({ header: replica.header(0), watchId, canceled: true, compactRevision });
       return 0;
     }
-    const { events, scanned } = watcher.read(replica.store);
+    const { events, costBytes } = watcher.read(replica.store);
     if (watcher.backlog !== undefined) this.#behind.add(watcher);
-    if (events.length === 0) return scanned;
+    if (events.length === 0) return costBytes;
     watcher.isQuiet = false;
     // Some clients resume after the header's revision, so it must not pass unsent events.
     const header = replica.header(watcher.backlog && watcher.backlog.first - 1);
     const parts = watcher.options.fragment ? toFragments(events, replica.maxRequestBytes) : [events];
     for (const part of parts) this.#outbox.push({ header, watchId, events: part, fragment: part !== parts.at(-1) });
-    return scanned;
+    return costBytes;
   }
 
   #reportProgress(): void {

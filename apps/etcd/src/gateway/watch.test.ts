@@ -1,9 +1,12 @@
 import * as fc from "fast-check";
 import { beforeEach, expect, it, vi } from "vitest";
+import { TestStore } from "../store/stores.test-support.ts";
 import { FilterType } from "../wire/messages.ts";
+import { methods } from "../wire/methods.ts";
 import type { Gateway } from "./api.ts";
 import { TestCluster, type TestWatch, bytes, call, openWatch, put, unreachable } from "./gateways.test-support.ts";
 import { type Interval, IntervalTree } from "./interval-tree.ts";
+import { Watcher } from "./watcher.ts";
 
 const key = bytes("k");
 const all = { key: bytes("\0"), rangeEnd: bytes("\0") };
@@ -103,6 +106,37 @@ it.each([
   cluster.failure = () => undefined;
   await vi.advanceTimersByTimeAsync(500);
   expect(watch.take().slice(1)).toEqual([expected]);
+});
+
+it("congestion spreads a large event over time, and progress does not overtake it", async () => {
+  const b = await cluster.open("b", { isCongested: () => true });
+  const watches = Array.from({ length: 30 }, () => openWatch(b));
+  for (const each of watches) await each.send({ createRequest: { key } });
+  await put(b, "k", 1_000_000);
+  const last = watches.pop() as TestWatch;
+  await last.send({ progressRequest: {} });
+  expect(last.take()).toEqual(["0: created at 1"]);
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(last.take()).toEqual(["0: k@2", "-1: progress at 2"]);
+  for (const each of watches) expect(each.take()).toEqual(["0: created at 1", "0: k@2"]);
+});
+
+it("a narrow watch skips the history of other keys, and keeps the order within a revision", () => {
+  const store = new TestStore();
+  const write = (...names: string[]) =>
+    store.run({ txn: { success: names.map((name) => ({ requestPut: { key: bytes(name) } })) } });
+  write("k1");
+  write("k3", ...Array.from({ length: 5_000 }, (_, index) => `x${index}`));
+  write("k2", "x", "k1");
+  store.run({ deleteRange: { key: bytes("k1") } });
+  write("k1");
+  const { encode, decode } = methods.watch.request;
+  const { createRequest } = decode(encode({ createRequest: { key, rangeEnd: bytes("l") } }));
+  const watcher = new Watcher(0n, createRequest!, () => {});
+  watcher.addBacklog(3, 5);
+  const { events, costBytes } = watcher.read(store);
+  expect(events.map(({ kv }) => `${String(kv.key)}@${kv.modRevision}`)).toEqual(["k3@3", "k2@4", "k1@4", "k1@5"]);
+  expect(costBytes).toBeLessThan(10_000);
 });
 
 it("the interval tree finds exactly the intervals that contain a key", () => {

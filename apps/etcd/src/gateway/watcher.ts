@@ -3,12 +3,15 @@ import type { Store } from "../store/store.ts";
 import type { Version } from "../store/versions.ts";
 import { type Event, FilterType, type KeyValue, type WatchCreateRequest } from "../wire/messages.ts";
 import type { Interval } from "./interval-tree.ts";
+import { keyCostBytes } from "./pacer.ts";
 
 /** Sorts after every key, whose characters are bytes. */
 const endOfKeys = "\u0100";
 /** A read ends at the first revision boundary after either limit. */
 const scannedChangesMax = 4_096;
 const batchBytes = 256 * 1_024;
+/** The fixed cost of a read and its response, for the pacer. */
+const readCostBytes = 4_096;
 /** An upper bound of the encoded size of a `KeyValue`, apart from its key and value. */
 const overheadBytes = 64;
 
@@ -42,13 +45,13 @@ export class Watcher implements Interval {
   }
 
   /** Takes whole revisions from the backlog, which must not be compacted. */
-  read(store: Store): { readonly events: readonly Event[]; readonly scanned: number } {
+  read(store: Store): { readonly events: readonly Event[]; readonly costBytes: number } {
     const { first, last } = this.backlog ?? { first: 0, last: 0 };
     const events: Event[] = [];
+    const { changes, searched } = store.findChanges(this, first, last);
     let [revision, scanned, bytes] = [first, 0, 0];
     this.backlog = undefined;
-    for (const change of store.changesFrom(first)) {
-      if (change.modRevision > last) break;
+    for (const change of changes) {
       if (change.modRevision > revision && (scanned >= scannedChangesMax || bytes >= batchBytes)) {
         this.backlog = { first: change.modRevision, last };
         break;
@@ -60,7 +63,7 @@ export class Watcher implements Interval {
       events.push(event);
       bytes += sizeOf(event.kv) + sizeOf(event.prevKv);
     }
-    return { events, scanned };
+    return { events, costBytes: readCostBytes + bytes + (searched + scanned) * keyCostBytes };
   }
 
   #matches({ key, version }: Version): boolean {

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import type { Logger } from "pino";
 import { EtcdError, etcdError } from "../wire/errors.ts";
+import type { BufferBudget, BufferHolder } from "./buffer-budget.ts";
 import type { Rpc, StreamHandler, UnaryHandler } from "./rpcs.ts";
 
 /** One call in the encoding of gRPC or the JSON API. */
@@ -29,11 +30,12 @@ export interface CallLimits {
 /** Receives the gRPC status code and the duration of each call. */
 export type CallObserver = (path: string, isStream: boolean, code: number, durationMs: number) => void;
 
-interface Call {
+interface Call extends BufferHolder {
   readonly path: string;
   readonly channel: Channel;
   readonly startedAt: number;
-  readonly stream: AbortController | undefined;
+  readonly isStream: boolean;
+  readonly ending: AbortController;
   timer: NodeJS.Timeout | undefined;
   isEnded: boolean;
 }
@@ -44,27 +46,34 @@ const stopped = etcdError("stopped");
 
 /** Runs calls, and limits their number and memory. */
 export class Calls {
-  readonly #limits: CallLimits;
+  readonly #callsMax: number;
+  readonly #budget: BufferBudget;
   readonly #observe: CallObserver;
   readonly #log: Logger;
   readonly #open = new Set<Call>();
-  /** The bytes that each call holds, starting with the call that has gone longest without progress. */
-  readonly #buffers = new Map<Call, number>();
-  #bufferedBytes = 0;
   #onDrained: (() => void) | undefined;
 
-  constructor(limits: CallLimits, observe: CallObserver, log: Logger) {
-    this.#limits = limits;
+  constructor(callsMax: number, budget: BufferBudget, observe: CallObserver, log: Logger) {
+    this.#callsMax = callsMax;
+    this.#budget = budget;
     this.#observe = observe;
     this.#log = log;
   }
 
   start(rpc: Rpc, channel: Channel, hasLeader: boolean): void {
     const { path } = rpc.method;
-    const stream = "stream" in rpc ? new AbortController() : undefined;
-    const call: Call = { path, channel, startedAt: performance.now(), stream, timer: undefined, isEnded: false };
-    if (this.#open.size >= this.#limits.calls) return this.#end(call, etcdError("tooManyRequests"));
-    if (this.#onDrained !== undefined && stream !== undefined) return this.#end(call, stopped);
+    const call: Call = {
+      path,
+      channel,
+      startedAt: performance.now(),
+      isStream: "stream" in rpc,
+      ending: new AbortController(),
+      timer: undefined,
+      isEnded: false,
+      evict: () => this.#evict(call),
+    };
+    if (this.#open.size >= this.#callsMax) return this.#end(call, etcdError("tooManyRequests"));
+    if (this.#onDrained !== undefined && call.isStream) return this.#end(call, stopped);
     if (channel.requiresLeader && !hasLeader) return this.#end(call, noLeader);
     this.#open.add(call);
     channel.output.on("close", () => this.#release(call));
@@ -80,22 +89,21 @@ export class Calls {
 
   /** Ends the streams that require a leader. Unary calls continue, because a write may still be applied. */
   handleLeaderLost(): void {
-    for (const call of this.#open)
-      if (call.stream !== undefined && call.channel.requiresLeader) this.#end(call, noLeader);
+    for (const call of this.#open) if (call.isStream && call.channel.requiresLeader) this.#end(call, noLeader);
   }
 
   /** Ends the streams with an error that makes clients resume elsewhere. Resolves when no call is left. */
   drain(): Promise<void> {
     return new Promise((resolve) => {
       this.#onDrained = resolve;
-      for (const call of this.#open) if (call.stream !== undefined) this.#end(call, stopped);
+      for (const call of this.#open) if (call.isStream) this.#end(call, stopped);
       if (this.#open.size === 0) resolve();
     });
   }
 
   async #runUnary(call: Call, handle: UnaryHandler): Promise<void> {
     const request = await this.#readRequest(call);
-    if (!call.isEnded) this.#write(call, await handle(request));
+    if (!call.isEnded) this.#write(call, await handle(request, call.ending));
   }
 
   /** Uses events, which cost much less than an async iterator. */
@@ -125,7 +133,7 @@ export class Calls {
 
   async #runStream(call: Call, handle: StreamHandler): Promise<void> {
     const { output } = call.channel;
-    const { signal } = call.stream as AbortController;
+    const { signal } = call.ending;
     output.on("drain", () => this.#account(call));
     await handle({
       requests: this.#readRequests(call),
@@ -163,26 +171,19 @@ export class Calls {
     this.#account(call);
   }
 
-  /** Over the limit, it resets the most stalled calls. Rejecting new calls instead would let one client block all. */
   #account(call: Call, requestBytes: number = 0): void {
     if (call.isEnded) return;
     const { bufferedBytes, output } = call.channel;
     // A stream emits no event when a small write completes, so only writes that await `drain` can be counted.
-    const unsentBytes = call.stream === undefined || output.writableNeedDrain ? output.writableLength : 0;
-    // The cap lets a response that is larger than the limit complete.
-    this.#setBuffered(call, Math.min(requestBytes + bufferedBytes + unsentBytes, this.#limits.bufferedBytes / 4));
-    while (this.#bufferedBytes > this.#limits.bufferedBytes) {
-      const stalled = this.#buffers.keys().next().value as Call;
-      stalled.channel.output.destroy(new Error("the server's buffers are full"));
-      this.#end(stalled, new EtcdError(8, "the server's buffers are full"));
-      this.#release(stalled);
-    }
+    const unsentBytes = !call.isStream || output.writableNeedDrain ? output.writableLength : 0;
+    this.#budget.update(call, requestBytes + bufferedBytes + unsentBytes);
   }
 
-  #setBuffered(call: Call, bytes: number): void {
-    this.#bufferedBytes += bytes - (this.#buffers.get(call) ?? 0);
-    this.#buffers.delete(call);
-    if (bytes > 0) this.#buffers.set(call, bytes);
+  #evict(call: Call): void {
+    const error = new EtcdError(8, "the server's buffers are full");
+    call.channel.output.destroy(error);
+    this.#end(call, error);
+    this.#release(call);
   }
 
   #fail(call: Call, error: unknown): void {
@@ -195,15 +196,15 @@ export class Calls {
     if (call.isEnded) return;
     call.isEnded = true;
     clearTimeout(call.timer);
-    call.stream?.abort();
+    if (call.isStream || error !== undefined) call.ending.abort(cancelled);
     call.channel.end(error);
     call.channel.input.resume();
-    this.#observe(call.path, call.stream !== undefined, error?.code ?? 0, performance.now() - call.startedAt);
+    this.#observe(call.path, call.isStream, error?.code ?? 0, performance.now() - call.startedAt);
   }
 
   #release(call: Call): void {
     this.#end(call, cancelled);
-    this.#setBuffered(call, 0);
+    this.#budget.release(call);
     this.#open.delete(call);
     if (this.#open.size === 0) this.#onDrained?.();
   }

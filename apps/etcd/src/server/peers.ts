@@ -3,6 +3,7 @@ import https from "node:https";
 import type { Socket } from "node:net";
 import { messageOf } from "@quorate/primitives";
 import type { PeerTransport } from "../log/api.ts";
+import type { BufferBudget } from "./buffer-budget.ts";
 import type { Certificates } from "./certificates.ts";
 import { FrameReader, frame } from "./grpc-frames.ts";
 
@@ -13,25 +14,42 @@ const tunnelTarget = "quorate-etcd-peer.invalid:1";
 const messageBytesMax = 16 * 2 ** 20;
 const idleTunnelsMax = 8;
 const errorFlag = 1;
+/** The time from the first byte of a request to the last of its response. The sender gives up much sooner. */
+const exchangeTimeoutMs = 60_000;
 
 /** Serves the requests of another gateway's {@link PeerTunnels}. */
 export function acceptTunnel(
   request: http.IncomingMessage,
   socket: Socket,
+  budget: BufferBudget,
   serve: (request: Uint8Array) => Promise<Uint8Array>,
 ): void {
   if (request.url !== tunnelTarget) return void socket.resume().end("HTTP/1.1 404 Not Found\r\n\r\n");
   socket.write("HTTP/1.1 200 OK\r\n\r\n");
-  let isBusy = false;
-  const respond = (response: Uint8Array, flag?: number): void => {
-    isBusy = false;
-    socket.write(frame(response, flag));
+  const holder = { evict: (): void => void socket.destroy() };
+  let unanswered: Buffer | undefined;
+  let deadline: NodeJS.Timeout | undefined;
+  const account = (): void => {
+    const bytes = socket.destroyed ? 0 : reader.bufferedBytes + (unanswered?.length ?? 0) + socket.writableLength;
+    budget.update(holder, bytes);
+    if (bytes > 0) deadline ??= setTimeout(holder.evict, exchangeTimeoutMs);
+    else {
+      clearTimeout(deadline);
+      deadline = undefined;
+    }
   };
-  onFrames(socket, (message) => {
-    if (isBusy || socket.writableLength > 2 * messageBytesMax) throw new Error("the previous request is unfinished");
-    isBusy = true;
+  const respond = (response: Uint8Array, flag?: number): void => {
+    unanswered = undefined;
+    socket.write(frame(response, flag), account);
+    account();
+  };
+  const reader = onFrames(socket, (message) => {
+    if (unanswered || socket.writableLength > 2 * messageBytesMax)
+      throw new Error("the previous request is unfinished");
+    unanswered = message;
     serve(message).then(respond, (error: unknown) => respond(Buffer.from(messageOf(error)), errorFlag));
   });
+  socket.on("data", account).on("close", account);
 }
 
 interface Tunnel {
@@ -105,7 +123,7 @@ export class PeerTunnels {
   }
 }
 
-function onFrames(socket: Socket, handle: (message: Buffer, flag: number) => void): void {
+function onFrames(socket: Socket, handle: (message: Buffer, flag: number) => void): FrameReader {
   const reader = new FrameReader(messageBytesMax);
   socket.on("data", (chunk: Buffer) => {
     try {
@@ -114,4 +132,5 @@ function onFrames(socket: Socket, handle: (message: Buffer, flag: number) => voi
       socket.destroy(error as Error);
     }
   });
+  return reader;
 }

@@ -1,4 +1,4 @@
-import type { Gateway } from "../gateway/api.ts";
+import type { CallContext, Gateway } from "../gateway/api.ts";
 import { methods } from "../wire/methods.ts";
 
 /** The server's side of a streaming call. */
@@ -13,7 +13,7 @@ export interface Stream {
   fail(error: unknown): void;
 }
 
-export type UnaryHandler = (request: Uint8Array) => Promise<Uint8Array>;
+export type UnaryHandler = (request: Uint8Array, context: CallContext) => Promise<Uint8Array>;
 export type StreamHandler = (stream: Stream) => Promise<void>;
 
 /** A method and its handler for encoded messages. */
@@ -34,7 +34,8 @@ export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
       const method = methods[name as keyof typeof unaryCalls];
       return {
         method,
-        unary: async (request) => method.response.encode(await call(method.request.decode(request) as never)),
+        unary: async (request, context) =>
+          method.response.encode(await call(method.request.decode(request) as never, context)),
       };
     }),
     { method: methods.watch, stream: (stream) => serveWatch(gateway, stream) },

@@ -1,5 +1,7 @@
 import { once } from "node:events";
+import http from "node:http";
 import http2 from "node:http2";
+import type { Socket } from "node:net";
 import { buffer, text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { pino } from "pino";
@@ -16,6 +18,11 @@ const header = { revision: 1 };
 const key = Buffer.from("a");
 const putRequest = methods.put.request.encode({ key });
 const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: 20_000, interval: 2 });
+
+function useFakeTimers(...toFake: ("performance" | "setTimeout" | "clearTimeout")[]): void {
+  vi.useFakeTimers({ toFake });
+  onTestFinished(() => void vi.useRealTimers());
+}
 
 /** A gateway whose watch sends large responses for as long as there is room. */
 function fakeGateway() {
@@ -160,6 +167,23 @@ describe("gRPC", () => {
     expect(await call()).toBe("8 etcdserver: too many requests");
   });
 
+  it("reports congestion until the calls have stalled, and does not reset a small call", async () => {
+    useFakeTimers("performance");
+    const { server, open, put } = await start({ calls: 9, bufferedBytes: 900_000 });
+    put.mockReturnValueOnce(new Promise(() => {}));
+    const waiting = open(methods.put.path).stream.end(frame(putRequest));
+    await until(() => put.mock.calls.length === 1);
+    expect(server.buffers.isCongested).toBe(false);
+    for (let count = 0; count < 5; count++)
+      await once(open(methods.watch.path).stream.end(frame(Buffer.alloc(0))), "response");
+    const signal = put.mock.lastCall?.[1]?.signal as AbortSignal;
+    expect([server.buffers.isCongested, signal.aborted]).toEqual([true, false]);
+    vi.advanceTimersByTime(5_000);
+    expect(server.buffers.isCongested).toBe(false);
+    waiting.close(http2.constants.NGHTTP2_CANCEL);
+    await until(() => signal.aborted);
+  });
+
   it("overlaps a bounded number of keepalives, and answers them in order", async () => {
     const { call, open, leaseKeepAlive } = await start();
     const { path, request, response } = methods.leaseKeepAlive;
@@ -248,4 +272,28 @@ it("carries the requests of other gateways, their errors and their cancellation"
   await expect(peers.send(url, key, cancelling.signal)).rejects.toThrow();
   expect(await peers.send(url, key, signal)).toEqual(key);
   await expect(new PeerTunnels(() => ({}), true).send(url, key, signal)).rejects.toThrow("does not use TLS");
+});
+
+it("closes tunnels with partial requests when the buffers are full or time is up, but not idle ones", async () => {
+  const { url } = await start({ calls: 1, bufferedBytes: 900_000 });
+  useFakeTimers("setTimeout", "clearTimeout");
+  const openTunnel = async (): Promise<Socket> => {
+    const request = http.request(url, { method: "CONNECT", path: "quorate-etcd-peer.invalid:1", agent: false });
+    const [, socket] = await once(request.end(), "connect");
+    return (socket as Socket).resume();
+  };
+  const idle = await openTunnel();
+  const echo = (): Promise<unknown> => {
+    idle.write(frame(key));
+    return once(idle, "data");
+  };
+  await echo();
+  const stalled = await Promise.all(Array.from({ length: 5 }, openTunnel));
+  const closings = stalled.map((socket) => once(socket, "close"));
+  for (const socket of stalled) socket.write(frame(Buffer.alloc(200_000)).subarray(0, 10));
+  await Promise.race(closings);
+  expect(stalled.filter(({ closed }) => closed)).toHaveLength(1);
+  vi.advanceTimersByTime(60_000);
+  await Promise.all(closings);
+  expect(await echo()).toEqual([frame(key)]);
 });

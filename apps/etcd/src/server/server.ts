@@ -5,6 +5,7 @@ import type { Registry } from "prom-client";
 import type { Gateway } from "../gateway/api.ts";
 import { timers } from "../log/timing.ts";
 import { EtcdError } from "../wire/errors.ts";
+import { BufferBudget } from "./buffer-budget.ts";
 import { type CallLimits, Calls } from "./calls.ts";
 import type { Certificates } from "./certificates.ts";
 import { GrpcChannel } from "./grpc-channel.ts";
@@ -47,6 +48,7 @@ const jsonRoutes: ReadonlyMap<string, string> = new Map([
 export class Server {
   readonly clients: Listener;
   readonly monitoring: Listener;
+  readonly buffers: BufferBudget;
   readonly #options: ServerOptions;
   readonly #messageBytesMax: number;
   readonly #calls: Calls;
@@ -57,12 +59,18 @@ export class Server {
     const { certificates, registry, log, limits = defaultLimits } = options;
     this.#options = options;
     this.#messageBytesMax = options.maxRequestBytes + requestSlackBytes;
-    this.#calls = new Calls(limits, observeCalls(registry), log);
+    this.buffers = new BufferBudget(limits.bufferedBytes);
+    this.#calls = new Calls(limits.calls, this.buffers, observeCalls(registry), log);
     const handlers: Handlers = {
       http: (exchange) => this.#serveHttp(exchange),
       grpc: (stream, headers) => this.#serveGrpc(stream, headers),
       tunnel: (request, socket) =>
-        acceptTunnel(request, socket, (message) => this.#gateway?.servePeer(message) ?? Promise.reject(starting())),
+        acceptTunnel(
+          request,
+          socket,
+          this.buffers,
+          (message) => this.#gateway?.servePeer(message) ?? Promise.reject(starting()),
+        ),
       isReady: () => this.#gateway !== undefined,
     };
     this.clients = new Listener(handlers, certificates, log);

@@ -1,5 +1,5 @@
 import type { KeyRange } from "./keys.ts";
-import { type Version, bisect, visibleAt } from "./versions.ts";
+import { type Version, bisect, countBefore, visibleAt } from "./versions.ts";
 
 const blockKeysMax = 512;
 
@@ -73,6 +73,20 @@ export class KeyIndex {
         if (version) yield version;
       }
     }
+  }
+
+  /** Finds the versions from `first` through `last`, unless that means visiting more than `limit` keys and versions. */
+  search(range: KeyRange, first: number, last: number, limit: number): { found?: Version[]; searched: number } {
+    const spans = this.#spans(range);
+    const keys = spans.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
+    if (keys > limit) return { searched: spans.length };
+    const found: Version[] = [];
+    for (const versions of spans.flatMap(({ block, from, to }) => block.versions.slice(from, to))) {
+      const [start, end] = [countBefore(versions, first), countBefore(versions, last + 1)];
+      if (keys + found.length + end - start > limit) return { searched: limit };
+      found.push(...versions.slice(start, end));
+    }
+    return { found, searched: keys + found.length };
   }
 
   count(range: KeyRange, revision: number): number {

@@ -3,12 +3,16 @@ import { EtcdError } from "../wire/errors.ts";
 import * as wire from "../wire/messages.ts";
 import { decodeCommand } from "./commands.ts";
 import { execute } from "./execute.ts";
-import { fromKey } from "./keys.ts";
+import { type KeyRange, fromKey } from "./keys.ts";
 import { checkNotMigrating } from "./migration.ts";
 import { type Lease, type StoreRecord, recordCodec } from "./records.ts";
 import { State } from "./state.ts";
 import { Transaction } from "./transaction.ts";
 import { type Version, countBefore, toKeyValue } from "./versions.ts";
+
+/** Fewer changes than this are faster to scan than to look up by key. */
+const indexedChangesMin = 64;
+const searchedMax = 4_096;
 
 /** The response of the call that a command stands for, or its error. */
 export type Result = wire.Response | EtcdError;
@@ -82,9 +86,33 @@ export class Store implements StateMachine<Result> {
   }
 
   /** Yields the changes in order, from a revision that is not compacted. The store must not change meanwhile. */
-  *changesFrom(revision: number): Generator<Version> {
+  *changesFrom(first: number, last: number = this.revision): Generator<Version> {
     const { changes } = this.#state;
-    for (let index = countBefore(changes, revision); index < changes.length; index++) yield changes[index] as Version;
+    for (let index = countBefore(changes, first); index < changes.length; index++) {
+      const change = changes[index] as Version;
+      if (change.modRevision > last) return;
+      yield change;
+    }
+  }
+
+  /**
+   * Like `changesFrom`, but may omit changes outside a range, so that narrow watches do not each scan the whole history.
+   * `searched` counts the index entries that it visited.
+   */
+  findChanges(range: KeyRange, first: number, last: number): { changes: Iterable<Version>; searched: number } {
+    const { changes, index } = this.#state;
+    const count = countBefore(changes, last + 1) - countBefore(changes, first);
+    if (count < indexedChangesMin) return { changes: this.changesFrom(first, last), searched: 0 };
+    const { found, searched } = index.search(range, first, last, Math.min(searchedMax, count / 4));
+    return { changes: found ? this.#inHistoryOrder(found) : this.changesFrom(first, last), searched };
+  }
+
+  *#inHistoryOrder(found: readonly Version[]): Generator<Version> {
+    const sorted = found.toSorted((a, b) => a.modRevision - b.modRevision);
+    for (const [revision, versions] of Map.groupBy(sorted, ({ modRevision }) => modRevision)) {
+      // The index lacks the order within a revision. At the compacted one, it can also have keys that a migration copied.
+      yield* versions.length === 1 && revision > this.compactRevision ? versions : this.changesFrom(revision, revision);
+    }
   }
 
   /** As in etcd, an event at the compacted revision has no previous value. */
