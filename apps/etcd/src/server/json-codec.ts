@@ -1,5 +1,6 @@
 import { messageOf } from "@quorate/primitives";
 import protobuf, { type Field, type Type } from "protobufjs";
+import { asBuffer } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 
 type Fields = Record<string, unknown>;
@@ -15,7 +16,16 @@ export function fromJson(type: Type, text: string): Uint8Array {
 
 /** Converts a protobuf response to JSON, in which 64-bit integers are strings and default values are omitted. */
 export function toJson(type: Type, message: Uint8Array): string {
-  return JSON.stringify(type.toObject(type.decode(message), { longs: String, enums: String, bytes: String }));
+  return JSON.stringify(encodeBytes(type.toObject(type.decode(message), { longs: String, enums: String })));
+}
+
+/** Replaces byte fields with base64. The encoder of protobufjs is in JavaScript, and takes seconds for a large range. */
+function encodeBytes(message: Fields): Fields {
+  for (const [name, value] of Object.entries(message)) {
+    if (value instanceof Uint8Array) message[name] = asBuffer(value).toString("base64");
+    else if (typeof value === "object") encodeBytes(value as Fields);
+  }
+  return message;
 }
 
 /** Python clients send lease IDs as numbers, which a double would round. */
