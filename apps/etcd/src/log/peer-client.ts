@@ -1,6 +1,6 @@
 import { BoundedMap, messageOf, withTimeout } from "@quorate/primitives";
 import type { LogOptions } from "./api.ts";
-import { type Batch, type Peer, type PeerResponse, requestCodec, responseCodec } from "./format.ts";
+import { type Batch, type Peer, type PeerRequest, type PeerResponse, requestCodec, responseCodec } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
 import { RoundTime, timers } from "./timing.ts";
 
@@ -35,7 +35,8 @@ export class PeerClient {
   }
 
   async fetchEntries(peer: Peer, waits: boolean): Promise<void> {
-    await this.#exchange(peer, undefined, waits);
+    // An overdue response may still occupy the link.
+    if (this.isReachable(peer) || this.#calls.size === 0) await this.#exchange(peer, undefined, waits);
   }
 
   close(): void {
@@ -43,29 +44,44 @@ export class PeerClient {
   }
 
   async #exchange(peer: Peer, batch: Batch | undefined, waits: boolean): Promise<PeerResponse | undefined> {
-    const after = this.#state.position;
+    const [after, startedAt, waitMs] = [this.#state.position, timers.now(), waits ? pollMs : 0];
     // A request must have time left for the takeover.
-    const timeoutMs = this.#roundTime.boundMs(takeoverMsMin, this.#options.timeoutMs / 3) + (waits ? pollMs : 0);
-    const call = new AbortController();
-    this.#calls.add(call);
+    const timeoutMsMax = this.#options.timeoutMs / 3;
+    const sending = this.#send(peer, { to: peer.id, after, batch, waits }, timeoutMsMax + waitMs);
     let response: PeerResponse;
     try {
-      const request = requestCodec.encode({ to: peer.id, after, batch, waits });
-      const sending = this.#options.transport(peer.url, request, call.signal);
-      const fail = (): Promise<never> => Promise.reject(new Error(`no response within ${Math.round(timeoutMs)}ms`));
-      response = responseCodec.decode(await withTimeout(timers, timeoutMs, sending, fail));
+      response = await awaitResponse(sending, this.#roundTime.boundMs(takeoverMsMin, timeoutMsMax) + waitMs);
     } catch (error) {
-      call.abort();
       if (this.isReachable(peer)) {
         this.#options.onError("forward", new Error(`cannot reach the gateway at ${peer.url}: ${messageOf(error)}`));
       }
       this.#unreachable.set(peer.id, true);
+      // A late response shows that the peer is distant and not down, so the timeout must grow.
+      sending.then(() => this.#roundTime.record(timers.now() - startedAt)).catch(() => undefined);
       return undefined;
-    } finally {
-      this.#calls.delete(call);
     }
-    this.#unreachable.delete(peer.id);
     for (const [index, entry] of response.entries.entries()) this.#state.apply(after + 1 + index, entry);
     return response;
   }
+
+  async #send(peer: Peer, request: PeerRequest, timeoutMs: number): Promise<PeerResponse> {
+    const call = new AbortController();
+    this.#calls.add(call);
+    try {
+      const sending = this.#options.transport(peer.url, requestCodec.encode(request), call.signal);
+      const response = responseCodec.decode(await awaitResponse(sending, timeoutMs));
+      this.#unreachable.delete(peer.id);
+      return response;
+    } catch (error) {
+      call.abort();
+      throw error;
+    } finally {
+      this.#calls.delete(call);
+    }
+  }
+}
+
+function awaitResponse<Response>(response: Promise<Response>, timeoutMs: number): Promise<Response> {
+  const fail = (): Promise<never> => Promise.reject(new Error(`no response within ${Math.round(timeoutMs)}ms`));
+  return withTimeout(timers, timeoutMs, response, fail);
 }

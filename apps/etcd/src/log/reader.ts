@@ -110,14 +110,17 @@ export class Reader {
     visit: (segment: Segment, changes: readonly Changes[]) => void,
   ): Promise<boolean> {
     const remaining = segments.filter(({ last }) => last > position);
-    while (remaining.length > 0) {
-      const group = remaining.splice(0, concurrentSegments);
-      const blobs = await Promise.all(group.map((segment) => this.#storage.readBlob(segment)));
-      for (const [index, segment] of group.entries()) {
-        const blob = blobs[index];
-        if (blob === undefined) return false;
-        visit(segment, segmentCodec.decode(blob));
+    const reads: Promise<Uint8Array | undefined>[] = [];
+    for (const [index, segment] of remaining.entries()) {
+      for (const next of remaining.slice(index + reads.length, index + concurrentSegments)) {
+        const read = this.#storage.readBlob(next);
+        // A failure is thrown below, unless an earlier segment ends the loop.
+        read.catch(() => undefined);
+        reads.push(read);
       }
+      const blob = await reads.shift();
+      if (blob === undefined) return false;
+      visit(segment, segmentCodec.decode(blob));
     }
     return true;
   }

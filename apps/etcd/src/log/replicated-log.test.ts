@@ -160,3 +160,28 @@ it("a partly applied entry is not applied again", async () => {
   await expect(settle(submit(a, "+n"))).rejects.toMatchObject({ outcome: "unknown" });
   await expect(settle(a.sync())).rejects.toMatchObject({ reason: "format" });
 });
+
+it("a distant gateway forwards to a busy writer", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 10_000 });
+  logs.intercept = (call, run) => (call.startsWith("b ") ? sleep(timers, 700).then(run) : run());
+  let isBusy = true;
+  const busy = (async () => {
+    for (; isBusy; await sleep(timers, 100)) await submit(a, "+other");
+  })();
+  await vi.advanceTimersByTimeAsync(2_000);
+  expect(await settle(repeat(b, 3, () => "+n").finally(() => (isBusy = false)))).toEqual([1, 2, 3]);
+  await settle(busy);
+});
+
+it("loads a checkpoint over a link that carries one chunk a second", async () => {
+  await settle(repeat(a, 30, (index) => `+${String(index).repeat(400)}`));
+  let idleAt = 0;
+  logs.intercept = async (call, run) => {
+    if (!/^c get log\/(segments|entries)/.test(call)) return await run();
+    idleAt = Math.max(idleAt, timers.now()) + 1_000;
+    if (idleAt - timers.now() > 5_000) throw clientError("TIMEOUT");
+    return await sleep(timers, idleAt - timers.now()).then(run);
+  };
+  expect((await settle(logs.open("c"))).machine.values).toEqual(a.machine.values);
+});

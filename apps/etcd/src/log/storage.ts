@@ -3,6 +3,7 @@ import { type Ring, openRing } from "@quorate/log";
 import { mapConcurrently, messageOf } from "@quorate/primitives";
 import { LogError, type LogSizes, type Registers } from "./api.ts";
 import { type BlobRef, type Manifest, manifestCodec, slotCodec } from "./format.ts";
+import { ReadWindow } from "./read-window.ts";
 
 /** `entries` are numbered by their position, and `segments` by the generation of the manifest that adds them. */
 type BlobKind = "entries" | "segments";
@@ -18,6 +19,7 @@ export class Storage {
   readonly #prefix: string;
   readonly #ring: Ring;
   readonly #options: CallOptions;
+  readonly #window = new ReadWindow();
   /** The positions of the large entries that this gateway wrote. Listing them would make the nodes read their values. */
   readonly #largeEntries = new Map<BlobRef, number>();
 
@@ -89,7 +91,7 @@ export class Storage {
 
   /** Resolves with undefined if the blob has been deleted. */
   async readBlob(blob: BlobRef): Promise<Uint8Array | undefined> {
-    const read = (key: string) => this.#client.get(key, this.#options);
+    const read = (key: string) => this.#window.run(() => this.#client.get(key, this.#options));
     const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, read);
     return chunks.every((chunk) => chunk !== undefined) ? Buffer.concat(chunks.map(({ value }) => value)) : undefined;
   }

@@ -40,7 +40,11 @@ export class RoundTime {
     try {
       return await operation;
     } finally {
-      this.#averageMs += (timers.now() - startedAt - this.#averageMs) / 8;
+      this.record(timers.now() - startedAt);
     }
+  }
+
+  record(durationMs: number): void {
+    this.#averageMs += (durationMs - this.#averageMs) / 8;
   }
 }
