@@ -7,5 +7,7 @@ if (major < 22 || (major === 22 && minor < 18)) {
   process.exitCode = 1;
 } else {
   const { runProgram } = await import("./cli/program.ts");
+  const { configureHeap } = await import("./cli/heap.ts");
+  configureHeap();
   process.exitCode = await runProgram(process.argv.slice(2));
 }
