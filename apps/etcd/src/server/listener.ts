@@ -135,7 +135,9 @@ export class Listener {
       | undefined;
     if (options.ca !== undefined) shared?.context?.setAllowPartialTrustChain?.();
     server.on("tlsClientError", ({ reason }: Error & { readonly reason?: string }, socket) => {
-      const cause = (socket.authorizationError as Error | null)?.toString() ?? reason;
+      const untrusted = (socket.authorizationError as Error | null)?.toString();
+      const cause =
+        untrusted === undefined ? reason : `cannot verify the client certificate with --trusted-ca-file: ${untrusted}`;
       if (cause !== undefined) this.#warn(`the TLS handshake failed: ${cause}`);
       socket.destroy();
     });
