@@ -27,7 +27,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     hasWatchers: () => gateway?.hasWatchers ?? false,
     onError: (task, error) => gateway?.handleError(task, error),
   });
-  const members = new Members(options);
+  const members = new Members(options, log.machine.clusterId);
   await members.register(options.signal).catch((error: unknown) => options.onError("register", error));
   return (gateway = new Services(log, members, options));
 }

@@ -22,16 +22,16 @@ export class Members {
   #others: readonly Member[] = [];
   #refreshing: Promise<void> | undefined;
 
-  constructor({ client, namespace, name, peerUrl, clientUrls }: GatewayOptions) {
+  constructor({ client, namespace, name, peerUrl, clientUrls }: GatewayOptions, clusterId: string) {
     this.#client = client;
     this.#self = { id: idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls };
-    this.#prefix = membersPrefix(namespace);
+    this.#prefix = membersPrefix(namespace, clusterId);
     this.#key = this.#prefix + this.#self.id.toString(16);
   }
 
   async register(signal: AbortSignal | undefined): Promise<void> {
     await this.#client.put(this.#key, codec.encode({ members: [this.#self] }), { ttlMs, signal });
-    await this.#refresh();
+    await this.#refresh(signal);
   }
 
   /** Falls back to the last known list, because clients ask for it to find another gateway when this one fails. */
@@ -45,14 +45,18 @@ export class Members {
     await this.#client.delete(this.#key, { timeoutMs: leaveTimeoutMs }).catch(() => undefined);
   }
 
-  #refresh(): Promise<void> {
-    return (this.#refreshing ??= this.#read().finally(() => (this.#refreshing = undefined)));
+  #refresh(signal?: AbortSignal): Promise<void> {
+    return (this.#refreshing ??= this.#read(signal).finally(() => (this.#refreshing = undefined)));
   }
 
-  async #read(): Promise<void> {
+  async #read(signal: AbortSignal | undefined): Promise<void> {
     const others: Member[] = [];
-    for await (const { key, value } of this.#client.list({ prefix: this.#prefix })) {
-      if (key !== this.#key) others.push(...codec.decode(value).members);
+    for await (const { key, value } of this.#client.list({ prefix: this.#prefix, signal })) {
+      try {
+        if (key !== this.#key) others.push(...codec.decode(value).members);
+      } catch {
+        // A stray key never expires, so failing on it would freeze the list.
+      }
     }
     this.#others = others;
   }

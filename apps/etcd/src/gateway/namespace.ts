@@ -3,7 +3,10 @@ export function logPrefix(namespace: string): string {
   return `etcd/${namespace}/log/`;
 }
 
-/** The prefix of the native keys that list a namespace's gateways. */
-export function membersPrefix(namespace: string): string {
-  return `etcd/${namespace}/members/`;
+/**
+ * The prefix of the native keys that list a namespace's gateways. Backups include these keys, and the cluster's id keeps
+ * a restored cluster from directing its clients to the original.
+ */
+export function membersPrefix(namespace: string, clusterId: string): string {
+  return `etcd/${namespace}/members/${clusterId}/`;
 }
