@@ -32,6 +32,7 @@ it("a watch, a lease and a lock continue on a gateway that replaces etcd at its 
     const holder = client.start("lock", "--ttl=600", "lock");
     await holder.waitFor(/^lock\//m);
     const follower = migrate();
+    await migrate(`--from=${cluster.endpoints()[0]}`).waitFor(/--from must be a client URL of etcd/);
     await follower.waitFor(/following/);
     await client.run("put", "key", "during", "--ignore-lease");
     expect(await migrate("--finish").exited).toBe(0);
@@ -104,11 +105,13 @@ it("the last write before the alarm is copied, and a disarmed alarm prevents the
   const migration = migrationOf(source, store);
   await migration.copy();
   vi.spyOn(source, "leases").mockImplementationOnce(() => client.run("alarm", "disarm").then(() => []));
-  await expect(migration.finish()).rejects.toThrow("etcd accepted writes after the alarm");
+  await expect(migration.finish()).rejects.toThrow(/etcd accepted writes after the alarm.*stop the gateways/s);
   vi.spyOn(source, "freeze").mockImplementationOnce(() => put("last").then(() => source.freeze()));
   await migration.finish();
   expect(historyOf(store)).toEqual(["2 last v1"]);
-  await expect(migrationOf(source, store).copy()).rejects.toThrow("already been written to");
+  await expect(migrationOf(source, store).copy()).rejects.toThrow(
+    /already been written to.*the migration is complete/s,
+  );
 });
 
 it("a copy starts over after it exceeded the quota, fell behind a compaction, or differed from etcd", async (context) => {

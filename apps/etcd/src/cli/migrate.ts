@@ -11,6 +11,7 @@ import { Migration } from "../migration/migration.ts";
 import { isEtcdError, Source } from "../migration/source.ts";
 import { loadCertificates } from "../server/certificates.ts";
 import { type Result, Store } from "../store/store.ts";
+import { EtcdError } from "../wire/errors.ts";
 import { addClusterFlags, type ClusterFlags, connectCluster } from "./cluster-flags.ts";
 import { integerBetween, parseUrls, UsageError } from "./flag-values.ts";
 
@@ -24,6 +25,7 @@ interface MigrateFlags extends ClusterFlags {
   readonly quotaBackendBytes?: number;
 }
 
+const unimplemented = 12;
 const followIntervalMs = 500;
 const logTimeoutMs = 60_000;
 
@@ -54,9 +56,14 @@ async function migrate(flags: MigrateFlags): Promise<void> {
     connection = connectSource(flags);
     const source = new Source(connection);
     // Loading the namespace can take long, so report a wrong URL or password first.
-    await source.header();
+    await source.header().catch((cause: unknown) => {
+      if (!(cause instanceof EtcdError && cause.code === unimplemented)) throw cause;
+      throw new UsageError(`--from must be a client URL of etcd, got ${flags.from[0]}: ${cause.message}`, { cause });
+    });
+    const { clusterId } = await client.members().catch((cause: unknown) => {
+      throw new Error(`the request to quorate at ${client.endpoints.join()} failed: ${messageOf(cause)}`, { cause });
+    });
     log = await openLog(client, flags.namespace);
-    const { clusterId } = await client.members();
     const migration = new Migration({
       source,
       log,

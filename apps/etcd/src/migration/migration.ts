@@ -86,7 +86,9 @@ export class Migration {
       await this.#submit({ migrationFinish: { source: this.#name, revision } });
       report(`finished: copied revisions ${this.#store.compactRevision} to ${revision}, and ${leases.length} leases`);
     } catch (cause) {
-      const advice = 'Run the command again, or return to etcd with "etcdctl alarm disarm"';
+      // The last command may have been applied, and then the gateways already accept writes.
+      const advice =
+        'Run the command again. To return to etcd instead, stop the gateways and run "etcdctl alarm disarm"';
       throw new Error(`${messageOf(cause)}\netcd may be read-only. ${advice}`, { cause });
     }
   }
@@ -102,7 +104,15 @@ export class Migration {
       return report(`resuming the copy of ${cluster} at revision ${copied}`);
     }
     const name = `${cluster} (copy ${crypto.randomUUID()})`;
-    await this.#submit({ migrationBegin: { source: name, revision: oldest } });
+    await this.#submit({ migrationBegin: { source: name, revision: oldest } }).catch(async (cause: unknown) => {
+      if (!(cause instanceof EtcdError && (await source.isFrozen()))) throw cause;
+      // A second copy would lack the writes that the gateways have accepted since the first.
+      throw new Error(
+        "the namespace has already been written to, and etcd is read-only. If you ran --finish for this namespace, " +
+          "the migration is complete: stop etcd. Otherwise, migrate into a new --namespace",
+        { cause },
+      );
+    });
     this.#name = name;
     if (migration !== undefined) report("discarded an unfinished copy that cannot be resumed");
     report(`copying ${cluster} from revision ${oldest}`);
