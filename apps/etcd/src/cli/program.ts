@@ -8,6 +8,10 @@ import { migrateCommand } from "./migrate.ts";
 import { addServeFlags } from "./serve-flags.ts";
 import { serve } from "./serve.ts";
 
+const etcdOnlyFlag = /unknown option '--(data-dir|wal-dir|listen-peer|initial-|heartbeat-|election-|snapshot-)/;
+const etcdOnlyAdvice =
+  "a gateway has no data directory, peer URLs or initial cluster; remove etcd's storage and Raft flags, and list the quorate nodes in --endpoints\n";
+
 /** Runs `quorate-etcd`, and resolves with its exit code: 2 for invalid arguments, and 1 for any other failure. */
 export async function runProgram(args: readonly string[]): Promise<number> {
   const { version } = createRequire(import.meta.url)("../../package.json") as { readonly version: string };
@@ -26,6 +30,7 @@ export async function runProgram(args: readonly string[]): Promise<number> {
     await program.parseAsync(args, { from: "user" });
     return 0;
   } catch (error) {
+    if (error instanceof CommanderError && etcdOnlyFlag.test(error.message)) process.stderr.write(etcdOnlyAdvice);
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
     process.stderr.write(`error: ${messageOf(error)}\n`);
     return error instanceof UsageError || error instanceof TlsError ? 2 : 1;

@@ -11,6 +11,7 @@ export interface ServeFlags extends ClusterFlags {
   readonly listenClientUrls: readonly string[];
   readonly advertiseClientUrls?: readonly string[];
   readonly listenMetricsUrls?: readonly string[];
+  readonly insecure?: boolean;
   readonly certFile?: string;
   readonly keyFile?: string;
   readonly trustedCaFile?: string;
@@ -31,6 +32,10 @@ export interface ServeFlags extends ClusterFlags {
 const mebibyte = 2 ** 20;
 const hourMs = 3_600_000;
 const defaultUrl = "http://127.0.0.1:2379";
+const loopbackHost = /^(localhost|\[::1\]|127(\.\d+){3})$/;
+/** The variables that can secure etcd's client port. */
+const securityVariable =
+  /^ETCD_((CERT|KEY|TRUSTED_CA|CLIENT_CRL|CONFIG)_FILE|CLIENT_CERT_(AUTH|ALLOWED_HOSTNAME)|AUTO_TLS|CIPHER_SUITES|TLS_MIN_VERSION)$/;
 
 /** Adds the {@link ServeFlags}, under etcd's names. */
 export function addServeFlags(command: Command): Command {
@@ -45,6 +50,7 @@ export function addServeFlags(command: Command): Command {
       parseUrls,
     )
     .option("--listen-metrics-urls <urls>", "additional URLs for metrics and health checks only", parseUrls)
+    .option("--insecure [bool]", "allow http:// client URLs on non-loopback addresses", parseBoolean)
     .option("--cert-file <file>", "server certificate for https:// URLs")
     .option("--key-file <file>", "private key of --cert-file")
     .option("--trusted-ca-file <file>", "require client certificates from this CA")
@@ -91,6 +97,16 @@ function parseInterval(text: string): number {
   throw new InvalidArgumentError("It must be a duration between 100ms and 24h.");
 }
 
+/** Lists the `ETCD_*` variables that are set. Throws a {@link UsageError} if ignoring one could weaken security. */
+export function ignoredVariablesOf(environment: NodeJS.ProcessEnv): readonly string[] {
+  const names = Object.keys(environment).filter((name) => name.startsWith("ETCD_") && environment[name] !== "");
+  const unsafe = names.filter((name) => securityVariable.test(name) && environment[name] !== "false");
+  if (unsafe.length === 0) return names;
+  throw new UsageError(
+    `ETCD_* variables are not read; unset ${unsafe.join(", ")}, and configure TLS with --cert-file, --key-file and --trusted-ca-file`,
+  );
+}
+
 /** Throws a {@link UsageError} unless others can connect to the advertised URLs. */
 export function checkAdvertisedUrls({ listenClientUrls, advertiseClientUrls }: ServeFlags): void {
   for (const url of advertiseClientUrls ?? listenClientUrls) {
@@ -119,6 +135,12 @@ export function certificateFilesOf(flags: ServeFlags): Readonly<Record<"server" 
   rejectIf(
     (cert ?? ca) !== undefined && secureUrl === undefined,
     "--cert-file and --trusted-ca-file require an https:// URL in --listen-client-urls",
+  );
+  const exposedUrl = listenClientUrls.find((url) => !isSecure(url) && !loopbackHost.test(new URL(url).hostname));
+  rejectIf(
+    exposedUrl !== undefined && flags.insecure !== true,
+    `listening on ${exposedUrl} requires TLS (an https:// URL with --cert-file, --key-file and --trusted-ca-file) ` +
+      "or --insecure; over http://, anyone who can reach the port can read and write the namespace",
   );
   return {
     server: { cert, key, ca },

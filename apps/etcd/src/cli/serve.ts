@@ -8,7 +8,13 @@ import { loadCertificates } from "../server/certificates.ts";
 import { PeerTunnels } from "../server/peers.ts";
 import { Server } from "../server/server.ts";
 import { connectCluster } from "./cluster-flags.ts";
-import { type ServeFlags, certificateFilesOf, checkAdvertisedUrls, compactionOf } from "./serve-flags.ts";
+import {
+  type ServeFlags,
+  certificateFilesOf,
+  checkAdvertisedUrls,
+  compactionOf,
+  ignoredVariablesOf,
+} from "./serve-flags.ts";
 
 /** Slightly longer than the timeout of a request. */
 const shutdownGraceMs = 8_000;
@@ -17,10 +23,12 @@ const warningIntervalMs = 5_000;
 /** Runs a gateway until SIGTERM or SIGINT. Rejects if it cannot start or continue. */
 export async function serve(flags: ServeFlags): Promise<void> {
   const { name, namespace, maxRequestBytes, maxTxnOps } = flags;
+  const ignored = ignoredVariablesOf(process.env);
   checkAdvertisedUrls(flags);
   const [files, compaction] = [certificateFilesOf(flags), compactionOf(flags)];
   const [log, registry] = [createLogger(flags), new Registry()];
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
+  if (ignored.length > 0) log.warn(`ignoring ${ignored.join(", ")}; use flags instead of ETCD_* variables`);
   const plaintextUrl = flags.listenClientUrls.find((url) => url.startsWith("http:"));
   if (files.server.cert !== undefined && plaintextUrl !== undefined)
     log.warn(`${plaintextUrl} accepts any client without TLS`);
