@@ -16,6 +16,7 @@ export interface GatewaySettings {
   /** The listen URL. Default: a free port on loopback. */
   readonly url?: string;
   readonly flags?: readonly string[];
+  readonly startTimeoutMs?: number;
 }
 
 /** Runs `quorate-etcd` from source until the test ends. */
@@ -28,7 +29,7 @@ export async function startGateway(cluster: Cluster, settings: GatewaySettings =
   const { node, flags = [], url = `http://127.0.0.1:${await freePort()}` } = settings;
   const endpoints = cluster.endpoints(node).join(",");
   const gateway = spawnQuorateEtcd([`--endpoints=${endpoints}`, `--listen-client-urls=${url}`, ...flags]);
-  await gateway.waitFor(/^quorate-etcd is ready/m);
+  await gateway.waitFor(/^quorate-etcd is ready/m, settings.startTimeoutMs);
   const restart = async (): Promise<GatewayProcess> => {
     await gateway.kill();
     return await startGateway(cluster, { ...settings, url });

@@ -21,7 +21,7 @@ export interface ServerProcess {
   /** The most recent standard output and standard error. */
   output(): string;
   /** Waits until the output matches. Rejects if the process exits first. */
-  waitFor(pattern: RegExp): Promise<void>;
+  waitFor(pattern: RegExp, withinMs?: number): Promise<void>;
   /** Sends a signal, by default SIGKILL, and waits for the exit. */
   kill(signal?: NodeJS.Signals): Promise<number | null>;
 }
@@ -46,8 +46,8 @@ export function startProcess(program: string, args: readonly string[], options: 
     exited,
     running: () => !isClosed,
     output: () => output,
-    async waitFor(pattern) {
-      await eventually(`the output ${pattern}`, patienceMs, () => pattern.test(output) || isClosed || undefined);
+    async waitFor(pattern, withinMs = patienceMs) {
+      await eventually(`the output ${pattern}`, withinMs, () => pattern.test(output) || isClosed || undefined);
       if (!pattern.test(output)) throw new Error(`${program} exited before it printed ${pattern}`);
     },
     kill,
