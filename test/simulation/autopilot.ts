@@ -7,6 +7,14 @@ import { type Layout, zoneOf } from "./plan.ts";
 /** How long faults may delay a change after the outage that justified it. */
 const delayMsMax = 10_000;
 
+/** A successful probe. */
+interface Contact {
+  readonly observer: string;
+  readonly store: string;
+  readonly process: { readonly alive: boolean } | undefined;
+  readonly atMs: number;
+}
+
 function decidersOf(configuration: Configuration): readonly Member[] {
   return configuration.kind === "stable" ? configuration.members : configuration.old;
 }
@@ -22,11 +30,7 @@ function voterCountOf(configuration: Configuration): number {
 export class AutopilotScenario {
   readonly #context: Context;
   readonly #layout: Layout;
-  /**
-   * For each pair of observer and store: when a probe last succeeded, and when an outage of at least `replaceAfterMs`
-   * last ended.
-   */
-  readonly #contacts = new Map<string, { answeredAtMs: number; silentUntilMs: number }>();
+  readonly #contacts: Contact[] = [];
   readonly #leaving = new Set<string>();
   /** A probe may take a quarter of this time, which must exceed a round trip. */
   readonly #replaceAfterMs: number;
@@ -42,13 +46,13 @@ export class AutopilotScenario {
 
   /** Returns the replica as the services see it. Only autopilot calls its `probe` and `reconfigure`. */
   wrapReplica(replica: Replica): Replica {
-    const { time } = this.#context.simulation;
+    const { time, cluster } = this.#context.simulation;
     const overrides: Pick<Replica, "probe" | "reconfigure"> = {
       probe: async (address, deadline) => {
         const response = await replica.probe?.(address, deadline);
-        const key = `${replica.status().store} ${response?.store}`;
         if (response !== undefined) {
-          this.#contacts.set(key, { answeredAtMs: time.nowMs, silentUntilMs: this.#silentUntilMs(key) });
+          const process = cluster.nodes.find((node) => node.address === address)?.owner;
+          this.#contacts.push({ observer: replica.status().store, store: response.store, process, atMs: time.nowMs });
         }
         return response;
       },
@@ -145,7 +149,7 @@ export class AutopilotScenario {
     const others = members.filter((member) => member !== voter);
     const missing = others.filter(
       ({ store }) =>
-        this.#silentUntilMs(`${store} ${voter.store}`) > time.nowMs - delayMsMax * slowdownFactor(this.#context.plan),
+        this.#silentUntilMs(store, voter.store) > time.nowMs - delayMsMax * slowdownFactor(this.#context.plan),
     );
     if (2 * missing.length > members.length) return this.#context.count("autopilot replacement");
     const sizeOf = (name: string): number =>
@@ -159,9 +163,19 @@ export class AutopilotScenario {
   }
 
   /** The last time at which an observer had not reached a store for `replaceAfterMs`. */
-  #silentUntilMs(key: string): number {
-    const { nowMs } = this.#context.simulation.time;
-    const { answeredAtMs = this.#startedAtMs, silentUntilMs = -Infinity } = this.#contacts.get(key) ?? {};
-    return nowMs - answeredAtMs >= this.#replaceAfterMs ? nowMs : silentUntilMs;
+  #silentUntilMs(observer: string, store: string): number {
+    const answeredAtMs = this.#contacts
+      .filter((contact) => contact.observer === observer && contact.store === store && !this.#isShortLived(contact))
+      .map(({ atMs }) => atMs);
+    const endsOutage = (atMs: number, index: number): boolean =>
+      atMs - (answeredAtMs[index - 1] ?? this.#startedAtMs) >= this.#replaceAfterMs;
+    return [...answeredAtMs, this.#context.simulation.time.nowMs].findLast(endsOutage) ?? -Infinity;
+  }
+
+  /** Each voter runs its own surveys, and cannot see a process that starts and dies between two of them (G6). */
+  #isShortLived({ process }: Contact): boolean {
+    if (process?.alive !== false) return false;
+    const answers = this.#contacts.filter((contact) => contact.process === process);
+    return answers.at(-1)!.atMs - answers.at(0)!.atMs < this.#replaceAfterMs / 4;
   }
 }
