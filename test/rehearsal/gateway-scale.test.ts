@@ -18,7 +18,7 @@ it("memory and the number of registers stay level during a million writes to 10,
 it.for([
   { valueBytes: 1_024, passes: 1 },
   { valueBytes: 16_384, passes: 2 },
-])("a new gateway loads each GiB within a minute: $valueBytes bytes, $passes passes", { timeout }, (data) =>
+])("a new gateway serves 1 GiB within a minute: $valueBytes bytes, $passes passes", { timeout }, (data) =>
   withCluster(voters, (cluster) => checkStart(cluster, data.valueBytes, data.passes), timeout),
 );
 
@@ -63,7 +63,7 @@ async function checkStart(cluster: Cluster, valueBytes: number, passes: number):
     const seconds = (performance.now() - startedAt) / 1_000;
     console.log({ valueBytes, pass, seconds, gatewayMiB: await residentMebibytes(gateway.url) });
     expect(response).toMatchObject({ count, kvs: (await writer.call("range", request)).kvs });
-    expect(seconds).toBeLessThan(60 * pass);
+    expect(seconds).toBeLessThan(60);
     await gateway.kill();
   }
 }
