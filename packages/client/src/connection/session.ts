@@ -35,7 +35,7 @@ export interface SessionEvents {
   doubted(): void;
   /** Called when the node reports that it forwards most of its writes to the member with this URL. */
   hinted(ownerUrl: string): void;
-  /** The node runs an older release, whose sessions do not support write options. */
+  /** The node runs an older release, whose sessions lack the newer forms of this kind of operation. */
   outdated(kind: string): void;
   /** The node is about to stop. */
   draining(): void;
