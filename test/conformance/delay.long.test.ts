@@ -1,14 +1,12 @@
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { type AddressInfo, type Socket, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@quorate/demo";
 import { type OpenNode, type OpenOptions, open } from "@quorate/node";
 import { expect, it, onTestFinished } from "vitest";
-import { forwardDelayed } from "../../apps/bench/src/relays/delay-pipe.ts";
 import { createSeededRandom } from "../chaos/random.ts";
 import { cases } from "./cases.ts";
+import { startDelayingProxy } from "./delaying-proxy.ts";
 import { counter, valueBytesMax } from "./model.ts";
 import { findModelMismatches, drivers, whyUnsupported } from "./suite.ts";
 
@@ -19,29 +17,10 @@ const random = createSeededRandom(Number(process.env["SEED"]));
 /** Starts a node whose peers connect through a proxy with the current one-way delay. */
 async function start(dir: string, delayMs: () => number, options: OpenOptions): Promise<OpenNode> {
   const port = await freePort();
-  const sockets = new Set<Socket>();
-  const proxy = createServer({ noDelay: true, allowHalfOpen: true }, (near) => {
-    const far = connect({ host: "127.0.0.1", port, noDelay: true, allowHalfOpen: true });
-    for (const [from, to] of [
-      [near, far],
-      [far, near],
-    ] as const) {
-      sockets.add(from.on("error", () => to.destroy()));
-      forwardDelayed(from, to, () => ({ delayMs: delayMs(), isPartitioned: false }));
-    }
-  });
-  await once(proxy.listen(0, "127.0.0.1"), "listening");
-  const urls = {
-    listen: `http://127.0.0.1:${port}`,
-    advertise: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
-  };
+  const urls = { listen: `http://127.0.0.1:${port}`, advertise: await startDelayingProxy(port, delayMs) };
   const common = { dir, http: "http://127.0.0.1:0", machines: [counter], valueBytesMax, timeoutMs: 60_000 };
   const node = await open({ ...common, ...urls, log: () => {}, ...options });
-  onTestFinished(async () => {
-    await node.close();
-    for (const socket of sockets) socket.destroy();
-    proxy.close();
-  });
+  onTestFinished(() => node.close());
   return node;
 }
 

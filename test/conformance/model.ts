@@ -47,6 +47,7 @@ function rejectUnless(isSatisfied: boolean, reason: string): void {
 }
 
 const reads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates", "alarms"]);
+const retriedWithoutKey: ReadonlySet<string> = new Set(["grantLease", "keepAlive", "revokeLease"]);
 const openToUsers: ReadonlySet<string> = new Set(["showLease", "members"]);
 
 /** The expected behavior of a node, for the few keys, instances and the one lease of a case. */
@@ -77,12 +78,22 @@ export class Model {
     };
   }
 
-  /** Applies a request atomically and returns its result. */
-  apply(request: Request): Result {
+  /**
+   * Applies a request atomically and returns its result. After an attempt has timed out, a rejection has an unknown
+   * outcome unless it is recorded under the idempotency key, because that attempt may yet be applied (R16).
+   */
+  apply(request: Request, hasTimedOut = false): Result {
+    const key = "idempotencyKey" in request ? request.idempotencyKey : undefined;
+    const result = this.#applyOnce(request, key);
+    const isUnrecorded =
+      key === undefined ? retriedWithoutKey.has(request.kind) : this.#records.get(key)?.result !== result;
+    return hasTimedOut && isUnrecorded && "reason" in result ? { ...result, outcome: "unknown" } : result;
+  }
+
+  #applyOnce(request: Request, key: string | undefined): Result {
     if (this.#user === "anonymous") return failure("UNAUTHENTICATED");
     const mayRead = this.#user === "reader" && reads.has(request.kind);
     if (this.#user !== "root" && !mayRead && !openToUsers.has(request.kind)) return failure("PERMISSION_DENIED");
-    const key = "idempotencyKey" in request ? request.idempotencyKey : undefined;
     if (key === undefined) return this.#applyAtomically(request);
     if (key === "" || key.length > 255) return failure("INVALID_ARGUMENT");
     const text = JSON.stringify(request);

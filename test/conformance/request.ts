@@ -94,6 +94,8 @@ export interface Driver<Connection = unknown> {
   readonly withoutUsers?: string;
   /** Set if deleting a missing entry reports "not found" regardless of the condition (RFC 9110, 13.2.1). */
   readonly ignoresConditionIfMissing?: true;
+  /** Set if the interface repeats an idempotent write whose attempt has timed out. */
+  readonly retriesWrites?: true;
   connect(target: Target, embedded: unknown): Connection;
   close(connection: Connection): void;
   prepare(request: Request): Call<Connection> | string;

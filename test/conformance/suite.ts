@@ -4,6 +4,7 @@ import { QuorateError } from "@quorate/client";
 import type { OpenNode } from "@quorate/node";
 import { mapConcurrently } from "@quorate/primitives";
 import { beforeAll, describe, expect, it } from "vitest";
+import { readAttemptMs } from "../../packages/client/src/limits.ts";
 import { type Case, cases, casesByUser } from "./cases.ts";
 import { cliDriver } from "./drivers/cli.ts";
 import { clientDriver, embeddedDriver } from "./drivers/client.ts";
@@ -33,6 +34,8 @@ export interface Cluster {
 
 /** Enough concurrent cases to share disk syncs. */
 const concurrency = 16;
+/** The deadline that the client sends to the node with its first attempt. */
+const firstAttemptMs = 0.75 * readAttemptMs;
 
 /** Returns the reason why a driver cannot run a case, if there is one. */
 export function whyUnsupported(driver: Driver, { user, requests }: Case): string | undefined {
@@ -92,7 +95,8 @@ export async function findModelMismatches(
   const found: string[] = [];
   try {
     await mapConcurrently(all, concurrency, async (one) => {
-      const [expected, actual] = [predictResults(driver, one), await runCase(observer, driver, connection, one)];
+      const { actual, timedOut } = await runCase(observer, driver, connection, one);
+      const expected = predictResults(driver, one, timedOut);
       if (isDeepStrictEqual(actual, expected)) return;
       found.push(`case: ${abbreviate(one)}\nexpected: ${abbreviate(expected)}\nactual: ${abbreviate(actual)}`);
     });
@@ -109,11 +113,17 @@ function abbreviate(value: unknown): string {
   );
 }
 
-function predictResults(driver: Driver, { exists, user = "root", requests }: Case): unknown {
+function predictResults(
+  driver: Driver,
+  { exists, user = "root", requests }: Case,
+  timedOut: readonly boolean[],
+): unknown {
   const model = new Model(exists, user, driver);
-  const results = requests.map((request) => {
+  const results = requests.map((request, index) => {
     const { omits = [] } = driver.prepare(request) as Call<unknown>;
-    return Object.fromEntries(Object.entries(model.apply(request)).filter(([field]) => !omits.includes(field)));
+    return Object.fromEntries(
+      Object.entries(model.apply(request, timedOut[index])).filter(([field]) => !omits.includes(field)),
+    );
   });
   // The round trip drops undefined fields, as it does for the actual results.
   return JSON.parse(JSON.stringify({ results, state: model.state() }));
@@ -124,7 +134,7 @@ async function runCase(
   driver: Driver,
   connection: unknown,
   { exists, requests }: Case,
-): Promise<unknown> {
+): Promise<{ readonly actual: unknown; readonly timedOut: readonly boolean[] }> {
   const prefix = `${randomUUID()}-`;
   const [lease, key, state] = await Promise.all([
     JSON.stringify(requests).includes("$lease") ? observer.leases.grant(leaseTtlMs) : undefined,
@@ -133,10 +143,14 @@ async function runCase(
   ]);
   const values: Result = { $lease: lease?.id, $keyRevision: key?.revision, $stateRevision: state?.revision, $: prefix };
   const results: Result[] = [];
+  const timedOut: boolean[] = [];
   for (const symbolic of requests) {
     const text = JSON.stringify(symbolic).replaceAll(/\$(lease|\w+Revision)?/g, (name) => String(values[name]));
     const request = JSON.parse(text) as Request;
+    const startedAt = performance.now();
     const result = await (driver.prepare(request) as Call<unknown>).send(connection);
+    const mayHaveRetried = driver.retriesWrites === true && performance.now() - startedAt >= firstAttemptMs;
+    timedOut.push(mayHaveRetried && result["outcome"] === "unknown");
     // The keys of a lease are in no particular order.
     if (request.kind === "showLease") (result["keys"] as string[] | undefined)?.sort();
     results.push(
@@ -144,7 +158,7 @@ async function runCase(
     );
   }
   const transcript = { results, state: await readState(observer, prefix, lease?.id) };
-  return JSON.parse(JSON.stringify(transcript).replaceAll(prefix, () => "$"));
+  return { actual: JSON.parse(JSON.stringify(transcript).replaceAll(prefix, () => "$")), timedOut };
 }
 
 /** Returns "stored" if the result has the revision that is stored now, and "" if it has none. */

@@ -92,6 +92,7 @@ const calls: Calls<Target> = {
 /** The CLI, run in this process with the real client. */
 export const cliDriver: Driver<Target> = {
   name: "CLI",
+  retriesWrites: true,
   connect: (target) => target,
   close() {},
   prepare: (request) => selectCall(calls, request),

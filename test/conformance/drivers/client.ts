@@ -71,6 +71,7 @@ const calls: Calls<Api> = {
 /** The TypeScript client, which sends most operations over a session. */
 export const clientDriver: Driver<Api> = {
   name: "client",
+  retriesWrites: true,
   connect: ({ url, token, ca }) =>
     connect({
       endpoints: [url],

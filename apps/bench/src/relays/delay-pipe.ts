@@ -22,7 +22,7 @@ export interface Impairment {
 }
 
 /** Forwards bytes from one socket to another, with the simulated delay or partition. Delays are accurate to 0.1 ms. */
-export function forwardDelayed(from: Socket, to: Socket, impairment: () => Impairment): void {
+export function forwardDelayed(from: Socket, to: Socket, impairment: (bytes: Buffer) => Impairment): void {
   const waiting: Chunk[] = [];
   let waitingBytes = 0;
   let scheduled = false;
@@ -53,7 +53,7 @@ export function forwardDelayed(from: Socket, to: Socket, impairment: () => Impai
     forwardDueBytes();
   };
   from.on("data", (bytes) => {
-    const { delayMs, isPartitioned } = impairment();
+    const { delayMs, isPartitioned } = impairment(bytes);
     if (isPartitioned) return;
     waiting.push({ bytes, dueAt: performance.now() + delayMs });
     waitingBytes += bytes.length;
