@@ -15,11 +15,8 @@ it("memory and the number of registers stay level during a million writes to 10,
   withCluster(voters, checkLevel, timeout),
 );
 
-it.for([
-  { valueBytes: 1_024, passes: 1 },
-  { valueBytes: 16_384, passes: 2 },
-])("a new gateway serves 1 GiB within a minute: $valueBytes bytes, $passes passes", { timeout }, (data) =>
-  withCluster(voters, (cluster) => checkStart(cluster, data.valueBytes, data.passes), timeout),
+it.for([1_024, 16_384])("a new gateway serves 1 GiB of %i-byte values within a minute", { timeout }, (valueBytes) =>
+  withCluster(voters, (cluster) => checkStart(cluster, valueBytes), timeout),
 );
 
 async function checkLevel(cluster: Cluster): Promise<void> {
@@ -46,10 +43,10 @@ async function checkLevel(cluster: Cluster): Promise<void> {
 }
 
 /** Each pass writes 1 GiB to the same keys. Overwriting adds history and obsolete records, which a new gateway must also read. */
-async function checkStart(cluster: Cluster, valueBytes: number, passes: number): Promise<void> {
+async function checkStart(cluster: Cluster, valueBytes: number): Promise<void> {
   const writer = connectTo((await startGateway(cluster)).url);
   const [count, putsPerTxn] = [2 ** 30 / valueBytes, 2 ** 17 / valueBytes];
-  for (let pass = 1; pass <= passes; pass++) {
+  for (const pass of [1, 2]) {
     await mapConcurrently(numbersBelow(count / putsPerTxn), 8, async (txn) => {
       const keys = numbersBelow(putsPerTxn).map((index) => keyOf(txn * putsPerTxn + index));
       await writer.call("txn", {

@@ -13,7 +13,7 @@ export type Compaction =
   | { readonly mode: "off" };
 
 export interface GatewayOptions {
-  readonly client: Registers & Pick<Client, "list" | "members">;
+  readonly client: Registers & Pick<Client, "members">;
   readonly namespace: string;
   readonly name: string;
   readonly clientUrls: readonly string[];

@@ -29,7 +29,7 @@ export interface StateMachine<Result> {
 export type PeerTransport = (url: string, request: Uint8Array, signal: AbortSignal) => Promise<Uint8Array>;
 
 /** The client methods that the log requires. */
-export type Registers = Pick<Client, "get" | "put" | "compareAndSet" | "delete" | "listKeys">;
+export type Registers = Pick<Client, "get" | "put" | "compareAndSet" | "delete" | "list" | "listKeys">;
 
 /** The sizes of a log. Tests reduce them. All gateways of a namespace must agree on `ringSize`. */
 export interface LogSizes {

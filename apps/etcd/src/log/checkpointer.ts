@@ -6,6 +6,8 @@ import type { Storage } from "./storage.ts";
 
 /** Writes wait while the unsaved changes would fill more segments than this. */
 const unsavedSegmentsMax = 8;
+/** The size of the checkpoint relative to its live records at which a sweep starts. A new gateway reads all of it. */
+const sweepRatio = 1.5;
 
 /** A pass that rewrites the segments without their obsolete records, oldest first (E4). */
 interface Sweep {
@@ -60,20 +62,21 @@ export class Checkpointer {
     if (manifest.position > state.position) return;
     const sweep = (this.#sweep = this.#currentSweep(manifest));
     // A sweep must outpace the writes, or it would never end.
-    const replaced = sweep
+    const selected = sweep
       ? takeBytes(sweep.remaining, 2 * Math.max(storage.sizes.segmentBytes, state.unsavedBytes))
       : findMerge(manifest.segments, storage.sizes.segmentBytes);
-    const rewritten = await this.#readChanges(replaced, manifest);
-    if (rewritten === undefined || (sweep && sweep.machine !== state.machine)) return;
+    const stored = await this.#readChanges(selected, manifest);
+    if (stored === undefined || (sweep && sweep.machine !== state.machine)) return;
 
     // The position, the unsaved changes and the sweep's decisions must come from one state, so nothing is awaited here.
     state.requireIntact();
     const { position } = state;
     const unsaved = [...state.unsaved];
-    const kept = sweep ? rewritten.map((old) => ({ ...old, records: old.records.filter(sweep.isNeeded) })) : rewritten;
+    const kept = sweep ? withoutObsolete(stored, sweep) : stored;
+    const replaced = kept === undefined ? [] : selected;
 
     const generation = manifest.generation + 1;
-    const added = await this.#writeSegments(generation, [kept, unsaved]);
+    const added = await this.#writeSegments(generation, [kept ?? [], unsaved]);
     const segments = [...manifest.segments.filter((segment) => !includes(replaced, segment)), ...added];
     segments.sort((a, b) => a.last - b.last);
     const sweptThrough = Math.max(manifest.sweptThrough, sweep ? (replaced.at(-1)?.last ?? 0) : 0);
@@ -82,7 +85,7 @@ export class Checkpointer {
     }
     state.noteCheckpoint(position);
     this.#storedBytes = sizeOf(segments);
-    if (sweep) sweep.remaining = sweep.remaining.slice(replaced.length);
+    if (sweep) sweep.remaining = sweep.remaining.slice(selected.length);
     if (sweep?.remaining.length === 0) this.#sweep = undefined;
     // The entries of the new checkpoint stay for gateways that lag slightly.
     await Promise.all([storage.deleteBlobs(replaced), storage.trim(manifest.position, state.position)]);
@@ -92,10 +95,12 @@ export class Checkpointer {
     await storage.collectBlobs("entries", manifest.position, []);
   }
 
-  /** A sweep at least halves the checkpoint, so its cost is proportional to the writes. */
+  /** A sweep frees at least a third of the checkpoint, so its cost is proportional to the writes. */
   #needsSweep(storedBytes: number): boolean {
     const { position, machine } = this.#state;
-    return position > this.#sweepStartedAt && storedBytes > 2 * machine.liveBytes + this.#storage.sizes.segmentBytes;
+    return (
+      position > this.#sweepStartedAt && storedBytes > sweepRatio * machine.liveBytes + this.#storage.sizes.segmentBytes
+    );
   }
 
   #currentSweep({ segments }: Manifest): Sweep | undefined {
@@ -109,7 +114,7 @@ export class Checkpointer {
 
   /** Resolves with undefined if another gateway has replaced one of the segments. */
   async #readChanges(segments: readonly Segment[], { generation }: Manifest): Promise<Changes[] | undefined> {
-    const blobs = await Promise.all(segments.map((segment) => this.#storage.readBlob(segment)));
+    const blobs = await Promise.all(segments.map((segment) => this.#storage.readSegment(segment)));
     if (blobs.every((blob) => blob !== undefined)) return blobs.flatMap((blob) => segmentCodec.decode(blob));
     if ((await this.#storage.readManifest()).manifest.generation > generation) return undefined;
     throw new Error(`the checkpoint is corrupt: ${segments[blobs.indexOf(undefined)]?.key} is missing`);
@@ -130,6 +135,12 @@ export class Checkpointer {
       throw error;
     }
   }
+}
+
+/** Returns undefined if no record is obsolete, so that the segments can stay as they are. */
+function withoutObsolete(changes: readonly Changes[], { isNeeded }: Sweep): Changes[] | undefined {
+  const kept = changes.map((old) => ({ ...old, records: old.records.filter(isNeeded) }));
+  return kept.some(({ records }, index) => records.length !== changes[index]?.records.length) ? kept : undefined;
 }
 
 function includes(segments: readonly Segment[], segment: Segment): boolean {

@@ -107,6 +107,8 @@ export class TestLogs {
       entries.set(key, entry);
       return entry;
     };
+    const list = (prefix: string) =>
+      this.#call(`${name} list ${prefix}`, () => [...entries].filter(([key]) => key.startsWith(prefix)));
     return {
       get: (key) => this.#call(`${name} get ${key}`, () => entries.get(key)),
       put: (key, value) => this.#call(`${name} write ${key}`, () => put(key, value)),
@@ -116,6 +118,10 @@ export class TestLogs {
           if (entries.get(key)?.revision !== revision) throw clientError("REVISION_MISMATCH");
           return put(key, value);
         }),
+      async *list(options?: unknown) {
+        const found = await list((options as { prefix: string }).prefix);
+        for (const [key, entry] of found.toSorted(([a], [b]) => (a < b ? -1 : 1))) yield { key, ...entry } as never;
+      },
       async *listKeys({ prefix = "" } = {}) {
         yield* [...entries.keys()].filter((key) => key.startsWith(prefix));
       },

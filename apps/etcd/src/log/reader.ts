@@ -113,7 +113,7 @@ export class Reader {
     const reads: Promise<Uint8Array | undefined>[] = [];
     for (const [index, segment] of remaining.entries()) {
       for (const next of remaining.slice(index + reads.length, index + concurrentSegments)) {
-        const read = this.#storage.readBlob(next);
+        const read = this.#storage.readSegment(next);
         // A failure is thrown below, unless an earlier segment ends the loop.
         read.catch(() => undefined);
         reads.push(read);

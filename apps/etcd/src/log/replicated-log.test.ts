@@ -1,6 +1,7 @@
 import { sleep } from "@quorate/primitives";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { LogSizes } from "./api.ts";
+import { totalBytes } from "./format.ts";
 import { type CounterLog, TestLogs, clientError, settle } from "./logs.test-support.ts";
 import { timers } from "./timing.ts";
 
@@ -111,7 +112,7 @@ it("a gateway that lagged or loaded during a sweep does not keep deleted data", 
   await settle(repeat(a, 10, () => `+${"n".repeat(300)}`));
   await settle(repeat(a, 12, (index) => `+${String(index).repeat(300)}`));
   const segment = [...logs.entries.keys()].filter((key) => /segments.*\/0$/.test(key))[5];
-  const release = logs.hold(new RegExp(`^b |^c get ${segment}`));
+  const release = logs.hold(new RegExp(`^b |^c list ${segment}`));
   const opening = logs.open("c");
   await vi.advanceTimersByTimeAsync(100);
   await settle(submit(a, "-first"));
@@ -153,6 +154,27 @@ it("refuses to open a log that lacks a segment", async () => {
   await expect(settle(logs.open("c"))).rejects.toMatchObject({ reason: "format" });
 });
 
+it("does not mistake chunk 10 of a segment for a missing chunk 1", async () => {
+  await settle(submit(a, `+${"n".repeat(2_500)}`));
+  await settle(repeat(a, 20, () => "+n"));
+  const tenth = [...logs.entries.keys()].find((key) => /segments.*\/10$/.test(key)) as string;
+  logs.entries.delete(tenth.slice(0, -1));
+  await expect(settle(logs.open("c"))).rejects.toThrow("no complete checkpoint");
+});
+
+it("sweeps bound the checkpoint without rewriting unchanged data", async () => {
+  const chunks = () => [...logs.entries].filter(([key]) => key.includes("segments"));
+  await settle(repeat(a, 40, (index) => `+${index}${"n".repeat(300)}`));
+  const unchanged = chunks().slice(0, 60);
+  for (let write = 0; write < 100; write++) {
+    await settle(submit(a, `+${"n".repeat(300)}`));
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(totalBytes(chunks().map(([, { value }]) => value))).toBeLessThan(1.6 * a.machine.liveBytes);
+  }
+  expect(chunks().slice(0, 60)).toEqual(unchanged);
+  expect((await settle(logs.open("c"))).machine.values).toEqual(a.machine.values);
+});
+
 it("a partly applied entry is not applied again", async () => {
   vi.spyOn(a.machine, "restore").mockImplementationOnce(() => {
     throw new RangeError("Array buffer allocation failed");
@@ -178,7 +200,7 @@ it("loads a checkpoint over a link that carries one chunk a second", async () =>
   await settle(repeat(a, 30, (index) => `+${String(index).repeat(400)}`));
   let idleAt = 0;
   logs.intercept = async (call, run) => {
-    if (!/^c get log\/(segments|entries)/.test(call)) return await run();
+    if (!/^c (get|list) log\/(segments|entries)/.test(call)) return await run();
     idleAt = Math.max(idleAt, timers.now()) + 1_000;
     if (idleAt - timers.now() > 5_000) throw clientError("TIMEOUT");
     return await sleep(timers, idleAt - timers.now()).then(run);

@@ -1,4 +1,4 @@
-import { type CallOptions, type ExpectedEntry, QuorateError } from "@quorate/client";
+import { type CallOptions, type Entry, type ExpectedEntry, QuorateError } from "@quorate/client";
 import { type Ring, openRing } from "@quorate/log";
 import { mapConcurrently, messageOf } from "@quorate/primitives";
 import { LogError, type LogSizes, type Registers } from "./api.ts";
@@ -89,11 +89,16 @@ export class Storage {
     }
   }
 
-  /** Resolves with undefined if the blob has been deleted. */
-  async readBlob(blob: BlobRef): Promise<Uint8Array | undefined> {
-    const read = (key: string) => this.#window.run(() => this.#client.get(key, this.#options));
-    const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, read);
-    return chunks.every((chunk) => chunk !== undefined) ? Buffer.concat(chunks.map(({ value }) => value)) : undefined;
+  /** Resolves with undefined if the segment has been deleted. */
+  readSegment(segment: BlobRef): Promise<Uint8Array | undefined> {
+    // Segments are rarely in the nodes' caches. A get would then fetch the value from every voter, whereas a listing
+    // takes it from one and compares only its ballot with the others (R21).
+    return this.#readBlob(segment, async (key) => {
+      for await (const entry of this.#client.list({ prefix: key, limit: 1, ...this.#options })) {
+        if (entry.key === key) return entry;
+      }
+      return undefined;
+    });
   }
 
   deleteBlobs(blobs: readonly BlobRef[]): Promise<void> {
@@ -124,7 +129,15 @@ export class Storage {
   async #entryIn(slot: Uint8Array | "trimmed"): Promise<Uint8Array | "trimmed"> {
     if (slot === "trimmed") return slot;
     const content = slotCodec.decode(slot);
-    return "key" in content ? ((await this.readBlob(content)) ?? "trimmed") : content;
+    if (!("key" in content)) return content;
+    return (await this.#readBlob(content, (key) => this.#client.get(key, this.#options))) ?? "trimmed";
+  }
+
+  async #readBlob(blob: BlobRef, read: (key: string) => Promise<Entry | undefined>): Promise<Uint8Array | undefined> {
+    const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, (key) =>
+      this.#window.run(() => read(key)),
+    );
+    return chunks.every((chunk) => chunk !== undefined) ? Buffer.concat(chunks.map(({ value }) => value)) : undefined;
   }
 
   async #deleteKeys(keys: readonly string[]): Promise<void> {
