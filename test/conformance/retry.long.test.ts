@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connect } from "@quorate/client";
 import { freePort } from "@quorate/demo";
 import { open } from "@quorate/node";
 import { expect, it, onTestFinished } from "vitest";
@@ -32,4 +33,14 @@ it("writes with an idempotency key conform when their first attempt times out", 
     .slice(0, 16);
   expect(await findModelMismatches({ node, observer: node }, cliDriver, sample)).toEqual([]);
   expect(delayed, "attempts").toBeGreaterThan(sample.flatMap(({ requests }) => requests).length);
+
+  // The suite cannot tell whether an attempt timed out, so it only permits an unknown outcome. Here it is required.
+  const client = connect({ endpoints: [advertise], timeoutMs: 60_000 });
+  onTestFinished(() => client.close());
+  const options = { idempotencyKey: "used-once" };
+  await node.put("a", "first", options);
+  await expect(client.put("b", "second", options)).rejects.toMatchObject({
+    reason: "INVALID_ARGUMENT",
+    outcome: "unknown",
+  });
 });

@@ -3,11 +3,16 @@ import { type Changes, type Manifest, type Segment, segmentCodec } from "./forma
 import type { AnyState } from "./local-state.ts";
 import { findMerge, sizeOf, splitIntoSegments, takeBytes } from "./segments.ts";
 import type { Storage } from "./storage.ts";
+import { timers } from "./timing.ts";
 
 /** Writes wait while the unsaved changes would fill more segments than this. */
 const unsavedSegmentsMax = 8;
 /** The size of the checkpoint relative to its live records at which a sweep starts. A new gateway reads all of it. */
 const sweepRatio = 1.5;
+/** Beyond this ratio, a sweep does not pause for a loading gateway, which could otherwise fill the disks. */
+const urgentRatio = 2.5;
+/** How long a sweep pauses after a request. */
+export const sweepPauseMs = 10_000;
 
 /** A pass that rewrites the segments without their obsolete records, oldest first (E4). */
 interface Sweep {
@@ -26,6 +31,7 @@ export class Checkpointer {
   #running: Promise<void> | undefined;
   #sweep: Sweep | undefined;
   #sweepStartedAt = 0;
+  #pausedUntil = Number.NEGATIVE_INFINITY;
   /** The size of the checkpoint. Unknown until the first step, which also prepares the ring. */
   #storedBytes: number | undefined;
 
@@ -38,7 +44,8 @@ export class Checkpointer {
     const { position, checkpointPosition, unsavedBytes } = this.#state;
     const { ringSize, segmentBytes } = this.#storage.sizes;
     if (position - checkpointPosition >= ringSize / 4 || unsavedBytes >= segmentBytes) return true;
-    return this.#sweep !== undefined || this.#storedBytes === undefined || this.#needsSweep(this.#storedBytes);
+    if (this.#storedBytes === undefined) return true;
+    return !this.#isSweepPaused && (this.#sweep !== undefined || this.#needsSweep);
   }
 
   /** Whether the next entry may be written. It replaces an earlier one, which must be in a checkpoint (E4). */
@@ -60,7 +67,9 @@ export class Checkpointer {
     state.noteCheckpoint(manifest.position);
     this.#storedBytes = sizeOf(manifest.segments);
     if (manifest.position > state.position) return;
-    const sweep = (this.#sweep = this.#currentSweep(manifest));
+    this.#sweep = this.#currentSweep(manifest);
+    if (this.#sweep && (await storage.takeRequest("load"))) this.#pausedUntil = timers.now() + sweepPauseMs;
+    const sweep = this.#isSweepPaused ? undefined : this.#sweep;
     // A sweep must outpace the writes, or it would never end.
     const selected = sweep
       ? takeBytes(sweep.remaining, 2 * Math.max(storage.sizes.segmentBytes, state.unsavedBytes))
@@ -72,11 +81,13 @@ export class Checkpointer {
     state.requireIntact();
     const { position } = state;
     const unsaved = [...state.unsaved];
-    const kept = sweep ? withoutObsolete(stored, sweep) : stored;
-    const replaced = kept === undefined ? [] : selected;
+    const kept = sweep ? stored.map((old) => ({ ...old, records: old.records.filter(sweep.isNeeded) })) : stored;
+    const shrinks = countRecords(kept) < countRecords(stored);
+    const rewrites = !sweep || shrinks || findMerge(selected, storage.sizes.segmentBytes).length > 0;
+    const replaced = rewrites ? selected : [];
 
     const generation = manifest.generation + 1;
-    const added = await this.#writeSegments(generation, [kept ?? [], unsaved]);
+    const added = await this.#writeSegments(generation, [rewrites ? kept : [], unsaved]);
     const segments = [...manifest.segments.filter((segment) => !includes(replaced, segment)), ...added];
     segments.sort((a, b) => a.last - b.last);
     const sweptThrough = Math.max(manifest.sweptThrough, sweep ? (replaced.at(-1)?.last ?? 0) : 0);
@@ -96,25 +107,30 @@ export class Checkpointer {
   }
 
   /** A sweep frees at least a third of the checkpoint, so its cost is proportional to the writes. */
-  #needsSweep(storedBytes: number): boolean {
-    const { position, machine } = this.#state;
-    return (
-      position > this.#sweepStartedAt && storedBytes > sweepRatio * machine.liveBytes + this.#storage.sizes.segmentBytes
-    );
+  get #needsSweep(): boolean {
+    return this.#state.position > this.#sweepStartedAt && this.#exceeds(sweepRatio);
+  }
+
+  get #isSweepPaused(): boolean {
+    return timers.now() < this.#pausedUntil && !this.#exceeds(urgentRatio);
+  }
+
+  #exceeds(ratio: number): boolean {
+    return (this.#storedBytes ?? 0) > ratio * this.#state.machine.liveBytes + this.#storage.sizes.segmentBytes;
   }
 
   #currentSweep({ segments }: Manifest): Sweep | undefined {
     const { machine, position } = this.#state;
     const keys = new Set(segments.map(({ key }) => key));
     if (this.#sweep?.machine === machine && this.#sweep.remaining.every(({ key }) => keys.has(key))) return this.#sweep;
-    if (!this.#needsSweep(sizeOf(segments))) return undefined;
+    if (!this.#needsSweep) return undefined;
     this.#sweepStartedAt = position;
     return { machine, isNeeded: machine.startSweep(), remaining: segments };
   }
 
   /** Resolves with undefined if another gateway has replaced one of the segments. */
   async #readChanges(segments: readonly Segment[], { generation }: Manifest): Promise<Changes[] | undefined> {
-    const blobs = await Promise.all(segments.map((segment) => this.#storage.readSegment(segment)));
+    const blobs = await Promise.all(segments.map((segment) => this.#storage.readBlob(segment)));
     if (blobs.every((blob) => blob !== undefined)) return blobs.flatMap((blob) => segmentCodec.decode(blob));
     if ((await this.#storage.readManifest()).manifest.generation > generation) return undefined;
     throw new Error(`the checkpoint is corrupt: ${segments[blobs.indexOf(undefined)]?.key} is missing`);
@@ -137,10 +153,8 @@ export class Checkpointer {
   }
 }
 
-/** Returns undefined if no record is obsolete, so that the segments can stay as they are. */
-function withoutObsolete(changes: readonly Changes[], { isNeeded }: Sweep): Changes[] | undefined {
-  const kept = changes.map((old) => ({ ...old, records: old.records.filter(isNeeded) }));
-  return kept.some(({ records }, index) => records.length !== changes[index]?.records.length) ? kept : undefined;
+function countRecords(changes: readonly Changes[]): number {
+  return changes.reduce((sum, { records }) => sum + records.length, 0);
 }
 
 function includes(segments: readonly Segment[], segment: Segment): boolean {

@@ -6,6 +6,8 @@ import { timers } from "./timing.ts";
 
 const concurrentEntries = 32;
 const concurrentSegments = 4;
+/** How often a load that makes progress asks the writer to pause its sweep. */
+const pauseRequestMs = 1_000;
 
 /** A new machine that is being restored. Its state is meaningless until it has all segments of a manifest. */
 interface Rebuild {
@@ -23,6 +25,7 @@ export class Reader {
   #running: Promise<unknown> = Promise.resolve();
   #next: Promise<void> | undefined;
   #lastStart = 0;
+  #pauseRequestedAt = Number.NEGATIVE_INFINITY;
   /** Kept after a failed read, so that the next attempt continues it. */
   #rebuild: Rebuild | undefined;
 
@@ -113,16 +116,25 @@ export class Reader {
     const reads: Promise<Uint8Array | undefined>[] = [];
     for (const [index, segment] of remaining.entries()) {
       for (const next of remaining.slice(index + reads.length, index + concurrentSegments)) {
-        const read = this.#storage.readSegment(next);
+        const read = this.#storage.scanBlob(next);
         // A failure is thrown below, unless an earlier segment ends the loop.
         read.catch(() => undefined);
         reads.push(read);
       }
       const blob = await reads.shift();
+      this.#requestSweepPause();
       if (blob === undefined) return false;
       visit(segment, segmentCodec.decode(blob));
     }
     return true;
+  }
+
+  /** A sweep competes with a long load for the nodes, and makes it start over by overtaking it. */
+  #requestSweepPause(): void {
+    if (timers.now() - Math.max(this.syncedAt, this.#pauseRequestedAt) < pauseRequestMs) return;
+    this.#pauseRequestedAt = timers.now();
+    // The load must also work if the cluster rejects writes.
+    this.#storage.request("load").catch(() => undefined);
   }
 }
 

@@ -24,6 +24,9 @@ async function start(sizes: LogSizes): Promise<void> {
   b = await settle(logs.open("b"));
 }
 
+const chunks = () => [...logs.entries].filter(([key]) => key.includes("segments"));
+const storedRatio = () => totalBytes(chunks().map(([, { value }]) => value)) / a.machine.liveBytes;
+
 beforeEach(async () => {
   vi.useFakeTimers();
   await start({ ringSize: 8, chunkBytes: 200, segmentBytes: 300 });
@@ -163,16 +166,39 @@ it("does not mistake chunk 10 of a segment for a missing chunk 1", async () => {
 });
 
 it("sweeps bound the checkpoint without rewriting unchanged data", async () => {
-  const chunks = () => [...logs.entries].filter(([key]) => key.includes("segments"));
   await settle(repeat(a, 40, (index) => `+${index}${"n".repeat(300)}`));
   const unchanged = chunks().slice(0, 60);
   for (let write = 0; write < 100; write++) {
     await settle(submit(a, `+${"n".repeat(300)}`));
     await vi.advanceTimersByTimeAsync(1_000);
-    expect(totalBytes(chunks().map(([, { value }]) => value))).toBeLessThan(1.6 * a.machine.liveBytes);
+    expect(storedRatio()).toBeLessThan(1.6);
   }
   expect(chunks().slice(0, 60)).toEqual(unchanged);
   expect((await settle(logs.open("c"))).machine.values).toEqual(a.machine.values);
+});
+
+/** Overwrites 40 counters in turn while a third gateway loads them slowly. */
+async function overwriteDuringLoad(writes: number) {
+  const command = (index: number) => `+${index % 40}${"n".repeat(300)}`;
+  await settle(repeat(a, 40, command));
+  logs.intercept = (call, run) => (call.startsWith("c list") ? sleep(timers, 700).then(run) : run());
+  const opening = logs.open("c");
+  await vi.advanceTimersByTimeAsync(3_000);
+  await settle(repeat(a, writes, command));
+  await vi.advanceTimersByTimeAsync(30_000);
+  const ratioDuringLoad = storedRatio();
+  expect((await settle(opening)).machine.values).toEqual(a.machine.values);
+  return ratioDuringLoad;
+}
+
+it("a sweep pauses for a loading gateway, and resumes without another write", async () => {
+  expect(await overwriteDuringLoad(40)).toBeGreaterThan(1.9);
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(storedRatio()).toBeLessThan(1.6);
+});
+
+it("a loading gateway cannot make the checkpoint grow without bound", async () => {
+  expect(await overwriteDuringLoad(200)).toBeLessThan(2.6);
 });
 
 it("a partly applied entry is not applied again", async () => {

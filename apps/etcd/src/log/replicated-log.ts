@@ -7,7 +7,7 @@ import {
   type ReplicatedLog,
   type StateMachine,
 } from "./api.ts";
-import { Checkpointer } from "./checkpointer.ts";
+import { Checkpointer, sweepPauseMs } from "./checkpointer.ts";
 import { type Peer, requestCodec, responseCodec } from "./format.ts";
 import { LocalState } from "./local-state.ts";
 import { PeerClient, pollMs } from "./peer-client.ts";
@@ -154,7 +154,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     for (let failures = 0; this.#isOpen; ) {
       try {
         if (this.#sequencer.isWriter && this.#checkpointer.isDue) await this.#checkpointer.step();
-        else await this.#changed.wait(Number.POSITIVE_INFINITY);
+        else await this.#changed.wait(sweepPauseMs);
         failures = 0;
       } catch (error) {
         this.#report("checkpoint", error);

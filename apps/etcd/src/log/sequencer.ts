@@ -37,7 +37,6 @@ export class Sequencer<Result> {
   /** The position at which the writer last returned a proposal without writing it. */
   #declinedAt = -1;
   #losses = 0;
-  #turnRequest: string | undefined;
   #shouldPause = false;
 
   constructor(parts: SequencerParts<Result>) {
@@ -69,9 +68,7 @@ export class Sequencer<Result> {
 
   /** A busy writer wins every race, so it must pause for a gateway that cannot forward to it. */
   async checkTurnRequest(): Promise<void> {
-    const request = await this.#parts.storage.readTurnRequest();
-    this.#shouldPause ||= request !== this.#turnRequest;
-    this.#turnRequest = request;
+    if (await this.#parts.storage.takeRequest("turn")) this.#shouldPause = true;
   }
 
   async #run(): Promise<void> {
@@ -137,7 +134,7 @@ export class Sequencer<Result> {
       this.#losses = 0;
       return;
     }
-    await Promise.all([reader.sync(), ++this.#losses % lossesMax === 0 ? storage.requestTurn() : undefined]);
+    await Promise.all([reader.sync(), ++this.#losses % lossesMax === 0 ? storage.request("turn") : undefined]);
   }
 }
 

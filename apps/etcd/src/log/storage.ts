@@ -7,6 +7,8 @@ import { ReadWindow } from "./read-window.ts";
 
 /** `entries` are numbered by their position, and `segments` by the generation of the manifest that adds them. */
 type BlobKind = "entries" | "segments";
+/** Asks the writer to pause its writes (`turn`) or its sweep (`load`). */
+type PauseRequest = "turn" | "load";
 
 const concurrentChunks = 4;
 const concurrentKeys = 64;
@@ -22,6 +24,7 @@ export class Storage {
   readonly #window = new ReadWindow();
   /** The positions of the large entries that this gateway wrote. Listing them would make the nodes read their values. */
   readonly #largeEntries = new Map<BlobRef, number>();
+  readonly #takenRequests = new Map<PauseRequest, string | undefined>();
 
   constructor(client: Registers, prefix: string, sizes: LogSizes, signal: AbortSignal) {
     this.sizes = sizes;
@@ -89,11 +92,17 @@ export class Storage {
     }
   }
 
-  /** Resolves with undefined if the segment has been deleted. */
-  readSegment(segment: BlobRef): Promise<Uint8Array | undefined> {
-    // Segments are rarely in the nodes' caches. A get would then fetch the value from every voter, whereas a listing
-    // takes it from one and compares only its ballot with the others (R21).
-    return this.#readBlob(segment, async (key) => {
+  /** Resolves with undefined if the blob has been deleted. */
+  readBlob(blob: BlobRef): Promise<Uint8Array | undefined> {
+    return this.#readChunks(blob, (key) => this.#client.get(key, this.#options));
+  }
+
+  /**
+   * Like {@link readBlob}, for bulk reads. A get fetches an uncached value from every voter, and a listing from only one
+   * (R21). It waits for that voter's disk, however, so the writer's checkpoints do not use it.
+   */
+  scanBlob(blob: BlobRef): Promise<Uint8Array | undefined> {
+    return this.#readChunks(blob, async (key) => {
       for await (const entry of this.#client.list({ prefix: key, limit: 1, ...this.#options })) {
         if (entry.key === key) return entry;
       }
@@ -116,24 +125,25 @@ export class Storage {
     await this.#deleteKeys(garbage);
   }
 
-  /** Asks the writer to pause. */
-  async requestTurn(): Promise<void> {
-    await this.#client.put(`${this.#prefix}turn`, "", this.#options);
+  async request(kind: PauseRequest): Promise<void> {
+    await this.#client.put(`${this.#prefix}${kind}`, "", this.#options);
   }
 
-  /** Resolves with a value that changes with each {@link requestTurn}. */
-  async readTurnRequest(): Promise<string | undefined> {
-    return (await this.#client.get(`${this.#prefix}turn`, this.#options))?.revision;
+  /** Whether there was a {@link request} since the last call. */
+  async takeRequest(kind: PauseRequest): Promise<boolean> {
+    const revision = (await this.#client.get(`${this.#prefix}${kind}`, this.#options))?.revision;
+    const isNew = revision !== this.#takenRequests.get(kind);
+    this.#takenRequests.set(kind, revision);
+    return isNew;
   }
 
   async #entryIn(slot: Uint8Array | "trimmed"): Promise<Uint8Array | "trimmed"> {
     if (slot === "trimmed") return slot;
     const content = slotCodec.decode(slot);
-    if (!("key" in content)) return content;
-    return (await this.#readBlob(content, (key) => this.#client.get(key, this.#options))) ?? "trimmed";
+    return "key" in content ? ((await this.readBlob(content)) ?? "trimmed") : content;
   }
 
-  async #readBlob(blob: BlobRef, read: (key: string) => Promise<Entry | undefined>): Promise<Uint8Array | undefined> {
+  async #readChunks(blob: BlobRef, read: (key: string) => Promise<Entry | undefined>): Promise<Uint8Array | undefined> {
     const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, (key) =>
       this.#window.run(() => read(key)),
     );
