@@ -64,9 +64,14 @@ it("alarms that became due while all nodes were down fire once, in order of thei
     await new Promise((resolve) => setTimeout(resolve, 8_000));
     await Promise.all(names.map((name, index) => cluster.start(name, ["--listen-url", urls[index] ?? ""])));
     const client = connect({ endpoints: cluster.endpoints() });
-    const times = await Promise.all(
-      Object.keys(after).map(async (id) => (await waitForAlarm(client, id, 15_000)).rangAt),
+    const alarms = await Promise.all(
+      Object.entries(after).map(async ([id, afterMs]) => {
+        const { setAt, rangAt } = await waitForAlarm(client, id, 15_000);
+        // The delays alone do not give the order, because setting the alarms takes time.
+        return { dueAt: setAt + afterMs, rangAt };
+      }),
     );
+    const times = alarms.toSorted((a, b) => a.dueAt - b.dueAt || a.rangAt - b.rangAt).map(({ rangAt }) => rangAt);
     expect(times).toEqual(times.toSorted((a, b) => a - b));
     const states = await Promise.all(ids.map((id) => client.machine(reminder, id).get()));
     expect(states.map(({ state }) => state.rings)).toEqual([1, 1, 1, 1]);
