@@ -25,7 +25,7 @@ const countOpenFiles = async (): Promise<readonly number[]> =>
   (await Promise.all(names.map((name) => readGauges(cluster, name, ["process_open_fds"])))).flat();
 
 beforeAll(async () => {
-  cluster = await startCluster({ names, flags: ["--reconfig-timeout", "2s"] });
+  cluster = await startCluster({ names, flags: [] });
   clients = new Map(names.map((name) => [name, connect({ endpoints: cluster.endpoints(name) })]));
   await mapConcurrently(
     Array(keys).keys(),
