@@ -209,7 +209,7 @@ export interface Client {
   readonly auth: Auth;
   /** Configures the automatic replacement of voters. */
   readonly autopilot: Autopilot;
-  /** Returns the current members of the cluster. */
+  /** Returns the members that the responding node knows. It needs no quorum, so it can lag behind a change. */
   members(options?: CallOptions): Promise<Members>;
   /** Adds the running node at `peerUrl` as a member. Resolves when the membership change is complete. */
   addMember(name: string, peerUrl: string, options?: NewMemberOptions): Promise<Progress>;

@@ -106,7 +106,8 @@ it("the shop loses no order while a member is added and a new version is rolled 
       shop.startBuying();
       await shop.waitForProgress();
       await cluster.start("n4", [...oldCode, "--join", cluster.node("n1").info.grpcUrl]);
-      expect((await client.members()).members).toHaveLength(4);
+      // The node that responds may adopt the new configuration later than n4.
+      await expect.poll(async () => (await client.members()).members).toHaveLength(4);
       await shop.waitForProgress();
 
       await upgrade("n1");

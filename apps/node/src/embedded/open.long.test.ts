@@ -183,7 +183,7 @@ describe("an embedded node", () => {
     const node = await openTestNode("a");
     const other = await openTestNode("b", { join: [node.url] });
     await other.put("greeting", "hello");
-    expect((await node.members()).members.map(({ name }) => name)).toEqual(["a", "b"]);
+    await expect.poll(async () => (await node.members()).members.map(({ name }) => name)).toEqual(["a", "b"]);
     await node.removeMember("b");
     expect(await other.closed).toEqual({ reason: "removed" });
     expect(await node.get("greeting")).toMatchObject({ version: 1 });

@@ -33,7 +33,7 @@ it("a node accepts peers and clients whose certificates have an empty subject", 
   const n1 = await start("n1", { tls: tlsOptionsFor(nameless, ca) });
   await start("n2", { tls: tlsOptionsFor(nameless, ca), join: [n1.url] });
   await putWithCertificate(n1.url, nameless, ca);
-  expect((await n1.members()).members).toHaveLength(2);
+  await expect.poll(async () => (await n1.members()).members).toHaveLength(2);
 
   const strict = await start("strict", { tls: { ...tlsOptionsFor(nameless, ca), peerCertAllowedCn: ["n1"] } });
   start("n3", { tls: tlsOptionsFor(nameless, ca), join: [strict.url] }).catch(() => undefined);
