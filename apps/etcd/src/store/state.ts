@@ -1,9 +1,9 @@
-import { noBytes } from "../wire/codec.ts";
 import type { KeyValue } from "../wire/messages.ts";
 import { KeyIndex } from "./key-index.ts";
 import { toKey } from "./keys.ts";
 import { leaseBytes, sizeOf } from "./quota.ts";
 import type { Lease, Metadata, StoreRecord } from "./records.ts";
+import { ValueArena } from "./value-arena.ts";
 import { type Version, countBefore, visibleAt } from "./versions.ts";
 
 /** About the most that a record adds to its key and value. An underestimate would cause sweeps that free nothing. */
@@ -33,6 +33,7 @@ export class State implements Metadata {
   readonly leases: Map<bigint, Lease> = new Map();
   /** The keys by lease. A key can be restored before its lease, whose latest record is that of a renewal. */
   readonly attached: Map<bigint, Set<string>> = new Map();
+  readonly #values = new ValueArena();
   #versionBytes = 0;
   #recordBytes = 0;
   /** The size of the versions that are visible at the current revision. */
@@ -103,10 +104,9 @@ export class State implements Metadata {
   }
 
   #add(kv: KeyValue): Version {
-    const { createRevision, modRevision, version, lease } = kv;
-    // A view or a pooled Buffer would keep its neighbors in memory after they are compacted.
-    const value = kv.value.length === 0 ? noBytes : new Uint8Array(kv.value);
+    const { createRevision, modRevision, version, value, lease } = kv;
     const added = { key: toKey(kv.key), createRevision, modRevision, version, value, lease };
+    this.#values.add(added);
     const previous = this.index.append(added);
     this.#advance(modRevision);
     this.#account(added, 1);
@@ -129,9 +129,13 @@ export class State implements Metadata {
       const versions = this.index.get(key);
       const keepsOlder = (visibleAt(versions, revision)?.modRevision ?? revision) < revision;
       const obsolete = versions.slice(0, countBefore(versions, revision) - (keepsOlder ? 1 : 0));
-      for (const version of obsolete) this.#account(version, -1);
+      for (const version of obsolete) {
+        this.#account(version, -1);
+        this.#values.release(version);
+      }
       if (obsolete.length > 0) this.index.trim(key, obsolete.length);
     }
+    this.#values.defragment();
     this.changes = this.changes.slice(countBefore(this.changes, revision));
     this.compactRevision = revision;
   }

@@ -114,10 +114,14 @@ it("lets Kubernetes announce a bounded number of compactions when it is full", (
   announce("1");
 });
 
-it("gives each value its own memory", () => {
+it("does not let the remaining values keep compacted ones in memory", () => {
   const store = new TestStore();
-  store.run({ put: { key: a, value: Buffer.alloc(100) } });
-  expect(store.list().kvs[0]?.value.buffer.byteLength).toBe(100);
+  for (let index = 0; index < 1_000; index++) {
+    store.run({ put: { key: index % 20 === 0 ? fromKey(`${index}`) : a, value: Buffer.alloc(1_000) } });
+  }
+  store.run({ compact: { revision: store.revision } });
+  const buffers = new Set(store.list().kvs.map((each) => each.value.buffer));
+  expect([...buffers].map(({ byteLength }) => byteLength)).toEqual([2 ** 16]);
 });
 
 it("applies a transaction in full even if its response is too large", () => {
