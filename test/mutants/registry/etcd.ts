@@ -97,6 +97,13 @@ export const etcd: readonly Mutant[] = [
     killer: byTest(`${source}/store/restore.test.ts`, "keeps a tombstone"),
   },
   {
+    name: "etcd-sweep-pauses-without-bound",
+    rule: "E4",
+    breaks: "a loading gateway pauses a sweep however large the checkpoint grows",
+    rewrites: [{ file: `${source}/log/checkpointer.ts`, from: " && !this.#exceeds(urgentRatio)", to: "" }],
+    killer: byTest(logTests, "grow without bound"),
+  },
+  {
     name: "etcd-no-reload-after-sweep",
     rule: "E4",
     breaks: "a gateway that lags behind a sweep keeps its state",

@@ -201,6 +201,18 @@ it("a loading gateway cannot make the checkpoint grow without bound", async () =
   expect(await overwriteDuringLoad(200)).toBeLessThan(2.6);
 });
 
+it("a slow load succeeds while the cluster rejects writes", async () => {
+  await settle(repeat(a, 40, (index) => `+${index}${"n".repeat(300)}`));
+  let rejected = 0;
+  logs.intercept = (call, run) => {
+    if (/^\w (get|list|peer)/.test(call)) return sleep(timers, 200).then(run);
+    if (call.startsWith("c ")) rejected++;
+    return Promise.reject(clientError("NOSPACE"));
+  };
+  expect((await settle(logs.open("c"))).machine.values).toEqual(a.machine.values);
+  expect(rejected).toBeGreaterThan(0);
+});
+
 it("a partly applied entry is not applied again", async () => {
   vi.spyOn(a.machine, "restore").mockImplementationOnce(() => {
     throw new RangeError("Array buffer allocation failed");
