@@ -80,7 +80,7 @@ it("requires client certificates, forwards over TLS and reloads certificates, on
     // These writes wait for checkpoints and trim the log, so the restarted gateway must load segments.
     const large = join(cluster.directory, "large.json");
     writeFileSync(large, JSON.stringify({ key: btoa("large"), value: Buffer.alloc(2 ** 20).toString("base64") }));
-    for (let count = 0; count < 20; count++) {
+    for (let count = 0; count < 10; count++) {
       expect(await curl(...clientFlags(own), `${first.url}/v3/kv/put`, "--data", `@${large}`)).toContain("revision");
     }
     await second.restart();

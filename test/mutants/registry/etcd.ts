@@ -104,6 +104,13 @@ export const etcd: readonly Mutant[] = [
     killer: byTest(logTests, "grow without bound"),
   },
   {
+    name: "etcd-sweep-slower-than-writes",
+    rule: "E4",
+    breaks: "a sweep ignores the writes that arrive while it reads",
+    rewrites: [{ file: `${source}/log/checkpointer.ts`, from: "this.#lastSavedBytes))", to: "state.unsavedBytes))" }],
+    killer: byTest(logTests, "outpaces the writes"),
+  },
+  {
     name: "etcd-no-reload-after-sweep",
     rule: "E4",
     breaks: "a gateway that lags behind a sweep keeps its state",

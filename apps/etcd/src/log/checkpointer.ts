@@ -5,8 +5,8 @@ import { findMerge, sizeOf, splitIntoSegments, takeBytes } from "./segments.ts";
 import type { Storage } from "./storage.ts";
 import { timers } from "./timing.ts";
 
-/** Writes wait while the unsaved changes would fill more segments than this. */
-const unsavedSegmentsMax = 8;
+/** Writes wait while the unsaved changes would fill more segments than this. It bounds a step, and thus that wait. */
+const unsavedSegmentsMax = 4;
 /** The size of the checkpoint relative to its live records at which a sweep starts. A new gateway reads all of it. */
 const sweepRatio = 1.5;
 /** Beyond this ratio, a sweep does not pause for a loading gateway, which could otherwise fill the disks. */
@@ -31,6 +31,7 @@ export class Checkpointer {
   #running: Promise<void> | undefined;
   #sweep: Sweep | undefined;
   #sweepStartedAt = 0;
+  #lastSavedBytes = 0;
   #pausedUntil = Number.NEGATIVE_INFINITY;
   /** The size of the checkpoint. Unknown until the first step, which also prepares the ring. */
   #storedBytes: number | undefined;
@@ -63,17 +64,20 @@ export class Checkpointer {
 
   async #step(): Promise<void> {
     const [state, storage] = [this.#state, this.#storage];
-    const { manifest, expected } = await storage.readManifest();
+    const [{ manifest, expected }, isLoading] = await Promise.all([
+      storage.readManifest(),
+      storage.takeRequest("load"),
+    ]);
+    if (isLoading) this.#pausedUntil = timers.now() + sweepPauseMs;
     state.noteCheckpoint(manifest.position);
     this.#storedBytes = sizeOf(manifest.segments);
     if (manifest.position > state.position) return;
     this.#sweep = this.#currentSweep(manifest);
-    if (this.#sweep && (await storage.takeRequest("load"))) this.#pausedUntil = timers.now() + sweepPauseMs;
     const sweep = this.#isSweepPaused ? undefined : this.#sweep;
-    // A sweep must outpace the writes, or it would never end.
+    // A sweep must outpace the writes. What this step saves is known only after its reads, so the last step sets the pace.
     const selected = sweep
-      ? takeBytes(sweep.remaining, 2 * Math.max(storage.sizes.segmentBytes, state.unsavedBytes))
-      : findMerge(manifest.segments, storage.sizes.segmentBytes);
+      ? takeBytes(sweep.remaining, 2 * Math.max(storage.sizes.segmentBytes, this.#lastSavedBytes))
+      : findMerge(this.#mergeableSegments(manifest), storage.sizes.segmentBytes);
     const stored = await this.#readChanges(selected, manifest);
     if (stored === undefined || (sweep && sweep.machine !== state.machine)) return;
 
@@ -81,6 +85,7 @@ export class Checkpointer {
     state.requireIntact();
     const { position } = state;
     const unsaved = [...state.unsaved];
+    this.#lastSavedBytes = state.unsavedBytes;
     const kept = sweep ? stored.map((old) => ({ ...old, records: old.records.filter(sweep.isNeeded) })) : stored;
     const shrinks = countRecords(kept) < countRecords(stored);
     const rewrites = !sweep || shrinks || findMerge(selected, storage.sizes.segmentBytes).length > 0;
@@ -126,6 +131,12 @@ export class Checkpointer {
     if (!this.#needsSweep) return undefined;
     this.#sweepStartedAt = position;
     return { machine, isNeeded: machine.startSweep(), remaining: segments };
+  }
+
+  /** A merge within the range of a paused sweep would restart the sweep, or the load for which it pauses. */
+  #mergeableSegments({ segments }: Manifest): readonly Segment[] {
+    const sweepEnd = this.#sweep?.remaining.at(-1)?.last ?? 0;
+    return segments.filter(({ last }) => last > sweepEnd);
   }
 
   /** Resolves with undefined if another gateway has replaced one of the segments. */

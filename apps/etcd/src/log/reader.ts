@@ -25,7 +25,8 @@ export class Reader {
   #running: Promise<unknown> = Promise.resolve();
   #next: Promise<void> | undefined;
   #lastStart = 0;
-  #pauseRequestedAt = Number.NEGATIVE_INFINITY;
+  /** Set from the start of a load until the end of the log is found. */
+  #nextPauseRequestAt: number | undefined;
   /** Kept after a failed read, so that the next attempt continues it. */
   #rebuild: Rebuild | undefined;
 
@@ -60,6 +61,7 @@ export class Reader {
         if (entry === undefined) {
           this.syncedAt = timers.now();
           this.#rebuild = undefined;
+          this.#nextPauseRequestAt = undefined;
           return;
         }
         if (entry === "trimmed") await this.#restoreThrough(first + index);
@@ -70,6 +72,7 @@ export class Reader {
 
   /** Moves the state past a trimmed position. */
   async #restoreThrough(position: number): Promise<void> {
+    this.#requestSweepPause();
     // A segment can be replaced while it is read, but only together with the manifest.
     for (let generation = -1; this.#state.position < position; ) {
       const { manifest } = await this.#storage.readManifest();
@@ -131,8 +134,8 @@ export class Reader {
 
   /** A sweep competes with a long load for the nodes, and makes it start over by overtaking it. */
   #requestSweepPause(): void {
-    if (timers.now() - Math.max(this.syncedAt, this.#pauseRequestedAt) < pauseRequestMs) return;
-    this.#pauseRequestedAt = timers.now();
+    if (timers.now() < (this.#nextPauseRequestAt ??= timers.now() + pauseRequestMs)) return;
+    this.#nextPauseRequestAt = timers.now() + pauseRequestMs;
     // The load must also work if the cluster rejects writes.
     this.#storage.request("load").catch(() => undefined);
   }

@@ -177,6 +177,19 @@ it("sweeps bound the checkpoint without rewriting unchanged data", async () => {
   expect((await settle(logs.open("c"))).machine.values).toEqual(a.machine.values);
 });
 
+it("a sweep outpaces the writes that arrive while it reads", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 64, chunkBytes: 400, segmentBytes: 300 });
+  logs.intercept = (call, run) => (/^a get .*segments/.test(call) ? sleep(timers, 100).then(run) : run());
+  let ratioMax = 0;
+  const command = (index: number) => {
+    if (index > 100) ratioMax = Math.max(ratioMax, storedRatio());
+    return `+${index % 100}${"n".repeat(300)}`;
+  };
+  await settle(repeat(a, 500, command));
+  expect(ratioMax).toBeLessThan(1.8);
+});
+
 /** Overwrites 40 counters in turn while a third gateway loads them slowly. */
 async function overwriteDuringLoad(writes: number) {
   const command = (index: number) => `+${index % 40}${"n".repeat(300)}`;
