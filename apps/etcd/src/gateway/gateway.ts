@@ -66,6 +66,9 @@ class Services implements Gateway {
     this.#repeat("expire", expiryIntervalMs, () => expiry.check());
     this.#repeat("register", registrationIntervalMs, () => members.register(this.#closing.signal));
     this.#repeat("progress", options.progressIntervalMs ?? 600_000, () => this.#notifyProgress());
+    this.#repeat("evict", checkIntervalMs, () => {
+      for (const stream of this.#streams) stream.failIfCompacted();
+    });
     this.#repeat("monitor", checkIntervalMs, () => this.#checkContact());
   }
 

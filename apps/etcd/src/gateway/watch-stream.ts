@@ -10,7 +10,7 @@ import { Watcher, toFragments } from "./watcher.ts";
 /** The id in a response for the whole stream, or for a watch that was not created. */
 const noWatchId = -1n;
 const watchersMax = 1_000_000;
-const internal = 13;
+const [internal, unavailable] = [13, 14];
 
 /** One call of etcd's Watch service. */
 export class Stream implements WatchStream {
@@ -55,6 +55,7 @@ export class Stream implements WatchStream {
 
   close(): void {
     this.#state = "closed";
+    this.#outbox.length = 0;
     this.#hub.pacer.cancel(this.flush);
     for (const watcher of this.#watchers.values()) this.#hub.delete(watcher);
     this.#resumed.notifyAll();
@@ -65,6 +66,13 @@ export class Stream implements WatchStream {
     if (this.#state === "closed") return;
     this.close();
     this.#sink.fail(error instanceof EtcdError ? error : new EtcdError(internal, messageOf(error)));
+  }
+
+  /** Queued fragments refer to the store's memory, which a stalled client must not keep from being freed. */
+  failIfCompacted(): void {
+    const revision = this.#outbox[0]?.events?.at(-1)?.kv?.modRevision;
+    if (revision === undefined || revision >= this.#replica.store.compactRevision) return;
+    this.fail(new EtcdError(unavailable, `revision ${revision} was compacted before the client read its events`));
   }
 
   /** Sends the periodic notification to the watchers that asked for it, and have had no events since the last call. */

@@ -62,6 +62,20 @@ it.each([
   expect(watch.take().slice(1)).toEqual(expected);
 });
 
+it("ends a stalled stream once the history of its queued fragments is compacted", async () => {
+  for (const name of "xyz") await put(a, name, 200_000);
+  await watch.send({ createRequest: { ...all, prevKv: true, fragment: true } });
+  watch.setFull(true);
+  await call(a, "deleteRange", all);
+  await put(a, "k");
+  await call(a, "compact", { revision: 5 });
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(watch.take()).toEqual(["0: created at 4", "0: x@5 after 2 y@5 after 3 ..."]);
+  await call(a, "compact", { revision: 6 });
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(watch.take()).toEqual(["revision 5 was compacted before the client read its events"]);
+});
+
 it("progress waits for the events of a full connection", async () => {
   watch.setFull(true);
   await watch.send({ createRequest: { key } });
