@@ -98,7 +98,7 @@ describe("a node that enforces size limits", () => {
   it("rejects an oversized gRPC message with RESOURCE_EXHAUSTED before decoding it", async () => {
     const put = await n1.send("/quorate.v1.KV/Put", new Uint8Array(5 * MEBIBYTE));
     expect(put).toMatchObject({ kind: "broken", code: "RESOURCE_EXHAUSTED" });
-    const exchanged = await exchangeBytes(grpcUrl, [Buffer.alloc(5 * MEBIBYTE)]);
+    const exchanged = await exchangeBytes(grpcUrl, [Buffer.alloc(5 * MEBIBYTE)], { expectsEnd: true });
     expect(exchanged.code).toBe("RESOURCE_EXHAUSTED");
   });
 });
@@ -151,7 +151,7 @@ describe("a node that receives malformed input", () => {
   it("drops an invalid peer frame, and rejects a peer stream without a handshake", async () => {
     const garbage = await exchangeBytes(grpcUrl, [Buffer.from("not a frame at all"), Buffer.alloc(1000, 0xff)]);
     expect(garbage.code).toBe("still open");
-    const unknown = await exchangeBytes(grpcUrl, [], { hello: false });
+    const unknown = await exchangeBytes(grpcUrl, [], { hello: false, expectsEnd: true });
     expect(unknown).toMatchObject({ code: "FAILED_PRECONDITION", reason: "PROTOCOL_MISMATCH" });
   });
 });

@@ -54,7 +54,8 @@ const newMembers = "n2,n3,n4";
 
 describe("when the coordinator of a membership change is killed", () => {
   it.concurrent.each(cases)("at %s, the other members finish or abort the change", async (step, scenario) => {
-    await withEmptyCluster({ flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] }, async (cluster) => {
+    const flags = scenario === "replace by silent nodes" ? ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] : [];
+    await withEmptyCluster({ flags }, async (cluster) => {
       await startNodes(cluster, step, scenario);
       const ledger = new Ledger();
       const client = connect({ endpoints: cluster.endpoints("n2") });

@@ -56,7 +56,7 @@ describe.concurrent("garbage collection of deleted keys", () => {
       const status = () => quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "json"]);
       const blocked = await eventually("a status that names n3", BLOCKED_MS, async () => {
         const found = parseStatus((await status()).stdout);
-        return found.collection.blockedBy.includes("n3") ? found : undefined;
+        return found.collection.blockedBy.join() === "n3" ? found : undefined;
       });
       expect(blocked.collection).toEqual({ waiting: 1, blockedBy: ["n3"], collected: 0 });
       const table = await quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "table"]);

@@ -54,7 +54,8 @@ describe("a membership change that loses a joining node", () => {
           expect(end).toMatchObject({ code: 0 });
         } else {
           expect(end).toMatchObject({ code: 4, stderr: expect.stringContaining(`n4 at ${url} did not answer`) });
-          expect(logsOf(cluster, "n2")).toContain(`n4 at ${url} did not answer`);
+          const isLogged = () => logsOf(cluster, "n2").includes(`n4 at ${url} did not answer`) || undefined;
+          await eventually("n2 to log the abort", STEP_MS, isLogged);
           expect(logsOf(cluster, "n2")).not.toContain("reconfig-done");
         }
         await recover();

@@ -121,9 +121,11 @@ it("a node that was down when its first join was aborted can join again", async 
     const n2 = await cluster.start("n2", ["--standby"]);
     const added = quorate(["member", "add", "n2", "--peer-urls", n2.info.grpcUrl, "--endpoints", grpcUrl], { env });
     await expect.poll(() => cluster.node("n1").logs().join("\n")).toContain(": reconfig-copy");
-    // The node has data by now, but has not read the users yet.
-    expect((await exchangeBytes(n2.info.grpcUrl, [])).code).toBe("UNAUTHENTICATED");
+    cluster.node("n1").pause();
+    // n2 has data by now, but has not read the users yet.
+    expect((await exchangeBytes(n2.info.grpcUrl, [], { expectsEnd: true })).code).toBe("UNAUTHENTICATED");
     await n2.kill();
+    cluster.node("n1").resume();
     expect(await added).toMatchObject({ code: 4 });
     const again = await cluster.start("n2", ["--join", grpcUrl, "--listen-url", n2.info.grpcUrl], { env });
     expect(again.info.storeId).not.toBe(n2.info.storeId);

@@ -100,6 +100,7 @@ describe.each([
     }
     await starting;
     rmSync(adminTokenFile(), { force: true });
+    for (const url of urls) await expect.poll(() => admin.status(url)).toMatchObject({ joint: false, members: 3 });
     const { members } = await admin.members();
     expect(members).toHaveLength(3);
     expect(members.map(({ storeId }) => storeId)).not.toContain(lost.info.storeId);

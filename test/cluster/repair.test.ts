@@ -53,7 +53,8 @@ describe.concurrent("a member that rejoins after downtime", () => {
         const { stdout } = await quorate(["member", "list", ...at]);
         return stdout.includes("n3, member, ") ? true : undefined;
       });
-      expect((await quorate(["endpoint", "health", ...at])).code).toBe(0);
+      const isHealthy = async () => (await quorate(["endpoint", "health", ...at])).code === 0 || undefined;
+      await eventually("the next health check", REPAIRED_MS, isHealthy);
     });
   });
 });

@@ -64,6 +64,11 @@ it.concurrent("a removed node exits with 0, and is rejected with NOT_A_MEMBER wh
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const { info } = await cluster.start("n1", ["--form"]);
     const removed = await cluster.start("n2", ["--join", info.grpcUrl]);
+    await eventually(
+      "n1 to finish the change",
+      END_MS,
+      async () => !(await fetchView(info.grpcUrl)).joint || undefined,
+    );
     const client = connect({ endpoints: [info.grpcUrl] });
     await client.removeMember("n2");
     client.close();

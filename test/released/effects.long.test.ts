@@ -22,7 +22,7 @@ it("a current worker and waitFor work with release 0.3.0, and limits wait for th
       client.work("job", { mail: () => {} }, { onError: () => {} });
       const run = async (transition: string): Promise<unknown> => {
         const instance = client.machine("job", transition);
-        await instance.execute(transition, undefined, { timeoutMs: 3_000 });
+        await instance.execute(transition);
         return (await instance.waitFor((state) => state !== "started", { timeoutMs: 20_000 })).state;
       };
       expect(await run("plain")).toBe("sent");

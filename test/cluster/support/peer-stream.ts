@@ -45,7 +45,7 @@ function openStream(url: string, hello: Hello | undefined): PeerStream {
 export function exchangeBytes(
   url: string,
   frames: readonly Buffer[],
-  { hello = true }: { readonly hello?: boolean } = {},
+  { hello = true, expectsEnd = false }: { readonly hello?: boolean; readonly expectsEnd?: boolean } = {},
 ): Promise<StreamEnd> {
   const { call, close } = openStream(url, hello ? firstRelease : undefined);
   const ended = new Promise<StreamEnd>((resolve) => {
@@ -57,6 +57,7 @@ export function exchangeBytes(
     call.on("end", () => resolve({ code: "OK", reason: undefined }));
     for (const frame of frames) call.write(frame);
   });
+  if (expectsEnd) return withTimeout("the peer stream to end", RESPONSE_TIMEOUT_MS, ended).finally(close);
   return Promise.race([ended, sleep(OPEN_MS, { code: "still open", reason: undefined })]).finally(close);
 }
 

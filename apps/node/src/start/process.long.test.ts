@@ -288,6 +288,9 @@ describe("a removed node", () => {
     const first = await startNamedNode("n1", ["--form"]).ready();
     const second = startNamedNode("n2", ["--join", first.grpcUrl]);
     const { httpUrl } = await second.ready();
+    await expect
+      .poll(async () => (await fetch(`${first.httpUrl}/v1/status`)).json())
+      .toMatchObject({ members: 2, change: null });
     await removeMember("n2", first.grpcUrl);
     await expect.poll(async () => (await fetch(`${httpUrl}/v1/kv/k`)).status, { timeout: 1_000 }).toBe(421);
     const rejected = await fetch(`${httpUrl}/v1/kv/k`);

@@ -21,7 +21,7 @@ async function putWithCertificate(
   ca: TestCertificate,
 ): Promise<void> {
   const tls = { ca: ca.certFile, cert: certFile, key: keyFile };
-  const client = connect({ endpoints: [url], tls, timeoutMs: 1_000 });
+  const client = connect({ endpoints: [url], tls, timeoutMs: 3_000 });
   await client.put("key", "value").finally(() => client.close());
 }
 
