@@ -51,6 +51,13 @@ describe("countTests", () => {
     expect(failures).toEqual(["thing.test.ts: a thing lasts", "other.test.ts (did not load)"]);
   });
 
+  it("includes the first lines of a failed test's error", () => {
+    const assertionResults = [{ fullName: "a thing lasts", status: "failed", failureMessages: ["1\n2\n3\n4\n5\n6"] }];
+    const testResults = [{ name: "thing.test.ts", status: "failed", assertionResults }];
+    const { failures } = countTests(reportJson({ numFailedTests: 1, testResults, success: false }), 1);
+    expect(failures).toEqual(["thing.test.ts: a thing lasts\n  1\n  2\n  3\n  4\n  5"]);
+  });
+
   it("counts a file that does not load as one failure", () => {
     const testResults = [{ name: "other.test.ts", status: "failed", assertionResults: [] }];
     expect(countTests(reportJson({ testResults, success: false }), 1).failed).toBe(1);

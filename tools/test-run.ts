@@ -9,7 +9,7 @@ export interface TestCount {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
-  /** The tests that failed, and the files that did not load, by name. */
+  /** The tests that failed, with their errors, and the files that did not load. */
   readonly failures: readonly string[];
 }
 
@@ -28,8 +28,16 @@ interface FileReport {
   readonly status: string;
   readonly startTime: number;
   readonly endTime: number;
-  readonly assertionResults: readonly { readonly fullName: string; readonly status: string }[];
+  readonly assertionResults: readonly TestReport[];
 }
+
+interface TestReport {
+  readonly fullName: string;
+  readonly status: string;
+  readonly failureMessages?: readonly string[];
+}
+
+const ERROR_LINES_SHOWN = 5;
 
 /**
  * Counts a report of vitest; `text` is undefined if none was written, `code` is the exit code. With `skipsFail`, a
@@ -67,7 +75,12 @@ function skippedTestsOf({ name, assertionResults }: FileReport): readonly string
 
 function failuresOf({ name, status, assertionResults }: FileReport): readonly string[] {
   if (status === "failed" && assertionResults.length === 0) return [`${name} (did not load)`];
-  return assertionResults.filter((test) => test.status === "failed").map(({ fullName }) => `${name}: ${fullName}`);
+  return assertionResults.filter((test) => test.status === "failed").map((test) => `${name}: ${formatFailure(test)}`);
+}
+
+/** Includes the start of the error, because the summary may be all that remains of a truncated log. */
+function formatFailure({ fullName, failureMessages = [] }: TestReport): string {
+  return [fullName, ...(failureMessages[0]?.split("\n", ERROR_LINES_SHOWN) ?? [])].join("\n  ");
 }
 
 /** Lists the files of a report whose tests took longest. */
