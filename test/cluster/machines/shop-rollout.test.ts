@@ -4,6 +4,7 @@ import type { Cluster } from "@quorate/demo";
 import type { AnyMachine, EffectContext } from "@quorate/machine";
 import { expect, it } from "vitest";
 import * as first from "../../../examples/shop/src/shop.ts";
+import { quorate } from "../support/cli.ts";
 import { eventually, withEmptyCluster } from "../support/cluster-fixture.ts";
 import * as second from "./shop-2.ts";
 
@@ -58,7 +59,7 @@ class Shop {
   async waitForProgress(): Promise<void> {
     const goal = this.mailed.size + 10;
     await eventually("ten more orders", 60_000, () => this.#errors.length > 0 || this.mailed.size >= goal || undefined);
-    expect(this.#errors).toEqual([]);
+    expect(this.#errors, String(this.#errors[0])).toEqual([]);
   }
 
   stop(): void {
@@ -67,7 +68,7 @@ class Shop {
 
   async waitUntilFinished(): Promise<void> {
     await eventually("the last purchases", 60_000, () => this.#running === 0 || undefined);
-    expect(this.#errors).toEqual([]);
+    expect(this.#errors, String(this.#errors[0])).toEqual([]);
     await eventually("the last mail", 60_000, () => this.mailed.size === this.placed.size || undefined);
   }
 
@@ -99,6 +100,9 @@ it("the shop loses no order while a member is added and a new version is rolled 
       const { grpcUrl } = cluster.node(name).info;
       await cluster.node(name).stop();
       await cluster.start(name, [...newCode, "--listen-url", grpcUrl]);
+      // A node listens before it has reconnected and caught up. Stopping the next one then would lose the quorum.
+      const health = ["endpoint", "health", "--endpoints", grpcUrl];
+      await eventually(`${name} to be healthy`, 60_000, async () => (await quorate(health)).code === 0 || undefined);
     };
     try {
       await client.machine(first.article, "tea").execute("supply", { count: stock, priceCents: 450 });
