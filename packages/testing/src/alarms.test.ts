@@ -56,6 +56,38 @@ it.each([250, 1_001, 2_050, 9_001])(
   },
 );
 
+it("alarms of different instances start in order of due time after an outage, if every node has stored them", async () => {
+  // They fire in the same millisecond, so their states cannot show the order.
+  const started = new Set<number>();
+  const reminder = defineMachine({
+    name: "reminder",
+    initial: 0,
+    transitions: {
+      set: {
+        input: z.number(),
+        apply: (_, afterMs) => ({ state: afterMs, alarms: { next: { afterMs, transition: "fire" } } }),
+      },
+      fire: {
+        apply: (state) => {
+          started.add(state);
+          return { state };
+        },
+      },
+    },
+  });
+  const cluster = await testCluster({ machines: [reminder], log });
+  onTestFinished(cluster.close);
+  for (const [id, afterMs] of Object.entries({ a: 5_400, b: 5_000, c: 5_600, d: 5_200 })) {
+    await cluster.client.machine(reminder, id).execute("set", afterMs);
+  }
+  await cluster.advance("1s");
+  for (const node of cluster.nodes) cluster.crash(node);
+  await cluster.advance("8s");
+  for (const node of cluster.nodes) cluster.restart(node);
+  await cluster.advance("15s");
+  expect([...started]).toEqual([5_000, 5_200, 5_400, 5_600]);
+});
+
 describe("failure record of an alarm", () => {
   it("expires after a day if its transition called reject, also across restarts", async () => {
     const { cluster, fail: fireFailingAlarm, failed: listFailureIds } = await start();

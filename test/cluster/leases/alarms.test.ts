@@ -3,6 +3,7 @@ import { pathToFileURL } from "node:url";
 import { type Client, connect } from "@quorate/client";
 import { expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "../support/cluster-fixture.ts";
+import agenda from "./agenda.ts";
 import reminder from "./reminder.ts";
 
 const flags = ["--machines", join(import.meta.dirname, "reminder.ts")];
@@ -43,16 +44,14 @@ it.each([
   });
 });
 
-it("alarms that became due while all nodes were down fire once, in order of their due time", async () => {
-  await withEmptyCluster({ flags }, async (cluster) => {
+it("an instance's alarms that became due while all nodes were down fire once, in order of their due time", async () => {
+  await withEmptyCluster({ flags: ["--machines", join(import.meta.dirname, "agenda.ts")] }, async (cluster) => {
     await cluster.form(...names.map((name) => ({ name })));
-    const ids = ["third", "first", "last", "second"];
-    const after = { first: 5_000, second: 5_200, third: 5_400, last: 5_600 };
+    const ids = ["a", "b", "c", "d"];
+    const delays = { third: 5_400, first: 5_000, last: 5_600, second: 5_200 };
     const before = connect({ endpoints: cluster.endpoints() });
-    for (const id of ids) {
-      await before.machine(reminder, id).execute("set", { afterMs: after[id as keyof typeof after] });
-    }
-    expect(await before.alarms(reminder, "first")).toMatchObject([{ name: "wake", transition: "ring" }]);
+    await Promise.all(ids.map((id) => before.machine(agenda, id).execute("set", delays)));
+    expect(await before.alarms(agenda, "a")).toHaveLength(4);
     before.close();
     const urls = names.map((name) => cluster.node(name).info.grpcUrl);
     const exits = names.map((name) => {
@@ -64,17 +63,10 @@ it("alarms that became due while all nodes were down fire once, in order of thei
     await new Promise((resolve) => setTimeout(resolve, 8_000));
     await Promise.all(names.map((name, index) => cluster.start(name, ["--listen-url", urls[index] ?? ""])));
     const client = connect({ endpoints: cluster.endpoints() });
-    const alarms = await Promise.all(
-      Object.entries(after).map(async ([id, afterMs]) => {
-        const { setAt, rangAt } = await waitForAlarm(client, id, 15_000);
-        // The delays alone do not give the order, because setting the alarms takes time.
-        return { dueAt: setAt + afterMs, rangAt };
-      }),
-    );
-    const times = alarms.toSorted((a, b) => a.dueAt - b.dueAt || a.rangAt - b.rangAt).map(({ rangAt }) => rangAt);
-    expect(times).toEqual(times.toSorted((a, b) => a - b));
-    const states = await Promise.all(ids.map((id) => client.machine(reminder, id).get()));
-    expect(states.map(({ state }) => state.rings)).toEqual([1, 1, 1, 1]);
+    for (const id of ids) {
+      await expect.poll(() => client.alarms(agenda, id), { timeout: 15_000 }).toEqual([]);
+      expect((await client.machine(agenda, id).get()).state).toEqual(["first", "second", "third", "last"]);
+    }
     client.close();
   });
 });
