@@ -100,14 +100,17 @@ interface VitestRun {
   readonly niceness?: number;
 }
 
+/** Ends a hung run. It is what the CI job's 90 minutes leave after the quick suite. */
+const longDeadlineMs = 82 * 60_000;
+
 /** The processes of a suite run concurrently. */
 const suites = {
   quick: [{ projects: ["pure", "unit", "cluster"], deadlineMs: 20 * 60_000 }],
   long: [
-    { projects: ["long-unit", "long-cluster"], deadlineMs: 75 * 60_000 },
+    { projects: ["long-unit", "long-cluster"], deadlineMs: longDeadlineMs },
     // A tenth of the normal CPU share. With less, vitest could time out while it starts a worker.
-    { projects: ["long-background"], deadlineMs: 75 * 60_000, niceness: 10 },
-    { projects: ["long-install"], deadlineMs: 75 * 60_000 },
+    { projects: ["long-background"], deadlineMs: longDeadlineMs, niceness: 10 },
+    { projects: ["long-install"], deadlineMs: longDeadlineMs },
   ],
 } satisfies Record<string, readonly VitestRun[]>;
 
