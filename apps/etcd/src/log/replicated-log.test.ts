@@ -43,6 +43,16 @@ it("orders concurrent commands through one writer", async () => {
   expect([b.status.writerUrl, logs.errors]).toEqual(["a", []]);
 });
 
+it("a steady stream of small forwarded commands costs one ring operation each", async () => {
+  await settle(repeat(b, 20, () => "+n"));
+  const calls: string[] = [];
+  logs.intercept = (call, run) => {
+    if (call.includes("/ring/")) calls.push(call);
+    return run();
+  };
+  expect(await settle(repeat(b, 200, () => "+n").then(() => calls.length))).toBe(200);
+});
+
 it("a sync does not share a read that started before it", async () => {
   logs.intercept = (call, run) =>
     call.startsWith("b ") ? run().then((result) => sleep(timers, 80).then(() => result)) : run();

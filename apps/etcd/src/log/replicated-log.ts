@@ -132,6 +132,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   /** Learns the entries of other gateways: from the writer while it has any, and otherwise from the registers. */
   async #follow(): Promise<void> {
     const [state, sequencer] = [this.#state, this.#sequencer];
+    let polledPosition = state.position;
     while (this.#isOpen) {
       const startedAt = timers.now();
       const { writer, position } = state;
@@ -139,7 +140,9 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
         if (writer !== undefined && !sequencer.isWriter) {
           await this.#peers.fetchEntries(writer, this.#options.hasWatchers());
         }
-        if (state.position === position) await this.#reader.sync();
+        // A read of the next position competes with its write, and is unnecessary while entries arrive anyway.
+        if (state.position === polledPosition) await this.#reader.sync();
+        polledPosition = state.position;
         if (sequencer.isWriter && this.#changedAt > startedAt - pollMs) await sequencer.checkTurnRequest();
         if (state.position > position && !sequencer.isWriter && this.#options.hasWatchers()) continue;
       } catch (error) {
