@@ -55,7 +55,7 @@ export class Storage {
     return stored === slot ? entry : await this.#entryIn(stored);
   }
 
-  /** Prepares the registers of the entries up to `through` for the positions after `end`. Small entries may remain. */
+  /** Discards the entries up to `through`, except small ones, and prepares registers for the positions after `end`. */
   async trim(through: number, end: number): Promise<void> {
     const free = Array.from({ length: through + this.sizes.ringSize - end }, (_, index) => end + 1 + index);
     const unprepared = free.filter((position) => !this.#smallEntries.get(position - this.sizes.ringSize));
