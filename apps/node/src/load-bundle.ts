@@ -32,6 +32,11 @@ export function loadBundle(bundle: string, command: string): unknown {
   return module.exports;
 }
 
+/** Like {@link loadBundle}, without the cache, because a damaged cache file must not prevent a node from starting. */
+export function requireBundle(bundle: string): unknown {
+  return existsSync(bundle) ? createRequire(bundle)(bundle) : undefined;
+}
+
 /** The cache holds code, so its directory must belong to this user. Under sudo, the home directory may not. */
 function cacheFileOf(command: string): string | undefined {
   const { XDG_CACHE_HOME, HOME, NODE_DISABLE_COMPILE_CACHE } = process.env;

@@ -10,22 +10,23 @@ if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
   process.exitCode = 1;
 } else {
   // Imported after the version check: an older Node.js would fail on these modules with a less helpful error.
-  const { main } = await (["start", "dev"].includes(process.argv[2] ?? "") ? loadForNode() : loadForClient());
+  const bundled = await (["start", "dev"].includes(process.argv[2] ?? "") ? loadForNode() : loadForClient());
+  // The bundles of bundle.config.ts start faster. They are missing if the program runs from source.
+  const { main } = (bundled as typeof Cli | undefined) ?? (await import("./cli/main.ts"));
   await main();
 }
 
-async function loadForNode(): Promise<typeof Cli> {
+async function loadForNode(): Promise<unknown> {
   const { listenForSignals } = await import("./start/signals.ts");
   listenForSignals();
   const { setYoungGenerationGrowth, configureHeapSize } = await import("./start/memory/heap.ts");
   await configureHeapSize();
   setYoungGenerationGrowth(false);
-  return await import("./cli/main.ts");
+  const { requireBundle } = await import("./load-bundle.ts");
+  return requireBundle(`${import.meta.dirname}/cli/server.cjs`);
 }
 
-/** Prefers the output of bundle.config.ts, which starts faster. It is missing if the program runs from source. */
-async function loadForClient(): Promise<typeof Cli> {
+async function loadForClient(): Promise<unknown> {
   const { loadBundle } = await import("./load-bundle.ts");
-  const bundled = loadBundle(`${import.meta.dirname}/cli/bundle.cjs`, process.argv[2] ?? "") as typeof Cli | undefined;
-  return bundled ?? (await import("./cli/main.ts"));
+  return loadBundle(`${import.meta.dirname}/cli/bundle.cjs`, process.argv[2] ?? "");
 }

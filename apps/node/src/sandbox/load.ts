@@ -6,11 +6,9 @@ import { systemClock } from "@quorate/transport-grpc/system";
 import { rememberSource } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
 import { describeLoadError } from "./load-error.ts";
+import { loadMs } from "./messages.ts";
 import { installModuleHooks } from "./module-hooks.ts";
 import { ModuleRecord } from "./module-record.ts";
-
-/** How long a file may take to load, top-level awaits included. */
-export const loadMs = 10_000;
 
 /** Loads every machine that these .ts or .js files export. Throws an error that names the file. */
 export async function loadMachines(

@@ -2,8 +2,8 @@ import type { MachineSource, Machines } from "@quorate/services/internal";
 import { ExitCode } from "../base/exit-code.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { createHostedMachine } from "./hosted-machines.ts";
-import { loadMs } from "./load.ts";
 import type { LoadSupervisor } from "./machine-process.ts";
+import { loadMs } from "./messages.ts";
 import { Runner, type RunnerOptions } from "./runner.ts";
 
 /** A reload is assumed to be in an endless loop once it has used this much CPU time. */

@@ -2,6 +2,9 @@ import type { AlarmChanges, SentMessage, TransitionRun } from "@quorate/machine"
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import type { ModuleSnapshot } from "./module-record.ts";
 
+/** How long a file may take to load, top-level awaits included. */
+export const loadMs = 10_000;
+
 export interface LoadRequest {
   readonly files: readonly string[];
   readonly timeoutMs: number;
