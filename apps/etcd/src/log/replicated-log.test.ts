@@ -43,14 +43,20 @@ it("orders concurrent commands through one writer", async () => {
   expect([b.status.writerUrl, logs.errors]).toEqual(["a", []]);
 });
 
-it("a steady stream of small forwarded commands costs one ring operation each", async () => {
+it("commands that arrive together at an idle writer share one entry", async () => {
+  const { position } = a.status;
+  await settle(Promise.all(["+x", "+y", "+z"].map((command) => submit(a, command))));
+  expect(a.status.position).toBe(position + 1);
+});
+
+it("no gateway reads the ring during a steady stream of forwarded commands", async () => {
   await settle(repeat(b, 20, () => "+n"));
-  const calls: string[] = [];
+  const reads: string[] = [];
   logs.intercept = (call, run) => {
-    if (call.includes("/ring/")) calls.push(call);
+    if (/ get .*\/ring\//.test(call)) reads.push(call);
     return run();
   };
-  expect(await settle(repeat(b, 200, () => "+n").then(() => calls.length))).toBe(200);
+  expect(await settle(repeat(b, 200, () => "+n").then(() => [...reads]))).toEqual([]);
 });
 
 it("a sync does not share a read that started before it", async () => {

@@ -76,6 +76,8 @@ export class Sequencer<Result> {
     this.#isRunning = true;
     const { proposals } = this.#parts;
     for (let failures = 0; !proposals.isEmpty; ) {
+      // Requests that have already arrived join the batch.
+      await new Promise((resolve) => setImmediate(resolve));
       try {
         await this.#step();
         failures = 0;
@@ -85,8 +87,6 @@ export class Sequencer<Result> {
           await sleep(timers, withJitter(backoffMs(retryMs, failures++, pollMs), 0.5, Math.random()));
         } else proposals.failAll(error);
       }
-      // Requests that have already arrived join the next batch.
-      if (!proposals.isEmpty) await new Promise((resolve) => setImmediate(resolve));
     }
     this.#isRunning = false;
   }

@@ -1,6 +1,6 @@
 import { type CallOptions, type Entry, type ExpectedEntry, QuorateError } from "@quorate/client";
 import { type Ring, openRing } from "@quorate/log";
-import { BoundedMap, mapConcurrently, messageOf } from "@quorate/primitives";
+import { mapConcurrently, messageOf } from "@quorate/primitives";
 import { LogError, type LogSizes, type Registers } from "./api.ts";
 import { type BlobRef, type Manifest, manifestCodec, slotCodec } from "./format.ts";
 import { ReadWindow } from "./read-window.ts";
@@ -12,8 +12,6 @@ type PauseRequest = "turn" | "load";
 
 const concurrentChunks = 4;
 const concurrentKeys = 64;
-/** Emptying a register costs a write, which is not worth it for an entry of up to this size. */
-const smallEntryBytes = 512;
 const emptyManifest: Manifest = { generation: 0, position: 0, sweptThrough: 0, segments: [] };
 
 /** The registers of a log: the ring of entries, immutable blobs, and the manifest. It rejects with the client's errors. */
@@ -26,8 +24,6 @@ export class Storage {
   readonly #window = new ReadWindow();
   /** The positions of the large entries that this gateway wrote. Listing them would make the nodes read their values. */
   readonly #largeEntries = new Map<BlobRef, number>();
-  /** The positions of the small entries that this gateway wrote. It can overwrite them without a reservation. */
-  readonly #smallEntries: BoundedMap<number, true>;
   readonly #takenRequests = new Map<PauseRequest, string | undefined>();
 
   constructor(client: Registers, prefix: string, sizes: LogSizes, signal: AbortSignal) {
@@ -36,7 +32,6 @@ export class Storage {
     this.#prefix = prefix;
     this.#ring = openRing(client, `${prefix}ring/`, sizes.ringSize);
     this.#options = { signal };
-    this.#smallEntries = new BoundedMap(sizes.ringSize);
   }
 
   /** Resolves with undefined if the position has not been written. */
@@ -51,15 +46,13 @@ export class Storage {
     if (blob !== undefined) this.#largeEntries.set(blob, position);
     const slot = slotCodec.encode(blob ?? entry);
     const stored = await this.#ring.write(position, slot, { ...this.#options, timeoutMs }).catch(catchTrimmed);
-    if (stored === slot && entry.length <= smallEntryBytes) this.#smallEntries.set(position, true);
     return stored === slot ? entry : await this.#entryIn(stored);
   }
 
-  /** Discards the entries up to `through`, except small ones, and prepares registers for the positions after `end`. */
+  /** Discards the entries up to `through`, and prepares the free registers for the positions after `end`. */
   async trim(through: number, end: number): Promise<void> {
     const free = Array.from({ length: through + this.sizes.ringSize - end }, (_, index) => end + 1 + index);
-    const unprepared = free.filter((position) => !this.#smallEntries.get(position - this.sizes.ringSize));
-    await mapConcurrently(unprepared, concurrentKeys, (position) => this.#ring.reserve(position, this.#options));
+    await mapConcurrently(free, concurrentKeys, (position) => this.#ring.reserve(position, this.#options));
     const discarded = [...this.#largeEntries].filter(([, position]) => position <= through).map(([blob]) => blob);
     await this.deleteBlobs(discarded);
     for (const blob of discarded) this.#largeEntries.delete(blob);
