@@ -51,7 +51,8 @@ it("an instance's alarms that became due while all nodes were down fire once, in
     const delays = { third: 5_400, first: 5_000, last: 5_600, second: 5_200 };
     const before = connect({ endpoints: cluster.endpoints() });
     await Promise.all(ids.map((id) => before.machine(agenda, id).execute("set", delays)));
-    expect(await before.alarms(agenda, "a")).toHaveLength(4);
+    const pending = (await before.alarms(agenda, "a")).map(({ name, transition }) => `${transition} ${name}`);
+    expect(pending.toSorted()).toEqual(["fire first", "fire last", "fire second", "fire third"]);
     before.close();
     const urls = names.map((name) => cluster.node(name).info.grpcUrl);
     const exits = names.map((name) => {
@@ -63,8 +64,9 @@ it("an instance's alarms that became due while all nodes were down fire once, in
     await new Promise((resolve) => setTimeout(resolve, 8_000));
     await Promise.all(names.map((name, index) => cluster.start(name, ["--listen-url", urls[index] ?? ""])));
     const client = connect({ endpoints: cluster.endpoints() });
+    const listPending = async () => (await Promise.all(ids.map((id) => client.alarms(agenda, id)))).flat();
+    await expect.poll(listPending, { timeout: 15_000 }).toEqual([]);
     for (const id of ids) {
-      await expect.poll(() => client.alarms(agenda, id), { timeout: 15_000 }).toEqual([]);
       expect((await client.machine(agenda, id).get()).state).toEqual(["first", "second", "third", "last"]);
     }
     client.close();
