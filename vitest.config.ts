@@ -1,12 +1,9 @@
-import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { type Plugin, defineConfig } from "vitest/config";
+import { type Plugin, type TestProjectConfiguration, defineConfig } from "vitest/config";
 import { chosenMutant, rewriteSource } from "./test/mutants/rewriting.ts";
-import { folders } from "./tools/layout.ts";
 import { chooseSeed } from "./tools/seed.ts";
-import { backgroundFiles, installFiles, SlowFirstSequencer } from "./tools/test-schedule.ts";
+import { backgroundFiles, findIsolatedFiles, installFiles, SlowFirstSequencer } from "./tools/test-schedule.ts";
 
-// Workspace packages resolve to their sources, so no test needs a build of what it tests.
+// Workspace packages resolve to their sources, so only tests that start a program need a build.
 const conditions = ["@quorate/source", "module", "node", "development|production"];
 
 // Mutation testing: QUORATE_MUTANT names a mutant in the registry, whose sources are loaded instead of the real ones.
@@ -23,21 +20,24 @@ process.env["SEED"] = String(chooseSeed(process.env["SEED"]));
 // The deployment tests in test/rehearsal need a dedicated machine, and have their own configuration.
 const excluded = ["**/node_modules/**", "**/dist/**", "test/rehearsal/**"];
 
+const unit = ["{packages,apps,examples,tools,protos,deploy}/**/*.test.ts"];
+
 /** The tests of `npm run test:long`: slow ones, and those that need root or a system package. */
 const longUnit = ["{packages,apps,examples,tools,protos,deploy}/**/*.long.test.ts"];
 const longCluster = ["test/**/*.long.test.ts", "test/{browser,chaos,cluster,consume,log}/**/*.test.ts"];
 const long = [...longUnit, ...longCluster];
 
-/**
- * The tests of folders without I/O or timers, which leave no state behind and can share a process. Tests that mock a
- * module are excluded, because an earlier file may have loaded the real one.
- */
-const pure = [...folders.filter((folder) => folder.pure).map(({ path }) => path), "protos", "apps/visualizer"]
-  .flatMap((path) => globSync(`${path}/src/**/*.test.ts`, { cwd: import.meta.dirname }))
-  .filter((file) => !readFileSync(join(import.meta.dirname, file), "utf8").includes("vi.mock("));
-
 /** One worker per core: by default vitest leaves one core free, and many tests wait for timers. */
 const units = { maxWorkers: "100%", testTimeout: 60_000, hookTimeout: 60_000, sequence: { groupOrder: 0 } };
+
+/** Most files share a process, which loads and optimizes their common modules once. That halves the CPU time. */
+function unitProjects(name: string, include: string[], exclude: readonly string[]): TestProjectConfiguration[] {
+  const isolated = findIsolatedFiles(include);
+  return [
+    { extends: true, test: { name, include, exclude: [...exclude, ...isolated], isolate: false, ...units } },
+    { extends: true, test: { name: `${name}-isolated`, include: isolated, exclude: [...exclude], ...units } },
+  ];
+}
 
 /** Tests with real processes spend half their time waiting, so two files run concurrently, after all other tests. */
 const realProcesses = {
@@ -68,19 +68,9 @@ export default defineConfig({
     env: { SEED: process.env["SEED"] },
     expect: { poll: { timeout: 30_000 } },
     projects: [
-      // Many files share a process, which loads their common modules once. That halves the CPU time.
-      { extends: true, test: { name: "pure", include: pure, exclude: long, isolate: false, ...units } },
-      {
-        extends: true,
-        test: {
-          name: "unit",
-          include: ["{packages,apps,examples,tools,protos,deploy}/**/*.test.ts"],
-          exclude: [...long, ...pure],
-          ...units,
-        },
-      },
+      ...unitProjects("unit", unit, long),
       { extends: true, test: { name: "cluster", include: ["test/**/*.test.ts"], exclude: long, ...realProcesses } },
-      { extends: true, test: { name: "long-unit", include: longUnit, exclude: [...backgroundFiles], ...units } },
+      ...unitProjects("long-unit", longUnit, backgroundFiles),
       {
         extends: true,
         test: {

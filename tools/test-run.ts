@@ -105,9 +105,9 @@ const longDeadlineMs = 82 * 60_000;
 
 /** The processes of a suite run concurrently. */
 const suites = {
-  quick: [{ projects: ["pure", "unit", "cluster"], deadlineMs: 20 * 60_000 }],
+  quick: [{ projects: ["unit", "unit-isolated", "cluster"], deadlineMs: 20 * 60_000 }],
   long: [
-    { projects: ["long-unit", "long-cluster"], deadlineMs: longDeadlineMs },
+    { projects: ["long-unit", "long-unit-isolated", "long-cluster"], deadlineMs: longDeadlineMs },
     // A tenth of the normal CPU share. With less, vitest could time out while it starts a worker.
     { projects: ["long-background"], deadlineMs: longDeadlineMs, niceness: 10 },
     { projects: ["long-install"], deadlineMs: longDeadlineMs },

@@ -1,5 +1,19 @@
-import { relative } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, join, relative } from "node:path";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { root } from "./workspace.ts";
+
+/** Code that changes or observes the state of the whole process: modules, prototypes, globals, memory and warnings. */
+const processWideState =
+  /vi\.(mock|stub\w+)\(|spyOn\(([A-Z]|console|globalThis|performance|proto|realClock)|\bprocess(, "|\.(chdir|env\S+ =|memoryUsage|getActiveResourcesInfo|on|pid|std))|"node:v8"|@opentelemetry/;
+
+/** The test files among `patterns` that cannot share a process with other files. */
+export function findIsolatedFiles(patterns: readonly string[]): string[] {
+  const exclude = (path: string): boolean => ["node_modules", "dist"].includes(basename(path));
+  return globSync(patterns, { cwd: root, exclude }).filter((file) =>
+    processWideState.test(readFileSync(join(root, file), "utf8")),
+  );
+}
 
 /**
  * The long tests that only compute. They run at a low priority beside the others, on the CPU time that those spend

@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
 const run = promisify(execFile);
-const quorate = ["--conditions=@quorate/source", join(import.meta.dirname, "../../../apps/node/src/main.ts")];
+const quorate = [join(import.meta.dirname, "../../../apps/node/dist/main.js")];
 
 it("the container's liveness and health probes succeed against a server that requires a client certificate", {
   timeout: 30_000,

@@ -4,7 +4,7 @@ import { createServer, type Socket } from "node:net";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 
-const MAIN = fileURLToPath(new URL("../main.ts", import.meta.url));
+const MAIN = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 // Each test spawns a process, on a machine that may be busy.
 const SLOW = { timeout: 60_000 };
 
@@ -15,7 +15,7 @@ interface ProcessResult {
 }
 
 async function spawnCli(argv: readonly string[], reader: "reads" | "is gone" = "reads"): Promise<ProcessResult> {
-  const child = spawn(process.execPath, ["--conditions=@quorate/source", MAIN, ...argv], {
+  const child = spawn(process.execPath, [MAIN, ...argv], {
     stdio: ["ignore", "pipe", "pipe"],
     timeout: 50_000,
   });

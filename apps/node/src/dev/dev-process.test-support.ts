@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@quorate/client";
 import { expect, onTestFinished } from "vitest";
 
-const main = fileURLToPath(new URL("../main.ts", import.meta.url));
+const main = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 const freePorts = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
 
 /** A temporary directory with a user's files. It is deleted after the test. */
@@ -47,7 +47,7 @@ export class DevProcess {
 
   constructor(cwd: string, args: readonly string[]) {
     // Run it in its own process group, as a terminal does.
-    this.#child = spawn(process.execPath, ["--conditions=@quorate/source", main, ...args], { cwd, detached: true });
+    this.#child = spawn(process.execPath, [main, ...args], { cwd, detached: true });
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.setEncoding("utf8").on("data", (text: string) => (this.output += text));
     }

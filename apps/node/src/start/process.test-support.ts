@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 
-const main = fileURLToPath(new URL("../main.ts", import.meta.url));
+const main = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 const timeoutMs = 45_000;
 
 /** The line that a node prints on stdout when it is ready. */
@@ -45,7 +45,7 @@ export function startWithFlags(
   environment: Readonly<Record<string, string>> = {},
   log: "pipe" | number = "pipe",
 ): NodeProcess {
-  const child = spawn(process.execPath, ["--conditions=@quorate/source", main, "start", ...flags], {
+  const child = spawn(process.execPath, [main, "start", ...flags], {
     env: { ...process.env, ...environment },
     stdio: ["ignore", "pipe", log],
   });
