@@ -66,10 +66,9 @@ async function cancelRepeatedly(
   onTestFailed(() => console.error(`SEED=${seed}\n${cluster.logs()}`));
   const seeds = createSeededRandom(seed);
   let cancelled = 0;
-  const calls = function* (): Generator<Random> {
-    for (let started = 0; cancelled < times && started < 10 * times; started++) yield seeds.fork();
-  };
-  await mapConcurrently(calls(), concurrency, async (random) => {
+  await mapConcurrently(Array(10 * times).keys(), concurrency, async () => {
+    if (cancelled >= times) return;
+    const random = seeds.fork();
     const [name, stop] = [random.pick(names), new AbortController()];
     const { signal } = stop;
     const timer = setTimeout(() => stop.abort(), withinMs * random.nextFloat() ** 2);
