@@ -5,7 +5,7 @@ import { root } from "./workspace.ts";
 
 /** Code that changes or observes the state of the whole process: modules, prototypes, globals, memory and warnings. */
 const processWideState =
-  /vi\.(mock|stub\w+)\(|spyOn\(([A-Z]|console|globalThis|performance|proto|realClock)|\bprocess(, "|\.(chdir|env\S+ =|memoryUsage|getActiveResourcesInfo|on|pid|std))|"node:v8"|@opentelemetry/;
+  /vi\.(mock|doMock|resetModules|stub\w+)\(|spyOn\(([A-Z]|console|globalThis|node\.log|performance|proto|realClock)|\bprocess(, "|\.(chdir|eventNames|env\S+ =|memoryUsage|getActiveResourcesInfo|on|pid|std))|"node:v8"|@opentelemetry/;
 
 /** The test files among `patterns` that cannot share a process with other files. */
 export function findIsolatedFiles(patterns: readonly string[]): string[] {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { appendFileSync, readFileSync } from "node:fs";
 import { findPackageJSON, isBuiltin } from "node:module";
-import { basename, join, relative, sep } from "node:path";
+import { join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Plugin, build } from "esbuild";
 
@@ -17,15 +17,18 @@ const inClient = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|pr
 /** Third-party packages stay external, so that users can update them. The visualizer locates its own files. */
 const inServer = /^(commander$|@quorate\/(?!visualizer$))/;
 
-const withoutServer: Plugin = {
-  name: "without-server",
-  setup(bundler) {
-    bundler.onResolve({ filter: /\/run-(node|dev|check)\.js$/ }, ({ path }) => ({
-      path: `./${basename(path)}`,
-      external: true,
-    }));
-  },
-};
+/** Loads the matching modules of this package from their own files. */
+function excludeModules(filter: RegExp): Plugin {
+  return {
+    name: "exclude-modules",
+    setup(bundler) {
+      bundler.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => {
+        const file = relative(dist, join(resolveDir, path));
+        return filter.test(file) ? { path: `../${file}`, external: true } : undefined;
+      });
+    },
+  };
+}
 
 /** Keeps each module's own URL, from which it locates files such as the sandbox program. */
 const moduleUrls: Plugin = {
@@ -86,7 +89,20 @@ async function bundle(name: string, plugins: readonly Plugin[]): Promise<string>
   return outfile;
 }
 
-await bundle("server.cjs", [inlineOnly(inServer)]);
-const client = await bundle("bundle.cjs", [withoutServer, inlineOnly(inClient)]);
+/** The first line and the path of each module, from the comments that esbuild puts before them. */
+function listModules(file: string): (readonly [number, string])[] {
+  return readFileSync(file, "utf8")
+    .split("\n")
+    .flatMap((line, index) =>
+      /^\/\/ \S+$/.test(line) ? [[index + 1, join("/apps/node", line.slice(3))] as const] : [],
+    );
+}
+
+// main.ts installs signal handlers before it loads the bundle. A second copy of their module could not remove them.
+const server = await bundle("server.cjs", [excludeModules(/^start\/signals\.js$/), inlineOnly(inServer)]);
+// Whether a node survives an uncaught error depends on the modules on its stack (R18, R28).
+appendFileSync(server, `var bundledModules = ${JSON.stringify(listModules(server))};\n`);
+
+const client = await bundle("bundle.cjs", [excludeModules(/^cli\/run-(node|dev|check)\.js$/), inlineOnly(inClient)]);
 // The trailing hash is the key of the compile cache.
 appendFileSync(client, `// ${createHash("sha256").update(readFileSync(client)).digest("hex")}`);

@@ -1,17 +1,17 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { RECORD_TTL_MS } from "./workloads.ts";
 
 /** Runs a module named like the nodes' record module, and prints its TTL. */
-function runWithHook(declaration: string) {
+function runWithHook(declaration: string, path = "idempotency/record.js") {
   const folder = mkdtempSync(join(tmpdir(), "quorate-record-ttl-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  mkdirSync(join(folder, "idempotency"));
-  const file = join(folder, "idempotency/record.js");
-  writeFileSync(file, `${declaration}\nexport {};\nprocess.stdout.write(String(recordTtlMs));`);
+  const file = join(folder, path);
+  mkdirSync(dirname(file));
+  writeFileSync(file, `${declaration}\nprocess.stdout.write(String(recordTtlMs));`);
   const hook = join(import.meta.dirname, "short-record-ttl.ts");
   return spawnSync(process.execPath, ["--import", hook, file], { encoding: "utf8", timeout: 10_000 });
 }
@@ -23,6 +23,12 @@ it("the hook shortens the TTL as the services package declares it", () => {
   );
   const declaration = source.split("\n").find((line) => line.includes("const recordTtlMs")) ?? "";
   expect(runWithHook(declaration).stdout).toBe(String(RECORD_TTL_MS));
+});
+
+it("the hook shortens the TTL as the server's bundle declares it", () => {
+  const source = readFileSync(new URL("../../../node/dist/cli/server.cjs", import.meta.url), "utf8");
+  const declaration = source.split("\n").find((line) => line.includes(" recordTtlMs = ")) ?? "";
+  expect(runWithHook(declaration, "cli/server.cjs").stdout).toBe(String(RECORD_TTL_MS));
 });
 
 it("the hook stops a node whose record module declares its TTL differently", () => {

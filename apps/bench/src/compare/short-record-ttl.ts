@@ -4,8 +4,9 @@ import { RECORD_TTL_MS } from "./workloads.ts";
 // Preloaded into the nodes of the steady-state workload. The lifetime of an idempotency record is a constant of ten
 // minutes in every release, so it is replaced as its module loads. Each run would otherwise wait that long.
 
-const RECORD_MODULE = /\/idempotency\/record\.[jt]s$/;
-const DECLARATION = /const recordTtlMs = [^;]+;/;
+const RECORD_MODULE = /\/(idempotency\/record\.[jt]s|cli\/server\.cjs)$/;
+/** The bundle assigns its constants on a line of their own. */
+const DECLARATION = /(const |^ +)recordTtlMs = [^;]+;/m;
 
 registerHooks({
   load(url, context, nextLoad) {
@@ -14,6 +15,6 @@ registerHooks({
     const source = typeof loaded.source === "string" ? loaded.source : new TextDecoder().decode(loaded.source);
     if (!DECLARATION.test(source))
       throw new Error(`cannot shorten the record TTL: ${url} does not declare recordTtlMs`);
-    return { ...loaded, source: source.replace(DECLARATION, `const recordTtlMs = ${RECORD_TTL_MS};`) };
+    return { ...loaded, source: source.replace(DECLARATION, `$1recordTtlMs = ${RECORD_TTL_MS};`) };
   },
 });

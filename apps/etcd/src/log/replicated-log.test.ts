@@ -57,6 +57,8 @@ it("no gateway reads the ring during a steady stream of forwarded commands", asy
     return run();
   };
   expect(await settle(repeat(b, 200, () => "+n").then(() => [...reads]))).toEqual([]);
+  await settle(b.sync());
+  expect(reads).not.toEqual([]);
 });
 
 it("a sync does not share a read that started before it", async () => {

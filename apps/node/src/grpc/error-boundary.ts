@@ -1,5 +1,6 @@
 import type { ServerInterceptingCall, ServerInterceptor } from "@grpc/grpc-js";
 import { statusText } from "@quorate/protos/contract";
+import { resolveBundledFrame } from "../base/bundled-frame.ts";
 
 /** Files that only read requests and write responses, in this project and in its libraries. */
 const requestHandlingFiles =
@@ -29,7 +30,8 @@ export function affectsOneRequest(error: unknown): boolean {
   if (!(error instanceof Error) || error.stack === undefined) return false;
   const frames = error.stack
     .split("\n")
-    .filter((line) => /^\s+at /.test(line) && !/\(?node:|<anonymous>\)?$/.test(line));
+    .filter((line) => /^\s+at /.test(line) && !/\(?node:|<anonymous>\)?$/.test(line))
+    .map(resolveBundledFrame);
   const [thrower] = frames;
   return (
     thrower !== undefined && requestHandlingFiles.test(thrower) && !frames.some((frame) => consensusFiles.test(frame))
