@@ -68,7 +68,7 @@ it.each([
     expect(installed.code, installed.output).toBe(0);
     expect(existsSync(join(cwd, binaries, "node")), "the user's own node is not shadowed").toBe(false);
 
-    const used = await run("bash", ["-ec", useCluster], { cwd, env, deadlineMs: 240_000 });
+    const used = await run("bash", ["-ec", useCluster], { cwd, env, deadlineMs: 90_000 });
     expect(used.code, used.output).toBe(0);
     expect(used.stdout).toContain("greeting\nhello\n");
     expect(used.stdout).toContain("count 2");
