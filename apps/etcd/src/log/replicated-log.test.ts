@@ -61,6 +61,16 @@ it("no gateway reads the ring during a steady stream of forwarded commands", asy
   expect(reads).not.toEqual([]);
 });
 
+it("a forwarded command costs one write and one reservation in the ring", async () => {
+  await settle(repeat(b, 20, () => "+n"));
+  let calls = 0;
+  logs.intercept = (call, run) => {
+    if (call.includes("/ring/")) calls++;
+    return run();
+  };
+  expect(await settle(repeat(b, 200, () => "+n").then(() => calls))).toBe(400);
+});
+
 it("a sync does not share a read that started before it", async () => {
   logs.intercept = (call, run) =>
     call.startsWith("b ") ? run().then((result) => sleep(timers, 80).then(() => result)) : run();
