@@ -3,7 +3,7 @@ import { chosenMutant, rewriteSource } from "./test/mutants/rewriting.ts";
 import { chooseSeed } from "./tools/seed.ts";
 import { backgroundFiles, findIsolatedFiles, installFiles, SlowFirstSequencer } from "./tools/test-schedule.ts";
 
-// Workspace packages resolve to their sources, so only tests that start a program need a build.
+// Workspace packages resolve to their sources, so only tests that use the built program need a build.
 const conditions = ["@quorate/source", "module", "node", "development|production"];
 
 // Mutation testing: QUORATE_MUTANT names a mutant in the registry, whose sources are loaded instead of the real ones.
