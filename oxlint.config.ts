@@ -181,7 +181,7 @@ const config: OxlintConfig = {
       },
     },
     // A transaction has a `then` list, both in its JSON document and in the CLI command.
-    { files: ["**/txn*.ts", "test/cluster/transactions.test.ts"], rules: { "unicorn/no-thenable": "off" } },
+    { files: ["**/txn*.ts", "test/cluster/transactions.e2e.test.ts"], rules: { "unicorn/no-thenable": "off" } },
     ...perFolder,
   ],
 };

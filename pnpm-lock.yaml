@@ -215,6 +215,9 @@ importers:
       '@quorate/demo':
         specifier: workspace:*
         version: link:../demo
+      '@quorate/harness':
+        specifier: workspace:*
+        version: link:../../packages/harness
       '@quorate/log':
         specifier: workspace:*
         version: link:../../packages/log
@@ -245,6 +248,9 @@ importers:
       '@quorate/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@quorate/harness':
+        specifier: workspace:*
+        version: link:../../packages/harness
       '@quorate/machine':
         specifier: workspace:*
         version: link:../../packages/machine
@@ -490,6 +496,15 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
+  packages/harness:
+    dependencies:
+      '@quorate/client':
+        specifier: workspace:*
+        version: link:../client
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
+
   packages/linearizability: {}
 
   packages/log:
@@ -691,6 +706,9 @@ importers:
       '@quorate/demo':
         specifier: workspace:*
         version: link:../apps/demo
+      '@quorate/harness':
+        specifier: workspace:*
+        version: link:../packages/harness
       '@quorate/linearizability':
         specifier: workspace:*
         version: link:../packages/linearizability
@@ -763,6 +781,9 @@ importers:
       '@changesets/cli':
         specifier: 'catalog:'
         version: 3.0.3
+      '@quorate/harness':
+        specifier: workspace:*
+        version: link:../packages/harness
       '@quorate/primitives':
         specifier: workspace:*
         version: link:../packages/primitives

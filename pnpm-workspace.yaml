@@ -16,6 +16,7 @@ publicHoistPattern:
   - "@arethetypeswrong/cli"
   - "@biomejs/biome"
   - "@changesets/cli"
+  - "@quorate/harness"
   - "@types/node"
   - "@vitest/coverage-v8"
   - fast-check

@@ -67,6 +67,7 @@ const libraries: readonly Folder[] = [
     imports: ["@quorate/protos", "@grpc/grpc-js", "node:*"],
     importsTypes: ["@opentelemetry/api", "@quorate/machine"],
   },
+  { path: "packages/harness", name: "@quorate/harness", imports: ["@quorate/client", "node:*"] },
   { path: "packages/log", name: "@quorate/log", imports: ["@quorate/client", "@quorate/machine", "node:*"] },
   {
     path: "packages/xstate",
@@ -227,7 +228,11 @@ const applications: readonly Folder[] = [
       "node:*",
     ],
   },
-  { path: "apps/demo", name: "@quorate/demo", imports: ["@quorate/client", "@quorate/machine", "zod", "node:*"] },
+  {
+    path: "apps/demo",
+    name: "@quorate/demo",
+    imports: ["@quorate/client", "@quorate/harness", "@quorate/machine", "zod", "node:*"],
+  },
   {
     path: "examples/shop",
     name: "@quorate/shop",
@@ -240,6 +245,7 @@ const applications: readonly Folder[] = [
     imports: [
       "@quorate/client",
       "@quorate/demo",
+      "@quorate/harness",
       "@quorate/log",
       "@quorate/machine",
       "@quorate/protos",
@@ -268,4 +274,4 @@ export const folders: readonly Folder[] = [...libraries, ...applications, deploy
 export const commonImports: readonly string[] = ["@quorate/primitives"];
 
 /** Packages that the tests of every folder may import. */
-export const testImports: readonly string[] = ["vitest", "fast-check", "zod", "valibot", "node:*"];
+export const testImports: readonly string[] = ["@quorate/harness", "vitest", "fast-check", "zod", "valibot", "node:*"];

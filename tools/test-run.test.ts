@@ -28,7 +28,7 @@ describe("countTests", () => {
 
   it("counts a skipped test as failed, and names it, if skips are not allowed", () => {
     const assertionResults = [{ fullName: "a proxy works", status: "skipped" }];
-    const text = reportJson({ testResults: [{ name: "proxy.test.ts", status: "passed", assertionResults }] });
+    const text = reportJson({ testResults: [{ name: "proxy.io.test.ts", status: "passed", assertionResults }] });
     expect(countTests(text, 0, true)).toEqual({
       passed: 3,
       failed: 1,

@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Cluster, type ClusterOptions, startCluster } from "@quorate/harness";
 import { reject } from "@quorate/machine";
-import { type Cluster, type ClusterOptions, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
 import { button, deliver, deliverRoundTrips, press, region } from "./support/page-actions.ts";
 import { launchChromium } from "./support/chromium.ts";

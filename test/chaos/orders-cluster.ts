@@ -5,9 +5,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
-import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
+import { type Cluster, createCluster } from "@quorate/harness";
+import { freePort } from "@quorate/harness/ports";
+import { withTimeout, eventually } from "@quorate/harness/wait";
 import type { EffectRun } from "../actors/handlers.ts";
-import { eventually, addAdministrator } from "../cluster/support/cluster-fixture.ts";
+import { addAdministrator } from "../cluster/support/cluster-fixture.ts";
 import { quorate } from "../cluster/support/cli.ts";
 import type { Random } from "./random.ts";
 
@@ -89,7 +91,7 @@ export class ShopCluster {
     this.#voters = this.#voters.filter((voter) => voter !== old);
     const client = this.client();
     const target = [...this.#voters, name].map((voter) => ({ name: voter, peerUrl: this.#url(voter) }));
-    await eventually(`${name} to replace ${old}`, stepMs, () => client.reconfigure(target, { timeoutMs: stepMs }));
+    await eventually(`${name} to replace ${old}`, () => client.reconfigure(target, { timeoutMs: stepMs }));
     client.close();
     this.#voters = [...this.#voters, name];
     this.counts.replacements++;

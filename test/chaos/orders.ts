@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
+import { eventually } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { Audit } from "../actors/audit.ts";
 import { type Placement, order, workKinds } from "../actors/machines.ts";
 import { randomOrder, retryFailures, readSnapshot } from "../actors/operations.ts";
-import { eventually } from "../cluster/support/cluster-fixture.ts";
 import { ShopCluster } from "./orders-cluster.ts";
 import { type Random, createSeededRandom } from "./random.ts";
 
@@ -158,7 +158,7 @@ class Shop {
 
   async #placeOrder(client: Client, id: string, placement: Placement): Promise<void> {
     const placeOrder = () => client.machine(order, id).execute("place", placement, { idempotencyKey: id });
-    await eventually(`the placement of ${id}`, stallMs, placeOrder);
+    await eventually(`the placement of ${id}`, placeOrder);
     this.#placed.push(id);
   }
 
@@ -175,7 +175,7 @@ class Shop {
 
   async #allowOrders(client: Client, ids: readonly string[]): Promise<void> {
     for (const id of ids) {
-      await eventually(`the release of ${id}`, stallMs, () => client.machine(order, id).execute("allow"));
+      await eventually(`the release of ${id}`, () => client.machine(order, id).execute("allow"));
     }
   }
 
@@ -194,7 +194,7 @@ class Shop {
 
   async #audit(client: Client, knowsRuns: boolean): Promise<Audit> {
     this.#cluster.checkAlive();
-    const audit = new Audit(await eventually("a snapshot", stallMs, () => readSnapshot(client)));
+    const audit = new Audit(await eventually("a snapshot", () => readSnapshot(client)));
     const observed = { placed: this.#placed, ...(knowsRuns ? { runs: this.#cluster.effectAttempts() } : {}) };
     for (const { invariant, detail } of audit.findings(observed)) this.#violations.add(`${invariant}: ${detail}`);
     return audit;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { messageOf } from "@quorate/primitives";
 import { Administrator } from "./faults/administrator.ts";
 import { AutopilotOperator } from "./faults/autopilot.ts";

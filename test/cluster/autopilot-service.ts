@@ -1,4 +1,4 @@
-// One process of the service that `autopilot-scaling.long.test.ts` scales. It writes through its embedded node, reports
+// One process of the service that `autopilot-scaling.e2e.test.ts` scales. It writes through its embedded node, reports
 // each result on stdout, and leaves the cluster on SIGTERM.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type OpenOptions, open } from "@quorate/node";

@@ -8,7 +8,7 @@ import { drivers, whyUnsupported } from "./suite.ts";
 /** The endpoints that have no conformance case, by the file that tests them instead. */
 const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
   // These endpoints change the membership of the cluster that all cases share.
-  "test/cluster/resize.test.ts": [
+  "test/cluster/resize.e2e.test.ts": [
     "Cluster/MemberAdd",
     "Cluster/MemberRemove",
     "Cluster/MemberReplace",
@@ -16,7 +16,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "Cluster/ReconfigurationStatus",
     "Cluster/Abort",
   ],
-  "apps/node/src/integration/autopilot.test.ts": [
+  "apps/node/src/integration/autopilot.io.test.ts": [
     "Autopilot/Status",
     "Autopilot/Set",
     "Autopilot/Pause",
@@ -25,7 +25,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "GET /v1/autopilot",
   ],
   // These endpoints need background work that has failed or is still pending.
-  "apps/node/src/integration/failures.long.test.ts": [
+  "apps/node/src/integration/failures.io.test.ts": [
     "Machine/Pending",
     "Failure/List",
     "Failure/Retry",
@@ -35,17 +35,17 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "POST /v1/failures/:failureId/retry",
     "DELETE /v1/failures/:failureId",
   ],
-  "test/cluster/reload.test.ts": [
+  "test/cluster/reload.e2e.test.ts": [
     "Deployment/Status",
     "Deployment/Stage",
     "Deployment/Activate",
     "Deployment/Discard",
     "GET /v1/deployment",
   ],
-  "apps/node/src/integration/results.long.test.ts": ["GET /v1/machines/:machine/:id/wait"],
-  "test/cluster/witness/operations.long.test.ts": ["Cluster/MemberChange"],
-  "test/released/upgrade.long.test.ts": ["Cluster/Upgrade"],
-  "apps/node/src/integration/effects.long.test.ts": [
+  "apps/node/src/integration/results.io.test.ts": ["GET /v1/machines/:machine/:id/wait"],
+  "test/cluster/witness/operations.e2e.test.ts": ["Cluster/MemberChange"],
+  "test/released/upgrade.e2e.test.ts": ["Cluster/Upgrade"],
+  "apps/node/src/integration/effects.io.test.ts": [
     "Effect/Poll",
     "Effect/Complete",
     "Effect/Fail",
@@ -54,25 +54,25 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "POST /v1/effects/:machine/fail",
   ],
   // These endpoints stream their responses.
-  "test/cluster/watches.test.ts": ["Watch/Watch"],
-  "apps/node/src/http/routes/watch.long.test.ts": ["GET /v1/watch"],
-  "apps/node/src/grpc/backup.test.ts": ["Maintenance/Backup", "Maintenance/PutState"],
+  "test/cluster/watches.e2e.test.ts": ["Watch/Watch"],
+  "apps/node/src/http/routes/watch.io.test.ts": ["GET /v1/watch"],
+  "apps/node/src/grpc/backup.io.test.ts": ["Maintenance/Backup", "Maintenance/PutState"],
   // These endpoints administer or describe a node and do not touch keys.
-  "test/cluster/access.test.ts": ["Auth/Change", "Auth/List", "Auth/Status", "Auth/WhoAmI"],
-  "apps/node/src/integration/permission-table.test.ts": [
+  "test/cluster/access.e2e.test.ts": ["Auth/Change", "Auth/List", "Auth/Status", "Auth/WhoAmI"],
+  "apps/node/src/integration/permission-table.io.test.ts": [
     "Maintenance/Status",
     "Maintenance/Examine",
     "Maintenance/Inspect",
     "GET /v1/openapi.json",
   ],
-  "apps/node/src/http/server.long.test.ts": [
+  "apps/node/src/http/server.io.test.ts": [
     "GET /livez",
     "GET /readyz",
     "GET /healthz",
     "GET /metrics",
     "GET /v1/status",
   ],
-  "apps/node/src/http/routes/registers.test.ts": ["GET /v1/registers"],
+  "apps/node/src/http/routes/registers.io.test.ts": ["GET /v1/registers"],
 };
 
 const allCases = [cases, casesByUser].flatMap((groups) => Object.values(groups).flat());

@@ -16,7 +16,7 @@ export interface BlockContext {
   readonly until?: string;
   /** Must match the standard output of the block and of `after`. Match values, not the wording of messages. */
   readonly prints?: RegExp;
-  /** Why the block cannot run here. `coverage.test.ts` still checks its syntax, scripts and flags. */
+  /** Why the block cannot run here. `coverage.e2e.test.ts` still checks its syntax, scripts and flags. */
   readonly notRun?: string;
 }
 
@@ -31,7 +31,7 @@ export interface PageContext {
 }
 
 const rehearsed = { notRun: "needs Docker or Kubernetes; `npm run rehearse` reads this block and runs it" };
-const installed = { notRun: "builds for minutes; test/consume/git-url.test.ts reads this block and runs it" };
+const installed = { notRun: "builds for minutes; test/consume/git-url.e2e.test.ts reads this block and runs it" };
 /** The benchmarks take up to hours. With `--list`, they validate their arguments and print the selected workloads. */
 const listsWorkloads = { before: "use_scripts --list", prints: /^put\/256\/128B/m };
 

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect } from "@quorate/client";
 
-// A worker process for process.long.test.ts. It closes its worker on SIGTERM, and must then exit by itself.
+// A worker process for process.e2e.test.ts. It closes its worker on SIGTERM, and must then exit by itself.
 
 const [options = "", ttlMs] = process.argv.slice(2);
 const client = connect(JSON.parse(options) as Parameters<typeof connect>[0]);

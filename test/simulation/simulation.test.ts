@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { expect, it } from "vitest";
 import { runTwice } from "./run.ts";
 import { runSeeds, formatViolation } from "./summary.ts";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AutopilotAttempt, connect } from "@quorate/client";
-import type { Cluster } from "./cluster.ts";
+import type { Cluster } from "@quorate/harness";
 
 /**
  * How long a voter is down before autopilot replaces it. A production setting is much longer, because it must outlast a

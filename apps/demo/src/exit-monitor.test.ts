@@ -1,5 +1,5 @@
+import type { Exit, NodeProcess } from "@quorate/harness";
 import { describe, expect, it } from "vitest";
-import type { Exit, NodeProcess } from "./node-process.ts";
 import { createExitMonitor } from "./exit-monitor.ts";
 
 function fakeNode(name: string): { readonly node: NodeProcess; readonly end: (exit: Exit) => void } {

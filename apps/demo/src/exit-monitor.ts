@@ -1,4 +1,4 @@
-import { formatExit, formatLastLogLines, type NodeProcess } from "./node-process.ts";
+import { formatExit, formatLastLogLines, type NodeProcess } from "@quorate/harness";
 
 /** Detects nodes that exit unexpectedly. */
 export interface ExitMonitor {

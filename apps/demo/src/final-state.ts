@@ -4,12 +4,11 @@ import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import type { Client } from "@quorate/client";
+import type { Cluster, ReadyNode } from "@quorate/harness";
 import { mapConcurrently } from "@quorate/primitives";
 import type { Counters, Launch } from "./checks.ts";
-import type { Cluster } from "./cluster.ts";
 import icbm from "./machines/icbm.ts";
 import type { CounterState } from "./machines/counter.ts";
-import type { ReadyNode } from "./node-process.ts";
 
 const READ_WITHIN_MS = 10_000;
 const READ_CONCURRENCY = 32;

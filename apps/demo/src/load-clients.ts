@@ -1,7 +1,7 @@
 import { type Client, connect, type QuorateError } from "@quorate/client";
+import type { Cluster } from "@quorate/harness";
+import { withTimeout } from "@quorate/harness/wait";
 import type { Statistics } from "./statistics.ts";
-import type { Cluster } from "./cluster.ts";
-import { withTimeout } from "./deadline.ts";
 import { type LoadOptions, runSignOffClient, runIncrements, type SentIncrements } from "./load.ts";
 
 /** The record of the load, for the checks. */

@@ -1,9 +1,9 @@
 import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
 import { parseArgs } from "node:util";
+import { type Cluster, createCluster } from "@quorate/harness";
+import { withTimeout } from "@quorate/harness/wait";
 import { messageOf } from "@quorate/primitives";
-import { type Cluster, createCluster } from "./cluster.ts";
-import { withTimeout } from "./deadline.ts";
 import { machineFiles } from "./machine-files.ts";
 import { formatCheck, formatPhase, summarizePhases, writeReport } from "./report.ts";
 import { COUNTERS, type RunResult, runScenario } from "./scenario.ts";

@@ -1,6 +1,8 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AutopilotAttempt, type ChangeOptions, type Client, connect } from "@quorate/client";
+import { type Cluster, type Exit, formatExit } from "@quorate/harness";
+import { withTimeout } from "@quorate/harness/wait";
 import { messageOf } from "@quorate/primitives";
 import { awaitReplacement } from "./automatic-replacement.ts";
 import { type Statistics, createStatistics, type Phase } from "./statistics.ts";
@@ -15,13 +17,10 @@ import {
   checkOrders,
   checkReplacement,
 } from "./checks.ts";
-import type { Cluster } from "./cluster.ts";
 import { type LoadClients, createLoadClients, type LoadResult } from "./load-clients.ts";
-import { withTimeout } from "./deadline.ts";
 import { readCounters, readLaunches } from "./final-state.ts";
 import { launchId } from "./load.ts";
 import icbm from "./machines/icbm.ts";
-import { type Exit, formatExit } from "./node-process.ts";
 import { type ExitMonitor, createExitMonitor } from "./exit-monitor.ts";
 
 /** The statistics and check results of a run. */

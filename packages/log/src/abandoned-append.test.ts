@@ -1,3 +1,4 @@
+// @isolated: uses the state of the process
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Batcher, type BatchItem } from "./batches.ts";

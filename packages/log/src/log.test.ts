@@ -1,5 +1,7 @@
+// @isolated: uses the state of the process
 import { setImmediate } from "node:timers/promises";
 import type { ListOptions } from "@quorate/client";
+import { eventually } from "@quorate/harness/wait";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Log, type LogEntry, openLog, type ReadOptions } from "./log.ts";
 import { FakeCluster } from "./fake-cluster.test-support.ts";
@@ -397,7 +399,7 @@ describe("following a log", () => {
     const over = (async () => {
       for await (const entry of log.follow({ from: 1_000 })) if (seen.push(entry) === 4) return;
     })();
-    await expect.poll(() => seen.length).toBe(1);
+    await eventually(() => expect(seen.length).toBe(1));
     for (const note of createEvents(2, 2)) await log.append([note]);
     await log.append(["last"]);
     await over;
@@ -410,7 +412,7 @@ describe("following a log", () => {
     const stop = new AbortController();
     const stopped = log.follow({ signal: stop.signal }).next();
     const behind = log.follow().next();
-    await expect.poll(() => cluster.calls.filter((call) => call.startsWith("list")).length).toBe(2);
+    await eventually(() => expect(cluster.calls.filter((call) => call.startsWith("list")).length).toBe(2));
     stop.abort();
     await expect(stopped).rejects.toMatchObject({ reason: "CANCELLED" });
     // The follower sees only the new bounds, not the trimmed batches.

@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { logMachine } from "./machine.ts";

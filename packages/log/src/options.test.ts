@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import type { CallOptions } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";

@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { effectError } from "./effects.ts";
 import { defineMachine } from "./machine.ts";

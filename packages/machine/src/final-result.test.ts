@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { expect, it, onTestFinished, vi } from "vitest";
 import { defineMachine, runTransition } from "./index.ts";
 

@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { setTimeout as realSleep } from "node:timers/promises";
 import { afterEach, expect, it, vi } from "vitest";
 import { type SimulateOptions, type SimulatedCluster, SimulationError, simulate } from "./index.ts";

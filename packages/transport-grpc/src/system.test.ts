@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { afterEach, expect, test, vi } from "vitest";
 import { systemClock, systemRandom } from "./system.ts";
 

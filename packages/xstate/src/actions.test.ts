@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   type AnyEventObject,

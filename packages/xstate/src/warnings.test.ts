@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { assign, createMachine, enqueueActions, fromCallback, raise, sendTo, spawnChild } from "xstate";
 import { HostedInstance } from "./hosted.test-support.ts";

@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
+import { eventually } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { waitForRepaint, panelText } from "./page-actions.ts";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 
 /** A line in one of the two code editors, numbered from 1. */
 export interface SourcePosition {
@@ -14,8 +14,6 @@ export interface Highlight extends SourcePosition {
   readonly line: string;
 }
 
-const WITHIN_MS = 5_000;
-
 /**
  * Waits until the line that is highlighted for a proposer, and marked with its initial, is the line that the proposer's
  * card names, and returns it. Both editors must be fully visible.
@@ -24,7 +22,7 @@ export async function readHighlight(page: Page, general: string): Promise<Highli
   // Right after a step, both the card and the highlight may still show the previous line.
   await waitForRepaint(page);
   const wanted = parseSourcePosition(await panelText(page, general));
-  return await eventually(`the highlight of ${general}`, WITHIN_MS, async () => {
+  return await eventually(`the highlight of ${general}`, async () => {
     const all = await findHighlights(page, general.slice(0, 1));
     if (wanted === undefined) return all[0];
     return all.find(({ text, number }) => text === wanted.text && number === wanted.number);

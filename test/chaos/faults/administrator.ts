@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChangeOptions, type Client, QuorateError } from "@quorate/client";
-import { eventually, withClient } from "../../cluster/support/cluster-fixture.ts";
+import { eventually } from "@quorate/harness/wait";
+import { withClient } from "../../cluster/support/cluster-fixture.ts";
 import type { Fleet } from "../fleet/fleet.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
@@ -60,7 +61,7 @@ export class Administrator {
         this.#options.witness === true && index === size - 1 ? { ...member, role: "witness" as const } : member,
       );
       // Retry, because with a witness the change is aborted if a node stalls for the failover timeout.
-      await eventually("the initial membership change", BOOTSTRAP_TIMEOUT_MS, () =>
+      await eventually("the initial membership change", () =>
         withClient({ endpoints: [first.url] }, (client) => client.reconfigure(members)),
       );
     }

@@ -1,4 +1,4 @@
-import { type Exit, type NodeProcess, spawnNode } from "@quorate/demo";
+import { type Exit, type NodeProcess, spawnNode } from "@quorate/harness";
 import type { Disk } from "./disk.ts";
 
 /** The last known state of a node's process. */

@@ -1,5 +1,5 @@
+import { withTimeout } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
-import { withTimeout } from "@quorate/demo";
 import { connectRawNode } from "../../cluster/support/raw.ts";
 
 /** A member as a node knows it. */

@@ -1,7 +1,7 @@
 import { cp, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
-import { type Cluster, startCluster } from "@quorate/demo";
+import { type Cluster, startCluster } from "@quorate/harness";
 import { mapConcurrently } from "@quorate/primitives";
 import { sameUrlFlags } from "../../cluster/support/cluster-fixture.ts";
 import type { Random } from "../random.ts";

@@ -1,10 +1,10 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeProcess, ReadyInfo } from "@quorate/harness";
+import { withTimeout, eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
-import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
 import { mapConcurrently } from "@quorate/primitives";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { connectRawNode } from "../../cluster/support/raw.ts";
 import type { Random } from "../random.ts";
 import { applyDamage, damageKinds, randomDamage } from "./damage.ts";
@@ -100,11 +100,7 @@ async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehav
  */
 async function waitForStoreRejection(node: NodeProcess): Promise<NodeBehaviour> {
   const hasRejectedStore = () => !node.running() || node.logs().some((line) => line.includes("the store is damaged"));
-  await eventually(
-    "the damaged node to answer or to refuse",
-    END_MS + ANSWER_MS,
-    () => hasRejectedStore() || undefined,
-  );
+  await eventually("the damaged node to answer or to refuse", () => hasRejectedStore() || undefined);
   const [reason] = /\b(CORRUPT|INCOMPLETE|FOREIGN|UNSUPPORTED|saw batch)\b/.exec(node.logs().join("\n")) ?? [];
   return { kind: "refused", reason };
 }

@@ -1,8 +1,8 @@
 import { rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
+import type { NodeProcess, ReadyInfo } from "@quorate/harness";
+import { withTimeout, eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
-import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { type RawNode, connectRawNode } from "../../cluster/support/raw.ts";
 import { copyDataDirectory, type Images, newestLog } from "./image.ts";
 
@@ -86,9 +86,7 @@ export async function truncateLogTail(
       n2.resume();
     }
     const isLossDetected = () => again.logs().some((line) => line.includes("saw batch"));
-    const caught = eventually("the cut node to be caught", END_MS, () => isLossDetected() || undefined).catch(
-      () => false,
-    );
+    const caught = eventually("the cut node to be caught", () => isLossDetected() || undefined).catch(() => false);
     const stale = lost === "late" ? [] : await collectStaleReads(third, keys, caught);
     return { caught: await caught, stale, why: "it went on" };
   } finally {
@@ -101,7 +99,7 @@ export async function truncateLogTail(
 async function put(node: RawNode, keys: readonly string[], value: string): Promise<void> {
   await Promise.all(
     keys.map((key) =>
-      eventually(`a write of ${key}`, READY_MS, async () => {
+      eventually(`a write of ${key}`, async () => {
         const response = await node.call(services.KV.Put, { key, value: Buffer.from(value) });
         if (response.kind !== "answered") throw new Error(JSON.stringify(response));
         return true;

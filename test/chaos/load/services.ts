@@ -1,7 +1,8 @@
 import { fileURLToPath } from "node:url";
 import type { Client } from "@quorate/client";
+import { eventually } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
-import { eventually, withClient } from "../../cluster/support/cluster-fixture.ts";
+import { withClient } from "../../cluster/support/cluster-fixture.ts";
 import { sleepUnlessStopped } from "../faults/processes.ts";
 import type { Random } from "../random.ts";
 import { bankPrefix, checkBankTotal } from "./bank.ts";
@@ -14,7 +15,6 @@ export const reminderFile: string = fileURLToPath(new URL("../../cluster/leases/
 const ttlMs = 1_000;
 const timeoutMs = 3_000;
 const clientMs = 5_000;
-const settleMs = 60_000;
 
 /**
  * Clients of the services besides keys and transactions: locks, TTLs, alarms, watches, snapshots and backups. The last
@@ -58,13 +58,13 @@ export class ServiceLoad {
   /** Waits until every TTL has expired and every alarm has fired. Rejects if that does not happen. */
   async audit(): Promise<void> {
     await this.#withClient(this.#options.random, async (client) => {
-      await eventually("the expiry of all TTLs", settleMs, async () => {
+      await eventually("the expiry of all TTLs", async () => {
         const keys = await collect(client.listKeys({ prefix: "ttl/" }));
         if (keys.length > 0) throw new Error(`${keys.join()} remain`);
         return true;
       });
       await mapConcurrently(this.#reminders, 16, async (id) => {
-        const rings = await eventually(`the alarm of reminder ${id}`, settleMs, async () => {
+        const rings = await eventually(`the alarm of reminder ${id}`, async () => {
           const { state } = await client.machine("reminder", id).get();
           return (state as { readonly rings: number }).rings || undefined;
         });

@@ -1,4 +1,4 @@
-import { eventually } from "../support/cluster-fixture.ts";
+import { eventually } from "@quorate/harness/wait";
 import { type Host, type Site, withinMs } from "./site.ts";
 
 interface Finding {
@@ -36,7 +36,7 @@ export class Operator {
   async repair(): Promise<void> {
     for (let steps = 0; steps < 10; steps++) {
       let previous: string | undefined;
-      const step = await eventually("advice or recovery", withinMs, async () => {
+      const step = await eventually("advice or recovery", async () => {
         const findings = await this.#runDoctor();
         const next = this.#stepFromExitMessage() ?? this.#findAdvisedStep(findings);
         if (next === undefined && findings.length === 0 && this.#areAllNodesUp()) return "healthy";
@@ -166,7 +166,7 @@ export class Operator {
     const { code, stderr } = await this.#site.cli(command.split(" "));
     // A suspended voter may be returning at this moment.
     if (stderr.includes("wait for the current membership change (`quorate reconfig status`)")) {
-      await eventually("the membership change to end", withinMs, async () => {
+      await eventually("the membership change to end", async () => {
         const { stdout } = await this.#site.cli(["reconfig", "status"]);
         return stdout === "no change is running\n" || undefined;
       });

@@ -4,8 +4,10 @@ import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { createConnection } from "node:net";
 import { join } from "node:path";
 import type { Client } from "@quorate/client";
-import { type Cluster, type NodeProcess, freePort, withTimeout } from "@quorate/demo";
-import { eventually, withClient } from "../support/cluster-fixture.ts";
+import type { Cluster, NodeProcess } from "@quorate/harness";
+import { freePort } from "@quorate/harness/ports";
+import { withTimeout, eventually } from "@quorate/harness/wait";
+import { withClient } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** What can happen to a host. `dead` is permanent. A `reimaged` host restarts its node on an empty directory. */
@@ -97,7 +99,7 @@ export class Site {
       return { name, peerUrl: url, role: name.startsWith("w") ? ("witness" as const) : ("voter" as const) };
     });
     await this.withClient(this.urls.slice(0, 1), (client) =>
-      eventually("the cluster to form", withinMs, () => client.reconfigure(target)),
+      eventually("the cluster to form", () => client.reconfigure(target)),
     );
     const standbys = hosts.filter((host) => !members.includes(host));
     await Promise.all(standbys.map((host) => this.start(host, this.configuredFlags(host))));
@@ -105,7 +107,7 @@ export class Site {
 
   /** Takes the disk snapshot to which a host is rolled back. */
   async snapshotDisk({ name, directory, process }: Host): Promise<void> {
-    await eventually(`a snapshot of ${name}`, withinMs, () => {
+    await eventually(`a snapshot of ${name}`, () => {
       rmSync(this.file(`${name}.snapshot`), { recursive: true, force: true });
       process?.pause();
       try {
@@ -137,7 +139,7 @@ export class Site {
   /** Resolves when every running node accepts connections. */
   async waitUntilListening(): Promise<void> {
     for (const host of this.hosts.values()) {
-      await eventually(`${host.name} to listen`, withinMs, async () => {
+      await eventually(`${host.name} to listen`, async () => {
         if (host.process?.running() !== true) return true;
         const socket = createConnection(Number(new URL(host.url).port), "127.0.0.1");
         return await once(socket, "connect").finally(() => socket.destroy());

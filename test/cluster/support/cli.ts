@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
-import { resolveCliScript } from "@quorate/demo";
+import { resolveCliScript } from "@quorate/harness";
 
 /** The exit code and output of a command. */
 export interface CommandResult {

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
-import { type Cluster, type ClusterOptions, createCluster, startCluster, withTimeout } from "@quorate/demo";
+import { type Cluster, type ClusterOptions, createCluster, startCluster } from "@quorate/harness";
+import { withTimeout } from "@quorate/harness/wait";
 
 /** Runs a test body with a running cluster and closes it afterwards. If the body fails, prints the nodes' logs. */
 export async function withCluster(
@@ -38,27 +38,6 @@ export async function addAdministrator({ auth }: Pick<Client, "auth">): Promise<
   return (await auth.change({ addToken: "root" })).token ?? "";
 }
 
-/** Polls `check` until it returns a value. On timeout, rejects with its last error. */
-export async function eventually<Found>(
-  what: string,
-  withinMs: number,
-  check: () => Promise<Found | undefined> | Found | undefined,
-): Promise<Found> {
-  const deadline = performance.now() + withinMs;
-  let last = "";
-  // Back off, because polling takes CPU time from the work being waited for.
-  for (let pollMs = POLL_MIN_MS; ; pollMs = Math.min(1.5 * pollMs, POLL_MAX_MS)) {
-    try {
-      const found = await check();
-      if (found !== undefined) return found;
-    } catch (error) {
-      last = `: ${String(error)}`;
-    }
-    if (performance.now() > deadline) throw new Error(`${what} did not happen within ${withinMs} ms${last}`);
-    await sleep(pollMs);
-  }
-}
-
 /** Runs `use` with a new client, and closes the client afterwards. */
 export async function withClient<Result>(
   options: ConnectOptions,
@@ -72,8 +51,6 @@ export async function withClient<Result>(
   }
 }
 
-const POLL_MIN_MS = 20;
-const POLL_MAX_MS = 150;
 /** Shorter than the test runner's timeout, which would leave the nodes running. */
 const BODY_MS = 110_000;
 

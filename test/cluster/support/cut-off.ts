@@ -2,9 +2,9 @@ import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type NodeProcess, spawnNode } from "@quorate/demo";
+import { type NodeProcess, spawnNode } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
-import { eventually } from "./cluster-fixture.ts";
 import { type RawNode, connectRawNode } from "./raw.ts";
 
 /**
@@ -30,7 +30,6 @@ interface TestNode {
 
 const port = 22_000;
 const readEveryMs = 20;
-const responseTimeoutMs = 20_000;
 const keys = 100;
 const folder = mkdtempSync(join(tmpdir(), "quorate-cut-off-"));
 
@@ -51,7 +50,7 @@ function createNode(name: string, peerHost: string, ownHost: string, by: readonl
 
 async function measureTimeToResponse({ node }: TestNode): Promise<number> {
   const startedAt = performance.now();
-  await eventually("an answer", responseTimeoutMs, async () => {
+  await eventually("an answer", async () => {
     const { kind } = await node.call(services.KV.Get, { key: "k" });
     return kind === "answered" || undefined;
   });
@@ -66,7 +65,7 @@ async function createSecondNamespace(): Promise<readonly string[]> {
   const { pid } = spawn("unshare", ["-n", "sleep", "infinity"], { stdio: "ignore" });
   others.add(pid ?? 0);
   const own = execFileSync("readlink", ["/proc/self/ns/net"]).toString();
-  await eventually("the other network", responseTimeoutMs, () => {
+  await eventually("the other network", () => {
     return execFileSync("readlink", [`/proc/${pid}/ns/net`]).toString() !== own || undefined;
   });
   const enter = ["nsenter", "-t", String(pid), "-n"];

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ClientDuplexStream, Metadata, type ServiceError, status } from "@grpc/grpc-js";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { exchangeMethod, type Hello, helloType, type PeerMessageReceived, services } from "@quorate/protos";
 import { createGrpcClient } from "./raw.ts";
 

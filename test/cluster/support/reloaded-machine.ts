@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Cluster } from "@quorate/demo";
+import type { Cluster } from "@quorate/harness";
 
 /** The state of the machine `tally`. `wrong` counts the transitions whose state or input belonged to another version. */
 export type Tally = Record<"version" | "started" | "message" | "alarm" | "effect" | "wrong", number>;

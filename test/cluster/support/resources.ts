@@ -1,4 +1,5 @@
-import type { Cluster } from "@quorate/demo";
+import type { Cluster } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
 import { expect } from "vitest";
 
 /** The gauges of the resources that a call can hold on a node. All are 0 on a node without clients. */
@@ -31,5 +32,5 @@ export async function expectIdle(cluster: Cluster, names: readonly string[]): Pr
     (await readGauges(cluster, name, resourceGauges)).flatMap((value, at) =>
       value === 0 ? [] : `${name} ${resourceGauges[at]} ${value}`,
     );
-  await expect.poll(async () => (await Promise.all(names.map(nonZeroGauges))).flat(), { timeout: 8_000 }).toEqual([]);
+  await eventually(async () => expect((await Promise.all(names.map(nonZeroGauges))).flat()).toEqual([]));
 }

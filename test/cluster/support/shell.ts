@@ -1,7 +1,8 @@
 import { spawn } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { resolveCliScript, withTimeout } from "@quorate/demo";
+import { resolveCliScript } from "@quorate/harness";
+import { withTimeout } from "@quorate/harness/wait";
 import { recordText } from "./cli.ts";
 
 /** A running shell command that was entered verbatim. */

@@ -1,11 +1,14 @@
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
-import { type Cluster, type NodeProcess, createCluster, freePort, machineFiles, withTimeout } from "@quorate/demo";
+import { machineFiles } from "@quorate/demo";
+import { type Cluster, type NodeProcess, createCluster } from "@quorate/harness";
+import { freePort } from "@quorate/harness/ports";
+import { withTimeout, eventually } from "@quorate/harness/wait";
 import { reminderFile } from "../../chaos/load/services.ts";
 import { Network } from "../../chaos/network/network.ts";
 import { type Random, readSeed, createSeededRandom } from "../../chaos/random.ts";
-import { eventually, addAdministrator } from "../support/cluster-fixture.ts";
+import { addAdministrator } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** The timeout of every wait. It grows with the number of keys, because a returning voter copies all of them. */
@@ -64,7 +67,7 @@ export class SecureCluster {
   async startUntilListening(name: string): Promise<void> {
     this.#spawn(name, []);
     const client = this.client([name]);
-    await eventually(`${name} to listen`, withinMs, () => client.health(this.url(name)));
+    await eventually(`${name} to listen`, () => client.health(this.url(name)));
   }
 
   #spawn(name: string, flags: readonly string[]): NodeProcess {
@@ -100,7 +103,7 @@ export class SecureCluster {
   cli(via: string, ...args: readonly string[]): Promise<CommandResult> {
     const { ca, cert, key } = this.cluster.tls!;
     const tls = ["--cacert", ca, "--cert", cert, "--key", key];
-    return eventually(`a connection to ${via}`, withinMs, async () => {
+    return eventually(`a connection to ${via}`, async () => {
       const end = await quorate([...args, "--endpoints", this.url(via), ...tls], { env: this.env });
       return /no endpoint responded.*outcome: not-applied/.test(end.stderr) ? undefined : end;
     });
@@ -133,7 +136,7 @@ export class SecureCluster {
     const wanted = formatRoles(Object.entries(roles));
     for (const name of via) {
       const client = this.client([name], { timeoutMs: 5_000 });
-      await eventually(`the roles ${wanted} at ${name}`, withinMs, async () => {
+      await eventually(`the roles ${wanted} at ${name}`, async () => {
         const { members, joint } = await client.members();
         const found = formatRoles(members.map((member) => [member.name, member.role]));
         if (joint || found !== wanted) throw new Error(`it lists ${found}${joint ? ", during a change" : ""}`);

@@ -1,7 +1,7 @@
+import { eventually } from "@quorate/harness/wait";
 import { Bank } from "../../chaos/load/bank.ts";
 import { Load } from "../../chaos/load/load.ts";
 import { ServiceLoad } from "../../chaos/load/services.ts";
-import { eventually } from "../support/cluster-fixture.ts";
 import { type SecureCluster, withinMs } from "./secure-cluster.ts";
 
 /** Running clients of every service. */
@@ -34,7 +34,7 @@ export function startWorkload(fixture: SecureCluster, names: () => readonly stri
     async waitUntilApplied(kinds) {
       const all = [load.keys.outcomes, load.counters.outcomes, bank.outcomes, ...(services ? [services.outcomes] : [])];
       for (const kind of kinds) {
-        await eventually(`an applied ${kind}`, withinMs, () => all.find((outcomes) => outcomes.has(`${kind} applied`)));
+        await eventually(`an applied ${kind}`, () => all.find((outcomes) => outcomes.has(`${kind} applied`)));
       }
     },
   };

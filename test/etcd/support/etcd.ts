@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { freePort } from "@quorate/demo";
+import { freePort } from "@quorate/harness/ports";
 import type { TestContext } from "vitest";
 import { captureOutput } from "../../../tools/run.ts";
 import { requireProgram } from "../../support/programs.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { type Cluster, freePort } from "@quorate/demo";
+import type { Cluster } from "@quorate/harness";
+import { freePort } from "@quorate/harness/ports";
 import { root } from "../../../tools/workspace.ts";
 import { type ServerProcess, startProcess } from "./server-process.ts";
 

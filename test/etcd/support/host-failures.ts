@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Cluster } from "@quorate/demo";
-import { eventually, sameUrlFlags, withEmptyCluster } from "../../cluster/support/cluster-fixture.ts";
+import type { Cluster } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
+import { sameUrlFlags, withEmptyCluster } from "../../cluster/support/cluster-fixture.ts";
 import { type GatewayProcess, startGateways } from "./gateways.ts";
 import { patienceMs } from "./server-process.ts";
 
@@ -79,7 +80,7 @@ async function failHost(
 }
 
 async function waitUntilHealthy(cluster: Cluster): Promise<void> {
-  await eventually("a healthy cluster", 2 * patienceMs, async () => {
+  await eventually("a healthy cluster", async () => {
     const responses = await Promise.all(cluster.runningNodes().map(({ info }) => fetch(`${info.httpUrl}/healthz`)));
     return responses.every(({ ok }) => ok) || undefined;
   });
@@ -107,7 +108,7 @@ class Probe {
   /** Waits for enough successful steps to reach every gateway, not counting one that has already started. */
   async progress(): Promise<void> {
     const target = this.succeeded.length + 1 + hosts.length;
-    await eventually(`progress of ${this.application.name}`, patienceMs, () => {
+    await eventually(`progress of ${this.application.name}`, () => {
       if (this.succeeded.length < target) throw new Error(this.errors.at(-1) ?? "a step is blocked");
       return true;
     });

@@ -1,3 +1,4 @@
+import { eventually } from "@quorate/harness/wait";
 import { expect } from "vitest";
 import type { Etcdctl } from "./etcd.ts";
 import type { Application } from "./host-failures.ts";
@@ -9,7 +10,7 @@ export async function startLocks(etcdctl: Etcdctl, ttlSeconds: number): Promise<
   await holder.waitFor(acquired);
   const waiter = etcdctl.start("lock", `--ttl=${ttlSeconds}`, "held");
   const countContenders = async () => (await etcdctl.run("get", "--prefix", "held/")).match(/^held/gm)?.length;
-  await expect.poll(countContenders, { timeout: 60_000 }).toBe(2);
+  await eventually(async () => expect(await countContenders()).toBe(2));
   return {
     name: "etcdctl lock",
     // As with etcd, a command whose server dies can leave its lock held for the TTL, so the names differ.

@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { chownSync, globSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { freePort } from "@quorate/demo";
+import { freePort } from "@quorate/harness/ports";
+import { eventually } from "@quorate/harness/wait";
 import { expect, onTestFinished, type TestContext } from "vitest";
 import { captureOutput } from "../../../tools/run.ts";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { requireProgram } from "../../support/programs.ts";
 import { fetchJson } from "./fetch-json.ts";
 import type { Application } from "./host-failures.ts";
@@ -35,7 +35,7 @@ export async function startPatroni(
       await primary.sql(`insert into steps values (${number})`);
       const position = Number(await primary.sql("select pg_current_wal_lsn() - '0/0'"));
       await callKv(urls, "put", "config", { ...timeoutsOf(ttlSeconds), step: number });
-      await eventually("the primary to publish its WAL position", patienceMs, async () => {
+      await eventually("the primary to publish its WAL position", async () => {
         const { kvs } = await callKv(urls, "range", "status");
         return (JSON.parse(atob(kvs[0].value)) as { optime: number }).optime >= position || undefined;
       });
@@ -43,11 +43,9 @@ export async function startPatroni(
     async verify(succeeded) {
       expect(primary.output()).not.toMatch(/demot/i);
       // This is a compare-and-swap, which fails until the primary has seen the last step.
-      await eventually("a change of the configuration", patienceMs, () =>
-        fetchJson("PATCH", `${primary.url}/config`, { step: 0 }),
-      );
+      await eventually("a change of the configuration", () => fetchJson("PATCH", `${primary.url}/config`, { step: 0 }));
       const watchedStep = async () => (await fetchJson<{ step: number }>("GET", `${replica.url}/config`)).step;
-      await expect.poll(watchedStep, { timeout: patienceMs }).toBe(0);
+      await eventually(async () => expect(await watchedStep()).toBe(0));
       process.kill(primary.pid as number, "SIGTERM");
       await replica.waitForRole("primary");
       expect(await replica.sql("select number from steps order by 1")).toBe(`${succeeded.join("\n")}\n`);
@@ -63,7 +61,7 @@ function timeoutsOf(ttl: number): object {
 function callKv(urls: readonly string[], method: "put" | "range", name: string, value?: object) {
   const request = { key: btoa(`/service/test/${name}`), value: value && btoa(JSON.stringify(value)) };
   let attempts = 0;
-  return eventually(`a ${method} of ${name}`, patienceMs, () =>
+  return eventually(`a ${method} of ${name}`, () =>
     fetchJson<{ kvs: [{ value: string }] }>("POST", `${urls[attempts++ % urls.length]}/v3/kv/${method}`, request),
   );
 }
@@ -106,8 +104,7 @@ async function startMember(context: TestContext, name: string, urls: readonly st
   return {
     ...patroni,
     url,
-    waitForRole: (role: string) =>
-      eventually(`${name} as ${role}`, patienceMs, () => fetchJson("GET", `${url}/${role}`)),
+    waitForRole: (role: string) => eventually(`${name} as ${role}`, () => fetchJson("GET", `${url}/${role}`)),
     sql: (query: string) => captureOutput(join(programs, "psql"), [`postgres://postgres@${database}`, "-XAtc", query]),
   };
 }

@@ -2,9 +2,8 @@ import { type SpawnOptions, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout, eventually } from "@quorate/harness/wait";
 import { onTestFailed, onTestFinished } from "vitest";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 
 /** The deadline of a wait that is not itself under test. It allows for an overloaded machine. */
 export const patienceMs = 60_000;
@@ -47,7 +46,7 @@ export function startProcess(program: string, args: readonly string[], options: 
     running: () => !isClosed,
     output: () => output,
     async waitFor(pattern, withinMs = patienceMs) {
-      await eventually(`the output ${pattern}`, withinMs, () => pattern.test(output) || isClosed || undefined);
+      await eventually(`the output ${pattern}`, () => pattern.test(output) || isClosed || undefined);
       if (!pattern.test(output)) throw new Error(`${program} exited before it printed ${pattern}`);
     },
     kill,

@@ -1,6 +1,6 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const accessTest = "apps/node/src/integration/access.test.ts";
+const accessTest = "apps/node/src/integration/access.io.test.ts";
 
 /** Mutants of authentication and authorization. */
 export const access: readonly Mutant[] = [

@@ -16,7 +16,7 @@ export const archive: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/store-level/src/copy.test.ts",
+      "packages/store-level/src/copy.io.test.ts",
       "is discarded on reopen unless its final batch was written",
     ),
   },
@@ -64,7 +64,7 @@ export const archive: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "apps/node/src/start/joining/restore.long.test.ts",
+      "apps/node/src/start/joining/restore.e2e.test.ts",
       "a restore keeps the backup's keys, and gives locks fencing tokens above all earlier ones",
     ),
   },

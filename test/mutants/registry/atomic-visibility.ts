@@ -77,7 +77,7 @@ export const atomicVisibility: readonly Mutant[] = [
         to: "withheld",
       },
     ],
-    killer: byTest("apps/node/src/integration/watch-groups.test.ts", "the last key that the user may read"),
+    killer: byTest("apps/node/src/integration/watch-groups.io.test.ts", "the last key that the user may read"),
   },
   {
     name: "failover-ends-group",

@@ -7,7 +7,7 @@ const [decide, observations, placement] = [
   `${folder}/placement.ts`,
 ];
 const decisions = `${folder}/decide.test.ts`;
-const onReplicas = "packages/services/src/cluster/autopilot/autopilot.long.test.ts";
+const onReplicas = "packages/services/src/cluster/autopilot/autopilot.test.ts";
 
 /** Mutants of automatic membership changes. */
 export const autopilot: readonly Mutant[] = [
@@ -81,7 +81,7 @@ export const autopilot: readonly Mutant[] = [
     rule: "G6",
     breaks: "a leaving sole voter waits for replace-after, and stops with the only copy",
     rewrites: [{ file: decide, from: "isLeaving || blocksHandover", to: "isLeaving" }],
-    killer: byTest("packages/services/src/cluster/autopilot/autopilot.long.test.ts", "if the sole voter is leaving"),
+    killer: byTest("packages/services/src/cluster/autopilot/autopilot.test.ts", "if the sole voter is leaving"),
   },
   {
     name: "autopilot-ignores-zones",

@@ -177,7 +177,7 @@ export const durability: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/store-level/src/directory-monitor.long.test.ts",
+      "packages/store-level/src/directory-monitor.e2e.test.ts",
       "DISPLACED after the directory was renamed",
     ),
   },
@@ -192,7 +192,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/store-level/src/records/page.long.test.ts", "several size-limited pages"),
+    killer: byTest("packages/store-level/src/records/page.e2e.test.ts", "several size-limited pages"),
   },
   {
     name: "damage-unread",
@@ -206,7 +206,7 @@ export const durability: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/store-level/src/files/scrubber.test.ts",
+      "packages/store-level/src/files/scrubber.io.test.ts",
       "detects corruption in a table that no client reads",
     ),
   },
@@ -270,7 +270,7 @@ export const durability: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/store-level/src/files/check.test.ts",
+      "packages/store-level/src/files/check.io.test.ts",
       "rejects a log that ends before the manifest's last sequence number, unless a failed batch explains the gap",
     ),
   },
@@ -286,7 +286,7 @@ export const durability: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "apps/node/src/start/recovery/recovery.test.ts",
+      "apps/node/src/start/recovery/recovery.io.test.ts",
       "is moved to a subdirectory completely, and only once, when an interrupted recovery resumes",
     ),
   },
@@ -301,6 +301,6 @@ export const durability: readonly Mutant[] = [
         to: "if (kept.length >= Number.POSITIVE_INFINITY)",
       },
     ],
-    killer: byTest("apps/node/src/start/recovery/recovery.test.ts", "three stores were already replaced"),
+    killer: byTest("apps/node/src/start/recovery/recovery.io.test.ts", "three stores were already replaced"),
   },
 ];

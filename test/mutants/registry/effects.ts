@@ -3,7 +3,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 const folder = "packages/services/src/actors/effects";
 const xstate = "packages/xstate/src";
 const [results, poll] = [`${folder}/results.ts`, `${folder}/poll.ts`];
-const [resultTests, pollTests] = [`${folder}/results.long.test.ts`, `${folder}/poll.long.test.ts`];
+const [resultTests, pollTests] = [`${folder}/results.test.ts`, `${folder}/poll.test.ts`];
 
 /** Mutants of how effects are claimed and their results applied. */
 export const effects: readonly Mutant[] = [
@@ -34,7 +34,7 @@ export const effects: readonly Mutant[] = [
     rule: "R34",
     breaks: "a result that cannot be applied yet is not stored, so its handler runs again",
     rewrites: [{ file: results, from: "await applyOrStoreResult(node,", to: "await applyResult(node," }],
-    killer: byTest(`${folder}/stored-result.long.test.ts`, "does not repeat the handler"),
+    killer: byTest(`${folder}/stored-result.test.ts`, "does not repeat the handler"),
   },
   {
     name: "stale-attempt-fails-effect",

@@ -1,7 +1,7 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const file = "packages/client/src/operations/owner-route.ts";
-const routeTest = "packages/client/src/operations/owner-route.test.ts";
+const routeTest = "packages/client/src/operations/owner-route.io.test.ts";
 
 /** Mutants of how clients follow hints about which node owns their keys. */
 export const hints: readonly Mutant[] = [

@@ -1,8 +1,8 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const record = "packages/services/src/idempotency/record.ts";
-const recordTest = "apps/node/src/integration/idempotency.test.ts";
-const retentionTest = "packages/services/src/idempotency/retention.long.test.ts";
+const recordTest = "apps/node/src/integration/idempotency.io.test.ts";
+const retentionTest = "packages/services/src/idempotency/retention.test.ts";
 
 /** Mutants of requests with an idempotency key. */
 export const idempotency: readonly Mutant[] = [
@@ -19,7 +19,7 @@ export const idempotency: readonly Mutant[] = [
     breaks: "a record has the canonical digest while a member may be unable to match it",
     rewrites: [{ file: record, from: 'supports({ level }, "canonicalDigests")', to: "true" }],
     killer: byTest(
-      "apps/node/src/integration/idempotent-inputs.test.ts",
+      "apps/node/src/integration/idempotent-inputs.io.test.ts",
       "matches an idempotency record written at format level 4, whose digest is the one that release 0",
     ),
   },
@@ -35,7 +35,7 @@ export const idempotency: readonly Mutant[] = [
     rule: "R27",
     breaks: "a user gets the result that another user's idempotency key recorded",
     rewrites: [{ file: record, from: "(record.user ?? user) === user", to: "true" }],
-    killer: byTest("apps/node/src/grpc/idempotency-client.test.ts", "are scoped to the user at format level 4"),
+    killer: byTest("apps/node/src/grpc/idempotency-client.io.test.ts", "are scoped to the user at format level 4"),
   },
   {
     name: "idempotency-collision-unrecorded",
@@ -50,7 +50,7 @@ export const idempotency: readonly Mutant[] = [
     breaks: "a record that replaces the collision marker hides the records of other users",
     rewrites: [{ file: record, from: "{ ...record, successor: marker }", to: "record" }],
     killer: byTest(
-      "apps/node/src/grpc/idempotency-client.test.ts",
+      "apps/node/src/grpc/idempotency-client.io.test.ts",
       "still deduplicate for the second user after an unauthenticated request has used the same key",
     ),
   },
@@ -67,7 +67,7 @@ export const idempotency: readonly Mutant[] = [
     breaks: "the idempotency keys of a program that embeds a node count for every user",
     rewrites: [{ file: "packages/services/src/idempotency/idempotency.ts", from: "caller === system || ", to: "" }],
     killer: byTest(
-      "apps/node/src/grpc/idempotency-client.test.ts",
+      "apps/node/src/grpc/idempotency-client.io.test.ts",
       "have a separate scope for programs that embed a node",
     ),
   },
@@ -124,6 +124,6 @@ export const idempotency: readonly Mutant[] = [
     rewrites: [
       { file: "packages/client/src/operations/sent-attempts.ts", from: "this.isInDoubt ||=", to: "this.isInDoubt =" },
     ],
-    killer: byTest("packages/client/src/operations/idempotency.test.ts", "then an unrecorded rejection"),
+    killer: byTest("packages/client/src/operations/idempotency.io.test.ts", "then an unrecorded rejection"),
   },
 ];

@@ -118,7 +118,7 @@ export const lifecycle: readonly Mutant[] = [
     breaks: "a user restores a message to an instance that the user does not administer",
     rewrites: [{ file: `${services}/actors/instances/put-state.ts`, from: "if (wanted.length > 0)", to: "if (false)" }],
     killer: byTest(
-      "apps/node/src/integration/access.test.ts",
+      "apps/node/src/integration/access.io.test.ts",
       "limit restored messages to instances that the user administers, and attribute them to that user",
     ),
   },

@@ -1,7 +1,7 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const pathOf = (name: string): string => `packages/services/src/actors/messages/${name}.ts`;
-const [applyTest, deliveryTest, loadTest] = [pathOf("apply.test"), pathOf("delivery.test"), pathOf("load.long.test")];
+const [applyTest, deliveryTest, loadTest] = [pathOf("apply.test"), pathOf("delivery.test"), pathOf("load.test")];
 
 /** Mutants of message delivery between state machine instances. */
 export const messages: readonly Mutant[] = [

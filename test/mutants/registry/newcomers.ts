@@ -13,7 +13,7 @@ export const newcomers: readonly Mutant[] = [
         to: "const { allowDegraded = true } =",
       },
     ],
-    killer: byTest("packages/replica/src/membership/newcomer-lost.long.test.ts", "if a joining node crashes"),
+    killer: byTest("packages/replica/src/membership/newcomer-lost.test.ts", "if a joining node crashes"),
   },
   {
     name: "newcomer-left-behind",

@@ -122,6 +122,6 @@ export const outcomes: readonly Mutant[] = [
     rewrites: [
       { file: "packages/services/src/locks/lock.ts", from: 'error.metadata, "unknown")', to: "error.metadata)" },
     ],
-    killer: byTest("apps/node/src/integration/lock-waiters.test.ts", "R16: a lock request that loses the quorum"),
+    killer: byTest("apps/node/src/integration/lock-waiters.io.test.ts", "R16: a lock request that loses the quorum"),
   },
 ];

@@ -2,8 +2,8 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const host = "packages/replica/src/acceptor/acceptor-host.ts";
 const wrongDisk = "packages/replica/src/wrong-disk.test.ts";
-const fullDisks = "packages/services/src/cluster/full-disks.long.test.ts";
-const expiry = "packages/services/src/cluster/directory/expiry.long.test.ts";
+const fullDisks = "packages/services/src/cluster/full-disks.test.ts";
+const expiry = "packages/services/src/cluster/directory/expiry.test.ts";
 
 /** Mutants of recovery from abnormal cluster states. */
 export const recovery: readonly Mutant[] = [
@@ -86,7 +86,7 @@ export const recovery: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/services/src/cluster/autopilot/autopilot.long.test.ts",
+      "packages/services/src/cluster/autopilot/autopilot.test.ts",
       "is not removed because of a stale leaving flag after all nodes restart",
     ),
   },
@@ -123,7 +123,7 @@ export const recovery: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/services/src/cluster/directory/reuse.long.test.ts", "rejects a copy"),
+    killer: byTest("packages/services/src/cluster/directory/reuse.test.ts", "rejects a copy"),
   },
   {
     name: "upgrade-refused-while-suspended",

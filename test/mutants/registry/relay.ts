@@ -2,7 +2,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const session = `${services}/txn/forwarding-session.ts`;
-const routerTest = `${services}/txn/router.long.test.ts`;
+const routerTest = `${services}/txn/router.test.ts`;
 const authTest = `${services}/api/forwarded-auth.test.ts`;
 
 /** Mutants of transaction forwarding to the coordinator, and of retries that reserve their keys. */
@@ -94,7 +94,7 @@ export const relay: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "test/simulation/contention.long.test.ts",
+      "test/simulation/contention.test.ts",
       "a slow transaction on all keys commits while fast transactions keep writing them",
     ),
   },
@@ -110,7 +110,7 @@ export const relay: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "test/simulation/contention.long.test.ts",
+      "test/simulation/contention.test.ts",
       "a slow transaction commits while single-key transactions keep writing its keys",
     ),
   },

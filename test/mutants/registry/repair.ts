@@ -96,7 +96,7 @@ export const repair: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/repair/repair.long.test.ts",
+      "packages/replica/src/repair/repair.io.test.ts",
       "repairs a value that only the slowest member holds, which majority rounds would miss",
     ),
   },
@@ -138,7 +138,7 @@ export const repair: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/repair/repair.long.test.ts",
+      "packages/replica/src/repair/repair.io.test.ts",
       "reports being behind until it has compared its store with a majority",
     ),
   },
@@ -153,6 +153,6 @@ export const repair: readonly Mutant[] = [
         to: "attempts.length > 0 || ",
       },
     ],
-    killer: byTest("packages/replica/src/repair/repair.long.test.ts", "every peer takes 4000 ms"),
+    killer: byTest("packages/replica/src/repair/repair.io.test.ts", "every peer takes 4000 ms"),
   },
 ];

@@ -41,7 +41,7 @@ export const roleServices: readonly Mutant[] = [
         to: "others.length >= 2",
       },
     ],
-    killer: byTest("apps/node/src/start/recovery/roles.test.ts", "leaves the damaged store of the only voter"),
+    killer: byTest("apps/node/src/start/recovery/roles.io.test.ts", "leaves the damaged store of the only voter"),
   },
   {
     name: "witness-role-in-old-rpc",
@@ -54,6 +54,6 @@ export const roleServices: readonly Mutant[] = [
         to: "if (false) {",
       },
     ],
-    killer: byTest("packages/client/src/cluster.test.ts", "requests a witness with an RPC"),
+    killer: byTest("packages/client/src/cluster.io.test.ts", "requests a witness with an RPC"),
   },
 ];

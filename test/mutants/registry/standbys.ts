@@ -3,7 +3,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 const folder = "packages/services/src";
 const [content, directory] = [`${folder}/cluster/directory/content.ts`, `${folder}/cluster/directory/directory.ts`];
 const [identity, retirement] = [`${folder}/cluster/standby/identity.ts`, `${folder}/cluster/standby/retirement.ts`];
-const directoryTest = `${folder}/cluster/directory/directory.long.test.ts`;
+const directoryTest = `${folder}/cluster/directory/directory.test.ts`;
 const registrationTest = `${folder}/cluster/standby/registration.test.ts`;
 const relayTest = `${folder}/cluster/standby/voter-proxy.test.ts`;
 const retirementTest = `${folder}/cluster/standby/retirement.test.ts`;

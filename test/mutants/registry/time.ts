@@ -1,7 +1,7 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const keeperTest = "packages/services/src/leases/expiry.test.ts";
-const handlersTest = "apps/node/src/grpc/leases.long.test.ts";
+const handlersTest = "apps/node/src/grpc/leases.io.test.ts";
 
 /** Mutants of leases, locks, alarms and the clocks that they depend on. */
 export const time: readonly Mutant[] = [
@@ -151,7 +151,7 @@ export const time: readonly Mutant[] = [
         to: "this.#tasks.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
+    killer: byTest("packages/services/src/leases/faults.test.ts", "one holder at a time"),
   },
   {
     name: "alarm-rung-again",
@@ -180,7 +180,7 @@ export const time: readonly Mutant[] = [
         to: "if (remaining.length >= 0) return",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
+    killer: byTest("packages/services/src/leases/faults.test.ts", "one holder at a time"),
   },
   {
     name: "timeout-releases-holder",
@@ -193,7 +193,7 @@ export const time: readonly Mutant[] = [
         to: "isFinal",
       },
     ],
-    killer: byTest("apps/node/src/integration/lock-waiters.test.ts", "when it timed out just before its turn"),
+    killer: byTest("apps/node/src/integration/lock-waiters.io.test.ts", "when it timed out just before its turn"),
   },
   {
     name: "half-close-unnoticed",
@@ -206,7 +206,10 @@ export const time: readonly Mutant[] = [
         to: "socket.once",
       },
     ],
-    killer: byTest("apps/node/src/integration/lock-waiters.test.ts", "closes its connection is removed from the queue"),
+    killer: byTest(
+      "apps/node/src/integration/lock-waiters.io.test.ts",
+      "closes its connection is removed from the queue",
+    ),
   },
   {
     name: "regrant-revives-lock",
@@ -219,7 +222,7 @@ export const time: readonly Mutant[] = [
         to: "grant !== undefined;",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.long.test.ts", "does not revive its lock"),
+    killer: byTest("packages/services/src/leases/faults.test.ts", "does not revive its lock"),
   },
   {
     name: "attach-renews",
@@ -232,7 +235,7 @@ export const time: readonly Mutant[] = [
         to: "renewal?.version === -1 ?",
       },
     ],
-    killer: byTest("apps/node/src/integration/lease-ages.test.ts", "only a keep-alive renews"),
+    killer: byTest("apps/node/src/integration/lease-ages.io.test.ts", "only a keep-alive renews"),
   },
   {
     name: "renewal-after-attach-missed",
@@ -245,7 +248,7 @@ export const time: readonly Mutant[] = [
         to: "renewal !== undefined ?",
       },
     ],
-    killer: byTest("apps/node/src/integration/lease-ages.test.ts", "only a keep-alive renews"),
+    killer: byTest("apps/node/src/integration/lease-ages.io.test.ts", "only a keep-alive renews"),
   },
   {
     name: "restart-renews",
@@ -259,7 +262,7 @@ export const time: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "apps/node/src/integration/lease-ages.test.ts",
+      "apps/node/src/integration/lease-ages.io.test.ts",
       "R24: the time since a lease's last renewal accumulates across restarts, and is reset by a renewal",
     ),
   },
@@ -275,7 +278,7 @@ export const time: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "apps/node/src/integration/lease-ages.test.ts",
+      "apps/node/src/integration/lease-ages.io.test.ts",
       "R24: the time since a lease's last renewal accumulates across restarts, and is reset by a renewal",
     ),
   },
@@ -290,7 +293,7 @@ export const time: readonly Mutant[] = [
         to: "const dueBy = undefined;",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.long.test.ts", "fire before the next transition"),
+    killer: byTest("packages/services/src/leases/faults.test.ts", "fire before the next transition"),
   },
   {
     name: "forwarded-overtakes-alarm",
@@ -316,7 +319,7 @@ export const time: readonly Mutant[] = [
         to: "if (due.size < 0) throw",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.long.test.ts", "fire before the next transition"),
+    killer: byTest("packages/services/src/leases/faults.test.ts", "fire before the next transition"),
   },
   {
     name: "unchosen-alarm-fires",
@@ -345,7 +348,7 @@ export const time: readonly Mutant[] = [
         to: 'if (owner !== "" || !isRestricted(node) ||',
       },
     ],
-    killer: byTest("apps/node/src/integration/lease-permissions.test.ts", "only the owner of a lease"),
+    killer: byTest("apps/node/src/integration/lease-permissions.io.test.ts", "only the owner of a lease"),
   },
   {
     name: "lock-outlives-right",
@@ -359,7 +362,7 @@ export const time: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "apps/node/src/integration/lease-permissions.test.ts",
+      "apps/node/src/integration/lease-permissions.io.test.ts",
       "cannot renew a lease that holds a lock there",
     ),
   },

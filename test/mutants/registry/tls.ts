@@ -1,14 +1,14 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const nodesOnly = byTest("apps/node/src/grpc/peer-only.test.ts", "a client certificate cannot make peer RPCs");
+const nodesOnly = byTest("apps/node/src/grpc/peer-only.io.test.ts", "a client certificate cannot make peer RPCs");
 
 const peerRules = "apps/node/src/start/security/peer-authenticator.test.ts";
 const toggled = byTest(
-  "apps/node/src/start/security/peer-authentication.long.test.ts",
+  "apps/node/src/start/security/peer-authentication.io.test.ts",
   "requires the peer key on new and open peer streams",
 );
 const userCertificates = byTest(
-  "apps/node/src/net/tls/user-certificates.long.test.ts",
+  "apps/node/src/net/tls/user-certificates.io.test.ts",
   "restricted or deleted user is not accepted as a node's certificate",
 );
 

@@ -4,7 +4,7 @@ const chain = "packages/membership/src/history.ts";
 const configuration = "packages/membership/src/configuration.ts";
 const adoption = "packages/replica/src/acceptor/adoption.ts";
 const steps = "packages/replica/src/acceptor/truncation.test.ts";
-const absence = "packages/replica/src/membership/long-absence.long.test.ts";
+const absence = "packages/replica/src/membership/long-absence.test.ts";
 
 /** Mutants of the truncation of the configuration history. */
 export const truncation: readonly Mutant[] = [

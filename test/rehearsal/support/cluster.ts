@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { eventually } from "@quorate/harness/wait";
 import { parse, stringify } from "yaml";
 import { type RunResult, run } from "../../../tools/run.ts";
 import { root } from "../../../tools/workspace.ts";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import type { WriterReport } from "../../cluster/support/load.ts";
 import { Sandbox } from "./sandbox.ts";
 import { prepareBuildContext } from "./image.ts";
@@ -13,7 +13,6 @@ import { findReadmeBlock } from "./readme.ts";
 const tag = "localhost/quorate:rehearsal";
 /** Holds a pod's network namespace, in place of Kubernetes' pause image. */
 const pauseDockerfile = `FROM ${tag}\nENTRYPOINT ["node", "-e", "process.on('SIGTERM', () => process.exit()); setInterval(() => {}, 1e9)"]\n`;
-const readyMs = 400_000;
 
 /** The results of a write load that ran during an operation. */
 export interface LoadResult {
@@ -73,7 +72,7 @@ export class Kubernetes {
     const machine = await Sandbox.start(join(import.meta.dirname, "kubernetes.sh"), [folder, programs]);
     const cluster = new Kubernetes(machine, folder, programs);
     try {
-      await eventually("Kubernetes' only machine", readyMs, async () => {
+      await eventually("Kubernetes' only machine", async () => {
         const { stdout } = await cluster.#runKubectl("get", "nodes");
         return stdout.includes(" Ready ") || undefined;
       });

@@ -6,9 +6,9 @@ import { request } from "node:https";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json, text } from "node:stream/consumers";
-import { freePort } from "@quorate/demo";
+import { freePort } from "@quorate/harness/ports";
+import { eventually } from "@quorate/harness/wait";
 import { expect } from "vitest";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import type { Application } from "../../etcd/support/host-failures.ts";
 import { patienceMs, startProcess, temporaryDirectory } from "../../etcd/support/server-process.ts";
 
@@ -22,7 +22,7 @@ const numberOf = ({ metadata }: ConfigMap): number => Number(metadata.name);
 /** kube-apiserver with one watch that is never reopened. Each step creates a ConfigMap and waits for its event. */
 export async function startKubeApiserver(program: string, urls: readonly string[]): Promise<Application> {
   const send = await startServer(program, urls);
-  await eventually("kube-apiserver", patienceMs, () => send("/readyz").then(text));
+  await eventually("kube-apiserver", () => send("/readyz").then(text));
   const watched: number[] = [];
   const watch = createInterface({ input: await send(`${configMaps}?watch=true`) });
   watch.on("line", (line) => watched.push(numberOf((JSON.parse(line) as { object: ConfigMap }).object)));
@@ -32,7 +32,7 @@ export async function startKubeApiserver(program: string, urls: readonly string[
     name: "kube-apiserver",
     async step(number) {
       await text(await send(configMaps, { metadata: { name: String(number) } }));
-      await eventually("the watch event", patienceMs, () => watched.includes(number) || undefined);
+      await eventually("the watch event", () => watched.includes(number) || undefined);
     },
     async verify(succeeded) {
       expect(watched.filter((number) => succeeded.includes(number))).toEqual(succeeded);

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
+import { eventually } from "@quorate/harness/wait";
 import { type RunResult, run } from "../../../tools/run.ts";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 
 const startMs = 10_000;
 
@@ -36,7 +36,7 @@ export class Sandbox {
         if (logs.length > 200) logs.shift();
       });
     }
-    const inner = await eventually("the machine", startMs, () => {
+    const inner = await eventually("the machine", () => {
       const children = readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8").trim();
       return children === "" ? undefined : Number(children.split(" ")[0]);
     });

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort } from "@quorate/demo";
+import { freePort } from "@quorate/harness/ports";
+import { eventually } from "@quorate/harness/wait";
 import { expect } from "vitest";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { fetchJson } from "../../etcd/support/fetch-json.ts";
 import type { Application } from "../../etcd/support/host-failures.ts";
 import { patienceMs, startProcess, temporaryDirectory } from "../../etcd/support/server-process.ts";
@@ -49,6 +49,6 @@ async function startServer(program: string, urls: readonly string[]) {
   const server = startProcess(program, ["server", "-config=vault.json"], { cwd, env: { HOME: cwd } });
   await server.waitFor(/server started/);
   const api = `http://${address}/v1`;
-  const waitUntilActive = () => eventually("an active Vault", patienceMs, () => fetchJson("GET", `${api}/sys/health`));
+  const waitUntilActive = () => eventually("an active Vault", () => fetchJson("GET", `${api}/sys/health`));
   return { ...server, api, waitUntilActive };
 }

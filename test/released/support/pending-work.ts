@@ -1,4 +1,4 @@
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
+import { eventually } from "@quorate/harness/wait";
 import { callRest, post, type Target } from "./features.ts";
 
 // The stored formats added in release 0.3.0: messages, effects and failures, on instances of `desk.ts`.
@@ -14,7 +14,7 @@ export interface PendingWork {
 export async function writePendingWork(target: Target): Promise<PendingWork> {
   await post(target, "machines/desk/full/execute", { transition: "fill" });
   await post(target, "machines/desk/sender/execute", { transition: "start" });
-  return await eventually("the failure", 30_000, async () => {
+  return await eventually("the failure", async () => {
     const work = await readPendingWork(target);
     return work.failures.length === 1 && work.messages.length === 2 ? work : undefined;
   });
@@ -36,11 +36,7 @@ export async function finishPendingWork(target: Target): Promise<readonly unknow
   await post(target, "machines/desk/full/execute", { transition: "empty" });
   const [effect] = itemsOf((await post(target, "effects/desk/poll", { types: ["mail"], waitMs: 20_000 }))["effects"]);
   await post(target, "effects/desk/complete", { id: effect?.["id"], effectId: effect?.["effectId"], output: "sent" });
-  await eventually(
-    "the delivery",
-    30_000,
-    async () => (await readPendingWork(target)).messages.length === 0 || undefined,
-  );
+  await eventually("the delivery", async () => (await readPendingWork(target)).messages.length === 0 || undefined);
   const stateOf = async (id: string) => (await callRest(target, "GET", `machines/desk/${id}`)).body["state"];
   return [await stateOf("full"), await stateOf("sender")];
 }

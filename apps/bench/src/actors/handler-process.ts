@@ -1,6 +1,6 @@
 import { fork } from "node:child_process";
 import { extname } from "node:path";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { killAndWait, killOnExit } from "../clusters/cleanup.ts";
 import { type OnClose, TIMEOUT_MS } from "./system.ts";
 

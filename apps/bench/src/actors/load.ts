@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { getOrInsert } from "@quorate/primitives";
 import type { LoadReport } from "../generators/load.ts";
 import { createRecorder } from "../generators/recorder.ts";

@@ -1,5 +1,5 @@
 import type * as ClientModule from "@quorate/client";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { startQuorate } from "../clusters/quorate.ts";
 import { startHandlerProcess } from "./handler-process.ts";
 import { type ActorSystem, type OnClose, TIMEOUT_MS } from "./system.ts";

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort } from "@quorate/demo";
+import { freePort } from "@quorate/harness/ports";
 import { createTempDir, killAndWait, removeTempDir, spawnChild } from "../clusters/cleanup.ts";
 import type { OnClose } from "./system.ts";
 

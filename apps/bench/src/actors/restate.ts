@@ -1,6 +1,6 @@
 import { type ClientHttp2Session, connect } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { startHandlerProcess } from "./handler-process.ts";
 import { spawnRestateNodes } from "./restate-nodes.ts";
 import { type ActorSystem, type OnClose, TIMEOUT_MS } from "./system.ts";

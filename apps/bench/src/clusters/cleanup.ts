@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 
 const EXIT_TIMEOUT_MS = 10_000;
 const MAX_RETRIES = 10;

@@ -1,7 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { freePort, withTimeout } from "@quorate/demo";
+import { freePort } from "@quorate/harness/ports";
+import { withTimeout } from "@quorate/harness/wait";
 import type { PeerProxies } from "../relays/peer-proxies.ts";
 import { connectEtcd, etcd, type StatusResponse } from "../etcd/api.ts";
 import { killAndWait, createTempDir, removeTempDir, spawnChild } from "./cleanup.ts";

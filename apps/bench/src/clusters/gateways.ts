@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { killAndWait, spawnChild } from "./cleanup.ts";
 import type { ClusterOptions, StoreCluster, StoreNode } from "./cluster.ts";
 import { startQuorate } from "./quorate.ts";

@@ -1,6 +1,8 @@
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createCluster, freePort, type NodeProcess, withTimeout } from "@quorate/demo";
+import { createCluster, type NodeProcess } from "@quorate/harness";
+import { freePort } from "@quorate/harness/ports";
+import { withTimeout } from "@quorate/harness/wait";
 import { type StoreCluster, type StoreNode, type ClusterOptions, getNodeByName } from "./cluster.ts";
 
 export interface QuorateOptions extends ClusterOptions {

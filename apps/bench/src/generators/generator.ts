@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { killAndWait, killOnExit } from "../clusters/cleanup.ts";
 import { type DriverOptions, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { withTimeout } from "@quorate/demo";
 import { once } from "node:events";
+import { withTimeout } from "@quorate/harness/wait";
 import { createTempDir, removeTempDir, spawnChild } from "../clusters/cleanup.ts";
 import { type H2loadReport, parseH2load, mergeReports } from "./h2load-output.ts";
 

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { messageOf } from "@quorate/primitives";
 import { type Driver, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Preload, Keys, Load, LoadReport } from "./load.ts";

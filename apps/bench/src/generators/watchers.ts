@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { readTimestamp } from "./timestamps.ts";
 import type { Driver, ListedEntry } from "./driver.ts";
 import type { Keys, LoadReport, Watching } from "./load.ts";

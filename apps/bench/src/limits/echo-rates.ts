@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Client, credentials } from "@grpc/grpc-js";
-import { withTimeout } from "@quorate/demo";
+import { withTimeout } from "@quorate/harness/wait";
 import { killAndWait, killOnExit } from "../clusters/cleanup.ts";
 import { runH2load } from "../generators/h2load.ts";
 import { echo } from "./echo.ts";

@@ -1,3 +1,4 @@
+// @isolated: replaces modules
 import { expect, it, onTestFinished, vi } from "vitest";
 import { runProgram } from "./program.ts";
 import { type ServeFlags, compactionOf } from "./serve-flags.ts";

@@ -4,7 +4,7 @@ import { encodeCommand } from "./commands.ts";
 import { fromKey, toKey } from "./keys.ts";
 import { TestStore, allKeys } from "./stores.test-support.ts";
 
-// The behavior that the store shares with etcd is covered by test/etcd/differential.long.test.ts.
+// The behavior that the store shares with etcd is covered by test/etcd/differential.e2e.test.ts.
 
 const [a, b] = [fromKey("a"), fromKey("b")];
 const value = Uint8Array.of(7);

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@quorate/client";
+import { eventually } from "@quorate/harness/wait";
 import { expect, onTestFinished } from "vitest";
 
 const main = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
@@ -70,7 +71,7 @@ export class DevProcess {
 
   /** Waits for this text in the output after the previous match. */
   async waitForOutput(text: string): Promise<void> {
-    await expect.poll(() => this.output.slice(this.#consumed)).toContain(text);
+    await eventually(() => expect(this.output.slice(this.#consumed)).toContain(text));
     this.#consumed = this.output.indexOf(text, this.#consumed) + text.length;
   }
 

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client } from "@quorate/client";
+import { freePort } from "@quorate/harness/ports";
 import { onTestFinished } from "vitest";
-import { freePort } from "../net/ports.test-support.ts";
 import { type OpenNode, open } from "./open.ts";
 import type { OpenOptions } from "./options.ts";
 

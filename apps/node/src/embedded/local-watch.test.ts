@@ -1,4 +1,5 @@
 import { connectLocally } from "@quorate/client/local";
+import { eventually } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
@@ -31,7 +32,7 @@ describe("a watch on an embedded node", () => {
     expect((await keys.next()).value).toEqual({ type: "synced" });
     await counters.ready;
     await client.machine(counter, "c1").execute("add");
-    await expect.poll(() => counters.get("c1")?.state.count).toBe(1);
+    await eventually(() => expect(counters.get("c1")?.state.count).toBe(1));
     await client.delete("a");
     expect((await keys.next()).value).toEqual({ type: "delete", key: "a" });
     keys.close();

@@ -4,7 +4,7 @@ const reported = new Set<string>();
 
 /**
  * Logs, once per process, that a memory limit is off. Some limits depend on private fields of grpc-js and Node.js, which another
- * version may lack; private-fields.test.ts checks the pinned versions.
+ * version may lack; private-fields.io.test.ts checks the pinned versions.
  */
 export function warnOfMissingField({ log }: Pick<Services, "log">, field: string): void {
   if (reported.has(field)) return;

@@ -1,4 +1,6 @@
+// @isolated: replaces globals
 import { setTimeout as sleep } from "node:timers/promises";
+import { eventually } from "@quorate/harness/wait";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { InFlight } from "@quorate/services/base/in-flight";
@@ -50,7 +52,7 @@ describe("a removed node during its grace period", () => {
     setUpRemovedNode(() => Promise.resolve());
     const startedAt = performance.now();
     process.emit("SIGTERM", "SIGTERM");
-    await expect.poll(() => codes, { interval: 10 }).toEqual([0]);
+    await eventually(() => expect(codes).toEqual([0]));
     expect(performance.now() - startedAt).toBeLessThan(1_000);
   });
 

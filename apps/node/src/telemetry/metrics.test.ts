@@ -1,5 +1,7 @@
+// @isolated: measures memory
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { eventually } from "@quorate/harness/wait";
 import { type NodeId, membersOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
@@ -47,12 +49,14 @@ describe("node metrics", () => {
 
   it("are garbage-collected with their node, although process metrics are shared", async () => {
     const node = new WeakRef(createAndDropMetrics());
-    await expect
-      .poll(() => {
-        collectGarbage();
-        return node.deref() === undefined;
-      })
-      .toBe(true);
+    await eventually(() =>
+      expect(
+        (() => {
+          collectGarbage();
+          return node.deref() === undefined;
+        })(),
+      ).toBe(true),
+    );
   });
 
   it("report the role, the fault tolerance and autopilot", async () => {

@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { presets } from "../texts/presets.ts";
 import { toast } from "../ui/announce.ts";

@@ -1,3 +1,5 @@
+// @isolated: replaces globals
+import { eventually } from "@quorate/harness/wait";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { scenarioFor } from "../run/runs.test-support.ts";
 import { ViolationSearch } from "./violation-search.ts";
@@ -77,7 +79,7 @@ describe("ViolationSearch", () => {
   it("discards a finished result when the source is edited, but not when the run advances", async () => {
     const { session, violationSearch, worker } = startViolationSearch();
     worker.emitMessage({ kind: "result", result: none });
-    await vi.waitFor(() => expect(violationSearch.state.value.kind).toBe("ended"));
+    await eventually(() => expect(violationSearch.state.value.kind).toBe("ended"));
     session.perform({ kind: "start", general: 0 });
     expect(violationSearch.state.value.kind).toBe("ended");
     editSource(session);
@@ -94,7 +96,7 @@ describe("ViolationSearch", () => {
       kind: "result",
       result: { kind: "violation", actions, words: "Lee's sign is lost.", progress },
     });
-    await vi.waitFor(() => expect(violationSearch.state.value).toMatchObject({ isViolation: true }));
+    await eventually(() => expect(violationSearch.state.value).toMatchObject({ isViolation: true }));
     expect(session.run.value.moments).toHaveLength(2);
     // Otherwise the active playback would continue in the new run.
     expect(player.isPlaying.value).toBe(false);
@@ -105,7 +107,7 @@ describe("ViolationSearch", () => {
   it("reports that some histories could not be checked when no violation was found", async () => {
     const { violationSearch, worker } = startViolationSearch();
     worker.emitMessage({ kind: "result", result: { ...none, undecided: "No verdict: sign failed." } });
-    await vi.waitFor(() => expect(violationSearch.state.value.kind).toBe("ended"));
+    await eventually(() => expect(violationSearch.state.value.kind).toBe("ended"));
     expect(violationSearch.state.value).toMatchObject({
       words: expect.stringContaining("could not be checked. No verdict: sign"),
     });

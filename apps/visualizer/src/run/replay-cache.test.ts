@@ -1,3 +1,4 @@
+// @isolated: replaces modules
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import type * as worldModule from "../world/index.ts";
 import { type Action, type CompiledScenario, type World, apply, initialWorld } from "../world/index.ts";

@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { http2Transport } from "../connection/http2-transport.ts";
 import { QuorateError } from "../error.ts";

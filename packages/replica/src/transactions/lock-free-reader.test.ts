@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Failpoint } from "../api/ports.ts";
 import type { Contents, Resolution } from "../api/transaction.ts";

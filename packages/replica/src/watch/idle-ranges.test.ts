@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { expect, it, onTestFinished, vi } from "vitest";
 import { keyAfter } from "../encoding/ranges.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";

@@ -1,5 +1,7 @@
+// @isolated: measures memory
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { eventually } from "@quorate/harness/wait";
 import type { Ballot, ProposerId } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { PayloadCache } from "./payload-cache.ts";
@@ -60,12 +62,12 @@ it("a watcher retains no delivered payloads beyond the payload cache's limit", a
     for (let received = 0; received < 2; )
       received += (await watcher.next())?.filter(({ kind }) => kind === "put").length ?? 0;
   }
-  await expect.poll(() => bytesUsed() - before).toBeLessThan(6 * mebibyte);
+  await eventually(() => expect(bytesUsed() - before).toBeLessThan(6 * mebibyte));
   // Most of these payloads were evicted and must be loaded again.
   const late = watch();
   for (let received = 0; received < 41; )
     received += (await late.next())?.filter(({ kind }) => kind === "put").length ?? 0;
-  await expect.poll(() => bytesUsed() - before).toBeLessThan(6 * mebibyte);
+  await eventually(() => expect(bytesUsed() - before).toBeLessThan(6 * mebibyte));
 });
 
 it("a watcher resolves next() calls in call order, including one made from another call's continuation", async () => {

@@ -1,3 +1,4 @@
+import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { HealthMonitor } from "./health.ts";
 import { silentLog } from "../testing/platform.test-support.ts";
@@ -27,7 +28,7 @@ function setUp(...stages: string[]) {
     const before = checks;
     if (before === 0) monitor.start();
     else next();
-    await expect.poll(() => checks, { interval: 1 }).toBeGreaterThan(before);
+    await eventually(() => expect(checks).toBeGreaterThan(before));
   };
   const loggedLines = () => logged;
   return { runCheck, lines: loggedLines };

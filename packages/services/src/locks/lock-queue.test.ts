@@ -1,3 +1,4 @@
+import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ManualClock } from "../base/manual-clock.test-support.ts";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "../testing/memory-node.test-support.ts";
@@ -65,7 +66,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
         await clock.advance(6_000);
         condition();
       };
-      return vi.waitFor(advance, { interval: 5, timeout: 20_000 });
+      return eventually(advance);
     },
     /** Delays the next change of the lock that comes after `skip` others. */
     delayChange: (skip = 0) => {
@@ -191,7 +192,7 @@ describe("waiting for a lock", () => {
       await resumeLock(node, { ...lockRequest(index + 1), fence: index + 2 }, 60_000, stop.signal);
       woken.push(index + 1);
     });
-    await vi.waitFor(() => expect(waiting).toHaveBeenCalledTimes(99));
+    await eventually(() => expect(waiting).toHaveBeenCalledTimes(99));
     await release(0);
     await waits[0];
     const reads = vi.spyOn(replica, "read");

@@ -1,3 +1,4 @@
+import { eventually } from "@quorate/harness/wait";
 import { readTxnDocument } from "@quorate/protos/calls";
 import { afterAll, describe, expect, it } from "vitest";
 import { getKey } from "../kv/kv.ts";
@@ -28,7 +29,7 @@ describe("a put with an expiry in a transaction", () => {
   it("expires by the last TTL that the transaction gave its key", async () => {
     const [short, long] = [{ ttlMs: 1_000 }, { ttlMs: 600_000 }];
     await run({ then: [put("b1", short), put("b1", long), put("b2", long), put("b2", short)] });
-    await expect.poll(() => exists("b2"), { interval: 100 }).toBe(false);
+    await eventually(async () => expect(await exists("b2")).toBe(false));
     expect(await exists("b1")).toBe(true);
   });
 

@@ -1,3 +1,4 @@
+import { eventually } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { afterAll, describe, expect, it } from "vitest";
 import { getKey } from "../kv/kv.ts";
@@ -80,7 +81,7 @@ describe("a conditional put with an expiry", () => {
   it("expires after its TTL, and the key can then be created again", async () => {
     const request = { key: uniqueName(), value: first, condition: absent, expiry: { ttlMs: 1_000 } };
     await put(n1, { ...request, idempotencyKey: uniqueName() }, soon());
-    await expect.poll(() => read(request.key), { interval: 100 }).toBeUndefined();
+    await eventually(async () => expect(await read(request.key)).toBeUndefined());
     expect(await put(n1, { ...request, idempotencyKey: uniqueName() }, soon())).toMatchObject({ created: true });
   });
 

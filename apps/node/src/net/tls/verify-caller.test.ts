@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import { X509Certificate } from "node:crypto";
 import { TlsError, type Pem, hostsOf, pairOf, readPem, refusal, untimely } from "@quorate/client/tls";
 import { beforeAll, describe, expect, it, vi } from "vitest";

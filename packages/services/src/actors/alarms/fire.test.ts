@@ -1,5 +1,6 @@
+import { eventually } from "@quorate/harness/wait";
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { parseAlarms, type NamedAlarm } from "../transitions/tag.ts";
 import { MemoryReplica, memoryNode } from "../../testing/memory-node.test-support.ts";
@@ -68,7 +69,7 @@ it("an alarm survives other transitions, and is cleared when its own transition 
   await run("ring");
   await fireAlarm(node, register, readAlarm());
   expect(readState()).toBe(2);
-  await vi.waitFor(() => expect(readAlarm).toThrow("no alarm"));
+  await eventually(() => expect(readAlarm).toThrow("no alarm"));
 });
 
 it("one call fires all due alarms of an instance in order, but not the alarms that they set", async () => {
@@ -134,7 +135,7 @@ describe("an alarm that this node cannot run", () => {
     Object.assign(replica, { time: () => Date.now() + 2 * hour });
     expect(await fireAlarm(other, register, readAlarm())).toBeUndefined();
     expect(readState()).toBe(1);
-    await vi.waitFor(() => expect(readAlarm).toThrow("no alarm"));
+    await eventually(() => expect(readAlarm).toThrow("no alarm"));
   });
 
   it("does not block the other alarms of its instance", async () => {
@@ -161,7 +162,7 @@ describe("an alarm that this node cannot run", () => {
         readAlarm(),
       ),
     ).toBeUndefined();
-    await vi.waitFor(() => expect(readAlarm).toThrow("no alarm"));
+    await eventually(() => expect(readAlarm).toThrow("no alarm"));
   });
 
   it.each(["check", "change"] as const)(
@@ -178,7 +179,7 @@ describe("an alarm that this node cannot run", () => {
       expect(await fireAlarm(withKilledRun(true), register, readAlarm())).toBe(3_000);
       expect(readAlarm()).toMatchObject({ name: "wake" });
       expect(await fireAlarm(withKilledRun(false), register, readAlarm())).toBeUndefined();
-      await vi.waitFor(() => expect(readAlarm).toThrow("no alarm"));
+      await eventually(() => expect(readAlarm).toThrow("no alarm"));
     },
   );
 });

@@ -1,3 +1,4 @@
+// @isolated: replaces globals
 import type { AlarmRun, Schedule } from "@quorate/machine";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "../../testing/memory-node.test-support.ts";

@@ -1,0 +1,89 @@
+import { spawn } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { eventually } from "@quorate/harness/wait";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { runProcessGroup } from "./execute.ts";
+
+function setUp() {
+  const directory = mkdtempSync(join(tmpdir(), "run-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const [end, interrupt] = [new AbortController(), new AbortController()];
+  const pathOf = (name: string) => join(directory, name);
+  const run = (script: string, graceMs = 60_000, isForeground = false) => {
+    const options = { end: end.signal, interrupt: interrupt.signal, isForeground, graceMs };
+    return runProcessGroup(["sh", "-c", `cd "$DIRECTORY"; ${script}`], { DIRECTORY: directory }, options);
+  };
+  const waitUntilReady = () => eventually(() => expect(readFileSync(pathOf("ready"), "utf8")).toMatch(/\n$/));
+  return { end, interrupt, path: pathOf, run, ready: waitUntilReady };
+}
+
+/** Whether the process whose pid is in this file is running. */
+function isRunning(file: string): boolean {
+  const stat = `/proc/${readFileSync(file, "utf8").trim()}/stat`;
+  return existsSync(stat) && !readFileSync(stat, "utf8").includes(") Z ");
+}
+
+/** A background job that takes a moment to clean up after SIGTERM. */
+const job = `sh -c 'trap "sleep 0.2; : > cleaned; exit" TERM; echo $$ > ready; sleep 60 & wait' &`;
+
+it.each([
+  ["end", 128 + 15],
+  ["interrupt", 128 + 2],
+] as const)("on %s, the command runner signals the children of a script and waits for them", async (how, code) => {
+  const { run, ready: waitUntilReady, path, ...controllers } = setUp();
+  const ended = run(`${job} wait`);
+  await waitUntilReady();
+  controllers[how].abort();
+  expect([await ended, existsSync(path("cleaned"))]).toEqual([code, true]);
+});
+
+it("the command runner kills a script's child that ignores SIGTERM", async () => {
+  const { run, ready: waitUntilReady, path, end } = setUp();
+  const ended = run(`sh -c 'trap "" TERM; echo $$ > ready; exec sleep 60' & wait`, 100);
+  await waitUntilReady();
+  end.abort();
+  expect([await ended, isRunning(path("ready"))]).toEqual([128 + 15, false]);
+});
+
+it.each([false, true])(
+  "the command runner kills a program that ignores SIGTERM (foreground: %s)",
+  async (isForeground) => {
+    const { run, ready: waitUntilReady, end } = setUp();
+    const ended = run(`trap "" TERM; echo > ready; exec sleep 60`, 100, isForeground);
+    await waitUntilReady();
+    end.abort();
+    expect(await ended).toBe(128 + 9);
+  },
+);
+
+it("the command runner waits for background jobs that outlive a script", async () => {
+  const { run, path } = setUp();
+  expect([await run("(sleep 0.2; : > done) & exit 3"), existsSync(path("done"))]).toEqual([3, true]);
+});
+
+it("the command runner returns 127 and reports an error if the program does not exist", async () => {
+  const { end, interrupt } = setUp();
+  const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
+  const options = { end: end.signal, interrupt: interrupt.signal, isForeground: false };
+  expect(await runProcessGroup(["/there/is/no/program"], {}, options)).toBe(127);
+  expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot run"));
+});
+
+it("the command runner kills the child's process group when the parent process is killed", async () => {
+  const { path, ready: waitUntilReady } = setUp();
+  const source = `import { runProcessGroup } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
+    import { writeFileSync } from "node:fs";
+    const { signal } = new AbortController();
+    runProcessGroup(["sh", "-c", "sleep 60 & echo $! > ready; wait"], {}, { end: signal, interrupt: signal });
+    writeFileSync("started", "");`;
+  writeFileSync(path("main.mjs"), source);
+  const parent = spawn(process.execPath, ["main.mjs"], { cwd: path(""), stdio: "ignore" });
+  onTestFinished(() => void parent.kill("SIGKILL"));
+  await waitUntilReady();
+  await eventually(() => readFileSync(path("started")));
+  expect(isRunning(path("ready"))).toBe(true);
+  parent.kill("SIGKILL");
+  await eventually(() => expect(isRunning(path("ready"))).toBe(false));
+});

@@ -1,0 +1,119 @@
+// @isolated: replaces modules
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { type Client, connect } from "../client.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
+
+/** Casts an argument that the compiler would reject but a JavaScript caller could pass. */
+const unsafeCast = (value: unknown): never => value as never;
+const callUntyped = <Result>(call: (...args: never[]) => Result, ...args: unknown[]): Result =>
+  call(...args.map(unsafeCast));
+
+const key = unsafeCast({ idempotencyKey: "a" });
+const entry = { key: "machine/m/1", value: Buffer.from("0"), tag: undefined };
+
+function spyOnWarnings(): () => unknown[] {
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  onTestFinished(() => spy.mockRestore());
+  return () => spy.mock.calls.map(([message]) => message);
+}
+
+describe("R28: an unknown option that would give a wrong result if ignored", () => {
+  it.each<[string, string, (client: Client, url: string) => unknown]>([
+    ["put with a number for options", "number", (client) => client.put("k", "v", unsafeCast(5_000))],
+    ["put", "ttl", (client) => client.put("k", "v", unsafeCast({ ttl: 5 }))],
+    ["put", "if_absent", (client) => client.put("k", "v", unsafeCast({ if_absent: true }))],
+    ["put", "idempotencyID", (client) => client.put("k", "v", unsafeCast({ idempotencyID: "a" }))],
+    ["delete with a revision for options", "string", (client) => client.delete("k", unsafeCast("r1"))],
+    ["execute", "ttlMs", (client) => client.machine("m", "1").execute("t", 1, unsafeCast({ ttlMs: 5_000 }))],
+    ["lock", "lease", (client) => client.lock("a", unsafeCast({ lease: "id" }))],
+    ["list", "startsWith", (client) => client.list(unsafeCast({ startsWith: "a" })).next()],
+    [
+      "compareAndSet",
+      "ifAbsent",
+      (client) => client.compareAndSet("k", { absent: true }, "v", unsafeCast({ ifAbsent: true })),
+    ],
+    [
+      "the condition of compareAndSet",
+      "ttlMs",
+      (client) => client.compareAndSet("k", unsafeCast({ absent: true, ttlMs: 1 }), "v"),
+    ],
+    [
+      "list with two objects",
+      "single options object",
+      (client) => callUntyped(client.list.bind(client), { prefix: "a" }, { limit: 1 }),
+    ],
+    ["watch", "key", (client) => client.watch(unsafeCast({ machine: "m", key: "k" })).next()],
+    ["watch of a prefix", "id", (client) => client.watch(unsafeCast({ prefix: "k", id: "1" })).next()],
+    ["transaction", "idempotencyKey", (client) => client.transaction(() => 1, key)],
+    ["update", "idempotencyKey", (client) => client.update("k", () => ({}), key)],
+    ["tx.put", "ifAbsent", (client) => client.transaction((tx) => tx.put("k", "v", unsafeCast({ ifAbsent: true })))],
+    [
+      "tx.delete",
+      "ifRevision",
+      (client) => client.transaction((tx) => void callUntyped(tx.delete.bind(tx), "k", { ifRevision: "r" })),
+    ],
+    [
+      "tx.execute",
+      "idempotencyKey",
+      (client) => client.transaction((tx) => tx.machine("m", "1").execute(...(unsafeCast(["t", 1, key]) as [string]))),
+    ],
+    ["abortReconfiguration", "dryRun", (client) => client.abortReconfiguration(unsafeCast({ dryRun: true }))],
+    ["addMember", "witness", (client) => client.addMember("n2", "h:1", unsafeCast({ witness: true }))],
+    ["removeMember", "allowDegraded", (client) => client.removeMember("n2", unsafeCast({ allowDegraded: "false" }))],
+    ["inspect", "withValue", (client, url) => client.inspect(url, unsafeCast({ key: "k", withValue: true }))],
+    ["putState", "idempotencyKey", (client) => client.putState(entry, key)],
+    ["auth.change", "roles", (client) => client.auth.change(unsafeCast({ addUser: "ada", roles: ["admin"] }))],
+    [
+      "auth.change with two changes",
+      "addUser and addRole",
+      (client) => client.auth.change(unsafeCast({ addUser: "a", addRole: "r" })),
+    ],
+  ])("is rejected by %s, with an error that names %s, before anything is sent", async (_, name, call) => {
+    const [node] = await startFakeNodes(1);
+    const error = await rejectionOf((async () => call(connectTo([node]), node.url))());
+    expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
+    expect(error.message).toContain(name);
+    expect(node.calls).toEqual([]);
+  });
+
+  it("is rejected by connect if it is a misspelled clusterId", () => {
+    expect(() => connect(unsafeCast({ endpoints: ["127.0.0.1:1"], clusterID: "a" }))).toThrow(
+      "unknown option clusterID",
+    );
+  });
+});
+
+// Only some calls are tested here. test/released/harmless-input.e2e.test.ts tests the others against a real node.
+describe("R28: a harmless unknown option", () => {
+  it("is ignored with one warning per name", async () => {
+    const warnings = spyOnWarnings();
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node], unsafeCast({ region: "eu", discovery: "dns", tls: { caFile: "ca.pem" } }));
+    const shared = unsafeCast({ timeoutMs: 20_000, requestId: 7 });
+    await client.put("k", "v", shared);
+    expect(await client.get("k", shared)).toMatchObject({ version: 1 });
+    expect(await Promise.all(["k", "k"].map(unsafeCast(client.get.bind(client))))).toMatchObject([
+      { version: 1 },
+      { version: 1 },
+    ]);
+    expect(await client.delete("k", unsafeCast({ ttlMs: 5_000 }))).toEqual({ deleted: 1 });
+    expect(warnings()).toEqual(
+      [
+        "option region is ignored",
+        "option caFile is ignored",
+        "`discovery` must be true or false",
+        "option requestId is ignored",
+        "got number; the argument is ignored",
+        "option ttlMs is ignored",
+      ].map((text) => expect.stringContaining(text)),
+    );
+  });
+
+  it("causes at most 100 warnings per process", async () => {
+    const warnings = spyOnWarnings();
+    vi.resetModules();
+    const { findOptionsProblem } = await import("./options.ts");
+    for (let index = 0; index < 200; index++) findOptionsProblem({ [`field${index}`]: 1 }, [], []);
+    expect(warnings()).toHaveLength(100);
+  });
+});

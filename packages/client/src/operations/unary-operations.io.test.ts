@@ -1,0 +1,8 @@
+import { FakeNode } from "../fake-node.test-support.ts";
+
+// Runs these suites again against nodes without sessions, so that every operation is a unary call.
+FakeNode.hasSessions = false;
+
+await import("../kv.io.test.ts");
+await import("../machines.io.test.ts");
+await import("./outcome.io.test.ts");

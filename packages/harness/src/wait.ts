@@ -1,0 +1,58 @@
+/**
+ * The deadline of every step whose speed is not under test, including the product's own timeouts. It only detects
+ * hangs, so it is far longer than any step takes on an overloaded host.
+ */
+export const hangMs = 60_000;
+
+const pollMinMs = 5;
+const pollMaxMs = 150;
+
+// Captured before a test can replace them with a virtual clock.
+const { setTimeout, clearTimeout } = globalThis;
+const now = performance.now.bind(performance);
+
+/** A wait timed out. */
+export class DeadlineError extends Error {
+  constructor(what: string, afterMs: number) {
+    super(`timed out after ${afterMs / 1_000} s waiting for ${what}`);
+    this.name = "DeadlineError";
+  }
+}
+
+/** Awaits a promise with a timeout. Rejects with a {@link DeadlineError} that names `what`. */
+export async function withTimeout<Value>(what: string, afterMs: number, promise: Promise<Value>): Promise<Value> {
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new DeadlineError(what, afterMs)), afterMs);
+  });
+  try {
+    return await Promise.race([promise, timeout]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+type Pending = undefined | false;
+
+/** Repeats `assert` until it does not throw, and resolves with its result. Rejects with its last error after {@link hangMs}. */
+export function eventually<Result>(assert: () => Result | Promise<Result>): Promise<Result>;
+/** Repeats `find` until it neither throws nor returns `undefined` or `false`. Rejects after {@link hangMs}. */
+export function eventually<Found>(what: string, find: () => Found | Pending | Promise<Found | Pending>): Promise<Found>;
+export async function eventually(subject: string | (() => unknown), find?: () => unknown): Promise<unknown> {
+  const [what, check] = typeof subject === "string" ? [subject, find] : ["an assertion to pass", subject];
+  // Created here, so that its stack names the caller.
+  const timeout = new DeadlineError(what, hangMs);
+  const deadline = now() + hangMs;
+  // Back off, because polling takes CPU time from the work being waited for.
+  for (let pollMs = pollMinMs; now() < deadline; pollMs = Math.min(1.5 * pollMs, pollMaxMs)) {
+    try {
+      const result = await withTimeout(what, hangMs, Promise.resolve(check?.()));
+      if (find === undefined || (result !== undefined && result !== false)) return result;
+      timeout.cause = undefined;
+    } catch (error) {
+      timeout.cause = error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, pollMs));
+  }
+  throw find === undefined ? timeout.cause : timeout;
+}

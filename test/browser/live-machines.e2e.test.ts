@@ -1,0 +1,210 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Readable } from "node:stream";
+import { type Client, connect } from "@quorate/client";
+import { resolveCliScript } from "@quorate/harness";
+import { withTimeout } from "@quorate/harness/wait";
+import type { BrowserContextOptions, Locator, Page } from "playwright-core";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { region } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
+
+// Tests the instances and failures on the Live page of `quorate dev`, with authentication enabled.
+
+const markup = '<img src=x onerror="alert(1)">';
+const machines = `import { defineMachine, reject } from "@quorate/machine";
+export const order = defineMachine({ name: "order", initial: { status: "new" }, transitions: {
+  touch: { apply: () => ({ state: { status: "touched" } }) },
+  create: { apply: () => ({
+    state: { status: "open", note: ${JSON.stringify(markup)} },
+    alarms: { expire: { afterMs: 1_830_000, transition: "touch" } },
+    send: [{ machine: "carrier", id: "7", transition: "notify", input: { count: 2 } }],
+    effects: { mail: { type: "email", input: { to: "ada" } } },
+  }) },
+  ship: { apply: (state, _, { id }) => ({ state, send: [{ machine: "stock", id, transition: "take" }] }) },
+} });
+export const stock = defineMachine({ name: "stock", initial: 0, transitions: {
+  add: { apply: (count) => ({ state: count + 5 }) },
+  take: { apply: (count) => count > 0 ? { state: count - 1 } : reject("SOLD_OUT", null, ${JSON.stringify(markup)}) },
+} });`;
+
+const carrier = `export const carrier = defineMachine({ name: "carrier", initial: 0, transitions: {
+  notify: { input: { "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) } }, apply: () => reject("OFFLINE") },
+} });`;
+
+const browserFixture = useBrowser();
+const instances = "State machine instances";
+const directory = mkdtempSync(join(tmpdir(), "quorate-live-"));
+const file = join(directory, "machines.ts");
+let dev: ChildProcess;
+let output = "";
+let admin: Client;
+const tokens = { ada: "", bob: "" };
+
+beforeAll(async () => {
+  writeFileSync(file, `${machines}\n${carrier}`);
+  const ports = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
+  dev = spawn(process.execPath, [resolveCliScript(), "dev", file, ...ports]);
+  for (const stream of [dev.stdout, dev.stderr]) stream?.on("data", (chunk: Buffer) => (output += chunk.toString()));
+  await withTimeout("quorate dev to start", 60_000, waitForOutput("Press Ctrl-C"));
+  const anonymous = connect({ endpoints: [printedUrl("gRPC")] });
+  await anonymous.auth.change({ addRole: "viewer" });
+  await anonymous.auth.change({
+    grant: { role: "viewer", permission: { right: "read", on: "machine/order/", prefix: true } },
+  });
+  for (const [user, role] of [
+    ["ada", "admin"],
+    ["bob", "viewer"],
+  ] as const) {
+    await anonymous.auth.change({ addUser: user });
+    await anonymous.auth.change({ giveRole: { user, role } });
+    tokens[user] = (await anonymous.auth.change({ addToken: user })).token ?? "";
+  }
+  anonymous.close();
+  admin = connect({ endpoints: [printedUrl("gRPC")], token: tokens.ada });
+  await admin.auth.change({ enabled: true });
+});
+afterAll(async () => {
+  admin?.close();
+  if (dev?.kill("SIGTERM")) await once(dev, "close");
+  rmSync(directory, { recursive: true });
+});
+
+it("the Live page shows an instance's state and pending work as text, and updates them when they change", async () => {
+  const id = `a/b?c#d ${markup}`;
+  await execute("order", id, "create");
+  // A message stays pending if it is retried while its receiver is not loaded.
+  await expectEventually(async () => (await request("failures"))["failures"]).toHaveLength(1);
+  writeFileSync(file, machines);
+  await withTimeout("the reload", 60_000, waitForOutput("loaded order, stock"));
+  for await (const { failureId } of admin.failures.list()) await admin.failures.retry(failureId);
+  const page = await open("ada");
+  const toggle = region(page, instances).getByRole("button", { name: id });
+  await expectText(page, instances, "1 alarm, 1 message, 1 effect");
+  await pressWithKeyboard(toggle);
+  expect(await toggle.getAttribute("aria-expanded")).toBe("true");
+  await expectText(page, instances, /expire: touch\(\)\s+due in (29|30) min/);
+  await expectText(page, instances, 'carrier/7: notify({ "count": 2 })');
+  await expectText(page, instances, /mail: email\(\{ "to": "ada" \}\)\s+attempt 1 of 5 is waiting for a worker/);
+  await expectText(page, instances, `"note": ${JSON.stringify(markup)}`);
+  expect(await page.getByRole("main").locator("img").count()).toBe(0);
+  await execute("order", id, "touch");
+  await expectText(page, instances, '"status": "touched"');
+  expect(await hasFocus(toggle)).toBe(true);
+
+  await page.setViewportSize({ width: 360, height: 740 });
+  expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
+});
+
+it("the Live page paginates the instances with one request per poll, regardless of the number of rows", async () => {
+  const ids = Array.from({ length: 125 }, (_, index) => `p${String(index).padStart(3, "0")}`);
+  await Promise.all(ids.map((id) => execute("stock", id, "add")));
+  const page = await open("ada");
+  const panel = region(page, instances);
+  const visibleIds = () => panel.getByRole("rowheader").allInnerTexts();
+  await panel.getByRole("combobox", { name: "Machine" }).selectOption("stock");
+  await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p");
+  await expectEventually(visibleIds).toEqual(ids.slice(0, 10));
+  for (const [name, start] of [
+    ["Next", 10],
+    ["Next", 20],
+    ["Previous", 10],
+    ["First", 0],
+  ] as const) {
+    await pressWithKeyboard(panel.getByRole("button", { name: `${name} page` }));
+    await expectEventually(visibleIds).toEqual(ids.slice(start, start + 10));
+  }
+  await panel.getByRole("combobox", { name: "Rows" }).selectOption("100");
+  await expectEventually(visibleIds).toEqual(ids.slice(0, 100));
+
+  const requests: { readonly url: string; readonly at: number }[] = [];
+  // Measure from now, not from the first request event, which may be delivered late.
+  const startedAt = performance.now();
+  page.on("request", (request) => {
+    if (request.url().includes("/v1/machines/")) requests.push({ url: request.url(), at: performance.now() });
+  });
+  await expectEventually(() => requests.length, 40_000).toBeGreaterThanOrEqual(3);
+  expect(new Set(requests.map(({ url }) => url)).size).toBe(1);
+  expect((requests[2]?.at ?? 0) - startedAt).toBeGreaterThan(3_000);
+
+  await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p12");
+  await expectEventually(visibleIds).toEqual(ids.slice(120));
+  expect(await panel.getByRole("button", { name: "Next page" }).getAttribute("aria-disabled")).toBe("true");
+});
+
+it("the Live page retries a failure, and discards one only after confirmation", async () => {
+  for (const id of ["f/1", "f/2"]) await execute("order", id, "ship");
+  const page = await open("ada");
+  const panel = region(page, "Failures");
+  const visibleIds = () => panel.getByRole("rowheader").allInnerTexts();
+  await expectEventually(visibleIds).toEqual(["order/f/1", "order/f/2"]);
+  await expectText(page, "Failures", "stock/f/1: take()");
+  await expectText(page, "Failures", markup);
+  await expectText(page, "Failures", "SOLD_OUT");
+
+  await execute("stock", "f/1", "add");
+  await pressWithKeyboard(panel.getByRole("button", { name: "Retry: message take of order/f/1" }));
+  await expectText(page, "Failures", "Queued the message take of order/f/1 for a retry.");
+  expect(await hasFocus(panel.getByRole("status"))).toBe(true);
+  await expectEventually(async () => (await request("machines/stock/f%2F1"))["state"]).toBe(4);
+  await expectEventually(visibleIds).toEqual(["order/f/2"]);
+
+  await panel.getByRole("button", { name: /^Discard/ }).dblclick();
+  await panel.getByRole("button", { name: /^Discard/ }).click();
+  expect((await request("failures"))["failures"]).toHaveLength(1);
+  await panel.getByRole("button", { name: /^Confirm discard/ }).click();
+  await expectText(page, "Failures", "No failures.");
+  expect((await request("failures"))["failures"]).toEqual([]);
+});
+
+it("the Live page shows the node's error when the user lacks a permission", async () => {
+  await execute("order", "g", "ship");
+  browserFixture.ignoreErrors(/status of 403/);
+  const page = await open("bob");
+  await region(page, "Failures").getByRole("button", { name: "Retry: message take of order/g" }).click();
+  await expectText(page, "Failures", /The node returned an error: .*bob/);
+  expect((await request("failures"))["failures"]).toHaveLength(1);
+  await region(page, instances).getByRole("combobox", { name: "Machine" }).selectOption("stock");
+  await expectText(page, instances, /The node returned an error: .*bob/);
+  expect(await region(page, instances).getByRole("row").count()).toBe(0);
+});
+
+async function waitForOutput(text: string): Promise<void> {
+  while (!output.includes(text)) await once(dev.stdout as Readable, "data");
+}
+
+function printedUrl(label: string): string {
+  return new RegExp(`^${label}: +(\\S+)`, "m").exec(output)?.[1] ?? "";
+}
+
+function open(username: keyof typeof tokens): Promise<Page> {
+  const options: BrowserContextOptions = { httpCredentials: { username, password: tokens[username] } };
+  return browserFixture.open(printedUrl("Live"), options);
+}
+
+async function request(path: string, body?: object): Promise<Record<string, unknown>> {
+  const response = await fetch(`${printedUrl("REST")}/v1/${path}`, {
+    headers: { authorization: `Bearer ${tokens.ada}` },
+    ...(body && { method: "POST", body: JSON.stringify(body) }),
+  });
+  const text = await response.text();
+  expect(response.status, text).toBe(200);
+  return JSON.parse(text) as Record<string, unknown>;
+}
+
+async function execute(machine: string, id: string, transition: string): Promise<void> {
+  await request(`machines/${machine}/${encodeURIComponent(id)}/execute`, { transition });
+}
+
+async function pressWithKeyboard(control: Locator): Promise<void> {
+  await control.focus();
+  await control.page().keyboard.press("Enter");
+}
+
+async function hasFocus(element: Locator): Promise<boolean> {
+  return (await element.and(element.page().locator(":focus")).count()) === 1;
+}

@@ -1,0 +1,149 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { type Client, connect } from "@quorate/client";
+import { type Cluster, createCluster } from "@quorate/harness";
+import { freePort } from "@quorate/harness/ports";
+import { withTimeout, eventually } from "@quorate/harness/wait";
+import type { OpenOptions } from "@quorate/node";
+import { expect, it, onTestFailed, onTestFinished } from "vitest";
+import { readSeed, createSeededRandom } from "../chaos/random.ts";
+import { addAdministrator } from "./support/cluster-fixture.ts";
+import { collect } from "../support/collect.ts";
+
+const script = fileURLToPath(new URL("autopilot-service.ts", import.meta.url));
+const seed = readSeed(process.env["SEED"]);
+const withinMs = 120_000;
+
+/** The processes of a service, each with an embedded node. */
+class Service {
+  readonly running = new Map<string, ChildProcess>();
+  readonly written: string[] = [];
+  readonly failures: string[] = [];
+  readonly logs: string[] = [];
+  readonly urls: Readonly<Record<string, string>>;
+  readonly #cluster: Cluster;
+
+  constructor(cluster: Cluster, urls: Readonly<Record<string, string>>) {
+    this.#cluster = cluster;
+    this.urls = urls;
+  }
+
+  /** Starts a process, and resolves after its first write. */
+  async start(name: string, bootstrap: OpenOptions): Promise<void> {
+    const { ca } = this.#cluster.tls!;
+    const [certFile, keyFile] = ["node.pem", "node.key"].map((file) => join(dirname(ca), file));
+    const tls = { certFile, keyFile, trustedCaFile: ca, clientCertAuth: true };
+    const dir = join(this.#cluster.directory, name);
+    const options = { name, dir, listen: this.urls[name], tls, timeoutMs: withinMs, ...bootstrap };
+    const child = spawn(process.execPath, [script], { env: { ...process.env, OPTIONS: JSON.stringify(options) } });
+    this.running.set(name, child);
+    createInterface(child.stderr).on("line", (line) => this.logs.push(line));
+    createInterface(child.stdout).on("line", (line) => {
+      if (line.startsWith("written ")) this.written.push(line.slice("written ".length));
+      else this.failures.push(line);
+    });
+    await this.waitForWrite(name);
+  }
+
+  /** Stops the processes concurrently. */
+  async stop(names: readonly string[]): Promise<void> {
+    const stop = async (name: string): Promise<void> => {
+      const child = this.running.get(name)!;
+      const closed = once(child, "close");
+      child.kill("SIGTERM");
+      expect(await withTimeout(`${name} to exit`, withinMs, closed)).toEqual([0, null]);
+      this.running.delete(name);
+    };
+    await Promise.all(names.map(stop));
+  }
+
+  async waitForWrite(name: string): Promise<void> {
+    const { length } = this.written;
+    const hasWritten = () => this.written.slice(length).some((key) => key.startsWith(`written/${name}/`)) || undefined;
+    await eventually(`a write of ${name}`, hasWritten);
+  }
+}
+
+async function enableAuthentication(client: Client, asRoot: (token?: string) => Client): Promise<string | undefined> {
+  const token = await addAdministrator(client);
+  await asRoot(token).auth.change({ enabled: true });
+  return token;
+}
+
+it(`autopilot keeps three voters while an embedded service scales from 3 to 12 processes and back (SEED=${seed})`, {
+  timeout: 6 * withinMs,
+}, async () => {
+  const cluster = await createCluster({ flags: [], tls: true });
+  const names = Array.from({ length: 12 }, (_, index) => `p${index + 1}`);
+  const urls: Record<string, string> = {};
+  for (const name of names) urls[name] = `https://127.0.0.1:${await freePort()}`;
+  const service = new Service(cluster, urls);
+  onTestFinished(async () => {
+    for (const child of service.running.values()) child.kill("SIGKILL");
+    await cluster.close();
+  });
+  onTestFailed(() => console.error(service.logs.slice(-300).join("\n")));
+  const clientWith = (token?: string): Client => {
+    const client = connect({ endpoints: Object.values(urls), tls: cluster.tls, token, timeoutMs: withinMs });
+    onTestFinished(() => client.close());
+    return client;
+  };
+
+  const first = names.slice(0, 3);
+  const peers = Object.fromEntries(Object.entries(urls).slice(0, 3));
+  await Promise.all(first.map((name) => service.start(name, { peers })));
+  const token = await enableAuthentication(clientWith(), clientWith);
+  const admin = clientWith(token);
+  // The replacement timeout never expires here, so the cluster stays available only if stopping voters hand their role
+  // to a standby.
+  await admin.autopilot.set({ voters: 3, replaceAfterMs: 3_600_000 });
+  const listVoters = async (): Promise<readonly string[]> => (await admin.members()).members.map(({ name }) => name);
+  const sizes = new Set<number>();
+  const sampling = new AbortController();
+  onTestFinished(() => sampling.abort());
+  const sampled = (async () => {
+    for (; !sampling.signal.aborted; await sleep(50)) sizes.add((await listVoters()).length);
+  })();
+
+  await Promise.all(
+    names.slice(3).map((name) => service.start(name, { join: Object.values(peers), role: "standby", token })),
+  );
+  expect((await admin.members()).standbys).toHaveLength(9);
+
+  const random = createSeededRandom(seed);
+  for (const [voterCount, standbyCount] of [
+    [3, 2],
+    [1, 0],
+    [2, 1],
+  ] as const) {
+    const current = await eventually("three running voters", async () => {
+      const found = await listVoters();
+      return found.every((name) => service.running.has(name)) ? found : undefined;
+    });
+    const standbys = [...service.running.keys()].filter((name) => !current.includes(name));
+    await service.stop([
+      ...random.shuffled(current).slice(0, voterCount),
+      ...random.shuffled(standbys).slice(0, standbyCount),
+    ]);
+  }
+
+  const remaining = [...service.running.keys()];
+  await Promise.all(remaining.map((name) => service.waitForWrite(name)));
+  await eventually("a healthy cluster", async () => (await admin.autopilot.status()).reason === "healthy" || undefined);
+  expect((await listVoters()).toSorted()).toEqual(remaining.toSorted());
+  sampling.abort();
+  await sampled;
+  expect([...sizes]).toEqual([3]);
+  const { history } = await admin.autopilot.status();
+  expect(history.filter(({ action }) => action.cause !== "leaving" || !action.add)).toEqual([]);
+  expect(service.failures).toEqual([]);
+  const acknowledged = [...service.written];
+  const stored = new Set(await collect(admin.listKeys({ prefix: "written/" })));
+  expect(acknowledged.filter((key) => !stored.has(key))).toEqual([]);
+  // No standby is left, so these voters stop without handing over their role.
+  await service.stop(remaining);
+});

@@ -1,0 +1,209 @@
+import { execFile } from "node:child_process";
+import { Socket } from "node:net";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { connect } from "@quorate/client";
+import { machineFiles } from "@quorate/demo";
+import { type Cluster, startCluster } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { connectRawNode } from "./support/raw.ts";
+
+const READY_MS = 20_000;
+
+let cluster: Cluster;
+let base = "";
+
+beforeAll(async () => {
+  const machines = machineFiles.flatMap((file) => ["--machines", file]);
+  cluster = await startCluster({ names: ["n1", "n2", "n3"], flags: machines });
+  base = cluster.node("n1").info.httpUrl;
+});
+
+afterAll(() => cluster?.close());
+
+afterEach(({ task }) => {
+  if (task.result?.state === "fail") console.error(cluster.logs());
+});
+
+describe("/v1/kv/{key}", () => {
+  it("returns 201 on create, 204 on replace and delete, the raw bytes on read, and 404 after a delete", async () => {
+    const bytes = Buffer.from([0, 1, 2, 0xff]);
+    const created = await sendRequest("PUT", "/v1/kv/a", { body: bytes });
+    expect(created.status).toBe(201);
+    const got = await sendRequest("GET", "/v1/kv/a");
+    expect(got.status).toBe(200);
+    expect(Buffer.from(await got.arrayBuffer())).toEqual(bytes);
+    expect(got.headers.get("etag")).toBe(created.headers.get("etag"));
+    const replaced = await sendRequest("PUT", "/v1/kv/a", { body: "two" });
+    expect(replaced.status).toBe(204);
+    expect(replaced.headers.get("etag")).not.toBe(created.headers.get("etag"));
+    expect((await sendRequest("DELETE", "/v1/kv/a")).status).toBe(204);
+    expect((await sendRequest("DELETE", "/v1/kv/a")).status).toBe(404);
+    await expectProblem(await sendRequest("GET", "/v1/kv/a"), 404, "KEY_NOT_FOUND");
+  });
+
+  it("honors If-Match and If-None-Match", async () => {
+    const first = await sendRequest("PUT", "/v1/kv/b", { body: "one", headers: { "if-none-match": "*" } });
+    expect(first.status).toBe(201);
+    const etag = first.headers.get("etag") ?? "";
+    expect(etag).toMatch(/^"\S+"$/);
+    await expectProblem(
+      await sendRequest("PUT", "/v1/kv/b", { body: "x", headers: { "if-none-match": "*" } }),
+      412,
+      "KEY_EXISTS",
+    );
+    const second = await sendRequest("PUT", "/v1/kv/b", { body: "two", headers: { "if-match": etag } });
+    expect(second.status).toBe(204);
+    const stale = { headers: { "if-match": etag } };
+    await expectProblem(await sendRequest("PUT", "/v1/kv/b", { body: "x", ...stale }), 412, "REVISION_MISMATCH");
+    await expectProblem(await sendRequest("DELETE", "/v1/kv/b", stale), 412, "REVISION_MISMATCH");
+    expect(await (await sendRequest("GET", "/v1/kv/b")).text()).toBe("two");
+    const current = { headers: { "if-match": second.headers.get("etag") ?? "" } };
+    expect((await sendRequest("DELETE", "/v1/kv/b", current)).status).toBe(204);
+  });
+
+  it("uses the percent-decoded rest of the path as the key", async () => {
+    const client = connect({ endpoints: cluster.endpoints("n2") });
+    expect((await sendRequest("PUT", "/v1/kv/a%2Fb/c%20d/%C3%A9", { body: "deep" })).status).toBe(201);
+    expect(Buffer.from((await client.get("a/b/c d/é"))?.value ?? []).toString()).toBe("deep");
+    client.close();
+    await expectProblem(await sendRequest("GET", "/v1/kv/"), 400, "INVALID_ARGUMENT");
+    await expectProblem(await sendRequest("GET", "/v1/kv/%ff"), 400, "INVALID_ARGUMENT");
+  });
+
+  it("writes nothing if the request body is truncated", async () => {
+    const { hostname, port } = new URL(base);
+    const socket = new Socket();
+    socket.connect(Number(port), hostname);
+    socket.write("PUT /v1/kv/cut HTTP/1.1\r\nhost: localhost\r\ncontent-length: 100\r\n\r\nonly this");
+    await new Promise<void>((resolve) => socket.end(() => resolve()));
+    socket.destroy();
+    expect((await sendRequest("GET", "/v1/kv/cut")).status).toBe(404);
+  });
+});
+
+describe("a PUT with curl", () => {
+  const file = fileURLToPath(import.meta.url);
+
+  it.each<[string, readonly string[], string, string | undefined]>([
+    [
+      "a Content-Length in characters instead of bytes",
+      ["-X", "PUT", "-H", "content-length: 4", "-d", "café", "/v1/kv/c1"],
+      "400",
+      undefined,
+    ],
+    [
+      "a Content-Length that is one byte short",
+      ["-X", "PUT", "-H", "content-length: 11", "-d", "Müller GmbH", "/v1/kv/c1"],
+      "400",
+      undefined,
+    ],
+    ["the node as its HTTP proxy", ["-x", "", "-X", "PUT", "-d", "green", "/v1/kv/c2"], "201", "green"],
+    ["a resumed upload", ["-T", file, "-C", "6", "/v1/kv/c3"], "400", undefined],
+    ["an unescaped question mark", ["-X", "PUT", "-d", "v", "/v1/kv/c4?id=1"], "400", undefined],
+    [
+      "an unsupported Content-Encoding",
+      ["-X", "PUT", "-H", "content-encoding: gzip", "-d", "v", "/v1/kv/c5"],
+      "415",
+      undefined,
+    ],
+    ["a foreign Host header", ["-X", "PUT", "-H", "host: evil.example", "-d", "v", "/v1/kv/c6"], "421", undefined],
+    [
+      "a foreign Origin header",
+      ["-X", "PUT", "-H", "origin: http://evil.example", "-d", "v", "/v1/kv/c7"],
+      "403",
+      undefined,
+    ],
+  ])("with %s returns a status that matches whether the value was stored", async (_, curlArgs, status, value) => {
+    const [path = ""] = curlArgs.slice(-1);
+    const options = ["-sS", "--max-time", "10", "-w", "%{http_code}", "-o", "/dev/null"];
+    const args = [...options, ...curlArgs.slice(0, -1).map((word) => (word === "" ? base : word)), `${base}${path}`];
+    const { stdout } = await promisify(execFile)("curl", args);
+    expect(stdout).toBe(status);
+    const stored = await sendRequest("GET", path.replace(/\?.*/, ""));
+    expect(stored.status === 200 ? await stored.text() : undefined).toBe(value);
+  });
+});
+
+describe("/v1/machines/{machine}/{id}", () => {
+  it("executes a transition and shows the state", async () => {
+    const url = "/v1/machines/icbm/rest";
+    const json = { "content-type": "application/json" };
+    const signTransitionBody = (general: string) => JSON.stringify({ transition: "sign", input: { general } });
+    const lee = await sendRequest("POST", `${url}/execute`, { body: signTransitionBody("Lee"), headers: json });
+    expect(await lee.json()).toEqual({ output: { launched: false }, revision: expect.any(String), version: 1 });
+    const ross = await sendRequest("POST", `${url}/execute`, { body: signTransitionBody("Ross"), headers: json });
+    expect(await ross.json()).toMatchObject({ output: { launched: true }, version: 2 });
+    const state = await sendRequest("GET", url);
+    expect(await state.json()).toMatchObject({ state: { launchedBy: ["Lee", "Ross"] }, version: 2 });
+    expect((await sendRequest("DELETE", url)).status).toBe(204);
+    expect(await (await sendRequest("GET", url)).json()).toMatchObject({ revision: null, version: 0 });
+    await expectProblem(await sendRequest("DELETE", url), 404, "KEY_NOT_FOUND");
+  });
+});
+
+describe("operational endpoints", () => {
+  it("serve the members, the status and Prometheus metrics", async () => {
+    const { clusterId } = cluster.node("n1").info;
+    const members = (await (await sendRequest("GET", "/v1/members")).json()) as { members: { name: string }[] };
+    expect(members).toMatchObject({ clusterId, joint: false });
+    expect(members.members.map(({ name }) => name).toSorted()).toEqual(["n1", "n2", "n3"]);
+    expect(await (await sendRequest("GET", "/v1/status")).json()).toMatchObject({
+      name: "n1",
+      clusterId,
+      stage: "member",
+    });
+    const metrics = await (await sendRequest("GET", "/metrics")).text();
+    expect(metrics).toMatch(/^quorate_cluster_epoch \d+$/m);
+    expect(metrics).toMatch(/^quorate_cluster_joint 0$/m);
+    expect(metrics).toMatch(/^quorate_disk_batch_fsync_duration_seconds_count \d+$/m);
+    expect(metrics).toMatch(/^quorate_proposer_requests_total\{op="change",outcome="applied"\} \d+$/m);
+    await expectProblem(await sendRequest("GET", "/v1/nothing"), 404, "NOT_FOUND");
+    await expectProblem(await sendRequest("POST", "/v1/members"), 405, "METHOD_NOT_ALLOWED");
+  });
+
+  it("serve grpc.health.v1 and gRPC reflection", async () => {
+    const client = connect({ endpoints: [cluster.node("n1").info.grpcUrl] });
+    expect(await client.health(cluster.node("n1").info.grpcUrl)).toBe("serving");
+    client.close();
+    const node = connectRawNode(cluster.node("n1").info.grpcUrl);
+    const unserved = await node.send("/quorate.v1.KV/Unheard", Buffer.alloc(0));
+    expect(unserved).toMatchObject({ kind: "broken", code: "UNIMPLEMENTED" });
+    // A request for the list of services, field 7.
+    const reflected = await node.send(
+      "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+      Buffer.of(0x3a, 0x01, 0x2a),
+    );
+    node.close();
+    expect(reflected.kind === "answered" && reflected.response.toString()).toContain("quorate.v1.KV");
+  });
+
+  it("report a node without a quorum as live but not ready", async () => {
+    expect((await sendRequest("GET", "/readyz")).status).toBe(200);
+    for (const name of ["n2", "n3"]) cluster.node(name).pause();
+    try {
+      const unready = await sendRequest("GET", "/readyz");
+      expect((await sendRequest("GET", "/livez")).status).toBe(200);
+      expect(unready.status).toBe(503);
+      expect(unready.headers.get("content-type")).toBe("application/problem+json");
+      expect(unready.headers.get("retry-after")).toMatch(/^\d+$/);
+    } finally {
+      for (const name of ["n2", "n3"]) cluster.node(name).resume();
+    }
+    const isReady = async () => (await sendRequest("GET", "/readyz")).status === 200 || undefined;
+    await eventually("readiness", isReady);
+  });
+});
+
+function sendRequest(method: string, path: string, init: RequestInit = {}): Promise<Response> {
+  return fetch(`${base}${path}`, { ...init, method, signal: AbortSignal.timeout(READY_MS) });
+}
+
+async function expectProblem(response: Response, status: number, reason: string): Promise<void> {
+  expect(response.headers.get("content-type")).toBe("application/problem+json");
+  const problem: unknown = await response.json();
+  expect(problem).toMatchObject({ status, reason, outcome: "not-applied" });
+  expect(Object.keys(problem as object)).toEqual(expect.arrayContaining(["type", "title", "detail"]));
+  expect(response.status).toBe(status);
+}

@@ -1,0 +1,236 @@
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { type Socket, connect as dial } from "node:net";
+import { join } from "node:path";
+import { connect, QuorateError } from "@quorate/client";
+import type { Cluster } from "@quorate/harness";
+import { freePort } from "@quorate/harness/ports";
+import { withTimeout, eventually } from "@quorate/harness/wait";
+import { describe, expect, it } from "vitest";
+import { withEmptyCluster } from "./support/cluster-fixture.ts";
+import { quorate } from "./support/cli.ts";
+import { fetchView } from "./support/raw.ts";
+import { openShell } from "./support/shell.ts";
+
+const END_MS = 20_000;
+const DRAIN_MS = 10_000;
+const anyPorts = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
+
+describe("quorate start", () => {
+  it("prints one line of JSON when it is ready, and logs to stderr", async () => {
+    await withEmptyCluster({ flags: [] }, async ({ directory }) => {
+      const shell = await openShell(directory);
+      const line = `quorate start --form --name n1 --data-dir ${directory}/n1 ${anyPorts.join(" ")}`;
+      const node = shell.type(line);
+      await eventually("the ready line", () => node.stdout().includes("\n") || undefined);
+      const { clusterId, storeId, grpcUrl, httpUrl, ...rest } = JSON.parse(node.stdout()) as Record<string, string>;
+      expect(rest).toEqual({ ready: true, name: "n1" });
+      for (const url of [grpcUrl, httpUrl]) expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
+      expect(await node.stop()).toBe(0);
+      for (const log of node.stderr().trim().split("\n")) expect(JSON.parse(log)).toMatchObject({ node: "n1" });
+      // On a member's directory the bootstrap flag is ignored, so no second cluster is formed.
+      const again = shell.type(line);
+      await eventually("the ready line", () => again.stdout().includes("\n") || undefined);
+      expect(JSON.parse(again.stdout())).toMatchObject({ clusterId, storeId });
+      expect(again.stdout().trim().split("\n")).toHaveLength(1);
+      expect(await again.stop()).toBe(0);
+    });
+  });
+
+  it("exits with 64 on invalid flags, and lists the four bootstrap flags if an empty directory has none", async () => {
+    await withEmptyCluster({ flags: [] }, async ({ directory }) => {
+      const data = ["--data-dir", join(directory, "new"), ...anyPorts];
+      const without = await quorate(["start", ...data]);
+      expect(without).toMatchObject({ code: 64, stdout: "" });
+      for (const flag of ["--form", "--join", "--standby", "--initial-cluster"]) expect(without.stderr).toContain(flag);
+      const refused = await Promise.all([
+        quorate(["start", ...data, "--frm"]),
+        quorate(["start", ...data, "--form", "--standby"]),
+        quorate(["start", ...data, "--form", "--request-timeout", "soon"]),
+        quorate(["start", ...data, "--form", "--max-value-bytes", "3MiB"]),
+        quorate(["start", "--data-dir", join(directory, "new"), "--form", "--listen-url", "http://0.0.0.0:0"]),
+        quorate(["start", ...data, "--form"], { env: { QUORATE_FAILPOINT: "reconfig-copy=exit" } }),
+      ]);
+      expect(refused.map(({ code }) => code)).toEqual([64, 64, 64, 64, 64, 64]);
+      expect(refused.at(-2)?.stderr).toContain("--insecure");
+      expect(await readdir(directory)).toEqual([]);
+    });
+  });
+
+  it("prefers flags to environment variables, and environment variables to the configuration file", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const file = join(cluster.directory, "config.json");
+      await writeFile(file, JSON.stringify({ "log-level": "error", "log-format": "console", form: true }));
+      const node = await cluster.start("n1", ["--config-file", file, "--log-format", "json"], {
+        env: { QUORATE_LOG_LEVEL: "info" },
+      });
+      await node.stop();
+      // The log level comes from the variable, the format from the flag, and the bootstrap option from the file.
+      expect(node.logs().map((line) => (JSON.parse(line) as { level: number }).level)).toContain(30);
+      const unknown = await quorate(["start", "--config-file", file, "--form"], { env: { QUORATE_LOG_LEVEL: "loud" } });
+      expect(unknown.code).toBe(64);
+      expect(unknown.stderr).toContain("QUORATE_LOG_LEVEL");
+    });
+  });
+
+  it("forms one cluster if every node has the same --initial-cluster list", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const names = ["n3", "n1", "n2"];
+      const urls = new Map<string, string>();
+      for (const name of names) urls.set(name, `http://127.0.0.1:${await freePort()}`);
+      const list = names.map((name) => `${name}=${urls.get(name)}`).join(",");
+      const flagsOf = (name: string) => ["--listen-url", urls.get(name) ?? "", "--initial-cluster", list];
+      const nodes = await Promise.all(names.map((name) => cluster.start(name, flagsOf(name))));
+      expect(new Set(nodes.map(({ info }) => info.clusterId)).size).toBe(1);
+      for (const { info } of nodes) expect((await fetchView(info.grpcUrl)).members).toEqual(["n1", "n2", "n3"]);
+    });
+  });
+
+  it("logs a warning for --insecure and shows it in endpoint status", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const flags = ["--form", "--insecure", "--listen-url", "http://0.0.0.0:0", "--advertise-url"];
+      const port = await freePort();
+      flags[3] = `http://0.0.0.0:${port}`;
+      const node = await cluster.start("n1", [...flags, `http://127.0.0.1:${port}`]);
+      const isWarning = (line: string) => line.includes("--insecure") && line.includes('"level":40');
+      await eventually(async () => expect(await node.logs().some(isWarning)).toBe(true));
+      const status = await quorate(["endpoint", "status", "-w", "json", "--endpoints", node.info.grpcUrl]);
+      expect(JSON.parse(status.stdout)).toMatchObject([{ member: "n1", insecure: true }]);
+    });
+  });
+});
+
+describe("data directory validation at startup", () => {
+  it("fails with LOCKED if another process has the directory open, and does not disturb that process", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const node = await cluster.start("n1", ["--form"]);
+      const client = connect({ endpoints: [node.info.grpcUrl] });
+      await client.put("key", "value");
+      await expectStartupFailure(cluster, "n1", "LOCKED");
+      await client.put("key", "later");
+      client.close();
+      expect(node.running()).toBe(true);
+    });
+  });
+
+  it("fails with FOREIGN if the directory contains other files", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const directory = join(cluster.directory, "n1");
+      await mkdir(directory);
+      await writeFile(join(directory, "notes.txt"), "not a store");
+      await expectStartupFailure(cluster, "n1", "FOREIGN");
+      expect(await readdir(directory)).toEqual(["notes.txt"]);
+    });
+  });
+
+  it("fails with CORRUPT if a byte of the log has changed", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const node = await cluster.start("n1", ["--form"]);
+      const client = connect({ endpoints: [node.info.grpcUrl] });
+      for (let index = 0; index < 20; index++) await client.put(`key/${index}`, "x".repeat(1_000));
+      client.close();
+      await node.kill();
+      await damageLog(node.directory);
+      await expectStartupFailure(cluster, "n1", "CORRUPT");
+    });
+  });
+
+  it("fails with INCOMPLETE if LevelDB's CURRENT file is missing", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const node = await cluster.start("n1", ["--form"]);
+      await node.kill();
+      await rm(join(node.directory, "CURRENT"));
+      await expectStartupFailure(cluster, "n1", "INCOMPLETE");
+    });
+  });
+
+  it("recreates a store whose creation was interrupted", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const directory = join(cluster.directory, "n1");
+      await mkdir(directory);
+      for (const name of ["LOCK", "LOG", "000001.dbtmp"]) await writeFile(join(directory, name), "");
+      expect((await cluster.start("n1", ["--form"])).info.clusterId).toMatch(/^[0-9a-f]{24}$/);
+    });
+  });
+});
+
+describe("a node with a limit of 128 open files and 200 unfinished requests", () => {
+  it("serves existing clients, rejects new ones with OVERLOADED, and accepts them again once sockets are free", async () => {
+    await withEmptyCluster({ flags: [] }, async ({ directory }) => {
+      const shell = await openShell(directory);
+      const start = `quorate start --form --name n1 --data-dir ${directory}/n1 ${anyPorts.join(" ")}`;
+      const node = shell.type(`bash -c 'ulimit -n 128 && exec ${start}'`);
+      await eventually("the ready line", () => node.stdout().includes("\n") || undefined);
+      const { grpcUrl, httpUrl } = JSON.parse(node.stdout()) as Record<"grpcUrl" | "httpUrl", string>;
+      const client = connect({ endpoints: [grpcUrl] });
+      await client.put("key", "value");
+      const sockets = Array.from({ length: 200 }, () => startUnfinishedRequest(httpUrl));
+      const read = () => fetch(`${httpUrl}/v1/kv/key`);
+      const rejection = await eventually("a refusal", async () => {
+        const response = await read();
+        return response.status === 429 ? ((await response.json()) as unknown) : undefined;
+      });
+      expect(rejection).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+      // Write enough data that the store must open new files.
+      for (let index = 0; index < 20; index++) await client.put(`key/${index}`, "x".repeat(1_000_000));
+      for (const socket of sockets) socket.destroy();
+      await eventually("an answer", async () => (await read()).status === 200 || undefined);
+      client.close();
+      expect(await node.stop()).toBe(0);
+    });
+  });
+});
+
+describe("a node that receives SIGTERM", () => {
+  it("drains accepted requests, leaves no outcome unknown, and exits with 0 within 10 s", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      const { info } = await cluster.start("n1", ["--form"]);
+      await cluster.start("n2", ["--join", info.grpcUrl]);
+      const node = await cluster.start("n3", ["--join", info.grpcUrl]);
+      const client = connect({ endpoints: [node.info.grpcUrl], timeoutMs: 20_000 });
+      const acknowledged = new Set<number>();
+      const puts = Array.from({ length: 512 }, async (_, index) => {
+        await client.put(`key/${index}`, "value");
+        acknowledged.add(index);
+      });
+      await eventually("the first answers", () => acknowledged.size > 0 || undefined);
+      const exit = node.stop();
+      const results = await Promise.allSettled(puts);
+      expect(await withTimeout("the stop", DRAIN_MS, exit)).toEqual({ code: 0, signal: null });
+      const failures = results.flatMap((result) => (result.status === "rejected" ? [result.reason as unknown] : []));
+      const unknownOutcomes = failures.filter(
+        (error) => !(error instanceof QuorateError) || error.outcome !== "not-applied",
+      );
+      expect(unknownOutcomes.map(String)).toEqual([]);
+      const survivor = connect({ endpoints: cluster.endpoints() });
+      for (const index of acknowledged) expect(await survivor.get(`key/${index}`)).toBeDefined();
+      survivor.close();
+      client.close();
+    });
+  });
+});
+
+function startUnfinishedRequest(httpUrl: string): Socket {
+  const { hostname, port } = new URL(httpUrl);
+  const socket = dial(Number(port), hostname);
+  // The node closes connections beyond its limit.
+  socket.on("error", () => undefined);
+  socket.write(`PUT /v1/kv/other HTTP/1.1\r\nhost: ${hostname}\r\ncontent-length: 5\r\n\r\n`);
+  return socket;
+}
+
+async function expectStartupFailure(cluster: Cluster, name: string, reason: string): Promise<void> {
+  const node = cluster.spawn(name, ["--form"]);
+  const exit = await withTimeout("the refusal", END_MS, node.exited);
+  expect(node.logs().join("\n")).toContain(reason);
+  expect(exit).toEqual({ code: 1, signal: null });
+}
+
+/** Changes a byte in the middle of the database's log. */
+async function damageLog(directory: string): Promise<void> {
+  const [name = ""] = (await readdir(directory)).filter((file) => /^\d+\.log$/.test(file));
+  const file = join(directory, name);
+  const bytes = await readFile(file);
+  const middle = Math.floor(bytes.length / 2);
+  bytes[middle] = (bytes[middle] ?? 0) ^ 0xff;
+  await writeFile(file, bytes);
+}

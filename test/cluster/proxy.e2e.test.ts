@@ -1,0 +1,244 @@
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import { request } from "node:https";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { promisify } from "node:util";
+import { type Client, type ConnectOptions, connect } from "@quorate/client";
+import { type Cluster, createCluster, resolveCliScript } from "@quorate/harness";
+import { freePort } from "@quorate/harness/ports";
+import { eventually } from "@quorate/harness/wait";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, type TestContext } from "vitest";
+import { root } from "../../tools/workspace.ts";
+import { requireProgram } from "../support/programs.ts";
+
+const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [resolveCliScript(), ...args]);
+
+let cluster: Cluster;
+let token: string | undefined;
+const pathOf = (name: string): string => join(cluster.directory, name);
+
+async function createClusterAndCertificates(): Promise<void> {
+  token = undefined;
+  cluster = await createCluster({ flags: [] });
+  await quorate("cert", "node=127.0.0.1", "proxy=127.0.0.1", "--out", cluster.directory);
+}
+
+interface Proxy {
+  readonly url: string;
+  stop(): Promise<void>;
+}
+
+/** Runs nginx until the test ends. `server` returns the content of the `http` block for a listen address. */
+async function startProxy(context: TestContext, server: (address: string) => string): Promise<Proxy> {
+  const program = requireProgram(context, "nginx");
+  const address = `127.0.0.1:${await freePort()}`;
+  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
+    (name) => `${name}_temp_path ${pathOf(name)};`,
+  );
+  const main = `daemon off; master_process off; pid ${pathOf("nginx.pid")}; events {}`;
+  writeFileSync(pathOf("nginx.conf"), `${main} http { access_log off; ${paths.join(" ")}\n${server(address)} }`);
+  const nginx = spawn(program, ["-c", pathOf("nginx.conf"), "-e", "stderr"], {
+    stdio: ["ignore", "ignore", "inherit"],
+  });
+  const exited = once(nginx, "exit");
+  const stop = async (): Promise<void> => {
+    nginx.kill("SIGKILL");
+    await exited;
+  };
+  onTestFinished(stop);
+  const proxy = { url: `https://${address}`, stop };
+  await eventually("the start of nginx", () => callRest(proxy, "GET", "/livez"));
+  return proxy;
+}
+
+function clientOf({ url }: Proxy, options: Partial<ConnectOptions> = {}): Client {
+  const client = connect({ endpoints: [url], tls: { ca: pathOf("ca.pem") }, token, timeoutMs: 60_000, ...options });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+async function callRest(
+  { url }: Proxy,
+  method: string,
+  path: string,
+  body?: string,
+  headers: OutgoingHttpHeaders = {},
+) {
+  const authorization = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  const ca = readFileSync(pathOf("ca.pem"));
+  const sent = request(url, { method, path, ca, agent: false, headers: { ...authorization, ...headers } });
+  // Omit both length headers, as `curl -X POST` does.
+  if (body === undefined) for (const name of ["content-length", "transfer-encoding"]) sent.removeHeader(name);
+  const [response] = (await once(sent.end(body), "response")) as [IncomingMessage];
+  return { status: response.statusCode, body: await text(response) };
+}
+
+/** Defines the tests that must pass through any proxy. */
+function defineCommonTests(start: (context: TestContext) => Promise<Proxy>): void {
+  it("a client writes several MiB through the proxy, in sequence and concurrently", async (context) => {
+    const client = clientOf(await start(context), { discovery: false });
+    for (let index = 0; index < 220; index++) await client.put("sequence", "x".repeat(10_000));
+    // Use multi-byte keys and mixed sizes, so that only the encoded size predicts the size of the stream.
+    const sizes = Array.from({ length: 1_500 }, (_, index) => (index % 300 === 7 ? 900_000 : 100));
+    const keyOf = (index: number): string => `${"鍵".repeat(330)}${index}`;
+    await Promise.all(sizes.map((size, index) => client.put(keyOf(index), new Uint8Array(size))));
+    const entries = await Promise.all(sizes.map((_, index) => client.get(keyOf(index))));
+    expect(entries.map((entry) => entry?.value.length)).toEqual(sizes);
+  });
+
+  it("a lease is renewed through the proxy by a POST without a body", async (context) => {
+    const proxy = await start(context);
+    const { lease } = JSON.parse((await callRest(proxy, "POST", "/v1/leases", '{"ttlMs":60000}')).body);
+    expect(await callRest(proxy, "POST", `/v1/leases/${lease}/keep-alive`)).toMatchObject({ status: 200 });
+  });
+
+  it("the UI loads its script through the proxy, and only its own origin may write", async (context) => {
+    const proxy = await start(context);
+    const [, script] = /<script[^>]* src="\.\/([^"]+)"/.exec((await callRest(proxy, "GET", "/ui/")).body) ?? [];
+    const origin = proxy.url;
+    expect(await callRest(proxy, "GET", `/ui/${script}`, undefined, { origin })).toMatchObject({ status: 200 });
+    const own = { origin, "sec-fetch-site": "same-origin" };
+    expect(await callRest(proxy, "PUT", "/v1/kv/page", "v", own)).toMatchObject({ status: 201 });
+    const foreign = { origin: "https://other.example", "sec-fetch-site": "cross-site" };
+    expect(await callRest(proxy, "PUT", "/v1/kv/page", "v", foreign)).toMatchObject({ status: 403 });
+  });
+}
+
+describe("nginx with default settings, in front of a plaintext node", () => {
+  beforeAll(async () => {
+    await createClusterAndCertificates();
+    await cluster.form({ name: "n1" });
+  });
+  afterAll(() => cluster.close());
+
+  const start = (context: TestContext): Promise<Proxy> => {
+    const { grpcUrl, httpUrl } = cluster.node("n1").info;
+    return startProxy(
+      context,
+      (address) => `server {
+        listen ${address} ssl http2; ssl_certificate ${pathOf("proxy.pem")}; ssl_certificate_key ${pathOf("proxy.key")};
+        location /quorate.v1. { grpc_pass ${new URL(grpcUrl).host}; }
+        location /grpc. { grpc_pass ${new URL(grpcUrl).host}; }
+        location / { proxy_pass ${httpUrl}; }
+      }`,
+    );
+  };
+
+  defineCommonTests(start);
+
+  it("a client survives nginx's limit of 1,000 requests per connection", async (context) => {
+    const client = clientOf(await start(context), { discovery: false });
+    for (let index = 0; index < 1_100; index++) await Promise.all([client.members(), client.put("busy", "v")]);
+    expect((await client.members()).members).toHaveLength(1);
+  });
+
+  it("the client does not fall back to the member's plaintext URL", async (context) => {
+    const proxy = await start(context);
+    const client = clientOf(proxy);
+    for (let index = 0; index < 20; index++) await client.put("secret", "v");
+    expect(client.endpoints).toEqual([proxy.url]);
+    await proxy.stop();
+    await expect(client.get("secret", { timeoutMs: 1_000 })).rejects.toMatchObject({ outcome: "not-applied" });
+  });
+
+  it("a value above the proxy's body size limit fails with an error that names the limit", async (context) => {
+    const client = clientOf(await start(context));
+    await expect(client.put("large", new Uint8Array(2 ** 20))).rejects.toThrow("body size limit");
+    await client.put("small", "v");
+  });
+});
+
+describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authentication", () => {
+  beforeAll(async () => {
+    await createClusterAndCertificates();
+    const flags = [
+      "--listen-url",
+      "https://127.0.0.1:0",
+      "--listen-http-url",
+      "https://127.0.0.1:0",
+      "--cert-file",
+      pathOf("node.pem"),
+      "--key-file",
+      pathOf("node.key"),
+      "--trusted-ca-file",
+      pathOf("ca.pem"),
+    ];
+    const { grpcUrl } = (await cluster.start("n1", ["--form", ...flags])).info;
+    for (const name of ["n2", "n3"]) await cluster.start(name, ["--join", grpcUrl, ...flags]);
+    const common = ["--endpoints", grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", "30s"];
+    await quorate("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...common);
+    await quorate("auth", "enable", "--token-file", pathOf("alice.token"), ...common);
+    token = readFileSync(pathOf("alice.token"), "utf8").trim();
+  });
+  afterAll(() => cluster.close());
+
+  const start = (context: TestContext): Promise<Proxy> =>
+    startProxy(context, (address) =>
+      readFileSync(join(root, "deploy/nginx/quorate.conf"), "utf8")
+        .replaceAll(/10\.0\.0\.(\d):(42\d0)/g, (_, number: string, port: string) => {
+          const { grpcUrl, httpUrl } = cluster.node(`n${number}`).info;
+          return new URL(port === "4270" ? grpcUrl : httpUrl).host;
+        })
+        .replace("listen 443", `listen ${address}`)
+        .replaceAll("store.example.com", "localhost")
+        .replaceAll("/etc/quorate", cluster.directory),
+    );
+
+  defineCommonTests(start);
+
+  it("supports the largest value, unusual keys, locks and watches", async (context) => {
+    const proxy = await start(context);
+    const client = clientOf(proxy, { discovery: false });
+    await client.put("large", new Uint8Array(2 ** 20));
+    expect(await callRest(proxy, "PUT", "/v1/kv/a//b%2Fc", "x".repeat(2 ** 20))).toMatchObject({ status: 201 });
+    expect((await client.get("a//b/c"))?.value).toHaveLength(2 ** 20);
+    await (await client.lock("job")).release();
+    const followed = client.follow({ prefix: "followed/" });
+    await client.put("followed/a", "v");
+    await eventually(() => expect(followed.has("followed/a")).toBe(true));
+    expect(client.endpoints).toEqual([proxy.url]);
+  });
+
+  it("blocks the peer service", async (context) => {
+    expect(await callRest(await start(context), "POST", "/quorate.v1.Peer/Any")).toMatchObject({ status: 403 });
+  });
+
+  it("the CLI contacts only the proxy with --no-discovery", async (context) => {
+    const { url } = await start(context);
+    const flags = ["--endpoints", url, "--cacert", pathOf("ca.pem"), "--token-file", pathOf("alice.token")];
+    await quorate("put", "greeting", "hello", "--no-discovery", ...flags);
+    const { stdout } = await quorate("--no-discovery", "explain", "greeting", ...flags).catch(
+      (error: { stdout: string }) => error,
+    );
+    expect(stdout.match(/was not contacted: discovery is disabled/g)).toHaveLength(2);
+  });
+
+  it("writes continue while a node stops", async (context) => {
+    const client = clientOf(await start(context), { discovery: false });
+    // Round robin gives the session to one of the nodes; stopping each in turn covers it.
+    for (const name of ["n1", "n2", "n3"]) {
+      const node = cluster.node(name);
+      await client.put("rolling", name);
+      const stopped = node.stop();
+      while (node.running()) await client.put("rolling", name);
+      await stopped;
+      await client.put("rolling", name);
+      await cluster.start(name, [
+        "--listen-url",
+        node.info.grpcUrl,
+        "--listen-http-url",
+        node.info.httpUrl,
+        "--cert-file",
+        pathOf("node.pem"),
+        "--key-file",
+        pathOf("node.key"),
+        "--trusted-ca-file",
+        pathOf("ca.pem"),
+      ]);
+    }
+    expect(Buffer.from((await client.get("rolling"))?.value ?? []).toString()).toBe("n3");
+  });
+});

@@ -1,0 +1,61 @@
+import { copyFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { type Client, connect } from "@quorate/client";
+import { eventually } from "@quorate/harness/wait";
+import { expect, it, onTestFinished } from "vitest";
+import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import parcel from "./support/parcel.ts";
+import { createProject } from "./support/release.ts";
+
+const names = ["n1", "n2", "n3"];
+const scansEach = 20;
+const options = { timeoutMs: 30_000 };
+
+it("state machines run on nodes of release 0.2.0 and current nodes together, and send messages after the upgrade", async () => {
+  const project = await createProject("0.2.0");
+  onTestFinished(() => rmSync(project, { recursive: true }));
+  const script = join(project, "node_modules/@quorate/node/dist/main.js");
+  const [file, oldFile] = [join(import.meta.dirname, "support/parcel.ts"), join(project, "parcel.ts")];
+  copyFileSync(file, oldFile);
+  await withEmptyCluster({ flags: [] }, async (cluster) => {
+    await cluster.form(...names.map((name) => ({ name, script, flags: ["--machines", oldFile] })));
+    const upgradeNode = async (name: string): Promise<void> => {
+      const { grpcUrl } = cluster.node(name).info;
+      await cluster.node(name).stop();
+      await cluster.start(name, ["--listen-url", grpcUrl, "--machines", file]);
+    };
+    await upgradeNode("n3");
+    const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name), discovery: false }));
+    onTestFinished(() => clients.forEach((client) => client.close()));
+    const [old, , current] = clients as [Client, Client, Client];
+    const waitForState = (id: string, expected: object) =>
+      eventually(`the state of ${id}`, async () => {
+        expect(await current.machine(parcel, id).get()).toMatchObject({ state: expected });
+        return true;
+      });
+
+    // Contention makes the nodes forward transitions and deletions to each other.
+    const runContendedCalls = async (client: Client): Promise<void> => {
+      for (let scan = 0; scan < scansEach; scan++) {
+        await client.machine(parcel, "shared").execute("scan", undefined, options);
+        await client.machine(parcel, "deleted").execute("scan", undefined, options);
+        await client.machine(parcel, "deleted").delete(options);
+      }
+    };
+    await Promise.all(clients.map(runContendedCalls));
+    await waitForState("shared", { scans: names.length * scansEach });
+    expect(await old.machine(parcel, "deleted").get()).toMatchObject({ version: 0 });
+    for (const [index, client] of clients.entries()) await client.machine(parcel, `p${index}`).execute("plan");
+    for (const index of clients.keys()) await waitForState(`p${index}`, { reminders: 1 });
+
+    const outdated = { reason: "MEMBER_OUTDATED", outcome: "not-applied" };
+    for (const transition of ["ship", "close"] as const) {
+      await expect(current.machine(parcel, "shared").execute(transition)).rejects.toMatchObject(outdated);
+    }
+
+    for (const name of ["n1", "n2"]) await upgradeNode(name);
+    await current.upgrade();
+    await eventually("the first message", () => current.machine(parcel, "shared").execute("ship"));
+    await waitForState("depot", { scans: 1 });
+  });
+});
