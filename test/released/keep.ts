@@ -15,7 +15,7 @@ import { dataArchivePath, packagesArchivePath } from "./support/release.ts";
 // Archives the packages of the current version and the data that its nodes store, for the tests in this directory:
 // `npm run keep`.
 
-const machines = ["tally.ts", "order.ts", "desk.ts"].map((file) => join(import.meta.dirname, "support", file));
+const machines = ["tally.ts", "order.ts", "pending-work-machine.ts"].map((file) => join(import.meta.dirname, "support", file));
 const [registers, visits, width] = [300, 25, 16];
 
 /** Writes, updates and deletes keys, and replaces a member. Returns every key that was written. */

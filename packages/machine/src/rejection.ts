@@ -82,7 +82,7 @@ export function toRejection(thrown: unknown): Rejection {
 }
 
 /** Converts an error to a rejection that is always marked as a bug, for code such as `migrate` that may not reject. */
-export function toBugRejection(thrown: unknown, where: string): Rejection {
+export function unexpectedErrorToRejection(thrown: unknown, where: string): Rejection {
   return { ...createBugRejection(`${where}: ${describeThrown(thrown)}`), stack: formatStack(thrown) };
 }
 

@@ -3,7 +3,7 @@ import { type ContextSource, type InstanceContext, type Moment, createContext } 
 import { warnOnce } from "./fields.ts";
 import { encodeJson, encodeJsonOrThrow, type Json } from "./json.ts";
 import { findTransition, type AnyMachine, type AnyTransition } from "./machine.ts";
-import { type Rejection, toBugRejection, createBugRejection, toRejection } from "./rejection.ts";
+import { type Rejection, unexpectedErrorToRejection, createBugRejection, toRejection } from "./rejection.ts";
 import { type Source, type TransitionRun, actorWorkIn, encodeResult } from "./result.ts";
 import { checkInput } from "./schema.ts";
 import { decodeText, describeThrown, encodeText } from "./text.ts";
@@ -163,7 +163,7 @@ export function migrated(machine: AnyMachine, state: string, version: number): M
     if (encoded.kind === "not-json") return createBugRejection(`${where}: ${encoded.message}`);
     return { kind: "applied", state: encoded.text, output: "null" };
   } catch (thrown) {
-    return toBugRejection(thrown, where);
+    return unexpectedErrorToRejection(thrown, where);
   }
 }
 

@@ -257,7 +257,7 @@ export class Cluster {
 
   #onDurable(disk: Disk, batch: DurableBatch): void {
     const { watch } = this.#options;
-    watch.durable(disk, batch);
+    watch.recordDurableBatch(disk, batch);
     if (watch.witness.earlierNodes.size > 0 && hasRecordsLevel(disk.image)) this.#upgradeSpareNodes();
   }
 

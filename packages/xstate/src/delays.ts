@@ -57,7 +57,7 @@ export function isAfterEvent(type: string): boolean {
 export class Delays {
   readonly #chart: Chart;
   #entries: Entry[];
-  /** The delays of the restored states that no stored timer belongs to. */
+  /** The `after` delays of the active states that have no timer in the snapshot, such as those that an edit added. */
   readonly #unrecorded: readonly Delay[] = [];
 
   /** Restores an actor's stored timers. `active` lists the actor's active states. */

@@ -33,7 +33,7 @@ export const configurations: readonly Mutant[] = [
         to: "    if (ballot.epoch > epoch) {",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "reads-not-fenced",
@@ -46,7 +46,7 @@ export const configurations: readonly Mutant[] = [
         to: '    if ((body.kind === "read" || body.kind === "confirm") && header.epoch < (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "listing-not-fenced",
@@ -59,7 +59,7 @@ export const configurations: readonly Mutant[] = [
         to: '    if (body.kind === "list" && header.epoch > (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(67),
   },
   {
     name: "listing-of-one-store",
@@ -101,7 +101,7 @@ export const configurations: readonly Mutant[] = [
         to: 'if (task.kind !== "copy" || (task.waiting.length > 0 && task.copying.size > 0)) return stage;',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "resume-without-catch-up",
@@ -114,7 +114,7 @@ export const configurations: readonly Mutant[] = [
         to: '  return { ...stage, task: abort === undefined ? { kind: "commit" } : { kind: "abort", reason: abort } };',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(32),
   },
   {
     name: "no-catch-up",
@@ -127,7 +127,7 @@ export const configurations: readonly Mutant[] = [
         to: '    return { ...beginCatchUp(stage), task: { kind: "commit" } };',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "unchosen-configuration-adopted",
@@ -140,7 +140,7 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "configuration-register-not-written",
@@ -153,7 +153,7 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "configuration-compared-by-epoch",
@@ -183,7 +183,7 @@ export const configurations: readonly Mutant[] = [
         to: "  return dataQuorum(configuration);",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "joint-data-by-old-set",
@@ -196,7 +196,7 @@ export const configurations: readonly Mutant[] = [
         to: ": majorityOfVoters(votersIn(configuration.old));",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "joint-data-by-new-set",
@@ -209,7 +209,7 @@ export const configurations: readonly Mutant[] = [
         to: ": majorityOfVoters(votersIn(configuration.new));",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "commit-not-installed",
@@ -217,12 +217,12 @@ export const configurations: readonly Mutant[] = [
     breaks: "a new configuration is adopted before a majority of the new set has stored it",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/leaving.ts",
+        file: "packages/membership/src/coordinator/leave-joint.ts",
         from: '    step: aborted === undefined ? "install" : "adopt",',
         to: '    step: "adopt",',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "leaving-members-notified-early",
@@ -231,13 +231,13 @@ export const configurations: readonly Mutant[] = [
       "success is reported and leaving members are notified before a majority of the new set has adopted the configuration",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/leaving.ts",
+        file: "packages/membership/src/coordinator/leave-joint.ts",
         from: "      if (!isMajority(stores, stage.adopted)) return stage;\n",
         to: "",
       },
     ],
     killer: byTest(
-      "packages/membership/src/coordinator/leaving.test.ts",
+      "packages/membership/src/coordinator/leave-joint.test.ts",
       "a change to two voters and a witness retires the old members only after a majority of the new members has adopted it",
     ),
   },
@@ -294,7 +294,7 @@ export const configurations: readonly Mutant[] = [
         to: '      const kept = await store.list(undefined, 1e6, 1e9);\n      await store.erase();\n      await store.write({ registers: kept.entries.filter(([key]) => !key.startsWith("\\0")), meta: [], counter: 0, registersTotal: kept.entries.length });\n',
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(13),
   },
   {
     name: "aborted-change-retires",

@@ -34,7 +34,9 @@ export const roles: readonly Mutant[] = [
     name: "success-awaits-both-voters",
     rule: "R11",
     breaks: "a change waits for both voters to adopt its result, although one of them may have been suspended",
-    rewrites: [{ file: "packages/membership/src/coordinator/leaving.ts", from: "canFailOver(members) || ", to: "" }],
+    rewrites: [
+      { file: "packages/membership/src/coordinator/leave-joint.ts", from: "canFailOver(members) || ", to: "" },
+    ],
     killer: byTest(changesTest, "completes if a voter dies between the commit and its adoption"),
   },
   {

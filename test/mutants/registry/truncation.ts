@@ -32,14 +32,14 @@ export const truncation: readonly Mutant[] = [
         to: "const keepsMembers = true;",
       },
     ],
-    killer: bySimulator(20),
+    killer: bySimulator(1),
   },
   {
     name: "retirement-not-stored",
     rule: "T2",
     breaks: "retirement is derived from the retained configuration entries only",
     rewrites: [{ file: adoption, from: ", ...(retired && { retired }) }", to: " }" }],
-    killer: bySimulator(50),
+    killer: bySimulator(1),
   },
   {
     name: "retirement-not-read",
@@ -91,7 +91,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T4",
     breaks: "old configuration entries stay on disk, so that the history grows and skipping epochs leaves a gap",
     rewrites: [{ file: adoption, from: "entry.configuration.epoch < retainedFrom", to: "false" }],
-    killer: bySimulator(20),
+    killer: bySimulator(1),
   },
   {
     name: "skipped-change-reported-as-lost",
@@ -99,7 +99,7 @@ export const truncation: readonly Mutant[] = [
     breaks: "a coordinator reports that its change lost, although it may have been among the skipped epochs",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/entering.ts",
+        file: "packages/membership/src/coordinator/enter-joint.ts",
         from: " && configuration.since <= current.configuration.epoch;",
         to: ";",
       },
@@ -114,7 +114,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T5",
     breaks: "configuration entries are deleted while a member may run a release that cannot skip epochs",
     rewrites: [{ file: chain, from: "last !== undefined && allowsJump(last) ?", to: "last !== undefined ?" }],
-    killer: bySimulator(50),
+    killer: bySimulator(22),
   },
   {
     name: "joined-at-the-upgrade",

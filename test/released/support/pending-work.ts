@@ -1,7 +1,7 @@
 import { eventually } from "@quorate/harness/wait";
 import { callRest, post, type Target } from "./features.ts";
 
-// The stored formats added in release 0.3.0: messages, effects and failures, on instances of `desk.ts`.
+// The stored formats added in release 0.3.0: messages, effects and failures, on instances of `pending-work-machine.ts`.
 
 /** The items that are pending or have failed, without the fields that change while they wait. */
 export interface PendingWork {

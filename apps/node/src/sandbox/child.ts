@@ -51,7 +51,7 @@ let startedJobs = 0;
 let isAfterUncaughtError = false;
 
 restrictProcess();
-const lifeline = startLifelineThread();
+const monitorStarted = startMonitorThread();
 process.on("message", (request: Request) => {
   if (request.kind === "load") return void handleLoadRequest(request);
   waiting = waiting.length === 0 ? [...request.jobs] : [...waiting, ...request.jobs];
@@ -61,7 +61,7 @@ process.on("message", (request: Request) => {
 async function handleLoadRequest({ files, timeoutMs, sources }: Request & { kind: "load" }): Promise<void> {
   try {
     // Even the top level of a machine file can loop forever.
-    await lifeline;
+    await monitorStarted;
     const read = new ModuleRecord(sources, (path) =>
       sendResponse({ kind: "dependency", path, stamp: fileStampOf(path) }),
     );
@@ -204,9 +204,9 @@ function restrictProcess(): void {
  * Starts the worker thread that kills this process if the node dies. Resolves when it is running. The process does not
  * outlive that thread.
  */
-async function startLifelineThread(): Promise<void> {
+async function startMonitorThread(): Promise<void> {
   try {
-    const worker = new Worker(new URL(`./lifeline${extname(import.meta.url)}`, import.meta.url), {
+    const worker = new Worker(new URL(`./monitor-thread${extname(import.meta.url)}`, import.meta.url), {
       workerData: progress,
     });
     await once(worker, "message");

@@ -117,7 +117,7 @@ export class MachineProcess {
     // The child must not keep the node's process alive.
     this.#process.unref();
     this.#process.channel?.unref();
-    this.#lifeline?.on("error", () => undefined).unref();
+    this.#monitorPipe?.on("error", () => undefined).unref();
   }
 
   /** Submits jobs. The results arrive through `events`. */
@@ -129,15 +129,15 @@ export class MachineProcess {
   async runningJobIndex(): Promise<number | undefined> {
     const completedBefore = this.#completedJobs;
     if (!this.isLoaded) return undefined;
-    const number = Number.parseInt(await this.#queryLifeline("?", runningJobTimeoutMs), 10);
+    const number = Number.parseInt(await this.#queryMonitor("?", runningJobTimeoutMs), 10);
     return number > completedBefore && completedBefore === this.#completedJobs
       ? number - completedBefore - 1
       : undefined;
   }
 
-  /** Queries the child's monitoring (lifeline) thread. Resolves with an empty string if it does not respond in time. */
-  async #queryLifeline(query: "?" | "!", timeoutMs: number): Promise<string> {
-    const pipe = this.#lifeline;
+  /** Queries the child's monitor thread. Resolves with an empty string if it does not respond in time. */
+  async #queryMonitor(query: "?" | "!", timeoutMs: number): Promise<string> {
+    const pipe = this.#monitorPipe;
     if (pipe === undefined) return "";
     const response = await waitForCallback<Buffer>(systemClock, timeoutMs, (respond) => {
       pipe.once("data", respond).write(query);
@@ -145,7 +145,7 @@ export class MachineProcess {
     return response?.toString().trim() ?? "";
   }
 
-  get #lifeline(): Socket | undefined {
+  get #monitorPipe(): Socket | undefined {
     // If the spawn ran out of descriptors, `stdio` is undefined despite its type.
     const streams = this.#process.stdio as ChildProcess["stdio"] | undefined;
     return (streams?.[4] as Socket | null | undefined) ?? undefined;
@@ -207,7 +207,7 @@ export class MachineProcess {
     const failStuckLoad = async (problem: string): Promise<void> => {
       clearInterval(checks);
       this.#isStuck = true;
-      const location = await this.#queryLifeline("!", locateTimeoutMs);
+      const location = await this.#queryMonitor("!", locateTimeoutMs);
       fail(
         `loading the machine files ${problem}${location === "" ? "" : `; check for an endless loop at ${location}`}`,
       );

@@ -14,9 +14,9 @@ import {
   progressOf,
 } from "./change-state.ts";
 import { type ConfigurationEntry, assertValidConfiguration, levelOf, membersOf } from "../configuration.ts";
-import { advanceEntering, enteringEffects, handleEnteringEvent } from "./entering.ts";
+import { advanceEntering, enteringEffects, handleEnteringEvent } from "./enter-joint.ts";
 import { advanceJoint, beginJoint, jointEffects, handleJointEvent } from "./in-joint.ts";
-import { advanceLeaving, leavingEffects, handleLeavingEvent } from "./leaving.ts";
+import { advanceLeaving, leavingEffects, handleLeavingEvent } from "./leave-joint.ts";
 import { newestLevel } from "../level.ts";
 import { discountCoordinatorPause } from "./failure-detector.ts";
 import { planChange, listsSameMembers } from "../plan.ts";

@@ -21,7 +21,7 @@ import {
   findMember,
   membersOf,
 } from "../configuration.ts";
-import { beginLeaving, asJointSuccessor } from "./leaving.ts";
+import { beginLeaving, asJointSuccessor } from "./leave-joint.ts";
 import { awaitedMembers, recordResponse, findAbortReason } from "./failure-detector.ts";
 import { finishAsUnknown } from "./outcome.ts";
 

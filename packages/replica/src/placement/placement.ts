@@ -69,7 +69,7 @@ export class NodePlacement implements Placement {
   }
 
   preferred(): StoreId {
-    return this.#gatherAt([]);
+    return this.#ownerOfSharedKeys([]);
   }
 
   isContended(key: string, sinceMs: number = this.#options.clock.now() - this.windowMs): boolean {
@@ -85,7 +85,7 @@ export class NodePlacement implements Placement {
       return holder === undefined || holder === self || !this.distances.isRemote(holder) ? holder : undefined;
     });
     const owner = keys.some((key) => this.isContended(key))
-      ? this.#gatherAt(holders)
+      ? this.#ownerOfSharedKeys(holders)
       : this.#ownerOfUncontended(keys, holders);
     return owner === self ? undefined : owner;
   }
@@ -106,7 +106,7 @@ export class NodePlacement implements Placement {
       ? this.#competesFor(key, sinceMs)
       : this.#keys.isContended(key, sinceMs);
     let owner = this.distances.isWorthForwardingTo(holder) ? holder : self;
-    if (isContended && (owner === self || !staysWithHolder)) owner = this.#gatherAt([holder]);
+    if (isContended && (owner === self || !staysWithHolder)) owner = this.#ownerOfSharedKeys([holder]);
     const member = owner === self ? undefined : this.#currentVoters().get(owner);
     return member && { member, isNew: owner !== holder };
   }
@@ -201,11 +201,13 @@ export class NodePlacement implements Placement {
       for (const key of keys) this.#keys.takeOver(key);
       return self;
     }
-    return holders.every((holder) => holder === undefined || holder === other) ? other : this.#gatherAt(holders);
+    return holders.every((holder) => holder === undefined || holder === other)
+      ? other
+      : this.#ownerOfSharedKeys(holders);
   }
 
   /** Returns the voter that should own keys that several nodes use, and whose promises `holders` have. */
-  #gatherAt(holders: readonly (StoreId | undefined)[]): StoreId {
+  #ownerOfSharedKeys(holders: readonly (StoreId | undefined)[]): StoreId {
     const { self, clock } = this.#options;
     for (const store of this.#currentVoters().keys()) {
       if (!this.#isUsable(store) || this.distances.isRemote(store)) continue;

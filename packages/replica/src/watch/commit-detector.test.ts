@@ -142,7 +142,7 @@ describe("CommitDetector", () => {
     expect(learned).toEqual([4]);
   });
 
-  it("reads a key if repair copied a value from before the last membership change", async () => {
+  it("confirms a value with a read if a quorum reports a ballot from before the last membership change", async () => {
     const { finder, clock, learned, adopt: adoptConfiguration } = createDetector({ held: 5, readCounter: () => 5 });
     adoptConfiguration(2, [a, b, c]);
     for (const store of [a, b]) finder.onAcceptReported(store, "k", ballotAt(5));

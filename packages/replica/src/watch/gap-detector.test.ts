@@ -32,7 +32,7 @@ describe("GapDetector", () => {
     expect(gaps.run).toBe(2);
   });
 
-  it("starts a new notification sequence if new batches arrive under an older subscription, whose range may be narrower", () => {
+  it("treats a notification from an outdated subscription as a gap, because it may cover fewer keys", () => {
     const { gaps, take: receive } = createDetector();
     receive(5, 5, 3);
     receive(5, 6, 2);

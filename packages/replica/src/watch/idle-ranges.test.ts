@@ -5,7 +5,7 @@ import { startVirtualCluster } from "../test-support/virtual-cluster.test-suppor
 import { RangeLearner } from "./range-learner.ts";
 import { recordWatch } from "./watching.test-support.ts";
 
-it("a new watch does not wake idle ranges, and at most 1,000 ranges outlive their watchers", async () => {
+it("starting a watch wakes only its own range learner, and at most 1,000 learners stay cached after their watches close", async () => {
   const cluster = await startVirtualCluster(["a"], 1);
   onTestFinished(() => cluster.close());
   onTestFinished(() => void vi.restoreAllMocks());

@@ -80,7 +80,7 @@ export class Router {
     // The coordinator would probably decline the next transactions too, for example because their results are large.
     if (nowMs - this.#declinedAtMs < placement.windowMs) return undefined;
     const owner = placement.ownerOf(registers);
-    // The first transaction must open a session, which across a distance takes longer than running it here.
+    // The first forwarded transaction must create a result register. With a distant owner, running it here is faster.
     const isForwarding = nowMs - this.#forwardedAtMs < placement.windowMs;
     return owner !== undefined && (isForwarding || relay.isNear(owner)) ? owner : undefined;
   }

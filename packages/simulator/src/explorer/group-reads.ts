@@ -44,7 +44,7 @@ export function groupReadSystem(scope: GroupReadScope): System<GroupReadState> {
       const { reader } = state;
       if (reader === "done") return;
       groups.expand(state.groups, (next, label) => emit(applyGroupStep(scope, state, next), label));
-      if (reader === "idle") emitReadArrivals(scope, state, emit);
+      if (reader === "idle") startReadForEachCacheState(scope, state, emit);
       else emitReadSteps(scope, state, reader, emit);
     },
     key: (state) => JSON.stringify({ ...state, groups: groups.key(state.groups) }),
@@ -85,7 +85,7 @@ function applyGroupStep(scope: GroupReadScope, state: GroupReadState, groups: Gr
 }
 
 /** Starts the read once for each combination of committed revisions that the reader's node may have cached. */
-function emitReadArrivals(scope: GroupReadScope, state: GroupReadState, emit: Emit<GroupReadState>): void {
+function startReadForEachCacheState(scope: GroupReadScope, state: GroupReadState, emit: Emit<GroupReadState>): void {
   let cachedRevisions: readonly KeyValues[] = [{}];
   for (const key of scope.read) {
     const text = visibleValue(state.groups, key);

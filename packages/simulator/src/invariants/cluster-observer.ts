@@ -135,8 +135,13 @@ export class ClusterObserver {
     return this.#byDisk.get(disk);
   }
 
+  /** @deprecated Use `recordDurableBatch`. */
+  durable(disk: Disk, batch: DurableBatch): DurableStep | undefined {
+    return this.recordDurableBatch(disk, batch);
+  }
+
   /** Records a batch that became durable. Returns undefined if the disk was rolled back. */
-  durable(disk: Disk, { writes, meta }: DurableBatch): DurableStep | undefined {
+  recordDurableBatch(disk: Disk, { writes, meta }: DurableBatch): DurableStep | undefined {
     if (disk.loss === "older") return undefined;
     let store = this.#byDisk.get(disk);
     // A reformatted store has no previous state.

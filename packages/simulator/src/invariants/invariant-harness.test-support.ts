@@ -200,7 +200,7 @@ export class InvariantHarness {
   }
 
   #onDurable(disk: Disk, batch: DurableBatch): void {
-    const step: DurableStep | undefined = this.observer.durable(disk, batch);
+    const step: DurableStep | undefined = this.observer.recordDurableBatch(disk, batch);
     if (step !== undefined) this.#recordProblem(this.#invariant.onDurable?.(step, this.observer));
   }
 

@@ -50,7 +50,12 @@ export class InvariantMonitor {
     return this.#coverage.reached;
   }
 
+  /** @deprecated Use `recordDurableBatch`. */
   durable(disk: Disk, batch: DurableBatch): void {
+    this.recordDurableBatch(disk, batch);
+  }
+
+  recordDurableBatch(disk: Disk, batch: DurableBatch): void {
     this.#trace.note(
       "durable",
       disk.node,
@@ -65,7 +70,7 @@ export class InvariantMonitor {
         meta: batch.meta.map(([name]) => name),
       }),
     );
-    const step = this.witness.durable(disk, batch);
+    const step = this.witness.recordDurableBatch(disk, batch);
     if (step === undefined) return;
     this.#coverage.onDurable(step);
     this.#check(({ onDurable }) => onDurable?.(step, this.witness), this.#onDurable);

@@ -123,7 +123,7 @@ async function claimWithPermits(
   renew: () => Promise<void>,
 ): Promise<ClaimedEffect[]> {
   const { ready, limiters } = node.effects;
-  // The offers stay taken, and so are tried again later.
+  // The effects are not put back, so the ready queue offers them again only after a delay.
   if (!hasMemoryForLimiter(node, limiter)) {
     limiters.reserve(limiter, -quotas.length);
     return [];

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { enterJoint, leaveJoint } from "../index.ts";
 import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "../roles.test-support.ts";
 import type { ChangeState } from "./change-state.ts";
-import { advanceLeaving, beginLeaving } from "./leaving.ts";
+import { advanceLeaving, beginLeaving } from "./leave-joint.ts";
 
 it("a change to two voters and a witness retires the old members only after a majority of the new members has adopted it", () => {
   const joint = enterJoint(createStableConfig("a b c"), parseMembers("a b w:witness"), toConfigurationId("c8"));

@@ -2,7 +2,7 @@ import type { ChangeEvent, Effect } from "../change.ts";
 import type { ChangeStage, ChangeState, Entering } from "./change-state.ts";
 import { type ConfigurationEntry, validateConfiguration } from "../configuration.ts";
 import { beginJoint } from "./in-joint.ts";
-import { beginLeaving, asJointSuccessor } from "./leaving.ts";
+import { beginLeaving, asJointSuccessor } from "./leave-joint.ts";
 import { concurrentChangeRejection, finishChange, finishAsUnknown, rejectChange, finishUnchanged } from "./outcome.ts";
 
 /** Handles one event while the joint configuration is being proposed. */

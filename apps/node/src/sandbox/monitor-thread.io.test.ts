@@ -7,12 +7,12 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { MachineProcess } from "./machine-process.ts";
 import { noModules } from "./module-record.ts";
 
-/** Starts a machine process whose lifeline thread first runs `inThread`. Its machine file creates `marker`, then runs `code`. */
+/** Starts a machine process whose monitor thread first runs `inThread`. Its machine file creates `marker`, then runs `code`. */
 function startMachineProcess(
   inThread: (marker: string) => string,
   code = "",
 ): { process: MachineProcess; marker: string } {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-lifeline-"));
+  const folder = mkdtempSync(join(tmpdir(), "quorate-monitor-"));
   const [preload, file, marker] = [join(folder, "preload.cjs"), join(folder, "machine.mjs"), join(folder, "loaded")];
   writeFileSync(preload, `if (!require("node:worker_threads").isMainThread) { ${inThread(JSON.stringify(marker))} }`);
   writeFileSync(file, `import fs from "node:fs"; fs.writeFileSync(${JSON.stringify(marker)}, ""); ${code}`);
