@@ -1,6 +1,12 @@
 import type { OxlintConfig, OxlintOverride } from "oxlint";
 import { type Folder, commonImports, folders, testImports } from "./tools/layout.ts";
 
+interface Restriction {
+  readonly regex: string;
+  readonly importNames?: string[];
+  readonly message: string;
+}
+
 /** Patterns in which every import is forbidden except relative ones and the given packages. */
 function forbidAllExcept(names: readonly string[]): string[] {
   const allowed = names.flatMap((name) => (name === "node:*" ? [name, "node:*/**"] : [name, `${name}/**`]));
@@ -11,11 +17,7 @@ function forbidAllExcept(names: readonly string[]): string[] {
 const depthMax = 3;
 
 /** Matches imports of higher layers, and of the files directly in `src`, from `depth` folders below a layer. */
-function higherLayerPattern(
-  { layers = [] }: Folder,
-  layer: string,
-  depth: number,
-): { readonly regex: string; readonly message: string } {
+function higherLayerPattern({ layers = [] }: Folder, layer: string, depth: number): Restriction {
   const index = layers.indexOf(layer);
   const higher = layers.slice(index + 1);
   const [parent, child] = layer.split("/");
@@ -39,7 +41,7 @@ const unpublished = { regex: "^@quorate/services/.*/", message: "Import an entry
 function importRule(
   folder: Folder,
   more: readonly string[],
-  layering?: ReturnType<typeof higherLayerPattern>,
+  restrictions: readonly Restriction[] = [],
 ): NonNullable<OxlintOverride["rules"]> {
   const types = folder.importsTypes ?? [];
   const limited = Object.entries(folder.importsOnly ?? {}).filter(() => !more.includes("node:*"));
@@ -53,7 +55,7 @@ function importRule(
           // This pattern must come first, because a negated pattern that allows an import hides the patterns after it.
           { regex: "^\\.\\.?/(.*/)?(src|dist)/", message: "Import another package by its name." },
           ...(more.length === 0 ? [unpublished] : []),
-          ...(layering === undefined ? [] : [layering]),
+          ...restrictions,
           { group: forbidAllExcept(allowed), message },
         ],
         paths: [
@@ -90,6 +92,35 @@ const purity = (folder: Folder): NonNullable<OxlintOverride["rules"]> => ({
 
 const testFiles = ["*.test.ts", "*.test-support.ts"];
 
+const processes = {
+  regex: "^(node:child_process|@quorate/harness|playwright-core)$",
+  message: "Name a test that starts processes *.e2e.test.ts.",
+};
+const needsIo = "Name a test that uses sockets or writes to disk *.io.test.ts.";
+const sockets = {
+  regex: "^(node:(dgram|http|http2|https|net|tls)|@quorate/harness/(network|ports))$",
+  message: needsIo,
+};
+const disk = { regex: "^node:os$", importNames: ["tmpdir"], message: needsIo };
+
+/** What the tests of each tier must not import. A later entry overrides an earlier one. */
+const tiers = Object.entries({
+  "*.test.ts": [processes, sockets, disk],
+  "*.io.test.ts": [processes],
+  "*.e2e.test.ts": [],
+}).map(([name, banned]) => ({ name, patterns: banned.map((pattern) => ({ ...pattern, allowTypeImports: true })) }));
+
+const pollingRule: NonNullable<OxlintOverride["rules"]> = {
+  "eslint/no-restricted-properties": [
+    "error",
+    { object: "expect", property: "poll", message: "Use eventually from @quorate/harness/wait." },
+    { object: "vi", property: "waitFor", message: "Use eventually from @quorate/harness/wait." },
+    { object: "vi", property: "waitUntil", message: "Use eventually from @quorate/harness/wait." },
+  ],
+};
+
+const importsOfTests = (folder: Folder): string[] => [folder.name, ...testImports, ...(folder.inTests ?? [])];
+
 const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
   {
     files: [`${folder.path}/**/*.{ts,tsx}`],
@@ -99,17 +130,21 @@ const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
   ...(folder.layers ?? []).toReversed().flatMap((layer) =>
     Array.from({ length: depthMax + 1 }, (_, depth) => ({
       files: [`${folder.path}/src/${layer}/${"*/".repeat(depth)}*.ts`],
-      rules: importRule(folder, [], higherLayerPattern(folder, layer, depth)),
+      rules: importRule(folder, [], [higherLayerPattern(folder, layer, depth)]),
     })),
   ),
   {
     files: [...testFiles.map((name) => `${folder.path}/**/${name}`), `${folder.path}/examples/**/*.ts`],
     rules: {
-      ...importRule(folder, [folder.name, ...testImports, ...(folder.inTests ?? [])]),
-      "eslint/no-restricted-properties": "off",
+      ...importRule(folder, importsOfTests(folder)),
+      ...pollingRule,
       "eslint/no-restricted-globals": "off",
     },
   },
+  ...tiers.map(({ name, patterns }) => ({
+    files: [`${folder.path}/**/${name}`],
+    rules: importRule(folder, importsOfTests(folder), patterns),
+  })),
 ]);
 
 const config: OxlintConfig = {
@@ -157,6 +192,7 @@ const config: OxlintConfig = {
     {
       files: [...testFiles.map((name) => `**/${name}`), "test/**/*.ts"],
       rules: {
+        ...pollingRule,
         // Random tests print their seed.
         "eslint/no-console": "off",
         // Hooks and helper functions also contain assertions.
@@ -182,6 +218,12 @@ const config: OxlintConfig = {
     },
     // A transaction has a `then` list, both in its JSON document and in the CLI command.
     { files: ["**/txn*.ts", "test/cluster/transactions.e2e.test.ts"], rules: { "unicorn/no-thenable": "off" } },
+    ...tiers.map(
+      ({ name, patterns }): OxlintOverride => ({
+        files: [`{test,tools}/**/${name}`],
+        rules: { "eslint/no-restricted-imports": ["error", { patterns }] },
+      }),
+    ),
     ...perFolder,
   ],
 };

@@ -2,89 +2,64 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 // Imported from source, because this script runs before the build.
 import { mapConcurrently } from "../packages/primitives/src/semaphore.ts";
-import { type RunResult, killAll, run, runPnpm } from "./run.ts";
+import { shareTarballs } from "./pack/pack.ts";
+import { type RunResult, killAllOnSignal, run, runPnpm } from "./run.ts";
 import { chooseSeed } from "./seed.ts";
-import { runTests } from "./test-run.ts";
+import { planSuite } from "./suite/plan.ts";
+import { type Count, deadlineMs, reportTotal, runGroup } from "./suite/run-group.ts";
 import { root } from "./workspace.ts";
 
-// Runs the checks and tests of `npm test`, or with --long those of `npm run test:long`. Names as arguments select some of
-// them. The last line of stdout is "N passed, N failed", where each test and each check counts once.
+// Runs the stages of `npm test`, or with --rest the remaining stages of the gate, and stops at the first that fails.
+// Names as arguments select single steps. In the total, each test and each check counts once.
 
-process.chdir(root);
-const deadlineInMinutes = (count: number): { readonly deadlineMs: number } => ({ deadlineMs: count * 60_000 });
-const binPath = (name: string): string => join(root, "node_modules/.bin", name);
-const createScriptCheck = (name: string) => (): Promise<RunResult> =>
-  run(process.execPath, [join(root, "tools", name)], deadlineInMinutes(8));
+const runTool = (name: string, ...args: string[]) => run(join(root, "node_modules/.bin", name), args, { deadlineMs });
+const runScript = (name: string) => run(process.execPath, [join(root, "tools/checks", name)], { deadlineMs });
 
 const checks: Readonly<Record<string, () => Promise<RunResult>>> = {
-  types: () => run(binPath("tsc"), ["-p", "tsconfig.test.json"], deadlineInMinutes(3)),
-  lint: () => run(binPath("oxlint"), [], deadlineInMinutes(3)),
-  format: () => run(binPath("biome"), ["format", "--max-diagnostics=200", "."], deadlineInMinutes(3)),
-  unused: () => run(binPath("knip"), ["--no-config-hints"], deadlineInMinutes(3)),
-  tidy: createScriptCheck("checks/tidy.ts"),
-  generated: createScriptCheck("checks/generated.ts"),
-  packages: createScriptCheck("checks/packages.ts"),
+  build: () => runPnpm(["run", "build"], { deadlineMs }),
+  types: () => runTool("tsc", "-p", "tsconfig.test.json"),
+  lint: () => runTool("oxlint"),
+  format: () => runTool("biome", "format", "--max-diagnostics=200", "."),
+  unused: () => runTool("knip", "--no-config-hints"),
+  tidy: () => runScript("tidy.ts"),
+  generated: () => runScript("generated.ts"),
+  packages: () => runScript("packages.ts"),
 };
 
-const longChecks = new Set(["unused", "generated", "packages"]);
-
-const { values, positionals: selected } = parseArgs({ allowPositionals: true, options: { long: { type: "boolean" } } });
-const isLong = values.long === true;
-const seed = chooseSeed(process.env["SEED"]);
-
-interface Count {
-  readonly passed: number;
-  readonly failed: number;
-}
-
-function formatElapsed(startedAtMs: number): string {
-  return `${((performance.now() - startedAtMs) / 1000).toFixed(1)} s`;
-}
+/** The steps of a stage run two at a time. A group of tests is a stage of its own, so nothing runs beside it. */
+const firstStages = [["build"], ["lint", "types", "format", "tidy"], ["memory"]];
+const remainingStages = [["packages", "unused", "generated"], ["io"], ["simulation"], ["smoke"]];
 
 async function runCheck(name: string, body: () => Promise<RunResult>): Promise<Count> {
   const startedAtMs = performance.now();
   const { code, output } = await body();
-  if (code === 0) {
-    console.log(`ok    ${name} (${formatElapsed(startedAtMs)})`);
-    return { passed: 1, failed: 0 };
-  }
-  console.log(`FAIL  ${name} (${formatElapsed(startedAtMs)}, exit code ${code})\n${output}`);
-  return { passed: 0, failed: 1 };
+  const elapsed = `${Math.round((performance.now() - startedAtMs) / 1_000)} s`;
+  console.log(code === 0 ? `ok    ${name} (${elapsed})` : `FAIL  ${name} (${elapsed}, exit code ${code})\n${output}`);
+  return code === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 };
 }
 
-async function runTestSuite(): Promise<Count> {
-  const startedAtMs = performance.now();
-  console.log(`run   tests (SEED=${seed})`);
-  const { passed, failed, skipped, failures } = await runTests(isLong ? "long" : "quick", seed);
-  const summary = `tests (SEED=${seed}, ${passed} passed, ${failed} failed, ${skipped} skipped, ${formatElapsed(startedAtMs)})`;
-  console.log(failed === 0 ? `ok    ${summary}` : `FAIL  ${summary}\n${failures.join("\n")}`);
-  return { passed, failed };
+function selectStages(): readonly (readonly string[])[] {
+  const { values, positionals } = parseArgs({ allowPositionals: true, options: { rest: { type: "boolean" } } });
+  if (positionals.length === 0) return values.rest === true ? remainingStages : firstStages;
+  const all = [...firstStages, ...remainingStages];
+  const unknown = positionals.find((name) => !all.flat().includes(name));
+  if (unknown === undefined) return all.map((stage) => stage.filter((name) => positionals.includes(name)));
+  console.error(`step must be one of ${all.flat().join(", ")}, got "${unknown}"`);
+  return process.exit(64);
 }
 
-for (const signal of ["SIGINT", "SIGTERM"] as const) {
-  process.on(signal, () => {
-    killAll();
-    process.exit(signal === "SIGINT" ? 130 : 143);
-  });
-}
-
-const unknown = selected.filter((name) => !["build", "tests"].includes(name) && !(name in checks));
-if (unknown.length > 0) {
-  console.error(`unknown check ${unknown.join(", ")}; there are build, ${Object.keys(checks).join(", ")}, tests`);
-  process.exit(64);
-}
-const isInSuite = (name: string): boolean => !(name in checks) || longChecks.has(name) === isLong;
-const isSelected = (name: string): boolean => (selected.length === 0 ? isInSuite(name) : selected.includes(name));
-
-const selectedChecks = Object.entries(checks).filter(([name]) => isSelected(name));
-const counts = [
-  // Build first, because the tests and half of the checks need its output.
-  ...(isSelected("build") ? [await runCheck("build", () => runPnpm(["run", "build"], deadlineInMinutes(5)))] : []),
-  ...(await mapConcurrently(selectedChecks, 2, ([name, body]) => runCheck(name, body))),
-  // The tests do not run in parallel with the checks, because many of them wait for real processes.
-  ...(isSelected("tests") ? [await runTestSuite()] : []),
+const seed = chooseSeed(process.env["SEED"]);
+const steps = [
+  ...Object.entries(checks).map(([name, body]) => ({ name, run: () => runCheck(name, body) })),
+  ...planSuite("gate").map((group) => ({ name: group.name, run: () => runGroup(group, seed) })),
 ];
-const passed = counts.reduce((sum, count) => sum + count.passed, 0);
-const failed = counts.reduce((sum, count) => sum + count.failed, 0);
-console.log(`${passed} passed, ${failed} failed`);
-process.exitCode = failed === 0 ? 0 : 1;
+
+killAllOnSignal();
+shareTarballs();
+const counts: Count[] = [];
+for (const stage of selectStages()) {
+  const selected = stage.flatMap((name) => steps.filter((step) => step.name === name));
+  counts.push(...(await mapConcurrently(selected, 2, (step) => step.run())));
+  if (counts.some(({ failed }) => failed > 0)) break;
+}
+reportTotal(counts);

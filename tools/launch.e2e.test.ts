@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { run } from "./run.ts";
 import { root } from "./workspace.ts";
@@ -42,7 +43,7 @@ function startScript(script: string): {
 describe("the launcher", () => {
   it("passes arguments, stdin, stdout and the exit code through, and runs in the caller's directory", async () => {
     const ended = await run(process.execPath, [launcher, join(folder, "echo.mjs"), "a b", "$HOME", "--x=it's"], {
-      deadlineMs: 9_000,
+      deadlineMs: hangMs,
       env: { INIT_CWD: folder },
       input: "some input\n",
     });
@@ -60,7 +61,7 @@ describe("the launcher", () => {
     ["no heap flags on Windows, where it cannot re-execute itself", windows, []],
   ])("runs a script with %s", async (_, options, flags) => {
     const env = { NODE_OPTIONS: options };
-    const ended = await run(process.execPath, [launcher, join(folder, "flags.mjs")], { deadlineMs: 9_000, env });
+    const ended = await run(process.execPath, [launcher, join(folder, "flags.mjs")], { deadlineMs: hangMs, env });
     // The signal deduplication module is passed on in case the script re-executes itself.
     const all = [...flags, "--require", join(root, "tools/signals.cjs")];
     expect([ended.code, ended.stdout]).toEqual([0, `${JSON.stringify(all)}\n`]);

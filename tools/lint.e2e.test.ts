@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { run } from "./run.ts";
 import { root } from "./workspace.ts";
@@ -40,6 +41,15 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
     `import { defineMachine } from "@quorate/machine"; export const define: unknown = defineMachine;`,
     "no-restricted-imports",
   ],
+  ["packages/client/src/c.test.ts", `export { connect } from "node:net";`, "no-restricted-imports"],
+  ["packages/client/src/d.io.test.ts", `export { spawnNode } from "@quorate/harness";`, "no-restricted-imports"],
+  [
+    "packages/client/src/e.test.ts",
+    `import { vi } from "vitest"; await vi.waitFor(() => 1);`,
+    "no-restricted-properties",
+  ],
+  ["test/a.test.ts", `export { tmpdir } from "node:os";`, "no-restricted-imports"],
+  ["test/b.io.test.ts", `export { spawn } from "node:child_process";`, "no-restricted-imports"],
   ["protos/src/a.ts", `import "@quorate/client";`, "no-restricted-imports"],
   ["apps/demo/src/a.ts", `import "@quorate/replica";`, "no-restricted-imports"],
   ["packages/synod/src/g.ts", `export const now: number = Date.now();`, "no-restricted-globals"],
@@ -90,6 +100,8 @@ const allowed: readonly (readonly [file: string, source: string])[] = [
     `export { createHash } from "node:crypto"; import "../base/error.ts"; import "@quorate/protos/codecs";`,
   ],
   ["apps/node/src/net/tls/ok.ts", `import "../listener.ts"; import "../../base/log.ts";`],
+  ["packages/client/src/ok.io.test.ts", `import "node:net"; import "@quorate/harness/wait";`],
+  ["test/ok.e2e.test.ts", `import "node:net"; import "@quorate/harness";`],
   ["apps/node/src/ok.ts", `import "@quorate/store-level"; import "fastify";`],
 ];
 
@@ -104,7 +116,7 @@ beforeAll(async () => {
     mkdirSync(dirname(join(tree, file)), { recursive: true });
     writeFileSync(join(tree, file), `${source}\n`);
   }
-  const ended = await run(join(root, "node_modules/.bin/oxlint"), ["--format=json"], { cwd: tree, deadlineMs: 30_000 });
+  const ended = await run(join(root, "node_modules/.bin/oxlint"), ["--format=json"], { cwd: tree, deadlineMs: hangMs });
   const report: { diagnostics: { filename: string; code: string }[] } = JSON.parse(ended.stdout);
   for (const { filename, code } of report.diagnostics) found.set(filename, [...(found.get(filename) ?? []), code]);
 });

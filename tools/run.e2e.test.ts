@@ -1,5 +1,4 @@
-import { getPriority } from "node:os";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { run } from "./run.ts";
 
@@ -13,7 +12,7 @@ function isAlive(pid: number): boolean {
 
 describe("running a command", () => {
   it("returns its exit code, its combined output and its stdout", async () => {
-    const ended = await run("sh", ["-c", "cat; echo err >&2; exit 3"], { deadlineMs: 9_000, input: "in\n" });
+    const ended = await run("sh", ["-c", "cat; echo err >&2; exit 3"], { deadlineMs: hangMs, input: "in\n" });
     expect([ended.code, ended.stdout, ended.output.includes("err\n")]).toEqual([3, "in\n", true]);
   });
 
@@ -25,16 +24,11 @@ describe("running a command", () => {
   });
 
   it("does not wait for a descendant that left the process group and keeps the pipes open", async () => {
-    const ended = await run("sh", ["-c", "setsid sleep 8 & exit 5"], { deadlineMs: 9_000 });
-    expect(ended.code).toBe(5);
-  }, 6_000);
-
-  it("lowers its priority on request", async () => {
-    const ended = await run(process.execPath, ["-p", "os.getPriority()"], { deadlineMs: 30_000, niceness: 1 });
-    expect(Number(ended.stdout)).toBe(Math.min(getPriority() + 1, 19));
+    const ended = await run("sh", ["-c", "setsid sh -c 'sleep 600 & echo $!'; exit 5"], { deadlineMs: hangMs });
+    expect([ended.code, process.kill(Number(ended.stdout))]).toEqual([5, true]);
   });
 
   it("returns 127 if the command does not exist", async () => {
-    expect((await run("/nowhere/at-all", [], { deadlineMs: 9_000 })).code).toBe(127);
+    expect((await run("/nowhere/at-all", [], { deadlineMs: hangMs })).code).toBe(127);
   });
 });

@@ -1,6 +1,4 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { getPriority } from "node:os";
 import { root, readManifest } from "./workspace.ts";
 
 /** The result of a command: its exit code (124 on timeout), and its interleaved stdout and stderr. */
@@ -16,8 +14,6 @@ export interface RunOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly input?: string;
-  /** Lowers the CPU priority of the command and its descendants, like `nice -n`. */
-  readonly niceness?: number;
   /** Receives stdout and stderr as they are written. */
   readonly onOutput?: (text: string) => void;
 }
@@ -27,16 +23,13 @@ const running = new Set<ChildProcess>();
 /** Runs a command in a new process group and waits for it. Any process left in the group is then killed. */
 export function run(command: string, args: readonly string[], options: RunOptions): Promise<RunResult> {
   return new Promise((resolve) => {
-    const { niceness = 0 } = options;
-    const [program, argv] = niceness === 0 ? [command, args] : ["nice", ["-n", String(niceness), command, ...args]];
-    const child = spawn(program, argv, {
+    const child = spawn(command, args, {
       cwd: options.cwd ?? root,
       env: { ...process.env, NO_COLOR: "1", ...options.env },
       stdio: "pipe",
       detached: true,
     });
     running.add(child);
-    setSessionNiceness(child, getPriority() + niceness);
     let output = "";
     let stdout = "";
     let late = false;
@@ -85,18 +78,13 @@ export function runPnpm(args: readonly string[], options: RunOptions): Promise<R
   return run("npx", ["--prefer-offline", "--yes", pnpm, ...args], options);
 }
 
-/** Kills the process group of every running command. */
-export function killAll(): void {
-  for (const child of running) killGroup(child);
-}
-
-/** A detached child leads a new session. Linux shares the CPUs equally among sessions, whatever their processes' niceness. */
-function setSessionNiceness({ pid }: ChildProcess, niceness: number): void {
-  if (pid === undefined || niceness <= 0) return;
-  try {
-    writeFileSync(`/proc/${pid}/autogroup`, String(Math.min(niceness, 19)));
-  } catch {
-    // Without autogroups, the niceness of the process applies.
+/** Makes an interrupt end the running commands too. They have their own process groups, so they do not receive it. */
+export function killAllOnSignal(): void {
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+    process.on(signal, () => {
+      for (const child of running) killGroup(child);
+      process.exit(signal === "SIGINT" ? 130 : 143);
+    });
   }
 }
 

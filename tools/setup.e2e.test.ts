@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type RunResult, run } from "./run.ts";
 import { root } from "./workspace.ts";
@@ -13,7 +14,7 @@ async function runSetup(output: string, code: number): Promise<RunResult> {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "npx"), `#!/bin/sh\ncat <<'END'\n${output}END\nexit ${code}\n`, { mode: 0o755 });
   const env = { PATH: `${folder}:${process.env["PATH"] ?? ""}` };
-  return run(process.execPath, [join(root, "tools/setup.cjs")], { deadlineMs: 9_000, env });
+  return run(process.execPath, [join(root, "tools/setup.cjs")], { deadlineMs: hangMs, env });
 }
 
 describe("the setup script", () => {

@@ -11,7 +11,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -20,6 +20,9 @@ jobs:
           # The default looks for the pnpm of `packageManager`, which only npx installs, later.
           package-manager-cache: false
       - run: npm install --global npm@11
-      - uses: mamba-org/setup-micromamba@v2
-      # The long suite mounts small disks and installs system packages.
-      - run: sudo env "PATH=$PATH" bash .ci/run
+      - run: bash .ci/run
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: gate-reports
+          path: reports

@@ -9,7 +9,10 @@ permissions:
   id-token: write
 concurrency: release
 jobs:
+  full:
+    uses: ./.github/workflows/full.yml
   release:
+    needs: full
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
@@ -22,7 +25,7 @@ jobs:
           registry-url: https://registry.npmjs.org
           # The default looks for the pnpm of `packageManager`, which only npx installs, later.
           package-manager-cache: false
-      - run: npm test
+      - run: bash .ci/run
       # Version 2 of the action belongs to version 3 of the Changesets CLI.
       - uses: changesets/action@v2
         with:

@@ -1,13 +1,13 @@
-import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { hangMs } from "@quorate/harness/wait";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Example, importedPackages, readExamples, runExample } from "../../tools/checks/examples.ts";
-import { packAll } from "../../tools/pack/pack.ts";
 import { run } from "../../tools/run.ts";
 import { catalogVersion, publishedPackages, readManifest } from "../../tools/workspace.ts";
-import { removeInstallations } from "../support/installations.ts";
+import { installPackages, removeInstallations } from "../support/installations.ts";
 
 // Tests the published packages as a user gets them: packed, and installed by npm into an empty project, where the
 // examples run.
@@ -28,19 +28,7 @@ function thirdPartyPackages(all: readonly Example[]): readonly string[] {
     .map((name) => `${name}@${catalogVersion(name) ?? "latest"}`);
 }
 
-beforeAll(async () => {
-  const tarballFolder = join(folder, "tarballs");
-  mkdirSync(project);
-  mkdirSync(tarballFolder);
-  writeFileSync(join(project, "package.json"), JSON.stringify({ name: "stranger", private: true, type: "module" }));
-  const tarballs = await packAll(tarballFolder);
-  const installed = await run(
-    "npm",
-    ["install", "--prefer-offline", "--no-audit", "--no-fund", ...tarballs, ...thirdPartyPackages(examples)],
-    { cwd: project, deadlineMs: 150_000 },
-  );
-  expect(installed.code, installed.output).toBe(0);
-}, 200_000);
+beforeAll(() => installPackages(project, thirdPartyPackages(examples)));
 
 afterAll(() => removeInstallations(folder));
 
@@ -51,7 +39,7 @@ describe("the packages installed from their tarballs", () => {
     const code = `import * as all from ${JSON.stringify(name)}; process.stdout.write(String(Object.keys(all).length));`;
     const result = await run(process.execPath, ["--input-type=module", "--eval", code], {
       cwd: project,
-      deadlineMs: 30_000,
+      deadlineMs: hangMs,
     });
     expect(result.code, result.output).toBe(0);
     expect(Number(result.stdout)).toBeGreaterThan(0);
@@ -61,13 +49,13 @@ describe("the packages installed from their tarballs", () => {
     const code = `console.log(import.meta.resolve("@quorate/client"))`;
     const result = await run(process.execPath, ["--input-type=module", "--eval", code], {
       cwd: project,
-      deadlineMs: 30_000,
+      deadlineMs: hangMs,
     });
     expect(result.stdout).toContain(join(project, "node_modules/@quorate/client/dist/"));
   });
 
   it("print the version through the quorate binary", async () => {
-    const result = await run(join(binaries, "quorate"), ["version"], { cwd: project, deadlineMs: 30_000 });
+    const result = await run(join(binaries, "quorate"), ["version"], { cwd: project, deadlineMs: hangMs });
     expect(result.code, result.output).toBe(0);
     expect(result.stdout).toContain(readManifest("apps/node").version);
   });

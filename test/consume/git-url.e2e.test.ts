@@ -6,14 +6,12 @@ import { afterAll, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
 import { readPages } from "../docs/blocks.ts";
-import { removeInstallations } from "../support/installations.ts";
+import { installMs, removeInstallations } from "../support/installations.ts";
 
 // Installs the last commit of this clone from its git URL, with the machine's own Node instead of the pinned one.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-git-url-"));
 const systemPath = (process.env["PATH"] ?? "").split(delimiter).filter((path) => !path.startsWith(root));
-/** Installations get a third of the normal CPU share, so that they do not starve the tests that run beside them. */
-const lowPriority = { niceness: 5, deadlineMs: 1_800_000 };
 /** Only the global installation builds from scratch. The others would repeat the same build. */
 const buildCache = { TURBO_CACHE_DIR: join(root, ".turbo/cache") };
 
@@ -64,11 +62,11 @@ it.each([
     writeFileSync(join(cwd, "counter.ts"), counter);
     const env = { PATH: [join(cwd, binaries), ...systemPath].join(delimiter) };
     const settings = { ...cache, npm_config_prefer_offline: "true", npm_config_prefix: join(cwd, "global") };
-    const installed = await run("bash", ["-ec", install], { cwd, env: { ...env, ...settings }, ...lowPriority });
+    const installed = await run("bash", ["-ec", install], { cwd, env: { ...env, ...settings }, deadlineMs: installMs });
     expect(installed.code, installed.output).toBe(0);
     expect(existsSync(join(cwd, binaries, "node")), "the user's own node is not shadowed").toBe(false);
 
-    const used = await run("bash", ["-ec", useCluster], { cwd, env, deadlineMs: 90_000 });
+    const used = await run("bash", ["-ec", useCluster], { cwd, env, deadlineMs: installMs });
     expect(used.code, used.output).toBe(0);
     expect(used.stdout).toContain("greeting\nhello\n");
     expect(used.stdout).toContain("count 2");
@@ -79,7 +77,7 @@ it("the documented commands build the tarballs in a fresh clone", async () => {
   // Git names a clone after its source, which need not be called quorate.
   const script = documentedCommands("git clone").replace(/^git clone .*/, "$& quorate");
   const env = { PATH: systemPath.join(delimiter), ...buildCache };
-  const { code, output } = await run("bash", ["-ec", script], { cwd: folder, env, ...lowPriority });
+  const { code, output } = await run("bash", ["-ec", script], { cwd: folder, env, deadlineMs: installMs });
   expect(code, output).toBe(0);
   expect(readdirSync(join(folder, "quorate/packed"))).toEqual(
     expect.arrayContaining(["quorate-client.tgz", "quorate-node.tgz"]),

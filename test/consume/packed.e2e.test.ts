@@ -1,10 +1,11 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { runExample } from "../../tools/checks/examples.ts";
 import { run, runPnpm } from "../../tools/run.ts";
-import { removeInstallations } from "../support/installations.ts";
+import { installMs, removeInstallations } from "../support/installations.ts";
 
 // Tests the output of `npm run pack`, installed without anything else from this repository.
 
@@ -22,9 +23,9 @@ function createProject(name: string): string {
 
 beforeAll(async () => {
   const pack = ["tools/pack/whole.ts", join(folder, "packed"), "--branch", branch];
-  const made = await run(process.execPath, pack, { deadlineMs: 300_000 });
+  const made = await run(process.execPath, pack, { deadlineMs: installMs });
   expect(made.code, made.output).toBe(0);
-}, 310_000);
+});
 
 afterAll(async () => {
   await git("branch", "--delete", "--force", branch);
@@ -32,7 +33,7 @@ afterAll(async () => {
 });
 
 async function git(...args: readonly string[]): Promise<string> {
-  const { code, stdout, output } = await run("git", args, { deadlineMs: 20_000 });
+  const { code, stdout, output } = await run("git", args, { deadlineMs: hangMs });
   expect(code, output).toBe(0);
   return stdout;
 }
@@ -41,14 +42,14 @@ it("npm installs the CLI from a single tarball, with an empty home directory", a
   const [cwd, home] = [createProject("with-npm"), join(folder, "home")];
   mkdirSync(home);
   // Reuse the existing npm cache to avoid downloading packages again.
-  const cache = await run("npm", ["config", "get", "cache"], { deadlineMs: 20_000 });
+  const cache = await run("npm", ["config", "get", "cache"], { deadlineMs: hangMs });
   const installed = await run(
     "npm",
     ["install", "--prefer-offline", "--cache", cache.stdout.trim(), tarballPath("node")],
     {
       cwd,
       env: { HOME: home },
-      deadlineMs: 150_000,
+      deadlineMs: installMs,
     },
   );
   expect(installed.code, installed.output).toBe(0);
@@ -64,7 +65,7 @@ it("npm installs the CLI from a single tarball, with an empty home directory", a
   const result = await runExample({ language: "sh", code, place: "here" }, { cwd, binaries, nodeArguments: [] });
   expect(result.code, result.output).toBe(0);
   expect(result.stdout).toContain("greeting\nhello\n");
-}, 200_000);
+});
 
 it("npm run pack commits the built program to an installable branch, with its unpublished dependencies bundled", async () => {
   const manifest = JSON.parse(await git("show", `${branch}:package.json`)) as {
@@ -86,10 +87,10 @@ it("pnpm installs a library from a single tarball", async () => {
   const cwd = createProject("with-pnpm");
   const installed = await runPnpm(["add", "--prefer-offline", "--ignore-scripts", tarballPath("store-level")], {
     cwd,
-    deadlineMs: 150_000,
+    deadlineMs: installMs,
   });
   expect(installed.code, installed.output).toBe(0);
   const code = `import { openLevelStore } from "@quorate/store-level"; console.log(typeof openLevelStore);`;
-  const result = await run(process.execPath, ["--input-type=module", "--eval", code], { cwd, deadlineMs: 30_000 });
+  const result = await run(process.execPath, ["--input-type=module", "--eval", code], { cwd, deadlineMs: hangMs });
   expect(result.output).toBe("function\n");
-}, 200_000);
+});

@@ -5,7 +5,7 @@ import { run, runPnpm } from "../run.ts";
 
 // Regenerates the protobuf types and compares them with the committed ones.
 
-const options = { deadlineMs: 60_000 };
+const options = { deadlineMs: 600_000 };
 const fresh = mkdtempSync(join(tmpdir(), "quorate-generated-"));
 try {
   const generated = await runPnpm(["--filter=@quorate/protos", "run", "generate"], {

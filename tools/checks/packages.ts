@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { mapConcurrently } from "@quorate/primitives";
-import { packAll } from "../pack/pack.ts";
+import { packOnce } from "../pack/pack.ts";
 import { run } from "../run.ts";
 import { root } from "../workspace.ts";
 
 // Packs every published package and checks the tarballs as a consumer sees them: entry points, types, license, README.
 
-const options = { deadlineMs: 60_000 };
+const options = { deadlineMs: 600_000 };
 
 async function checkTarball(tarball: string): Promise<string> {
   const binPath = (name: string): string => join(root, "node_modules/.bin", name);
@@ -28,7 +28,7 @@ async function checkTarball(tarball: string): Promise<string> {
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-pack-"));
 try {
-  const tarballs = await packAll(folder);
+  const tarballs = await packOnce(folder);
   const found = await mapConcurrently(tarballs, 2, async (tarball) => {
     const text = await checkTarball(tarball);
     console.log(`${basename(tarball)}: ${text === "" ? "ok" : `\n${text}`}`);

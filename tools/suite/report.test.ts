@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { countTests, formatSlowestFiles } from "./test-run.ts";
-import { root } from "./workspace.ts";
+import { countTests, formatSlowestFiles } from "./report.ts";
+import { root } from "../workspace.ts";
 
 function reportJson(change: object): string {
   const good = {
@@ -61,6 +61,13 @@ describe("countTests", () => {
   it("counts a file that does not load as one failure", () => {
     const testResults = [{ name: "other.test.ts", status: "failed", assertionResults: [] }];
     expect(countTests(reportJson({ testResults, success: false }), 1).failed).toBe(1);
+  });
+
+  it("names a file whose tests passed but whose hook failed", () => {
+    const testResults = [
+      { name: "a.test.ts", status: "failed", message: "leak", assertionResults: [{ status: "passed" }] },
+    ];
+    expect(countTests(reportJson({ testResults, success: false }), 1).failures).toEqual(["a.test.ts (leak)"]);
   });
 
   it("counts one failure if the run crashed outside its tests, wrote no report or found no test", () => {

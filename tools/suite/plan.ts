@@ -1,0 +1,86 @@
+import { matchesGlob } from "node:path";
+import { findTestFiles, type Tier, tierOf } from "./tiers.ts";
+
+/** Test files that one vitest process runs: a stage of the gate, or a shard of the full suite. */
+export interface Group {
+  readonly name: string;
+  readonly suite: "gate" | "full";
+  /** How many files run at once. */
+  readonly workers: number | "100%";
+  readonly files: readonly string[];
+}
+
+interface Rule extends Omit<Group, "files"> {
+  readonly matches: (file: string) => boolean;
+}
+
+const inTier = (tier: Tier) => (file: string) => tierOf(file) === tier;
+const anyOf = (patterns: readonly string[]) => (file: string) => patterns.some((glob) => matchesGlob(file, glob));
+
+/** Tests with processes spend half their time waiting, so a shard runs two files at once by default. */
+function shard(name: string, patterns: readonly string[], workers = 2): Rule {
+  return { name, suite: "full", workers, matches: anyOf(patterns) };
+}
+
+const smokeFiles = [
+  "test/{features,server-bundle}.e2e.test.ts",
+  "test/released/{data,rolling}.e2e.test.ts",
+  "test/cluster/crash.e2e.test.ts",
+  "test/docs/coverage.e2e.test.ts",
+  "tools/lint.e2e.test.ts",
+  // These kill mutants.
+  "apps/node/src/{sandbox/runner,start/joining/restore}.e2e.test.ts",
+  "packages/store-level/src/{directory-monitor,records/page}.e2e.test.ts",
+];
+
+/** A file belongs to the first rule that matches it. The last rule matches every file, so none is left out. */
+const rules: readonly Rule[] = [
+  shard("timing", ["**/*.timing.*"], 1),
+  { name: "simulation", suite: "gate", workers: "100%", matches: anyOf(["test/simulation/gate/**"]) },
+  { name: "memory", suite: "gate", workers: "100%", matches: inTier("memory") },
+  { name: "io", suite: "gate", workers: "100%", matches: inTier("io") },
+  { name: "smoke", suite: "gate", workers: 1, matches: anyOf(smokeFiles) },
+  shard("node", ["apps/node/**"]),
+  shard("cluster-operations", ["test/cluster/{advice,witness}/**", "test/cluster/{autopilot,standby,pod}*"]),
+  shard("cluster-services", [
+    "test/cluster/{leases,machines}/**",
+    "test/cluster/{reload,transaction,watch,follow}*",
+    "test/{effects,log}/**",
+  ]),
+  shard("cluster-core", ["test/cluster/**"]),
+  shard("conformance", ["test/conformance/**"]),
+  shard("chaos", ["test/chaos/**"]),
+  shard("etcd", ["{apps,test}/etcd/**"]),
+  shard("released", ["test/released/**"]),
+  shard("browser", ["test/browser/**", "apps/visualizer/**"]),
+  shard("docs", ["test/docs/**", "tools/reference/**"]),
+  shard("install", ["test/consume/**"]),
+  // Each search uses all cores.
+  shard("seeds-replica", ["tools/simulate-seeds.*"], 1),
+  shard("seeds-clients", ["test/simulation/**"], 1),
+  shard("tools", ["tools/**", "test/mutants/**", "apps/{bench,demo}/**"]),
+  shard("packages", ["**"]),
+];
+
+/** Assigns each test file to exactly one group, and returns the groups of a suite. */
+export function planSuite(suite: Group["suite"], files: readonly string[] = findTestFiles()): Group[] {
+  const byRule = Map.groupBy(files, (file) => rules.find(({ matches }) => matches(file)));
+  return rules
+    .filter((rule) => rule.suite === suite)
+    .map((rule) => ({ name: rule.name, suite, workers: rule.workers, files: byRule.get(rule) ?? [] }));
+}
+
+/** The test files that `.ci/run` runs. */
+export function gateFiles(): string[] {
+  return planSuite("gate").flatMap(({ files }) => files);
+}
+
+/** Selects shards by name, or by area: `cluster` selects every `cluster-*`. Without names, selects all. */
+export function selectShards(shards: readonly Group[], names: readonly string[]): readonly Group[] {
+  const isIn = ({ name }: Group, area: string): boolean => `${name}-`.startsWith(`${area}-`);
+  const unknown = names.find((area) => !shards.some((one) => isIn(one, area)));
+  if (unknown !== undefined) {
+    throw new RangeError(`shard must be one of ${shards.map(({ name }) => name).join(", ")}, got "${unknown}"`);
+  }
+  return names.length === 0 ? shards : shards.filter((one) => names.some((area) => isIn(one, area)));
+}
