@@ -2,10 +2,10 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AutopilotStatus, Client } from "@quorate/client";
+import { noImpairment } from "@quorate/harness/network";
 import { eventually } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, expect, it, onTestFailed, onTestFinished } from "vitest";
-import { noImpairment } from "../chaos/network/fault.ts";
 import { SecureCluster, withinMs } from "./witness/secure-cluster.ts";
 import { startWorkload } from "./witness/workload.ts";
 import { collect } from "../support/collect.ts";

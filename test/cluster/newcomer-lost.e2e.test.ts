@@ -1,11 +1,10 @@
 import { connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
+import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { eventually } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
-import { Network } from "../chaos/network/network.ts";
-import { createSeededRandom } from "../chaos/random.ts";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "./support/cli.ts";
 import { fetchView } from "./support/raw.ts";
@@ -38,7 +37,7 @@ describe("a membership change that loses a joining node", () => {
   it.concurrent.each(cases)(
     "%s: completes with all data or aborts naming the node, if the node is %s at %s",
     async (change, loss, step) => {
-      const network = new Network(createSeededRandom(1), () => new Map());
+      const network = new Network();
       const settings = { flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] };
       const losing = withEmptyCluster(settings, async (cluster) => {
         const port = await freePort();
@@ -110,7 +109,7 @@ async function injectLoss(
       return async () => undefined;
     case "cut off": {
       // This network does not identify the source of a connection, so all connections to n4 share one link.
-      const link = network.link("stranger", "n4");
+      const link = network.link(Network.clients, "n4");
       link.set({ kind: "half-open" });
       return async () => link.heal();
     }

@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { type OpenNode, type OpenOptions, open } from "@quorate/node";
 import { expect, it, onTestFinished } from "vitest";
 import { createSeededRandom } from "../chaos/random.ts";
 import { cases } from "./cases.ts";
-import { startDelayingProxy } from "./delaying-proxy.ts";
 import { counter, valueBytesMax } from "./model.ts";
 import { findModelMismatches, drivers, whyUnsupported } from "./suite.ts";
 
@@ -14,11 +14,18 @@ import { findModelMismatches, drivers, whyUnsupported } from "./suite.ts";
 
 const random = createSeededRandom(Number(process.env["SEED"]));
 
-/** Starts a node whose peers connect through a proxy with the current one-way delay. */
-async function start(dir: string, delayMs: () => number, options: OpenOptions): Promise<OpenNode> {
+/** Starts a node whose peers connect through a proxy. */
+async function start(network: Network, folder: string, name: string, options: OpenOptions = {}): Promise<OpenNode> {
   const port = await freePort();
-  const urls = { listen: `http://127.0.0.1:${port}`, advertise: await startDelayingProxy(port, delayMs) };
-  const common = { dir, http: "http://127.0.0.1:0", machines: [counter], valueBytesMax, timeoutMs: 60_000 };
+  const urls = { listen: `http://127.0.0.1:${port}`, advertise: await network.openProxy(name, port) };
+  const common = {
+    name,
+    dir: join(folder, name),
+    http: "http://127.0.0.1:0",
+    machines: [counter],
+    valueBytesMax,
+    timeoutMs: 60_000,
+  };
   const node = await open({ ...common, ...urls, log: () => {}, ...options });
   onTestFinished(() => node.close());
   return node;
@@ -27,14 +34,19 @@ async function start(dir: string, delayMs: () => number, options: OpenOptions): 
 it("every interface conforms with round trips of up to 300 ms between the nodes", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  let roundTripsMs: readonly number[] = [];
-  const startNodeAt = (index: number, options: OpenOptions = {}) =>
-    start(join(folder, String(index)), () => (roundTripsMs[index] ?? 0) / 2, { name: `n${index + 1}`, ...options });
-  const joining = { join: [(await startNodeAt(0)).url] };
-  const cluster = { node: await startNodeAt(1, joining), observer: await startNodeAt(2, joining) };
+  const network = new Network();
+  onTestFinished(() => network.close());
+  const joining = { join: [(await start(network, folder, "n1")).url] };
+  const cluster = {
+    node: await start(network, folder, "n2", joining),
+    observer: await start(network, folder, "n3", joining),
+  };
   // The requests go to the second node, whose peers are both at the longest distance.
-  roundTripsMs = [300, random.between(0, 300), 300];
-  onTestFinished(() => void (roundTripsMs = []));
+  for (const [name, roundTripMs] of Object.entries({ n1: 300, n2: random.between(0, 300), n3: 300 })) {
+    // The nodes share this process, so the proxies cannot tell them from clients.
+    network.delay(Network.clients, name, roundTripMs / 2);
+  }
+  onTestFinished(() => network.heal());
   const found = drivers.map((driver) => {
     const sample = Object.values(cases).flatMap((group) =>
       random

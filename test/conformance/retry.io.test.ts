@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
+import { bothWays, startProxy } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { open } from "@quorate/node";
 import { expect, it, onTestFinished } from "vitest";
 import { readAttemptMs } from "../../packages/client/src/limits.ts";
 import { createSeededRandom } from "../chaos/random.ts";
 import { cases } from "./cases.ts";
-import { startDelayingProxy } from "./delaying-proxy.ts";
 import { cliDriver } from "./drivers/cli.ts";
 import { counter, valueBytesMax } from "./model.ts";
 import { findModelMismatches, whyUnsupported } from "./suite.ts";
@@ -17,15 +17,26 @@ import { findModelMismatches, whyUnsupported } from "./suite.ts";
 it("writes with an idempotency key conform when their first attempt times out", async () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
-  const port = await freePort();
+  const listen = `http://127.0.0.1:${await freePort()}`;
+  const { url: advertise, link, close } = await startProxy(listen);
+  onTestFinished(close);
   let delayed = 0;
-  const advertise = await startDelayingProxy(port, (bytes) => {
-    if (!bytes.includes("-once")) return 0;
+  const appliesTo = (bytes: Buffer): boolean => {
+    if (!bytes.includes("-once")) return false;
     delayed++;
-    return readAttemptMs + 100;
+    return true;
+  };
+  link.set(bothWays({ kind: "delay", delayMs: readAttemptMs + 100, appliesTo }));
+  const node = await open({
+    name: "n1",
+    dir,
+    listen,
+    advertise,
+    machines: [counter],
+    valueBytesMax,
+    timeoutMs: 60_000,
+    log: () => {},
   });
-  const listen = `http://127.0.0.1:${port}`;
-  const node = await open({ name: "n1", dir, listen, advertise, machines: [counter], valueBytesMax, log: () => {} });
   onTestFinished(() => node.close());
   const sample = createSeededRandom(Number(process.env["SEED"]))
     .shuffled(Object.values(cases).flat())

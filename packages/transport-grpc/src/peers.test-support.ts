@@ -1,6 +1,7 @@
-import { type AddressInfo, type Socket, type Server as TcpServer, createConnection, createServer } from "node:net";
+import { type AddressInfo, type Socket, type Server as TcpServer, createServer } from "node:net";
 import { Client, type Metadata, Server, credentials } from "@grpc/grpc-js";
 import type { ClientDuplexStream, ServerDuplexStream, sendUnaryData } from "@grpc/grpc-js";
+import { startProxy } from "@quorate/harness/network";
 import { exchangeMethod, overBytes } from "@quorate/protos/contract";
 import { type Frame, type Message, type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
@@ -120,41 +121,22 @@ export async function openSilentServer() {
  * `hold` also does so for new connections, and `release` resumes forwarding for connections opened afterwards.
  */
 export async function openTcpProxy(target: string) {
-  const sockets = new Set<Socket>();
-  const { hostname, port } = new URL(target);
-  let isHolding = false;
-  let held = 0;
-  const server = createServer((near) => {
-    near.on("error", () => undefined);
-    if (isHolding) {
-      held++;
-      return;
-    }
-    const far = createConnection(Number(port), hostname);
-    for (const socket of [near, far]) {
-      sockets.add(socket);
-      socket.on("error", () => undefined);
-    }
-    near.pipe(far).pipe(near);
-  });
-  const address = await listenTcp(server, sockets);
-  const freeze = (): void => {
-    for (const socket of sockets) {
-      socket.unpipe();
-      socket.pause();
-    }
-  };
+  const { url, link, close } = await startProxy(target);
+  cleanups.push(close);
+  let acceptedBefore = 0;
   return {
-    address,
-    freeze,
+    address: url,
+    freeze: () => link.freeze(),
     hold: (): void => {
-      isHolding = true;
-      freeze();
+      acceptedBefore = link.accepted;
+      link.freeze();
+      link.set({ kind: "half-open" });
     },
     /** The number of connections accepted since `hold`. */
-    held: () => held,
+    held: () => link.accepted - acceptedBefore,
     release: (): void => {
-      isHolding = false;
+      link.freeze();
+      link.heal();
     },
   };
 }

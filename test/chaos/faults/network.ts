@@ -1,5 +1,4 @@
-import { clients } from "../fleet/fleet.ts";
-import { type Fault, formatFault, type Impairment, noImpairment } from "../network/fault.ts";
+import { type Fault, formatFault, type Impairment, Network, noImpairment } from "@quorate/harness/network";
 import type { Random } from "../random.ts";
 import { type FaultOptions, sleepUnlessStopped } from "./processes.ts";
 
@@ -40,7 +39,7 @@ async function injectLinkFault(
   random: Random,
 ): Promise<void> {
   const [to = "", from = ""] = random.shuffled(members);
-  const source = random.chance(0.2) ? clients : from;
+  const source = random.chance(0.2) ? Network.clients : from;
   const link = fleet.network.link(source, to);
   if (link.fault !== undefined) return;
   const fault = randomFault(random);

@@ -4,9 +4,9 @@ import { getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { machineFiles } from "@quorate/demo";
 import type { Exit } from "@quorate/harness";
+import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { withTimeout } from "@quorate/harness/wait";
-import { Network } from "../network/network.ts";
 import type { Random } from "../random.ts";
 import { type Disk, createSizeLimitedDisk, mountSmallDisk } from "./disk.ts";
 import { Slot, type UnexpectedExit } from "./slot.ts";
@@ -20,9 +20,6 @@ export interface FleetOptions {
   /** State machine files in addition to the demo's. */
   readonly machines?: readonly string[];
 }
-
-/** The source name under which the proxies group connections that do not come from nodes. */
-export const clients = "clients";
 
 const START_MS = 30_000;
 const NODE_FLAGS = ["--request-timeout", "2s", "--reconfig-timeout", "4s", "--log-level", "info"];
@@ -66,7 +63,7 @@ export class Fleet {
     const slots: Slot[] = [];
     const namesByPid = (): ReadonlyMap<number, string> =>
       new Map(slots.flatMap(({ pid, name }) => (pid === undefined ? [] : [[pid, name] as const])));
-    const network = new Network(random.fork(), namesByPid, clients);
+    const network = new Network({ random: () => random.nextFloat(), namesByPid });
     const unexpectedExits: UnexpectedExit[] = [];
     const flags = [...NODE_FLAGS, ...[...machineFiles, ...machines].flatMap((file) => ["--machines", file])];
     const onEnd = (slot: Slot, exit: Exit): void => classifyExit(slot, exit, unexpectedExits, note);

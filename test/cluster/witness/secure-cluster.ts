@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
 import { machineFiles } from "@quorate/demo";
 import { type Cluster, type NodeProcess, createCluster } from "@quorate/harness";
+import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { withTimeout, eventually } from "@quorate/harness/wait";
 import { reminderFile } from "../../chaos/load/services.ts";
-import { Network } from "../../chaos/network/network.ts";
 import { type Random, readSeed, createSeededRandom } from "../../chaos/random.ts";
 import { addAdministrator } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
@@ -30,7 +30,7 @@ export class SecureCluster {
     this.cluster = cluster;
     const namesByPid = () =>
       new Map([...this.#processes].flatMap(([name, { pid }]) => (pid ? [[pid, name] as const] : [])));
-    this.network = new Network(this.random.fork(), namesByPid);
+    this.network = new Network({ namesByPid });
   }
 
   /** With `proxies`, peers reach each other through proxies, so that {@link isolate} works. Clients never use them. */

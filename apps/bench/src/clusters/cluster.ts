@@ -1,4 +1,4 @@
-import type { PeerProxies } from "../relays/peer-proxies.ts";
+import type { Network } from "@quorate/harness/network";
 
 /** The systems that are compared. */
 export type System = "quorate" | "etcd";
@@ -6,7 +6,7 @@ export type System = "quorate" | "etcd";
 export interface ClusterOptions {
   readonly members: number;
   /** Routes peer traffic through these proxies. By default the nodes connect directly. */
-  readonly proxies?: PeerProxies;
+  readonly proxies?: Network;
 }
 
 /** One node process of a cluster under test. */

@@ -1,9 +1,9 @@
 import type { ChildProcess } from "node:child_process";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { withTimeout } from "@quorate/harness/wait";
-import type { PeerProxies } from "../relays/peer-proxies.ts";
 import { connectEtcd, etcd, type StatusResponse } from "../etcd/api.ts";
 import { killAndWait, createTempDir, removeTempDir, spawnChild } from "./cleanup.ts";
 import type { StoreCluster, StoreNode, ClusterOptions } from "./cluster.ts";
@@ -51,7 +51,7 @@ export async function startEtcd({ members, proxies }: ClusterOptions): Promise<S
 
 type EtcdNode = StoreNode & { readonly child: ChildProcess; log(): string };
 
-async function allocateNodeConfig(name: string, proxies: PeerProxies | undefined): Promise<NodeConfig> {
+async function allocateNodeConfig(name: string, proxies: Network | undefined): Promise<NodeConfig> {
   const peerPort = await freePort();
   const listenPeerUrl = `http://127.0.0.1:${peerPort}`;
   return {

@@ -1,5 +1,6 @@
 import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Network } from "@quorate/harness/network";
 import type { StoreCluster } from "../clusters/cluster.ts";
 import { measureUsage, type Usage } from "../clusters/counters.ts";
 import { startEtcd } from "../clusters/etcd.ts";
@@ -8,7 +9,6 @@ import { startQuorate } from "../clusters/quorate.ts";
 import type { DriverOptions } from "../generators/driver.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Keys } from "../generators/load.ts";
-import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
 import { VALUE_BYTES } from "../workloads/cell.ts";
 import { reportToMetrics, usagePerOperation } from "../workloads/contenders.ts";
@@ -33,7 +33,7 @@ export interface Deployment<Cell = Workload> {
 const PRELOAD = { what: "put", valueBytes: VALUE_BYTES, inFlight: 128, withinMs: 120_000 } as const;
 
 export async function deploy(system: ComparedSystem, environment: Environment): Promise<Deployment> {
-  const proxies = environment === "distant" ? createPeerProxies() : undefined;
+  const proxies = environment === "distant" ? new Network() : undefined;
   const cluster = await startCluster(system, environment, proxies).catch((error: unknown) => {
     proxies?.[Symbol.dispose]();
     throw error;
@@ -81,7 +81,7 @@ export async function deploy(system: ComparedSystem, environment: Environment): 
 function startCluster(
   { build, gatewayScript }: ComparedSystem,
   environment: Environment,
-  proxies: PeerProxies | undefined,
+  proxies: Network | undefined,
 ): Promise<StoreCluster> {
   const options = { members: 3, ...(proxies && { proxies }) };
   if (gatewayScript !== undefined) return startGateways(gatewayScript, options);

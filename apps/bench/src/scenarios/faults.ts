@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { Network } from "@quorate/harness/network";
 import { unreachable } from "../unreachable.ts";
 import { getNodeByName, type StoreCluster, type StoreNode, type System } from "../clusters/cluster.ts";
 import { startEtcd } from "../clusters/etcd.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
-import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
 import { type Cell, installedSystems, recordInterleaved, VALUE_BYTES } from "../workloads/cell.ts";
 import { countErrors } from "../samples/statistics.ts";
@@ -39,7 +39,7 @@ export function faultsCell(): Cell {
 }
 
 async function measureSample(system: System, repetition: number): Promise<Sample> {
-  using proxies = createPeerProxies();
+  using proxies = new Network();
   const options = { members: MEMBERS, proxies };
   await using cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
   const metrics: Record<string, number> = {};
@@ -93,7 +93,7 @@ async function runLoadWithFault(
   return report;
 }
 
-async function injectFault(fault: Fault, victim: StoreNode, proxies: PeerProxies): Promise<void> {
+async function injectFault(fault: Fault, victim: StoreNode, proxies: Network): Promise<void> {
   switch (fault) {
     case "calm":
       return;
@@ -108,7 +108,7 @@ async function injectFault(fault: Fault, victim: StoreNode, proxies: PeerProxies
   }
 }
 
-async function healFault(fault: Fault, victim: StoreNode, proxies: PeerProxies): Promise<void> {
+async function healFault(fault: Fault, victim: StoreNode, proxies: Network): Promise<void> {
   if (fault === "pause") victim.resume();
   if (fault === "isolate") proxies.heal();
   if (fault === "pause" || fault === "isolate") await sleep(HEAL_MS);

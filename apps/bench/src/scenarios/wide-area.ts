@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { Network } from "@quorate/harness/network";
 import type { StoreCluster, System } from "../clusters/cluster.ts";
 import { startEtcd } from "../clusters/etcd.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Load } from "../generators/load.ts";
 import { decodeLatencies } from "../generators/recorder.ts";
-import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
 import { type Cell, installedSystems, recordInterleaved, VALUE_BYTES } from "../workloads/cell.ts";
 
@@ -45,7 +45,7 @@ export function wideAreaCell(): Cell {
 }
 
 async function measureSample(system: System, repetition: number, log: (line: string) => void): Promise<Sample> {
-  using proxies = createPeerProxies();
+  using proxies = new Network();
   const options = { members: regions.length, proxies };
   await using cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
   applyRegionDelays(cluster, proxies);
@@ -60,7 +60,7 @@ async function measureSample(system: System, repetition: number, log: (line: str
   };
 }
 
-function applyRegionDelays({ nodes }: StoreCluster, proxies: PeerProxies): void {
+function applyRegionDelays({ nodes }: StoreCluster, proxies: Network): void {
   const nodeNameInRegion = (region: Region): string => nodes[regions.indexOf(region)]?.name ?? "";
   for (const [one, other, ms] of roundTrips) proxies.delay(nodeNameInRegion(one), nodeNameInRegion(other), ms / 2);
 }

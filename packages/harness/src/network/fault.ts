@@ -1,8 +1,14 @@
 /** What happens to the bytes of one direction of a connection. */
 export type Impairment =
   | { readonly kind: "none" }
-  /** Bytes are delayed but stay in order. */
-  | { readonly kind: "delay"; readonly delayMs: number; readonly jitterMs: number }
+  /** Bytes are delayed but stay in order. A delay without jitter is accurate to 0.1 ms. */
+  | {
+      readonly kind: "delay";
+      readonly delayMs: number;
+      readonly jitterMs?: number;
+      /** Selects the chunks to delay. Default: all. */
+      readonly appliesTo?: (bytes: Buffer) => boolean;
+    }
   | { readonly kind: "throttle"; readonly bytesPerSecond: number }
   /** Bytes are held until the fault ends, as in an outage shorter than the TCP timeout. */
   | { readonly kind: "hold" }
@@ -23,7 +29,12 @@ export type Fault =
 /** No impairment. */
 export const noImpairment: Impairment = { kind: "none" };
 
-/** Describes a fault for the run's fault log. */
+/** The fault that impairs both directions alike. */
+export function bothWays(impairment: Impairment): Fault {
+  return { kind: "impair", there: impairment, back: impairment };
+}
+
+/** Describes a fault for a log. */
 export function formatFault(fault: Fault): string {
   switch (fault.kind) {
     case "impair":
@@ -44,7 +55,7 @@ function formatImpairment(impairment: Impairment, direction: string): string {
     case "none":
       return "";
     case "delay":
-      return `${Math.round(impairment.delayMs)}+${Math.round(impairment.jitterMs)} ms late ${direction}`;
+      return `${Math.round(impairment.delayMs)}+${Math.round(impairment.jitterMs ?? 0)} ms late ${direction}`;
     case "throttle":
       return `${Math.round(impairment.bytesPerSecond / 1_000)} kB/s ${direction}`;
     case "hold":

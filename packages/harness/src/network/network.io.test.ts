@@ -1,16 +1,12 @@
-// @isolated: uses the state of the process
-import { createServer, connect, type Server, type Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "@quorate/harness/wait";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createSeededRandom } from "../random.ts";
+import { eventually } from "../wait.ts";
 import { type Fault, type Impairment, noImpairment } from "./fault.ts";
 import type { Link } from "./link.ts";
 import { Network } from "./network.ts";
 import { findSocketInode, OwnerResolver } from "./owner.ts";
 
-/** Long enough for bytes to arrive over loopback if they were forwarded. */
-const SILENCE_MS = 100;
 const drop: Impairment = { kind: "drop" };
 const hold: Impairment = { kind: "hold" };
 
@@ -37,10 +33,7 @@ class Endpoint {
   }
 
   async waitForText(text: string): Promise<void> {
-    await eventually(`hearing ${JSON.stringify(text)}`, () => {
-      if (this.text() !== text) throw new Error(`heard ${JSON.stringify(this.text())}`);
-      return true;
-    });
+    await eventually(() => expect(this.text()).toBe(text));
   }
 
   async expectReset(): Promise<void> {
@@ -53,13 +46,15 @@ let network: Network;
 let server: Server;
 let accepted: Endpoint[];
 let url: URL;
+let namesByPid: Map<number, string>;
 
 beforeEach(async () => {
   accepted = [];
   server = createServer({ allowHalfOpen: true }, (socket) => accepted.push(new Endpoint(socket)));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  network = new Network(createSeededRandom(1), () => new Map([[process.pid, "a"]]));
-  url = new URL(await network.openProxy("b", (server.address() as { readonly port: number }).port));
+  namesByPid = new Map([[process.pid, "a"]]);
+  network = new Network({ namesByPid: () => namesByPid });
+  url = new URL(await network.openProxy("b", (server.address() as AddressInfo).port));
 });
 
 afterEach(async () => {
@@ -92,22 +87,32 @@ async function openConnection(): Promise<{ readonly near: Endpoint; readonly far
   return { near, far };
 }
 
+/** Makes round trips through another proxy, during which earlier bytes would arrive if they were forwarded. */
 async function waitForSilence(): Promise<void> {
-  await sleep(SILENCE_MS);
+  const echo = createServer((socket) => socket.on("error", () => undefined).pipe(socket));
+  await once(echo.listen(0, "127.0.0.1"), "listening");
+  const { port } = new URL(await network.openProxy("echo", (echo.address() as AddressInfo).port));
+  const socket = connect(Number(port), "127.0.0.1");
+  for (let count = 0; count < 5; count++) {
+    socket.write("ping");
+    await once(socket, "data");
+  }
+  socket.destroy();
+  echo.close();
 }
 
-describe("chaos network link", () => {
+describe("Link", () => {
   it("forwards data and half-closes in both directions, and is selected by the connecting process", async () => {
     const { near, far } = await openConnection();
     expect(link().connections).toBe(1);
     expect(network.link("somebody else", "b").connections).toBe(0);
     near.socket.end("bye");
     await far.waitForText("abye");
-    await eventually("the end", () => far.ended || undefined);
+    await eventually("the end", () => far.ended);
     far.socket.end("so long");
     await near.waitForText("bso long");
-    await eventually("the other end", () => near.ended || undefined);
-    await eventually("the link to be free", () => link().connections === 0 || undefined);
+    await eventually("the other end", () => near.ended);
+    await eventually("the link to be free", () => link().connections === 0);
   });
 
   it("forwards megabytes unchanged to a slow reader", async () => {
@@ -117,7 +122,7 @@ describe("chaos network link", () => {
     near.socket.write(sent);
     await waitForSilence();
     far.socket.resume();
-    await eventually("all bytes", () => far.text().length === sent.length + 1 || undefined);
+    await eventually("all bytes", () => far.text().length === sent.length + 1);
     expect(far.text().slice(1) === sent.toString()).toBe(true);
   });
 
@@ -140,7 +145,7 @@ describe("chaos network link", () => {
     link().set(impair({ kind: "throttle", bytesPerSecond: 10_000 }, noImpairment));
     const sentAt = performance.now();
     near.socket.write(Buffer.alloc(3_000, "x"));
-    await eventually("all bytes", () => far.text().length === 3_001 || undefined);
+    await eventually("all bytes", () => far.text().length === 3_001);
     expect(performance.now() - sentAt).toBeGreaterThan(280);
   });
 
@@ -184,7 +189,7 @@ describe("chaos network link", () => {
     const { near: before, far } = await openConnection();
     link().set({ kind: "half-open" });
     const near = dial();
-    await eventually("the connection", () => near.socket.readyState === "open" || undefined);
+    await eventually("the connection", () => near.socket.readyState === "open");
     near.socket.write("hello?");
     before.socket.write("you?");
     await waitForSilence();
@@ -220,11 +225,59 @@ describe("chaos network link", () => {
     await openConnection();
   });
 
+  it("keeps frozen connections open and silent after healing, and forwards new ones", async () => {
+    const { near, far } = await openConnection();
+    link().freeze();
+    near.socket.write("lost");
+    link().heal();
+    await openConnection();
+    far.socket.resetAndDestroy();
+    await waitForSilence();
+    expect([far.text(), near.ended, near.error]).toEqual(["a", false, undefined]);
+  });
+
   it("is not affected by a fault on another link", async () => {
     const { near, far } = await openConnection();
     network.link("somebody else", "b").set({ kind: "refuse" });
     near.socket.write("still here");
     await far.waitForText("astill here");
+  });
+});
+
+describe("Network", () => {
+  it("does not delay or drop traffic from a process that is not a node", async () => {
+    namesByPid = new Map([[process.ppid, "a"]]);
+    network.delay("a", "b", 1_000_000);
+    await openConnection();
+    network.isolate("b");
+    await openConnection();
+    expect(network.link(Network.clients, "b").connections).toBe(2);
+  });
+
+  it("delays traffic between two nodes in both directions", async () => {
+    const { near, far } = await openConnection();
+    network.delay("b", "a", 40);
+    for (const [from, to] of [
+      [near, far],
+      [far, near],
+      [near, far],
+    ] as const) {
+      const sentAt = performance.now();
+      from.socket.write("ping");
+      await once(to.socket, "data");
+      expect(performance.now() - sentAt).toBeGreaterThanOrEqual(40);
+    }
+  });
+
+  it("silently drops the traffic of an isolated node, and resets its connections when the partition heals", async () => {
+    const { near, far } = await openConnection();
+    network.isolate("b");
+    for (const { socket } of [near, far]) socket.write("lost");
+    await waitForSilence();
+    network.heal();
+    await Promise.all([near.expectReset(), far.expectReset()]);
+    expect([near.text(), far.text()]).toEqual(["b", "a"]);
+    await openConnection();
   });
 });
 

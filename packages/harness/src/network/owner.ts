@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
 /** The process that owns a connection; undefined for an unknown process, or `gone` if the connection is closed. */
-export type Owner = number | "gone" | undefined;
+type Owner = number | "gone" | undefined;
 
 interface Lookup {
   readonly port: number;
@@ -50,7 +50,11 @@ export class OwnerResolver {
   }
 
   #findOwners(lookups: readonly Lookup[]): readonly Owner[] {
-    const table = readFileSync("/proc/net/tcp", "latin1");
+    let table = readFileSync("/proc/net/tcp", "latin1");
+    // The table is not a snapshot: a read can skip a row while other sockets close.
+    if (lookups.some(({ port, toPort }) => findSocketInode(table, port, toPort) === undefined)) {
+      table += readFileSync("/proc/net/tcp", "latin1");
+    }
     const sockets = lookups.map(({ port, toPort }) => {
       const inode = findSocketInode(table, port, toPort) ?? "0";
       return inode === "0" ? "gone" : `socket:[${inode}]`;

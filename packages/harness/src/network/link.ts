@@ -1,15 +1,16 @@
 import { connect, type Socket } from "node:net";
-import type { Random } from "../random.ts";
-import { type Fault, type Impairment, noImpairment } from "./fault.ts";
+import { bothWays, type Fault, type Impairment, noImpairment } from "./fault.ts";
 import { Pipe } from "./pipe.ts";
 
 /** All connections from one source (a node or the clients) to one node, and their current fault. */
 export class Link {
-  readonly #random: Random;
+  /** The number of connections so far, including closed ones. */
+  accepted = 0;
+  readonly #random: () => number;
   readonly #connections = new Set<Connection>();
   #fault: Fault | undefined;
 
-  constructor(random: Random) {
+  constructor(random: () => number) {
     this.#random = random;
   }
 
@@ -34,9 +35,15 @@ export class Link {
     for (const connection of this.#connections) connection.heal();
   }
 
+  /** Silences the existing connections permanently without closing them, as when a firewall forgets their state. */
+  freeze(): void {
+    for (const connection of this.#connections) connection.freeze();
+  }
+
   /** Takes over a connection that was just accepted. */
   accept(inbound: Socket, port: number): void {
     const connection = new Connection(inbound, port, this.#random, () => this.#connections.delete(connection));
+    this.accepted++;
     this.#connections.add(connection);
     if (this.#fault !== undefined) connection.applyFault(this.#fault);
     if (this.#fault?.kind !== "half-open" && this.#fault?.kind !== "refuse") connection.open();
@@ -51,14 +58,15 @@ export class Link {
 class Connection {
   readonly #inbound: Socket;
   readonly #port: number;
-  readonly #random: Random;
+  readonly #random: () => number;
   readonly #onEnd: () => void;
   #outbound: Socket | undefined;
   #there: Pipe | undefined;
   #back: Pipe | undefined;
   #fault: Fault | undefined;
+  #isFrozen = false;
 
-  constructor(inbound: Socket, port: number, random: Random, onEnd: () => void) {
+  constructor(inbound: Socket, port: number, random: () => number, onEnd: () => void) {
     this.#inbound = inbound;
     this.#port = port;
     this.#random = random;
@@ -71,7 +79,9 @@ class Connection {
   open(): void {
     const outbound = connect({ port: this.#port, host: "127.0.0.1", allowHalfOpen: true, noDelay: true });
     this.#outbound = outbound;
-    outbound.on("error", () => this.#inbound.resetAndDestroy());
+    outbound.on("error", () => {
+      if (!this.#isFrozen) resetSocket(this.#inbound);
+    });
     outbound.on("close", () => this.#propagateClose(this.#inbound));
     this.#there = new Pipe(this.#inbound, outbound, this.#random);
     this.#back = new Pipe(outbound, this.#inbound, this.#random);
@@ -80,7 +90,13 @@ class Connection {
     this.#inbound.resume();
   }
 
+  freeze(): void {
+    this.applyFault(bothWays({ kind: "hold" }));
+    this.#isFrozen = true;
+  }
+
   applyFault(fault: Fault): void {
+    if (this.#isFrozen) return;
     this.#fault = fault;
     switch (fault.kind) {
       case "impair":
@@ -98,6 +114,7 @@ class Connection {
   }
 
   heal(): void {
+    if (this.#isFrozen) return;
     this.#fault = undefined;
     const isAlive = this.#outbound !== undefined && !this.#inbound.destroyed && !this.#outbound.destroyed;
     if (!isAlive || this.#there?.lossy || this.#back?.lossy) {
@@ -110,8 +127,8 @@ class Connection {
 
   /** Resets the connection so that both sides see an error, whatever their state. */
   reset(): void {
-    this.#inbound.resetAndDestroy();
-    this.#outbound?.resetAndDestroy();
+    resetSocket(this.#inbound);
+    resetSocket(this.#outbound);
     this.#propagateClose(undefined);
   }
 
@@ -126,9 +143,16 @@ class Connection {
     if (isLost && other !== undefined && !other.destroyed) return;
     this.#there?.close();
     this.#back?.close();
-    if (other !== undefined && !other.destroyed) other.resetAndDestroy();
+    resetSocket(other);
     this.#onEnd();
   }
+}
+
+function resetSocket(socket: Socket | undefined): void {
+  if (socket === undefined || socket.destroyed) return;
+  // libuv cannot reset a socket whose shutdown is in progress.
+  if (socket.writableEnded && !socket.writableFinished) socket.destroy();
+  else socket.resetAndDestroy();
 }
 
 function blocksTraffic({ there, back }: { readonly there: Impairment; readonly back: Impairment }): boolean {

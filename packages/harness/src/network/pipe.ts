@@ -1,5 +1,4 @@
 import type { Socket } from "node:net";
-import type { Random } from "../random.ts";
 import { type Impairment, noImpairment } from "./fault.ts";
 
 interface Chunk {
@@ -10,21 +9,29 @@ interface Chunk {
 
 /** The number of buffered bytes at which a pipe pauses its source. */
 const WAITING_BYTES_MAX = 1024 * 1024;
+/** The limit during a delay. It exceeds the bytes in flight, so that a delay does not limit the bandwidth. */
+const DELAYED_BYTES_MAX = 16 * WAITING_BYTES_MAX;
+/** A timer may fire this late, so the rest of an exact delay is polled on each turn of the event loop. */
+const TIMER_SLACK_MS = 2;
+/** How long to sleep between those polls. Spinning would take a CPU from the nodes under test. */
+const POLL_MS = 0.1;
+/** Never notified, so that `Atomics.wait` on it is a plain sleep. */
+const SLEEP_CELL = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
 /** One direction of a connection. Forwards bytes from one socket to another, subject to its impairment. */
 export class Pipe {
   readonly #from: Socket;
   readonly #to: Socket;
-  readonly #random: Random;
+  readonly #random: () => number;
   readonly #waiting: Chunk[] = [];
   #impairment: Impairment = noImpairment;
   #waitingBytes = 0;
   #lastDueAt = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Disposable | undefined;
   #resetAfter: { bytes: number; readonly reset: () => void } | undefined;
   #lossy = false;
 
-  constructor(from: Socket, to: Socket, random: Random) {
+  constructor(from: Socket, to: Socket, random: () => number) {
     this.#from = from;
     this.#to = to;
     this.#random = random;
@@ -54,7 +61,7 @@ export class Pipe {
   }
 
   close(): void {
-    clearTimeout(this.#timer);
+    this.#timer?.[Symbol.dispose]();
     this.#waiting.length = 0;
   }
 
@@ -76,20 +83,28 @@ export class Pipe {
       this.#lossy = true;
       return;
     }
-    const dueAt = Math.max(this.#lastDueAt, performance.now() + this.#delayMs(bytes?.length ?? 0));
+    const dueAt = Math.max(this.#lastDueAt, performance.now() + this.#delayMs(bytes));
     this.#lastDueAt = dueAt;
     this.#waiting.push({ bytes, dueAt });
     this.#waitingBytes += bytes?.length ?? 0;
-    if (this.#waitingBytes > WAITING_BYTES_MAX) this.#from.pause();
-    this.#forwardQueued();
+    if (this.#isFull()) this.#from.pause();
+    // Otherwise an earlier chunk is waiting for its timer, for `drain`, or for the end of a hold.
+    if (this.#waiting.length === 1) this.#forwardQueued();
   }
 
-  #delayMs(length: number): number {
+  #isFull(): boolean {
+    return this.#waitingBytes > (this.#impairment.kind === "delay" ? DELAYED_BYTES_MAX : WAITING_BYTES_MAX);
+  }
+
+  #delayMs(bytes: Buffer = Buffer.alloc(0)): number {
     switch (this.#impairment.kind) {
       case "delay":
-        return this.#impairment.delayMs + this.#random.nextFloat() * this.#impairment.jitterMs;
+        if (this.#impairment.appliesTo?.(bytes) === false) return 0;
+        return this.#impairment.delayMs + this.#random() * (this.#impairment.jitterMs ?? 0);
       case "throttle":
-        return Math.max(0, this.#lastDueAt - performance.now()) + (length / this.#impairment.bytesPerSecond) * 1_000;
+        return (
+          Math.max(0, this.#lastDueAt - performance.now()) + (bytes.length / this.#impairment.bytesPerSecond) * 1_000
+        );
       case "none":
       case "hold":
       case "drop":
@@ -97,14 +112,23 @@ export class Pipe {
     }
   }
 
+  #forwardAfter(ms: number): Disposable {
+    const slackMs = this.#impairment.kind === "delay" && this.#impairment.jitterMs === undefined ? TIMER_SLACK_MS : 0;
+    if (ms > slackMs) return setTimeout(() => this.#forwardQueued(), ms - slackMs);
+    return setImmediate(() => {
+      Atomics.wait(SLEEP_CELL, 0, 0, POLL_MS);
+      this.#forwardQueued();
+    });
+  }
+
   #forwardQueued(): void {
-    clearTimeout(this.#timer);
+    this.#timer?.[Symbol.dispose]();
     while (this.#impairment.kind !== "hold" && !this.#to.writableNeedDrain) {
       const [next] = this.#waiting;
       if (next === undefined) break;
       const earlyMs = this.#impairment.kind === "none" ? 0 : next.dueAt - performance.now();
       if (earlyMs > 0) {
-        this.#timer = setTimeout(() => this.#forwardQueued(), earlyMs);
+        this.#timer = this.#forwardAfter(earlyMs);
         return;
       }
       this.#waiting.shift();
@@ -112,6 +136,6 @@ export class Pipe {
       if (next.bytes === undefined) this.#to.end();
       else this.#to.write(next.bytes);
     }
-    if (this.#waitingBytes <= WAITING_BYTES_MAX && this.#from.isPaused()) this.#from.resume();
+    if (!this.#isFull() && this.#from.isPaused()) this.#from.resume();
   }
 }

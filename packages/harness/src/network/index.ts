@@ -1,0 +1,2 @@
+export { bothWays, type Fault, formatFault, type Impairment, noImpairment } from "./fault.ts";
+export { Network, startProxy } from "./network.ts";
