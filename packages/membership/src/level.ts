@@ -1,6 +1,7 @@
 /**
  * The newest format level that this release reads and writes (R26). The level increases whenever stored data changes in
- * a way that an older release would reject or misread. Release 0.1.0 writes level 1.
+ * a way that an older release would reject or misread. Levels up to 5 (release 0.4.0) are closed: new formats share
+ * level 6 until the next release.
  */
 export const newestLevel = 5;
 
