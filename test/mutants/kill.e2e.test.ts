@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { killMutant } from "./kill.ts";
+import { MutantRunner, searchSeed } from "./kill.ts";
+import { bySimulator } from "./mutant.ts";
 import { mutantNamed } from "./registry/index.ts";
 
 /** A sample of mutants that are detected quickly, covering each kind of check. `npm run mutants` runs all of them. */
@@ -15,6 +16,8 @@ const quick = [
 ].map(mutantNamed);
 
 describe("mutation testing", () => {
+  const runner = new MutantRunner(quick);
+
   it("throws if the test that should kill a mutant does not pass without it", async () => {
     const mutant = mutantNamed("birth-not-kept");
     const killer = {
@@ -22,10 +25,17 @@ describe("mutation testing", () => {
       file: "packages/replica/src/operations/operation.test.ts",
       test: "no such test",
     } as const;
-    await expect(killMutant({ ...mutant, killer })).rejects.toThrow("do not pass without it");
+    await expect(runner.kill({ ...mutant, killer })).rejects.toThrow("do not pass without it");
   });
 
   it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kills the mutant %s", async (_, mutant) => {
-    expect(await killMutant(mutant)).toMatchObject({ killed: true });
+    expect(await runner.kill(mutant)).toBeDefined();
+  });
+
+  it("reports a survivor if the pinned seed is stale, and finds a seed that kills it", async () => {
+    const mutant = mutantNamed("floor-not-raised");
+    const stale = { ...mutant, killer: bySimulator(1) };
+    expect(await new MutantRunner([stale]).kill(stale)).toBeUndefined();
+    expect(await searchSeed(stale, 100)).toMatchObject({ check: mutant.killer });
   });
 });

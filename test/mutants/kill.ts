@@ -1,97 +1,102 @@
-import { spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { KillResult } from "./hunt.ts";
-import type { Mutant } from "./mutant.ts";
+import { isDeepStrictEqual } from "node:util";
+import { type Check, type Finding, processTimeoutMs, runChecks, seedRange } from "../simulation/checks.ts";
+import type { Mutant, TestKiller } from "./mutant.ts";
 import { mutantVariable } from "./rewriting.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const preload = fileURLToPath(new URL("preload.ts", import.meta.url));
-const hunt = fileURLToPath(new URL("hunt.ts", import.meta.url));
-const vitest = fileURLToPath(new URL("../../node_modules/.bin/vitest", import.meta.url));
+const preload = new URL("preload.ts", import.meta.url).href;
+const vitest = `${root}node_modules/.bin/vitest`;
 
-/** The timeout of each child process. */
-const deadlineMs = 10 * 60_000;
+/** Keeps each process of a search within its timeout. */
+const seedsPerProcess = 200;
+
+/** The client simulation selects special workloads, such as etcd gateways, by ranges of this many seeds. */
+const seedsPerWorkload = 1_000_000;
 
 interface ProcessResult {
-  readonly code: number | null;
+  readonly succeeded: boolean;
   readonly output: string;
 }
 
-/**
- * Runs the check that should detect a mutant, in a separate process. Rejects if the mutant fails to load, because that
- * proves nothing about the tests, or if the check also fails on the unmodified source.
- */
-export async function killMutant(mutant: Mutant): Promise<KillResult> {
+/** Runs the killers of a set of mutants. A killer runs once on the unmodified source, however many mutants share it. */
+export class MutantRunner {
+  readonly #checks: readonly Check[];
+  readonly #testBaselines = new Map<string, Promise<ProcessResult>>();
+  #checkBaseline: Promise<Finding[]> | undefined;
+
+  constructor(mutants: readonly Mutant[]) {
+    this.#checks = mutants.map(({ killer }) => killer).filter((killer) => killer.by !== "scenario");
+  }
+
+  /**
+   * Resolves with the invariant or test that detected the mutant, or with undefined if it survived. Rejects if the result
+   * proves nothing: the mutant fails to load, or its killer also fails on the unmodified source.
+   */
+  kill(mutant: Mutant): Promise<string | undefined> {
+    const { killer } = mutant;
+    return killer.by === "scenario" ? this.#killByTest(mutant, killer) : this.#killByCheck(mutant, killer);
+  }
+
+  async #killByCheck(mutant: Mutant, killer: Check): Promise<string | undefined> {
+    this.#checkBaseline ??= runChecks(this.#checks);
+    requireNoViolation((await this.#checkBaseline).filter(({ check }) => isDeepStrictEqual(check, killer)));
+    const [finding] = await runChecks([killer], { env: environmentOf(mutant) });
+    return finding?.invariant;
+  }
+
+  async #killByTest(mutant: Mutant, { file, test }: TestKiller): Promise<string | undefined> {
+    const args = ["run", file, `--testNamePattern=${test}`, "--reporter=dot", "--bail=1"];
+    const key = `${file} ${test}`;
+    const pending = this.#testBaselines.get(key) ?? runProcess(vitest, args, process.env);
+    this.#testBaselines.set(key, pending);
+    const baseline = await pending;
+    if (!baseline.succeeded || !/Tests\s+\d+ passed/.test(baseline.output)) {
+      throw new Error(`its tests do not pass without it:\n${baseline.output}`);
+    }
+    await checkMutantLoads(mutant);
+    const { succeeded, output } = await runProcess(vitest, args, environmentOf(mutant));
+    return !succeeded && /Tests\s+\d+ failed/.test(output) ? test : undefined;
+  }
+}
+
+/** Finds the lowest of `seeds` seeds that kills a mutant, in the same simulation and workload as its pinned seed. */
+export async function searchSeed(mutant: Mutant, seeds: number): Promise<Finding | undefined> {
   const { killer } = mutant;
-  switch (killer.by) {
-    case "simulator":
-    case "lock-simulation":
-    case "etcd-simulation":
-    case "client-simulation": {
-      const end = await runSearch(mutant, [killer.by, "1", String(killer.seeds)]);
-      const seed = String(end.effort);
-      return end.killed ? confirmAgainstOriginal(end, [killer.by, seed, seed]) : end;
-    }
-    case "explorer": {
-      const end = await runSearch(mutant, ["explorer", killer.scope, String(killer.states)]);
-      return end.killed ? confirmAgainstOriginal(end, ["explorer", killer.scope, String(end.effort)]) : end;
-    }
-    case "scenario":
-      return runKillerTests(
-        mutant,
-        ["run", killer.file, "--testNamePattern", killer.test, "--reporter=dot"],
-        killer.test,
-      );
+  if (!("seed" in killer)) return undefined;
+  const first = killer.seed - (killer.seed % seedsPerWorkload) + 1;
+  for (let done = 0; done < seeds; done += seedsPerProcess) {
+    const checks = seedRange(killer.by, first + done, Math.min(seedsPerProcess, seeds - done));
+    const [finding] = await runChecks(checks, { env: environmentOf(mutant), findingsMax: 1 });
+    if (finding === undefined) continue;
+    requireNoViolation(await runChecks([finding.check]));
+    return finding;
   }
+  return undefined;
 }
 
-async function confirmAgainstOriginal(end: KillResult, args: readonly string[]): Promise<KillResult> {
-  const original = await runSearch(undefined, args);
-  if (!original.killed) return end;
-  throw new Error(`the shipped source breaks too (${original.what}): mend it first`);
-}
-
-async function runKillerTests(mutant: Mutant, args: readonly string[], what: string): Promise<KillResult> {
-  await checkMutantLoads(mutant);
-  const baseline = await runProcess(vitest, args, undefined);
-  if (baseline.code !== 0 || !/Tests\s+\d+ passed/.test(baseline.output)) {
-    throw new Error(`the tests that are to kill it do not pass without it:\n${baseline.output}`);
-  }
-  const { code, output } = await runProcess(vitest, args, mutant);
-  return { killed: code !== 0 && /Tests\s+\d+ failed/.test(output), effort: 1, what };
-}
-
-async function runSearch(mutant: Mutant | undefined, args: readonly string[]): Promise<KillResult> {
-  const { code, output } = await runProcess(process.execPath, [...preloadArguments, hunt, ...args], mutant);
-  if (code !== 0) throw new Error(`the hunt ended with ${code}:\n${output}`);
-  return JSON.parse(output.trim().split("\n").at(-1) ?? "") as KillResult;
+function requireNoViolation([finding]: readonly Finding[]): void {
+  if (finding !== undefined) throw new Error(`the unmodified source fails too: ${JSON.stringify(finding)}`);
 }
 
 async function checkMutantLoads(mutant: Mutant): Promise<void> {
-  const files = [...new Set(mutant.rewrites.map(({ file }) => `${root}${file}`))];
-  const script = files.map((file) => `await import(${JSON.stringify(file)});`).join("\n");
-  const { code, output } = await runProcess(
-    process.execPath,
-    [...preloadArguments, "--input-type=module", "--eval", script],
-    mutant,
-  );
-  if (code !== 0) throw new Error(`it does not load:\n${output}`);
+  const script = mutant.rewrites.map(({ file }) => `await import(${JSON.stringify(root + file)});`).join("\n");
+  const args = ["--conditions=@quorate/source", "--input-type=module", "--eval", script];
+  const { succeeded, output } = await runProcess(process.execPath, args, environmentOf(mutant));
+  if (!succeeded) throw new Error(`it does not load:\n${output}`);
 }
 
-const preloadArguments = ["--conditions=@quorate/source", "--import", preload];
+/** Uses NODE_OPTIONS, because the child processes of a test must load the mutant too. */
+function environmentOf(mutant: Mutant): NodeJS.ProcessEnv {
+  return { ...process.env, NODE_OPTIONS: `--import=${preload}`, [mutantVariable]: mutant.name };
+}
 
-function runProcess(command: string, args: readonly string[], mutant: Mutant | undefined): Promise<ProcessResult> {
-  return new Promise((resolve, reject) => {
-    // Some tests spawn child processes, which must load the mutant too.
-    const preloaded = mutant !== undefined && command === vitest ? { NODE_OPTIONS: `--import=${preload}` } : {};
-    const env = { ...process.env, ...preloaded, [mutantVariable]: mutant?.name, NO_COLOR: "1" };
-    const child = spawn(command, args, { cwd: root, env, stdio: ["ignore", "pipe", "pipe"], timeout: deadlineMs });
-    let output = "";
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding("utf8").on("data", (text: string) => {
-        output += text;
-      });
-    }
-    child.on("error", reject).on("close", (code) => resolve({ code, output }));
+function runProcess(command: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<ProcessResult> {
+  const options = { cwd: root, env: { ...env, NO_COLOR: "1" }, timeout: processTimeoutMs, maxBuffer: Infinity };
+  return new Promise((resolve) => {
+    execFile(command, args, options, (error, stdout, stderr) => {
+      resolve({ succeeded: error === null, output: stdout + (error?.message ?? stderr) });
+    });
   });
 }

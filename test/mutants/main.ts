@@ -1,81 +1,63 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { parseArgs } from "node:util";
-import type { KillResult } from "./hunt.ts";
-import { killMutant } from "./kill.ts";
-import type { Mutant } from "./mutant.ts";
-import { mutantNamed, mutants } from "./registry/index.ts";
-import { renderTable } from "./table.ts";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { messageOf } from "@quorate/primitives";
+import { runCommand } from "../../tools/arguments.ts";
+import { readArguments, usage } from "./arguments.ts";
+import { MutantRunner, searchSeed } from "./kill.ts";
+import type { Killer, Mutant } from "./mutant.ts";
 
-// `npm run mutants` runs the check that should kill each mutant, and writes the results to TABLE.md. Exits with 0 if
-// every mutant is killed, with 1 if one survives or cannot be run, and with 64 on a usage error.
+const reports = new URL("../../reports/", import.meta.url);
 
-const usage = `usage: npm run mutants [-- --only NAME[,NAME...]] [--jobs N]
+type Result = readonly [verdict: "killed" | "STALE" | "SURVIVED" | "BROKEN", detail: string];
 
-Without --only all of them are tried. Their rows in test/mutants/TABLE.md are written.`;
-const tableFile = new URL("TABLE.md", import.meta.url);
-const jobsMax = 64;
-
-interface Arguments {
-  readonly chosen: readonly Mutant[];
-  readonly jobs: number;
+function describeKiller(killer: Killer): string {
+  if (killer.by === "scenario") return killer.file;
+  if (killer.by === "explorer") return `${killer.states} states of ${killer.scope}`;
+  return `${killer.by} seed ${killer.seed}`;
 }
 
-/** Parses the command line. Returns undefined for `--help`. */
-function readArguments(): Arguments | undefined {
-  const { values } = parseArgs({
-    options: {
-      only: { type: "string", multiple: true },
-      jobs: { type: "string", default: "2" },
-      help: { type: "boolean", short: "h", default: false },
-    },
-  });
-  if (values.help) return undefined;
-  const jobs = Number(values.jobs);
-  if (!Number.isSafeInteger(jobs) || jobs < 1 || jobs > jobsMax) {
-    throw new Error(`--jobs is ${JSON.stringify(values.jobs)}; give an integer from 1 to ${jobsMax}`);
-  }
-  const names = values.only?.flatMap((each) => each.split(","));
-  return { chosen: names === undefined ? mutants : [...new Set(names)].map(mutantNamed), jobs };
-}
-
-/** Tries to kill one mutant and prints the result. Resolves with undefined if the mutant cannot be run. */
-async function killAndReport(mutant: Mutant): Promise<KillResult | undefined> {
-  const startedAtMs = performance.now();
+async function runMutant(runner: MutantRunner, mutant: Mutant, search: number): Promise<Result> {
   try {
-    const result = await killMutant(mutant);
-    const seconds = ((performance.now() - startedAtMs) / 1000).toFixed(1);
-    const verdict = result.killed ? "killed  " : "SURVIVED";
-    console.log(`${verdict} ${mutant.name} (${mutant.killer.by}, ${result.effort}, ${seconds} s) ${result.what}`);
-    return result;
+    const failure = await runner.kill(mutant);
+    if (failure !== undefined) return ["killed", failure];
+    const found = await searchSeed(mutant, search);
+    if (found !== undefined) return ["STALE", `pin ${describeKiller(found.check)} instead: ${found.invariant}`];
+    return ["SURVIVED", "seed" in mutant.killer ? `look for another seed with --search ${search + 3_000}` : ""];
   } catch (error) {
-    console.log(`BROKEN   ${mutant.name}: ${error instanceof Error ? error.message : String(error)}`);
-    return undefined;
+    return ["BROKEN", messageOf(error)];
   }
 }
 
-async function killAll({ chosen, jobs }: Arguments): Promise<number> {
-  const results = new Map<Mutant, KillResult>();
-  const waiting = [...chosen];
+function writeReport(summary: string, results: ReadonlyMap<Mutant, Result>): void {
+  const head = ["Mutant", "Rule", "Bug", "Killer", "Result", "Detail"];
+  const rows = [head, head.map(() => "---")];
+  for (const [{ name, rule, breaks, killer }, result] of results) {
+    rows.push([name, rule, breaks, describeKiller(killer), ...result]);
+  }
+  const lines = rows.map((row) => row.map((cell) => cell.replaceAll("|", "\\|").replaceAll("\n", " ")).join(" | "));
+  mkdirSync(reports, { recursive: true });
+  writeFileSync(new URL("mutants.md", reports), `# ${summary}\n\n${lines.map((line) => `| ${line} |\n`).join("")}`);
+}
+
+await runCommand("mutants", usage, async (args) => {
+  const { chosen, seed, search, jobs } = readArguments(args, process.env["SEED"]);
+  // A test must use the same seed with and without the mutant, even for SEED=random.
+  process.env["SEED"] = String(seed);
+  const runner = new MutantRunner(chosen);
+  const results = new Map<Mutant, Result>();
+  const queue = chosen.values();
   const runWorker = async (): Promise<void> => {
-    for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift()) {
-      const result = await killAndReport(mutant);
-      if (result !== undefined) results.set(mutant, result);
+    for (const mutant of queue) {
+      const startedAtMs = performance.now();
+      const [verdict, detail] = await runMutant(runner, mutant, search);
+      const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
+      console.log(`${verdict.padEnd(8)} ${mutant.name} (${describeKiller(mutant.killer)}, ${seconds} s) ${detail}`);
+      results.set(mutant, [verdict, detail]);
     }
   };
   await Promise.all(Array.from({ length: jobs }, runWorker));
-  writeFileSync(tableFile, renderTable(mutants, results, readFileSync(tableFile, "utf8")));
-  const killed = [...results.values()].filter((result) => result.killed).length;
-  const broken = chosen.length - results.size;
-  const rest = broken === 0 ? "" : `, ${broken} could not be tried`;
-  console.log(`${killed} mutants killed, ${results.size - killed} survived${rest}`);
+  const killed = [...results.values()].filter(([verdict]) => verdict === "killed").length;
+  const summary = `${killed} of ${chosen.length} mutants killed (SEED=${seed})`;
+  console.log(summary);
+  writeReport(summary, results);
   return killed === chosen.length ? 0 : 1;
-}
-
-try {
-  const args = readArguments();
-  if (args === undefined) console.log(usage);
-  else process.exitCode = await killAll(args);
-} catch (error) {
-  console.error(`mutants: ${error instanceof Error ? error.message : String(error)}\n${usage}`);
-  process.exitCode = 64;
-}
+});

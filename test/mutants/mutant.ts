@@ -1,3 +1,5 @@
+import type { Check } from "../simulation/checks.ts";
+
 /** A text replacement in one source file. `from` must occur exactly once in the file. */
 export interface Rewrite {
   /** The path of the file, relative to the repository root. */
@@ -6,20 +8,15 @@ export interface Rewrite {
   readonly to: string;
 }
 
-/** The check that must detect a mutant, and its budget. */
-export type Killer =
-  /** The simulator finds a violation within this many seeds, starting at 1. */
-  | { readonly by: "simulator"; readonly seeds: number }
-  /** Like `simulator`, with plans in which every transaction takes locks. Few generated plans commit with locks. */
-  | { readonly by: "lock-simulation"; readonly seeds: number }
-  /** The simulation of clients, services and replicas finds a violation within this many seeds, starting at 1. */
-  | { readonly by: "client-simulation"; readonly seeds: number }
-  /** Like `client-simulation`, with the seeds that run only etcd gateways. */
-  | { readonly by: "etcd-simulation"; readonly seeds: number }
-  /** The explorer finds a violation in this scope within this many states. */
-  | { readonly by: "explorer"; readonly scope: string; readonly states: number }
-  /** Tests in this file fail. `test` selects them by name. */
-  | { readonly by: "scenario"; readonly file: string; readonly test: string };
+/** The check that must detect a mutant. The gate runs every killer on the unmodified source. */
+export type Killer = Check | TestKiller;
+
+/** The tests of a file whose full names match the regular expression `test`. */
+export interface TestKiller {
+  readonly by: "scenario";
+  readonly file: string;
+  readonly test: string;
+}
 
 /** A deliberately injected bug that the tests must detect. */
 export interface Mutant {
@@ -47,14 +44,19 @@ export function applyMutant(mutant: Mutant, file: string, source: string): strin
     }, source);
 }
 
-/** Specifies that the simulator must kill the mutant within this many seeds. */
-export function bySimulator(seeds: number): Killer {
-  return { by: "simulator", seeds };
+/** Specifies that this seed of the replica simulator must kill the mutant. */
+export function bySimulator(seed: number): Killer {
+  return { by: "simulator", seed };
 }
 
-/** Specifies that the simulator must kill the mutant within this many seeds, if every transaction takes locks. */
-export function byLockSimulation(seeds: number): Killer {
-  return { by: "lock-simulation", seeds };
+/** Specifies that this seed of the replica simulator must kill the mutant, if every transaction takes locks. */
+export function byLockSimulation(seed: number): Killer {
+  return { by: "lock-simulation", seed };
+}
+
+/** Specifies that this seed of the client simulation must kill the mutant. */
+export function byClientSimulation(seed: number): Killer {
+  return { by: "client-simulation", seed };
 }
 
 /** Specifies that the model checker must kill the mutant within this many states of a scope. */

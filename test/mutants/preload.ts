@@ -1,8 +1,11 @@
-import { registerHooks } from "node:module";
+import { enableCompileCache, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import { chosenMutant, rewriteSource } from "./rewriting.ts";
 
 // Loaded with --import before anything else: rewrites the sources of the chosen mutant as Node loads them.
+
+// Cache entries are validated against the source text, so a mutated module is never reused for the original.
+enableCompileCache();
 
 const mutant = chosenMutant();
 if (mutant !== undefined) {

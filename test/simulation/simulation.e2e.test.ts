@@ -1,9 +1,11 @@
 import { execFile } from "node:child_process";
+import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
 const script = fileURLToPath(new URL("../../tools/simulate.ts", import.meta.url));
+const jobs = String(availableParallelism());
 
 /** Runs the command in its own process, where the simulation is faster than under vitest's module loader. */
 async function simulate(...args: readonly string[]): Promise<string> {
@@ -15,7 +17,7 @@ async function simulate(...args: readonly string[]): Promise<string> {
 }
 
 it("the client simulation finds no violation in 200 seeds, which exercise every workload", async () => {
-  const output = await simulate("--from", process.env["SEED"] ?? "1", "--seeds", "200", "--jobs", "1");
+  const output = await simulate("--from", process.env["SEED"] ?? "1", "--seeds", "200", "--jobs", jobs);
   expect(output).toMatch(/^200 of 200 seeds in .*, 0 violations$/m);
   for (const expected of [
     /^outcome: applied [1-9]\d*, not-applied [1-9]\d*, unknown [1-9]/m,

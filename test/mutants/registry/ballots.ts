@@ -15,7 +15,7 @@ export const ballots: readonly Mutant[] = [
     ],
     killer: byExplorer(
       "S3 copies, after c alone accepted a high ballot and the others adopted the joint configuration",
-      200000,
+      60_000,
     ),
   },
   {
@@ -47,7 +47,7 @@ export const ballots: readonly Mutant[] = [
         to: "new Ballots(startHistory.process, 0, observe)",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "ballot-epoch-unchecked",
@@ -98,7 +98,7 @@ export const ballots: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "accept-below-the-promise",
@@ -111,7 +111,7 @@ export const ballots: readonly Mutant[] = [
         to: "compareBallots(ballot, register.accepted) > 0",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "accept-over-an-equal-ballot",
@@ -137,7 +137,7 @@ export const ballots: readonly Mutant[] = [
         to: "const nextPromised = next !== undefined && (repetition || compareBallots(next, promised) >= 0);",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "accepted-taken-for-promised",
@@ -187,6 +187,6 @@ export const ballots: readonly Mutant[] = [
         to: "assert(needed <= size,",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(6),
   },
 ];

@@ -1,9 +1,8 @@
-import type { Killer, Mutant } from "../mutant.ts";
+import { type Mutant, byClientSimulation } from "../mutant.ts";
 
-const killer: Killer = { by: "client-simulation", seeds: 200 };
 const proposer = "packages/replica/src/proposer/proposer.ts";
 
-/** Defects of release 0.3.0 that the general client simulation must find. */
+/** Defects with large data, distance or deployments that the general client simulation must find. */
 export const clientFaults: readonly Mutant[] = [
   {
     name: "deployment-misreads-message",
@@ -16,7 +15,7 @@ export const clientFaults: readonly Mutant[] = [
         to: "if (false)",
       },
     ],
-    killer,
+    killer: byClientSimulation(38),
   },
   {
     name: "large-lease-never-ends",
@@ -29,7 +28,7 @@ export const clientFaults: readonly Mutant[] = [
         to: "(resolution.freesSpace === true ? 3 * recordBytes > bounds.payloadBytesMax : recordBytes > recordBytesMax)",
       },
     ],
-    killer,
+    killer: byClientSimulation(32),
   },
   {
     name: "large-transaction-followed-in-parts",
@@ -42,7 +41,7 @@ export const clientFaults: readonly Mutant[] = [
         to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
       },
     ],
-    killer,
+    killer: byClientSimulation(32),
   },
   {
     name: "contention-ignores-distance",
@@ -58,6 +57,6 @@ export const clientFaults: readonly Mutant[] = [
         to: "0",
       },
     ],
-    killer,
+    killer: byClientSimulation(24),
   },
 ];

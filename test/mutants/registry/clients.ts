@@ -1,9 +1,8 @@
-import type { Killer, Mutant } from "../mutant.ts";
+import { type Mutant, byClientSimulation } from "../mutant.ts";
 
 /** Any seed up to this one may find a mutant, so a change to the workload or the product needs no new seed here. */
-const killer: Killer = { by: "client-simulation", seeds: 2_000 };
 
-/** Defects of release 0.2.0 that callers could observe. The general workload must find each without a scripted scenario. */
+/** Defects that callers could observe. The general workload must find each without a scripted scenario. */
 export const clients: readonly Mutant[] = [
   {
     name: "acknowledged-write-overwritten",
@@ -17,7 +16,7 @@ export const clients: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer,
+    killer: byClientSimulation(682),
   },
   {
     name: "trimmed-append-repeated",
@@ -30,7 +29,7 @@ export const clients: readonly Mutant[] = [
         to: 'const trimmedId = inDoubtError === undefined ? "" : undefined;',
       },
     ],
-    killer,
+    killer: byClientSimulation(27),
   },
   {
     name: "rejected-request-applied-later",
@@ -43,7 +42,7 @@ export const clients: readonly Mutant[] = [
         to: "writes: new Map()",
       },
     ],
-    killer,
+    killer: byClientSimulation(30),
   },
   {
     name: "sent-write-called-unreachable",
@@ -61,7 +60,7 @@ export const clients: readonly Mutant[] = [
         to: 'error.metadata["recorded"] === "true" || error.reason === "UNREACHABLE"',
       },
     ],
-    killer,
+    killer: byClientSimulation(28),
   },
   {
     name: "stale-rejection-thrown",
@@ -74,7 +73,7 @@ export const clients: readonly Mutant[] = [
         to: "if (compare.length <= 1 ||",
       },
     ],
-    killer,
+    killer: byClientSimulation(5),
   },
   {
     name: "dead-waiter-releases-lock",
@@ -87,6 +86,6 @@ export const clients: readonly Mutant[] = [
         to: "await releaseLock(node, claim).catch(() => undefined);",
       },
     ],
-    killer,
+    killer: byClientSimulation(356),
   },
 ];

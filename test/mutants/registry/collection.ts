@@ -13,7 +13,7 @@ export const collection: readonly Mutant[] = [
         to: "  return quorumOf(stores);",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "collection-past-a-promise",
@@ -26,7 +26,7 @@ export const collection: readonly Mutant[] = [
         to: "const settled = sameBallot(register.accepted, ballot);",
       },
     ],
-    killer: bySimulator(400),
+    killer: bySimulator(6),
   },
   {
     name: "collection-of-any-tombstone",
@@ -44,7 +44,7 @@ export const collection: readonly Mutant[] = [
         to: "floor: maxBallot(floor, register.accepted), removed: true",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(60),
   },
   {
     name: "collection-of-a-value",
@@ -62,7 +62,7 @@ export const collection: readonly Mutant[] = [
         to: "if (isReserved(key)) return",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(378),
   },
   {
     name: "floor-not-raised",
@@ -75,7 +75,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor, removed: true",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "floor-replaced",
@@ -88,7 +88,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor: ballot, removed: true",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(6),
   },
   {
     name: "floor-in-memory",
@@ -101,7 +101,7 @@ export const collection: readonly Mutant[] = [
         to: "[...this.#meta, ",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "promise-dropped-without-floor",
@@ -114,7 +114,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor, removed: true };",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "collection-while-joint",
@@ -132,7 +132,7 @@ export const collection: readonly Mutant[] = [
         to: '  if (adopted.kind === "joint" && key === "") {',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "collection-with-a-promise",
@@ -145,7 +145,7 @@ export const collection: readonly Mutant[] = [
         to: "{ ballot, value, next: ballots.draw(quorumContext.context.epoch) }, acceptances",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "created-without-memory",
@@ -158,7 +158,7 @@ export const collection: readonly Mutant[] = [
         to: "  return floor.epoch > epochBefore.epoch + 1 ? { ...emptyEnvelope, forgotten: floor } : emptyEnvelope;",
       },
     ],
-    killer: byExplorer("S7 retried, after the append was deleted and is being collected", 100000),
+    killer: byExplorer("S7 retried, after the append was deleted and is being collected", 30_000),
   },
   {
     name: "created-without-floor",
@@ -171,7 +171,7 @@ export const collection: readonly Mutant[] = [
         to: "  return { ...emptyEnvelope, forgotten: floor.epoch < 0 ? floor : epochBefore };",
       },
     ],
-    killer: byExplorer("S6 retried, after the append was deleted and is being collected", 10000),
+    killer: byExplorer("S6 retried, after the append was deleted and is being collected", 2_000),
   },
   {
     name: "created-without-epoch",
@@ -202,7 +202,7 @@ export const collection: readonly Mutant[] = [
         to: 'import { digestOf } from "../encoding/digest.ts";\nimport { isTombstone } from "../encoding/envelope.ts";',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(9),
   },
   {
     name: "tombstone-not-written-again",
@@ -215,7 +215,7 @@ export const collection: readonly Mutant[] = [
         to: "    if (base.envelope?.payload === undefined && !round.changed &&",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(9),
   },
   {
     name: "collection-keeps-the-key",
@@ -238,6 +238,6 @@ export const collection: readonly Mutant[] = [
     rule: "R14",
     breaks: "all members collect the same key concurrently and preempt each other",
     rewrites: [{ file: "packages/replica/src/gc/tombstones.ts", from: " + rank * this.#turnMs;", to: ";" }],
-    killer: bySimulator(100),
+    killer: bySimulator(11),
   },
 ];

@@ -13,7 +13,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch <= epoch) return { ...installChosen(",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(31),
   },
   {
     name: "copy-lowers-the-promise",
@@ -26,7 +26,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch < epoch) return { register: { promised: ballot, accepted: ballot, value }, changed: true, filled: true };",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "refused-copy-counted",
@@ -55,7 +55,7 @@ export const copies: readonly Mutant[] = [
         to: "    else if (lacks.keys.length >= 0) holders.add(store);",
       },
     ],
-    killer: bySimulator(3000),
+    killer: bySimulator(691),
   },
   {
     name: "digests-ignored",
@@ -73,7 +73,7 @@ export const copies: readonly Mutant[] = [
         to: "    value ??= page.values?.[at];",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(55),
   },
   {
     name: "tombstone-not-shown",
@@ -91,7 +91,7 @@ export const copies: readonly Mutant[] = [
         to: 'import { isTombstone } from "./envelope.ts";\nimport type { StorePage } from "../api/ports.ts";',
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(21),
   },
   {
     name: "scan-not-fenced",
@@ -104,7 +104,7 @@ export const copies: readonly Mutant[] = [
         to: '    if (body.kind === "scan" && header.epoch > (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
-    killer: bySimulator(2000),
+    killer: bySimulator(23),
   },
   {
     name: "scan-of-one-store",
@@ -117,7 +117,7 @@ export const copies: readonly Mutant[] = [
         to: "  return hasValues;",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(31),
   },
   {
     name: "scan-bound-ignored",
@@ -130,7 +130,7 @@ export const copies: readonly Mutant[] = [
         to: "compareByCodePoint(end, bound) > 0)) bound = end;",
       },
     ],
-    killer: bySimulator(3000),
+    killer: bySimulator(1_081),
   },
   {
     name: "batch-not-awaited",
@@ -143,7 +143,7 @@ export const copies: readonly Mutant[] = [
         to: "    return task.rounds.size === 0 ?",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(6),
   },
   {
     name: "batch-numbers-restart",
@@ -172,7 +172,7 @@ export const copies: readonly Mutant[] = [
         to: "  return configuration.new.length > 0;",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(6),
   },
   {
     name: "rounds-in-any-epoch",
@@ -201,7 +201,7 @@ export const copies: readonly Mutant[] = [
         to: '        entry.kind !== "asked" ? entry.step(pending) : ((vote) => entry.body.kind === "fill" && typeof vote === "object" ? entry.respond(vote) : vote)(this.#step(pending, entry))',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "copy-outside-of-a-change",

@@ -13,7 +13,7 @@ export const durability: readonly Mutant[] = [
         to: "      const committed = this.#commit(pending, batch.length);\n      respondToBatch(batch, votes);\n      await committed;\n      if (this.#stopped) return;\n      this.#batch = [];",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "promise-not-written",
@@ -26,7 +26,7 @@ export const durability: readonly Mutant[] = [
         to: "    const registers = [...this.#written].filter(([, register]) => register === undefined || register.value !== undefined);\n    return { registers, meta, ...level };",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "packed-register-comes-back",
@@ -39,7 +39,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(3),
   },
   {
     name: "storage-error-survived",
@@ -52,7 +52,7 @@ export const durability: readonly Mutant[] = [
         to: "    this.#durable = await store.write(batch).catch(() => this.#durable);",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(12),
   },
   {
     name: "older-disk-votes",
@@ -65,7 +65,7 @@ export const durability: readonly Mutant[] = [
         to: "durable > startHistory.batchLimitOf(process) + 1e9",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(26),
   },
   {
     name: "lost-tail-written-over",
@@ -177,7 +177,7 @@ export const durability: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/store-level/src/directory-monitor.e2e.test.ts",
+      "packages/store-level/src/directory-monitor.io.test.ts",
       "DISPLACED after the directory was renamed",
     ),
   },
@@ -192,7 +192,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/store-level/src/records/page.e2e.test.ts", "several size-limited pages"),
+    killer: byTest("packages/store-level/src/records/page.io.test.ts", "the page is full before the last key"),
   },
   {
     name: "damage-unread",

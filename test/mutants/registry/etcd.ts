@@ -1,9 +1,8 @@
-import { type Killer, type Mutant, byTest } from "../mutant.ts";
+import { type Mutant, byClientSimulation, byTest } from "../mutant.ts";
 
 const source = "apps/etcd/src";
 const logTests = `${source}/log/replicated-log.test.ts`;
 const gatewayTests = `${source}/gateway/gateway.test.ts`;
-const bySimulation: Killer = { by: "etcd-simulation", seeds: 100 };
 
 /** Mutants of the etcd gateway. */
 export const etcd: readonly Mutant[] = [
@@ -18,14 +17,14 @@ export const etcd: readonly Mutant[] = [
         to: "if (slot.stage > stage) return slot;",
       },
     ],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-lost-race-ignored",
     rule: "E1",
     breaks: "a gateway applies its own entry although another won the position",
     rewrites: [{ file: `${source}/log/storage.ts`, from: "stored === slot ? entry", to: "true ? entry" }],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-delayed-batch-written-again",
@@ -39,7 +38,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E2",
     breaks: "a gateway retries a batch that may be in the entries that it skipped",
     rewrites: [{ file: `${source}/log/replicated-log.ts`, from: "proposals.dropInDoubt()", to: "{}" }],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-forwarded-batch-not-applied",
@@ -52,14 +51,14 @@ export const etcd: readonly Mutant[] = [
         to: "response?.isDeclined !== false",
       },
     ],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-writer-reads-locally",
     rule: "E3",
     breaks: "the gateway that wrote last serves reads without finding the end of the log",
     rewrites: [{ file: `${source}/gateway/kv.ts`, from: "!request.serializable", to: "!replica.status.isWriter" }],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-watch-starts-stale",
@@ -68,7 +67,7 @@ export const etcd: readonly Mutant[] = [
     rewrites: [
       { file: `${source}/gateway/watch-stream.ts`, from: "request.cancelRequest ? undefined", to: "true ? undefined" },
     ],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-trim-ahead-of-checkpoint",
@@ -81,7 +80,7 @@ export const etcd: readonly Mutant[] = [
         to: "storage.trim(state.position,",
       },
     ],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-sweep-drops-needed-tombstone",
@@ -121,14 +120,14 @@ export const etcd: readonly Mutant[] = [
         to: "this.#state.position === 0",
       },
     ],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_010),
   },
   {
     name: "etcd-expiry-ignores-renewal",
     rule: "E5",
     breaks: "an expiry ends a lease that was renewed after it was proposed",
     rewrites: [{ file: `${source}/store/execute.ts`, from: "?.renewedAt === renewedAt", to: " !== undefined" }],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_004),
   },
   {
     name: "etcd-outage-expires-leases",
@@ -142,7 +141,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E6",
     breaks: "a restored namespace continues at the revision of its backup",
     rewrites: [{ file: `${source}/gateway/open-log.ts`, from: "Date.now() * 1_000", to: "0" }],
-    killer: bySimulation,
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-restore-follows-original",

@@ -25,7 +25,7 @@ export const failover: readonly Mutant[] = [
         to: 'role !== "suspended" || !isDataRequest(body)',
       },
     ],
-    killer: byExplorer("W failover", 200_000),
+    killer: byExplorer("W failover", 60_000),
   },
   {
     name: "data-sent-to-witness",
@@ -38,7 +38,7 @@ export const failover: readonly Mutant[] = [
         to: '      members: configuration.kind === "stable" ? configuration.members : votersOf(configuration),',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(9),
   },
   {
     name: "one-of-two-reads-locally",
@@ -56,7 +56,7 @@ export const failover: readonly Mutant[] = [
         to: 'import * as envelope from "./encoding/envelope.ts";\nimport { Bootstrap }',
       },
     ],
-    killer: bySimulator(400),
+    killer: bySimulator(79),
   },
   {
     name: "failover-not-chosen",
@@ -69,7 +69,7 @@ export const failover: readonly Mutant[] = [
         to: '{ kind: "chosen", link: { configuration: next, ballot: { ...current.ballot, epoch: configuration.epoch } } }',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(9),
   },
   {
     name: "suspended-voter-takes-over",
@@ -98,7 +98,7 @@ export const failover: readonly Mutant[] = [
         to: 'if (parent.kind === "stable" && child.kind === "stable") return true;',
       },
     ],
-    killer: bySimulator(400),
+    killer: bySimulator(9),
   },
   {
     name: "failover-does-not-fence",
@@ -116,7 +116,7 @@ export const failover: readonly Mutant[] = [
         to: "this.#checkEpoch(state, { ...header, isDataRequest: isDataRequest(body) }) ??",
       },
     ],
-    killer: bySimulator(400),
+    killer: bySimulator(64),
   },
   {
     name: "failover-resets-since",
@@ -129,7 +129,7 @@ export const failover: readonly Mutant[] = [
         to: "since: keepsMembers && sameMembers(parent.members, child.members) ?",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(9),
   },
   {
     name: "collects-while-suspended",
@@ -142,7 +142,7 @@ export const failover: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(9),
   },
   {
     name: "returning-voter-not-in-quorum",
@@ -157,7 +157,7 @@ export const failover: readonly Mutant[] = [
       : majorityOfVoters(votersIn(configuration.old), votersIn(configuration.new));`,
       },
     ],
-    killer: byExplorer("W return", 300_000),
+    killer: byExplorer("W return", 60_000),
   },
   {
     name: "return-without-copy",
@@ -172,7 +172,7 @@ export const failover: readonly Mutant[] = [
   if (!isQuorum(majorityOfVoters(`,
       },
     ],
-    killer: bySimulator(400),
+    killer: bySimulator(29),
   },
   {
     name: "failover-to-silent-peer",
@@ -181,7 +181,7 @@ export const failover: readonly Mutant[] = [
     rewrites: [
       { file: monitor, from: "failOver(configuration, self,", to: "failOver(configuration, action.peer.store," },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(9),
   },
   {
     name: "list-continues-on-suspended-voter",

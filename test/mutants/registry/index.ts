@@ -120,7 +120,7 @@ export const mutants: readonly Mutant[] = [
 export function mutantNamed(name: string): Mutant {
   const mutant = mutants.find((each) => each.name === name);
   if (mutant === undefined) {
-    throw new Error(`there is no mutant ${JSON.stringify(name)}; test/mutants/TABLE.md lists them`);
+    throw new Error(`there is no mutant ${JSON.stringify(name)}; see test/mutants/registry`);
   }
   return mutant;
 }

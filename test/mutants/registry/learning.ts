@@ -13,7 +13,7 @@ export const learning: readonly Mutant[] = [
     rule: "R22",
     breaks: "watchers receive a value that one member accepted, even if it is not chosen",
     rewrites: [{ file: finder, from: " || !isQuorum(quorum, unresolved.stores)", to: "" }],
-    killer: bySimulator(400),
+    killer: bySimulator(1),
   },
   {
     name: "watch-ignores-old-repair",
@@ -26,7 +26,7 @@ export const learning: readonly Mutant[] = [
         to: "if (ballot.epoch !== currentConfiguration",
       },
     ],
-    killer: byTest(`${folder}/commit-detector.test.ts`, "reads a key if repair copied a value"),
+    killer: byTest(`${folder}/commit-detector.test.ts`, "confirms a value with a read"),
   },
   {
     name: "watch-counts-old-minority",
@@ -156,7 +156,7 @@ export const learning: readonly Mutant[] = [
     rule: "R22",
     breaks: "a resumed watch immediately receives its node's state, which may be older than that of the previous node",
     rewrites: [{ file: watcher, from: "    if (!this.#isOpen) return [];\n", to: "    this.#isOpen = true;\n" }],
-    killer: bySimulator(400),
+    killer: bySimulator(44),
   },
   {
     name: "created-again-meanwhile",
@@ -175,7 +175,7 @@ export const learning: readonly Mutant[] = [
     rule: "R22, R2",
     breaks: "a member keeps sending notifications for a configuration that it has left",
     rewrites: [{ file: "packages/replica/src/core.ts", from: "      publisher.dropSubscriptions();\n", to: "" }],
-    killer: bySimulator(400),
+    killer: bySimulator(56),
   },
   {
     name: "hold-shown-to-watchers",

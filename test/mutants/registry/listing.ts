@@ -17,7 +17,7 @@ export const listing: readonly Mutant[] = [
         to: "  return local.page.values?.[local.at];",
       },
     ],
-    killer: bySimulator(400),
+    killer: bySimulator(1),
   },
   {
     name: "list-past-a-page",

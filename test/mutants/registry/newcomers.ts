@@ -26,7 +26,7 @@ export const newcomers: readonly Mutant[] = [
         to: "return allowDegraded || link.configuration.epoch > 0 ? [] : votersIn(joiningMembersOf(link.configuration));",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(178),
   },
   {
     name: "commit-on-old-news",

@@ -13,7 +13,7 @@ export const outcomes: readonly Mutant[] = [
         to: 'export function outcomeOf({ doubt, rounds }: Operation): "not-applied" | "unknown" {\n  return doubt === undefined || rounds > 0 ?',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "conflict-proves-not-applied",
@@ -26,7 +26,7 @@ export const outcomes: readonly Mutant[] = [
         to: '    if (verdict.kind === "lost") for (const operation of round.operations) operation.doubt = undefined;\n    moveInDoubtToFront(queue);\n',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "retry-without-test",
@@ -39,7 +39,7 @@ export const outcomes: readonly Mutant[] = [
         to: '      if (presence.kind === "in" && doubt.attempts.length === 0) {',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "unknown-presence-is-not-in",
@@ -52,7 +52,7 @@ export const outcomes: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byExplorer("S6 retried, after the append was deleted and is being collected", 10000),
+    killer: byExplorer("S6 retried, after the append was deleted and is being collected", 2_000),
   },
   {
     name: "eviction-forgotten",
@@ -97,7 +97,7 @@ export const outcomes: readonly Mutant[] = [
         to: "  queue.operations = [...queue.operations.filter(({ doubt }) => doubt === undefined), ...inDoubt];",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(24),
   },
   {
     name: "birth-not-kept",

@@ -19,14 +19,14 @@ export const proposalRecovery: readonly Mutant[] = [
         to: "if (false) {",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "proposal-ignores-record",
     rule: "M5",
     breaks: "a transaction builds on the value of an unfinished transaction",
     rewrites: [{ file: rounds, from: "if (records.length > 0)", to: "if (false)" }],
-    killer: bySimulator(100),
+    killer: bySimulator(6),
   },
   {
     name: "one-mark-finishes",
@@ -39,7 +39,7 @@ export const proposalRecovery: readonly Mutant[] = [
         to: "record.isCommitted",
       },
     ],
-    killer: byExplorer("M overtaken", 100_000),
+    killer: byExplorer("M overtaken", 1_000),
   },
   {
     name: "unmarked-report-preferred",
@@ -59,7 +59,7 @@ export const proposalRecovery: readonly Mutant[] = [
     rule: "M6",
     breaks: "an unmarked transaction is rolled back although it is the highest on all its keys",
     rewrites: [{ file: recovery, from: "record?.id === id)) {", to: "record?.id === id && record.isCommitted)) {" }],
-    killer: bySimulator(100),
+    killer: bySimulator(5),
   },
   {
     name: "recovery-never-rolls-back",
@@ -128,7 +128,7 @@ export const proposalRecovery: readonly Mutant[] = [
     rule: "M7",
     breaks: "the check of an in-doubt proposal does not rewrite an absent key, so a recovery can still complete it",
     rewrites: [{ file: proposal, from: 'if (kind === "in") return', to: "return" }],
-    killer: byExplorer("M in doubt", 100_000),
+    killer: byExplorer("M in doubt", 1_000),
   },
   {
     name: "proposal-shares-origin",

@@ -47,14 +47,14 @@ export const proposals: readonly Mutant[] = [
         to: "return { registers: steps.map(({ register }) => register), reply: conflict };",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "proposal-without-record",
     rule: "M2",
     breaks: "a store accepts a proposal without storing its record",
     rewrites: [{ file: vote, from: "      pending.records.add(body);\n", to: "" }],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "records-not-loaded",
@@ -107,7 +107,7 @@ export const proposals: readonly Mutant[] = [
         to: 'if (verdict.kind !== "late") return "chosen";',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "commit-ignores-promise",
@@ -116,14 +116,14 @@ export const proposals: readonly Mutant[] = [
     rewrites: [
       { file: acceptor, from: " && compareBallots(slot.register?.promised ?? zeroBallot, next) <= 0", to: "" },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "commit-mark-not-synced",
     rule: "M3",
     breaks: "a store acknowledges a commit that it has marked only in memory",
     rewrites: [{ file: table, from: "    this.#changes.set(id, entry.record);\n", to: "" }],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "keys-reused-before-finished",
@@ -137,7 +137,7 @@ export const proposals: readonly Mutant[] = [
         to: '    void this.#options.rounds.commit(quorumContext, proposal).then(({ kind }) => kind === "won" && this.#forget(id));\n    const verdict = { kind: "won" };\n',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(5),
   },
   {
     name: "failed-commit-keeps-promises",
@@ -170,7 +170,7 @@ export const proposals: readonly Mutant[] = [
         to: "    this.#forget(id);\n    this.#sendForgetNotice();\n    const verdict = await this.#options.rounds.commit(quorumContext, proposal);\n",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "forgotten-record-hidden",

@@ -19,7 +19,7 @@ export const repair: readonly Mutant[] = [
     const register = after && { ...after, promised: compareBallots(promised, ballot) > 0 ? promised : ballot };`,
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "repair-past-the-floor",
@@ -32,7 +32,7 @@ export const repair: readonly Mutant[] = [
         to: acceptStatement.replace("(slot,", "({ ...slot, floor: zeroBallot },"),
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(2),
   },
   {
     name: "repair-of-what-is-to-come",
@@ -81,7 +81,7 @@ export const repair: readonly Mutant[] = [
         to: "[...uncopied",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(2),
   },
   {
     name: "repair-by-a-majority",
@@ -111,7 +111,7 @@ export const repair: readonly Mutant[] = [
         to: "const pass = this.#urgent;\n    if (pass === undefined) return rate.everyMs;",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(15),
   },
   {
     name: "digest-of-keys-alone",
@@ -124,7 +124,7 @@ export const repair: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "whole-by-itself",

@@ -13,7 +13,7 @@ export const rounds: readonly Mutant[] = [
         to: "if (order > 0 && selected === noReport) selected = report;",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "lowest-promise-wins",
@@ -26,7 +26,7 @@ export const rounds: readonly Mutant[] = [
         to: "if (order < 0 || selected === noReport) selected = report;",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "ballot-used-again",
@@ -39,7 +39,7 @@ export const rounds: readonly Mutant[] = [
         to: '    if (verdict.kind === "late") {\n      const configuration = quorumContext.context.configuration as ConfigurationId;\n      promises.put(key, { configuration, ballot: base.ballot, value: proposal.value }, true);\n      for (const operation of round.operations) operation.doubt = undefined;\n    }\n',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "failed-round-remembered",
@@ -52,7 +52,7 @@ export const rounds: readonly Mutant[] = [
         to: "    const configuration = quorumContext.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "unsettled-key-recalled",
@@ -65,7 +65,7 @@ export const rounds: readonly Mutant[] = [
         to: "    return true;\n",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(1),
   },
   {
     name: "any-promise-settles-a-key",
@@ -99,7 +99,7 @@ export const rounds: readonly Mutant[] = [
         to: "    promises.drop(queue.key);\n    const ballot = ballots.draw(epoch, countersToSkip(queue.losses));\n",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(50),
   },
   {
     name: "recall-forgets-the-epoch",
@@ -112,7 +112,7 @@ export const rounds: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(1000),
+    killer: bySimulator(1),
   },
   {
     name: "promise-survives-its-configuration",
@@ -125,7 +125,7 @@ export const rounds: readonly Mutant[] = [
         to: "return promise;",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "stale-response-counted",
@@ -138,7 +138,7 @@ export const rounds: readonly Mutant[] = [
         to: "    const latest = [...this.#pending.keys()].findLast((each) => this.#pending.get(each)?.waiting.includes(frame.from.store));\n    if (latest === undefined) return;\n    attempt = latest;\n    const pending = this.#pending.get(attempt);\n    if (pending === undefined) return;\n    const { context, waiting } = pending;\n",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "no-op-acknowledged-without-quorum",
@@ -151,7 +151,7 @@ export const rounds: readonly Mutant[] = [
         to: "    if (!round.changed &&",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(2),
   },
   {
     name: "promise-completes-later-operation",
@@ -180,7 +180,7 @@ export const rounds: readonly Mutant[] = [
         to: "isAgreed",
       },
     ],
-    killer: byExplorer("S8, after two writes that one store each accepted, of which one was copied", 500000),
+    killer: byExplorer("S8, after two writes that one store each accepted, of which one was copied", 270_000),
   },
   {
     name: "read-without-agreement",
@@ -193,7 +193,7 @@ export const rounds: readonly Mutant[] = [
         to: "  return (settled || isPresent) && value !== undefined ?",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "read-confirmed-by-others",
@@ -206,7 +206,7 @@ export const rounds: readonly Mutant[] = [
         to: '  if (body.kind === "confirm" && accepted.epoch === body.ballot.epoch) return',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(1),
   },
   {
     name: "read-of-the-majority",
@@ -219,6 +219,6 @@ export const rounds: readonly Mutant[] = [
         to: 'if (answers.some(({ reply }) => reply.kind === "observed" && isZeroBallot(reply.accepted))) return',
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(10),
   },
 ];

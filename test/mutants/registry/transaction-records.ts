@@ -21,7 +21,7 @@ export const transactionRecords: readonly Mutant[] = [
         to: "...write.assigned }",
       },
     ],
-    killer: bySimulator(100),
+    killer: bySimulator(6),
   },
   {
     name: "previous-value-not-cached",
@@ -54,7 +54,7 @@ export const transactionRecords: readonly Mutant[] = [
     rule: "M9",
     breaks: "a store supplies the value of an unfinished transaction to repair",
     rewrites: [{ file: requests, from: "if (hadRecord(chunk[index] as string)) {", to: "if (false) {" }],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "repair-skips-recorded-key",
@@ -90,7 +90,7 @@ export const transactionRecords: readonly Mutant[] = [
     rule: "M10, M12",
     breaks: "the scan for a new or returning voter does not flag the keys that have a record",
     rewrites: [{ file: requests, from: "page.keys.filter(hadRecord)", to: "[]" }],
-    killer: bySimulator(100),
+    killer: bySimulator(4),
   },
   {
     name: "scan-misses-deleted-record",

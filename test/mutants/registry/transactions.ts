@@ -21,7 +21,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byLockSimulation(400),
+    killer: byLockSimulation(3),
   },
   {
     name: "locked-key-locked-again",
@@ -39,7 +39,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byLockSimulation(400),
+    killer: byLockSimulation(2),
   },
   {
     name: "commit-record-overwritten",
@@ -65,7 +65,7 @@ export const transactions: readonly Mutant[] = [
         to: "    void envelope;\n",
       },
     ],
-    killer: byLockSimulation(400),
+    killer: byLockSimulation(2),
   },
   {
     name: "commit-record-removed-early",
@@ -83,7 +83,7 @@ export const transactions: readonly Mutant[] = [
         to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
       },
     ],
-    killer: byLockSimulation(400),
+    killer: byLockSimulation(6),
   },
   {
     name: "lock-released-without-update",
@@ -96,7 +96,7 @@ export const transactions: readonly Mutant[] = [
         to: 'status.kind === "decided" && status.commitRecord.secondaryUpdates.length === 0 ?',
       },
     ],
-    killer: byLockSimulation(400),
+    killer: byLockSimulation(2),
   },
   {
     name: "unknown-decision-repeated",
@@ -172,7 +172,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byLockSimulation(400),
+    killer: byLockSimulation(7),
   },
   ...groups,
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, byTest } from "../mutant.ts";
+import { type Mutant, byClientSimulation, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const keyTtlTest = `${services}/leases/key-ttl.test.ts`;
@@ -29,14 +29,14 @@ export const ttl: readonly Mutant[] = [
         to: "{ renewal: current.revision, ttlMs: ttlMs / 2, isBatchable }",
       },
     ],
-    killer: { by: "client-simulation", seeds: 2_000 },
+    killer: byClientSimulation(72),
   },
   {
     name: "ttl-lost-in-forwarding",
     rule: "R24",
     breaks: "a forwarded put loses its TTL",
     rewrites: [{ file: `${services}/kv/commands.ts`, from: "change && changeWithTtl(change, ttlMs)", to: "change" }],
-    killer: { by: "client-simulation", seeds: 2_000 },
+    killer: byClientSimulation(769),
   },
   {
     name: "ttl-tag-before-upgrade",

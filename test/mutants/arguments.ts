@@ -1,0 +1,43 @@
+import { hash } from "node:crypto";
+import { messageOf } from "@quorate/primitives";
+import { UsageError, parseFlags, parseIntegerFlag, parseJobs } from "../../tools/arguments.ts";
+import { chooseSeed } from "../../tools/seed.ts";
+import type { Mutant } from "./mutant.ts";
+import { mutantNamed, mutants } from "./registry/index.ts";
+
+export const usage = `Usage: npm run mutants -- [options]
+  --only NAME[,NAME...]  run only these mutants (default: all)
+  --sample N             run a random sample of N mutants, selected by the SEED variable
+  --search N             if a pinned seed no longer kills its mutant, search N seeds for one that does
+  --jobs N               number of mutants to run at a time (default: 2)
+  --help                 show this help
+Writes the results to reports/mutants.md.
+Exit codes: 0 if every mutant is killed by its registered killer, 1 if not, 64 for a usage error.`;
+
+interface Arguments {
+  readonly chosen: readonly Mutant[];
+  readonly seed: number;
+  readonly search: number;
+  readonly jobs: number;
+}
+
+/** Parses the command line and the SEED variable. Throws a {@link UsageError} if either is invalid. */
+export function readArguments(args: readonly string[], seedText: string | undefined): Arguments {
+  const { only, sample, search, jobs } = parseFlags(args, {
+    only: { type: "string", multiple: true },
+    sample: { type: "string" },
+    search: { type: "string", default: "0" },
+    jobs: { type: "string" },
+  });
+  try {
+    const seed = chooseSeed(seedText);
+    const named = only === undefined ? mutants : [...new Set(only.join(",").split(","))].map(mutantNamed);
+    const size = sample === undefined ? named.length : parseIntegerFlag("--sample", sample, 1, named.length);
+    const rank = ({ name }: Mutant): string => hash("sha256", `${seed} ${name}`);
+    const sampled = new Set(named.map(rank).toSorted().slice(0, size));
+    const chosen = named.filter((mutant) => sampled.has(rank(mutant)));
+    return { chosen, seed, search: parseIntegerFlag("--search", search, 0), jobs: parseJobs(jobs) };
+  } catch (error) {
+    throw new UsageError(messageOf(error));
+  }
+}

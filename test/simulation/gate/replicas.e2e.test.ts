@@ -1,0 +1,12 @@
+import { expect, it } from "vitest";
+import { runChecks, seedRange } from "../checks.ts";
+import { pinnedChecks } from "./pinned.ts";
+
+it("the replica simulator finds no violation in its first 200 seeds, or in a seed that kills a mutant", async () => {
+  const checks = [...seedRange("simulator", 1, 200), ...pinnedChecks("simulator"), ...pinnedChecks("lock-simulation")];
+  expect(await runChecks(checks)).toEqual([]);
+});
+
+it("the explorer finds no violation in the states that kill a mutant", async () => {
+  expect(await runChecks(pinnedChecks("explorer"))).toEqual([]);
+});
