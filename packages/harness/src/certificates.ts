@@ -1,8 +1,6 @@
-import { execFile } from "node:child_process";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import type { TlsOptions } from "@quorate/client";
-import { resolveCliScript } from "./node-process.ts";
+import { quorate } from "./node-process.ts";
 
 /** The TLS configuration of one cluster's nodes and clients. */
 export interface Certificates {
@@ -13,17 +11,10 @@ export interface Certificates {
 }
 
 /** Runs `quorate cert`. All nodes share one certificate, because they all run on this machine. */
-export async function makeCertificates(directory: string): Promise<Certificates> {
+export async function makeCertificates(directory: string, script?: string): Promise<Certificates> {
   const folder = join(directory, "certs");
-  await promisify(execFile)(process.execPath, [
-    resolveCliScript(),
-    "cert",
-    "node",
-    "--client",
-    "client",
-    "--out",
-    folder,
-  ]);
+  const { code, stderr } = await quorate(["cert", "node", "--client", "client", "--out", folder], { script });
+  if (code !== 0) throw new Error(`quorate cert failed: ${stderr}`);
   const pathOf = (file: string): string => join(folder, file);
   const client = { ca: pathOf("ca.pem"), cert: pathOf("client.pem"), key: pathOf("client.key") };
   const own = ["--cert-file", pathOf("node.pem"), "--key-file", pathOf("node.key")];

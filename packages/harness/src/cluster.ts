@@ -1,13 +1,12 @@
-import { rmSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { connect, QuorateError } from "@quorate/client";
 import { type Certificates, makeCertificates } from "./certificates.ts";
-import { withTimeout } from "./wait.ts";
-import { formatLastLogLines, type NodeProcess, type ReadyNode, spawnNode, waitUntilReady } from "./node-process.ts";
+import { createTempDirectory } from "./cleanup.ts";
+import { type NodeProcess, type ReadyNode, spawnNode, waitUntilReady } from "./node-process.ts";
 import { freePort } from "./ports.ts";
+import { formatLastLogLines, type ManagedProcess } from "./process.ts";
+import { waitUntilSettled } from "./settle.ts";
+import { eventually, hangMs } from "./wait.ts";
 
 export interface ClusterOptions {
   /** The names of the initial members. */
@@ -17,6 +16,8 @@ export interface ClusterOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Whether all connections use TLS, with generated certificates. */
   readonly tls?: boolean;
+  /** The script of another `quorate`, such as an installed one; by default that of this workspace. */
+  readonly script?: string | undefined;
 }
 
 /** The settings of one node, besides its flags. */
@@ -27,6 +28,8 @@ export interface NodeSettings {
   readonly env?: Readonly<Record<string, string>>;
   /** The script of another release's `quorate`. */
   readonly script?: string | undefined;
+  /** If false, only the node's ready line is awaited; for a cluster that cannot settle, or must not yet. */
+  readonly settle?: boolean;
 }
 
 /** An initial member. */
@@ -45,22 +48,23 @@ export interface Cluster {
   runningNodes(): readonly ReadyNode[];
   /** The most recently started node with this name. Throws if there is none. */
   node(name: string): ReadyNode;
-  /** Starts the nodes concurrently; the first forms the cluster and adds the others. Resolves when all are members. */
+  /** Starts the nodes concurrently; the first forms the cluster and adds the others. Resolves when it has settled. */
   form(...initialMembers: readonly InitialMember[]): Promise<void>;
-  /** Starts one more node and resolves when it is ready. */
+  /** Starts or restarts a node. Resolves when it is ready and its cluster, if it has one, has settled. */
   start(name: string, flags: readonly string[], settings?: NodeSettings): Promise<ReadyNode>;
   /** Starts a node without waiting for it to become ready. The cluster still stops it and collects its log. */
   spawn(name: string, flags: readonly string[], settings?: NodeSettings): NodeProcess;
+  /** Waits until the live members of this node's cluster agree on the epoch and are healthy. */
+  settle(name: string, token?: string): Promise<void>;
+  /** Includes another process in `logs` and `close`. */
+  adopt<Process extends ManagedProcess>(started: Process): Process;
   /** The gRPC URLs of the running nodes, that of `preferred` first. */
   endpoints(preferred?: string): string[];
-  /** Stops every node and removes the directory. May be called more than once. */
+  /** Stops every process and removes the directory. May be called more than once. */
   close(): Promise<void>;
   /** The last log lines of every node, for error messages. */
   logs(): string;
 }
-
-const MEMBERS_MS = 60_000;
-const POLL_MS = 20;
 
 /** Starts a cluster and resolves when every node is a member. On failure it stops the nodes that it started. */
 export async function startCluster(options: ClusterOptions): Promise<Cluster> {
@@ -76,111 +80,89 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
 
 /** Creates a cluster without nodes. Its processes are killed and its directory is removed when this process exits. */
 export async function createCluster(options: Omit<ClusterOptions, "names">): Promise<Cluster> {
-  const directory = await mkdtemp(join(tmpdir(), "quorate-cluster-"));
-  const certificates = options.tls === true ? await makeCertificates(directory) : undefined;
-  const common = [...(certificates?.flags ?? []), ...options.flags];
+  const { path: directory, remove } = createTempDirectory("cluster");
+  const certificates = options.tls === true ? await makeCertificates(directory, options.script) : undefined;
   const tls = certificates?.client;
-  const processes: NodeProcess[] = [];
+  const processes: ManagedProcess[] = [];
   const nodes: ReadyNode[] = [];
   let closed = false;
-  const cleanUpAtExit = (): void => {
-    for (const node of processes) if (node.running() && node.pid !== undefined) killNow(node.pid);
-    rmSync(directory, { recursive: true, force: true });
+  const launch = async (name: string, flags: readonly string[], settings?: NodeSettings): Promise<ReadyNode> => {
+    const hasUrl = [...options.flags, ...flags].some((flag) => flag.startsWith("--listen-url"));
+    const url = hasUrl
+      ? []
+      : ["--listen-url", `${tls === undefined ? "http" : "https"}://127.0.0.1:${await freePort()}`];
+    return await waitUntilReady(cluster.spawn(name, [...url, ...flags], settings));
   };
-  process.on("exit", cleanUpAtExit);
-
-  const runningNodes = (): readonly ReadyNode[] => nodes.filter((node) => node.running());
-  const spawnTrackedNode = (name: string, flags: readonly string[], settings: NodeSettings = {}): NodeProcess => {
-    if (closed) throw new Error("the cluster is closed");
-    const node = spawnNode({
-      name,
-      directory: settings.directory ?? join(directory, name),
-      flags: [...common, ...flags],
-      env: { ...options.env, ...settings.env },
-      script: settings.script,
-    });
-    processes.push(node);
-    return node;
-  };
-  const withListenUrl = async (flags: readonly string[]): Promise<readonly string[]> => {
-    if ([...options.flags, ...flags].some((flag) => flag.startsWith("--listen-url"))) return flags;
-    return ["--listen-url", `${tls === undefined ? "http" : "https"}://127.0.0.1:${await freePort()}`, ...flags];
-  };
-  return {
+  const cluster: Cluster = {
     directory,
     tls,
-    runningNodes,
+    runningNodes: () => nodes.filter((node) => node.running()),
     node(name) {
       const found = nodes.findLast((node) => node.name === name);
       if (found === undefined) throw new Error(`no node "${name}" was started`);
       return found;
     },
-    spawn: spawnTrackedNode,
-    async form(...initialMembers) {
-      const bootstrapFlag = (index: number) => (index === 0 ? "--form" : "--standby");
-      const starting = initialMembers.map(async ({ name, flags = [], ...settings }, index) =>
-        waitUntilReady(spawnTrackedNode(name, [bootstrapFlag(index), ...(await withListenUrl(flags))], settings)),
+    adopt(started) {
+      processes.push(started);
+      if (!closed) return started;
+      started.child.kill("SIGKILL");
+      throw new Error("the cluster is closed");
+    },
+    spawn(name, own, settings = {}) {
+      const flags = [...(certificates?.flags ?? []), ...options.flags, ...own];
+      const [env, script] = [{ ...options.env, ...settings.env }, settings.script ?? options.script];
+      return cluster.adopt(
+        spawnNode({ name, directory: settings.directory ?? join(directory, name), flags, env, script }),
       );
-      const ready = await Promise.all(starting);
+    },
+    async form(...members) {
+      const ready = await Promise.all(
+        members.map((one, index) =>
+          launch(one.name, [index === 0 ? "--form" : "--standby", ...(one.flags ?? [])], one),
+        ),
+      );
       nodes.push(...ready);
-      if (ready.length > 1)
-        await withTimeout("the initial members to form a cluster", MEMBERS_MS, addAllMembers(ready, tls));
+      if (ready.length > 1) await addAllMembers(ready, tls);
+      if (members.every(({ settle }) => settle !== false)) await cluster.settle(members[0]?.name ?? "");
     },
     async start(name, flags, settings) {
-      const node = await waitUntilReady(spawnTrackedNode(name, await withListenUrl(flags), settings));
+      const node = await launch(name, flags, settings);
       nodes.push(node);
+      if (settings?.settle ?? !flags.includes("--standby")) await waitUntilSettled(node, nodes);
       return node;
     },
+    settle: (name, token) => waitUntilSettled(cluster.node(name), nodes, token),
     endpoints(preferred) {
-      const all = runningNodes();
+      const all = cluster.runningNodes();
       const first = all.filter(({ name }) => name === preferred);
       return [...first, ...all.filter(({ name }) => name !== preferred)].map(({ info }) => info.grpcUrl);
     },
     async close() {
       closed = true;
-      await Promise.allSettled(processes.filter((one) => one.running()).map((one) => stopNode(one)));
-      await rm(directory, { recursive: true, force: true });
-      process.off("exit", cleanUpAtExit);
+      await Promise.allSettled(processes.map((one) => one.stop()));
+      remove();
     },
-    logs: () => processes.map((node) => `${node.name}${formatLastLogLines(node.logs())}`).join("\n"),
+    logs: () => processes.map((one) => `${one.name}${formatLastLogLines(one.logs())}`).join("\n"),
   };
+  return cluster;
 }
 
 /** Adds all nodes as members, through the first. */
 async function addAllMembers(nodes: readonly ReadyNode[], tls: Cluster["tls"]): Promise<void> {
   const members = nodes.map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
-  const client = connect({ endpoints: members.slice(0, 1).map(({ peerUrl }) => peerUrl), timeoutMs: MEMBERS_MS, tls });
-  const endMs = performance.now() + MEMBERS_MS;
+  const client = connect({ endpoints: members.slice(0, 1).map(({ peerUrl }) => peerUrl), timeoutMs: hangMs, tls });
   try {
-    for (let isDone = false; !isDone; ) {
-      isDone = await client.reconfigure(members).then(
-        () => true,
-        (error: unknown) => {
-          // A node that has just started may be slow to respond, so retry a rejected change, as a joining node does.
-          const isRejected = error instanceof QuorateError && error.outcome === "not-applied";
-          if (isRejected && performance.now() < endMs) return false;
-          throw error;
-        },
-      );
-    }
-    for (const { peerUrl } of members) {
-      while ((await client.status(peerUrl)).stage !== "member") await sleep(POLL_MS);
-    }
+    const result = await eventually(() =>
+      client.reconfigure(members).catch((error: unknown) => {
+        // A node that has just started may be slow to respond, so retry a rejected change, as a joining node does.
+        if (error instanceof QuorateError && error.outcome === "not-applied") throw error;
+        return error;
+      }),
+    );
+    if (result instanceof Error) throw result;
+    for (const { name, peerUrl } of members)
+      await eventually(`${name} to become a member`, async () => (await client.status(peerUrl)).stage === "member");
   } finally {
     client.close();
-  }
-}
-
-async function stopNode(node: NodeProcess): Promise<void> {
-  // A paused process would not handle SIGTERM.
-  node.resume();
-  await node.stop();
-}
-
-function killNow(pid: number): void {
-  try {
-    process.kill(pid, "SIGKILL");
-  } catch {
-    // The process has already exited.
   }
 }

@@ -1,3 +1,4 @@
+export { atExit, createTempDirectory } from "./cleanup.ts";
 export {
   type Cluster,
   type ClusterOptions,
@@ -6,15 +7,27 @@ export {
   type NodeSettings,
   startCluster,
 } from "./cluster.ts";
+export { type GatewayProcess, resolveGatewayScript, spawnEtcd, startGateway } from "./etcd.ts";
 export {
+  type NodeOptions,
+  type NodeProcess,
+  quorate,
+  type ReadyInfo,
+  type ReadyNode,
+  readReadyLine,
+  resolveCliScript,
+  spawnNode,
+  startNode,
+  waitUntilReady,
+} from "./node-process.ts";
+export {
+  type CommandOptions,
+  type CommandResult,
   type Exit,
   formatExit,
   formatLastLogLines,
-  type NodeOptions,
-  type NodeProcess,
-  resolveCliScript,
-  type ReadyInfo,
-  type ReadyNode,
-  spawnNode,
-  startNode,
-} from "./node-process.ts";
+  type ManagedProcess,
+  type ProcessOptions,
+  runCommand,
+  spawnProcess,
+} from "./process.ts";

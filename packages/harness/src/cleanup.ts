@@ -1,0 +1,29 @@
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+const pending = new Set<() => void>();
+
+/** Runs in reverse order, so that a process ends before its directory is removed. */
+function runPending(): void {
+  for (const cleanUp of [...pending].reverse()) cleanUp();
+}
+
+/** Runs `cleanUp` when this process exits. Returns a function that cancels it. */
+export function atExit(cleanUp: () => void): () => void {
+  process.off("exit", runPending).on("exit", runPending);
+  pending.add(cleanUp);
+  return () => void pending.delete(cleanUp);
+}
+
+/** Creates a temporary directory, which is removed at the latest when this process exits. */
+export function createTempDirectory(name: string): { readonly path: string; readonly remove: () => void } {
+  const path = realpathSync(mkdtempSync(join(tmpdir(), `quorate-${name}-`)));
+  const remove = (): void => {
+    // A killed process may still be writing for a moment.
+    rmSync(path, { recursive: true, force: true, maxRetries: 10 });
+    cancel();
+  };
+  const cancel = atExit(remove);
+  return { path, remove };
+}

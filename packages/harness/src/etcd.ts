@@ -1,0 +1,71 @@
+import { join } from "node:path";
+import type { Cluster } from "./cluster.ts";
+import { freePort } from "./ports.ts";
+import { killOnFailure, type ManagedProcess, type ProcessOptions, spawnProcess } from "./process.ts";
+
+/** A gateway that is serving. */
+export interface GatewayProcess extends ManagedProcess {
+  readonly url: string;
+  /** Kills the gateway if it is running, and starts a new one at the same URL. */
+  restart(): Promise<GatewayProcess>;
+}
+
+export interface GatewaySettings extends ProcessOptions {
+  /** The node that comes first in `--endpoints`. */
+  readonly node?: string;
+  /** The listen URL. Default: a free port on loopback. */
+  readonly url?: string;
+  readonly flags?: readonly string[];
+  /** The script of another `quorate-etcd`; by default that of this workspace. */
+  readonly script?: string | undefined;
+  readonly startTimeoutMs?: number;
+}
+
+/** The script of the binary `quorate-etcd`, to be run with `process.execPath`. */
+export function resolveGatewayScript(): string {
+  return join(import.meta.dirname, "../../../apps/etcd/dist/main.js");
+}
+
+/** Starts an etcd gateway on the running nodes of a cluster, and resolves when it serves. It ends with the cluster. */
+export async function startGateway(
+  cluster: Pick<Cluster, "endpoints" | "adopt">,
+  settings: GatewaySettings = {},
+): Promise<GatewayProcess> {
+  const { node, flags = [], script = resolveGatewayScript(), url = `http://127.0.0.1:${await freePort()}` } = settings;
+  const args = [script, `--endpoints=${cluster.endpoints(node).join(",")}`, `--listen-client-urls=${url}`, ...flags];
+  const gateway = cluster.adopt(spawnProcess(process.execPath, args, { name: `the gateway at ${url}`, ...settings }));
+  await killOnFailure(gateway, gateway.waitFor(/^quorate-etcd is ready/m, settings.startTimeoutMs));
+  return { ...gateway, url, restart: () => gateway.kill().then(() => startGateway(cluster, { ...settings, url })) };
+}
+
+interface EtcdOptions {
+  /** The parent of the members' data directories. */
+  readonly directory: string;
+  readonly program?: string;
+  readonly members?: number;
+  readonly flags?: readonly string[];
+  /** Returns the URL of a proxy for a member's peer port. */
+  readonly advertise?: (name: string, peerPort: number) => Promise<string> | undefined;
+}
+
+/** Starts the members e1, e2, … of a real etcd cluster, and does not wait for them. */
+export async function spawnEtcd(options: EtcdOptions): Promise<(ManagedProcess & { readonly url: string })[]> {
+  const { directory, program = "etcd", members = 1, flags = [], advertise } = options;
+  const scheme = flags.some((flag) => flag.startsWith("--cert-file")) ? "https" : "http";
+  const plans = await Array.fromAsync({ length: members }, async (_, index) => {
+    const [name, url, port] = [`e${index + 1}`, `${scheme}://127.0.0.1:${await freePort()}`, await freePort()];
+    return { name, url, port, peerUrl: (await advertise?.(name, port)) ?? `http://127.0.0.1:${port}` };
+  });
+  return plans.map(({ name, url, port, peerUrl }) => {
+    const args = [
+      `--name=${name}`,
+      `--data-dir=${join(directory, name)}`,
+      `--listen-client-urls=${url}`,
+      `--advertise-client-urls=${url}`,
+      `--listen-peer-urls=http://127.0.0.1:${port}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--initial-cluster=${plans.map((plan) => `${plan.name}=${plan.peerUrl}`).join(",")}`,
+    ];
+    return { ...spawnProcess(program, [...args, ...flags], { name }), url };
+  });
+}
