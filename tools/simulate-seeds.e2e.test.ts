@@ -1,5 +1,5 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { run } from "./run.ts";
@@ -8,13 +8,15 @@ import { root } from "./workspace.ts";
 
 const from = process.env["SEED"] ?? "1";
 const seeds = 2_000;
+/** The search takes minutes, so on a slow host it can exceed the default timeout without hanging. */
 const deadlineMs = 60 * 60_000;
 
-it(`${seeds} simulated clusters violate no invariant`, async () => {
+it(`${seeds} simulated clusters violate no invariant`, { timeout: deadlineMs }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-seeds-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "progress.json");
   const command = [join(root, "tools/simulate.ts"), "--from", from, "--seeds", String(seeds), "--resume", file];
+  command.push("--jobs", String(availableParallelism()));
   const { code, output } = await run(process.execPath, ["--conditions=@quorate/source", ...command], { deadlineMs });
   expect(code, output).toBe(0);
 
