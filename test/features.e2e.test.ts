@@ -4,16 +4,22 @@ import { request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, startCluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { type Cluster, createCluster, createTempDirectory, quorate, startGateway } from "@quorate/harness";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { openLog } from "@quorate/log";
 import { open } from "@quorate/node";
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFailed, onTestFinished } from "vitest";
 import reminder from "./cluster/leases/reminder.ts";
-import { quorate } from "./cluster/support/cli.ts";
+import { type Tally, writeMachine } from "./cluster/support/reloaded-machine.ts";
+import { fetchJson } from "./etcd/support/fetch-json.ts";
+import { installPackages } from "./support/installations.ts";
 
-// Tests every feature once, on three real processes with TLS and authentication. The tests share the cluster, and the
-// last ones change its members. The long suite tests each feature in depth.
+// Tests every feature once, on three processes of the program as npm installs it from the tarballs, with TLS and
+// authentication. The tests share the cluster, and the last ones change its members.
+
+const project = createTempDirectory("features");
+const script = join(project.path, "node_modules/.bin/quorate");
+const timeouts = ["--request-timeout", "--reconfig-timeout"].flatMap((flag) => [flag, `${hangMs}ms`]);
 
 const machines = ["cluster/leases/reminder.ts", "cluster/machines/borrowed.ts"].flatMap((file) => [
   "--machines",
@@ -25,9 +31,12 @@ let tls: NonNullable<Cluster["tls"]>;
 let client: Client;
 
 beforeAll(async () => {
-  cluster = await startCluster({ names: ["n1", "n2", "n3"], flags: machines, tls: true });
+  await installPackages(project.path);
+  cluster = await createCluster({ flags: timeouts, tls: true, script });
+  const flags = machineFlags(1);
+  await cluster.form(...["n1", "n2", "n3"].map((name) => ({ name, flags })));
   tls = cluster.tls!;
-  client = connect({ endpoints: cluster.endpoints(), tls, timeoutMs: 30_000 });
+  client = connect({ endpoints: cluster.endpoints(), tls, timeoutMs: hangMs });
   // The common name of the client certificate.
   await client.auth.change({ addUser: "client" });
   await client.auth.change({ giveRole: { user: "client", role: "admin" } });
@@ -37,10 +46,15 @@ beforeEach(() => onTestFailed(() => console.error(cluster.logs())));
 afterAll(async () => {
   client.close();
   await cluster.close();
+  project.remove();
 });
 
+function machineFlags(version: number): string[] {
+  return [...machines, "--machines", writeMachine(cluster, "all", version)];
+}
+
 function clientAt(name: string, token?: string, discovery = true): Client {
-  const made = connect({ endpoints: [cluster.node(name).info.grpcUrl], tls, token, discovery, timeoutMs: 30_000 });
+  const made = connect({ endpoints: [cluster.node(name).info.grpcUrl], tls, token, discovery, timeoutMs: hangMs });
   onTestFinished(() => made.close());
   return made;
 }
@@ -52,7 +66,11 @@ async function getText(key: string, from: Client = client): Promise<string | und
 
 async function cli(...args: readonly string[]): Promise<string> {
   const flags = ["--endpoints", cluster.endpoints().join(), "--cacert", tls.ca, "--cert", tls.cert, "--key", tls.key];
-  const { code, stdout, stderr } = await quorate([...flags, ...args], { cwd: cluster.directory });
+  const { code, stdout, stderr } = await quorate([...flags, ...args], {
+    cwd: cluster.directory,
+    script,
+    env: { QUORATE_TIMEOUT: `${hangMs}ms` },
+  });
   expect(code, stdout + stderr).toBe(0);
   return stdout;
 }
@@ -104,6 +122,25 @@ it("the cluster runs an XState machine", async () => {
   const before = (await instance.get()).state;
   await instance.execute("send", { type: "NEXT" });
   expect((await instance.get()).state).not.toEqual(before);
+});
+
+it("a transition sends a message and starts an effect, which a worker runs", async () => {
+  const worker = client.work("tally", { echo: (input: unknown) => Promise.resolve(input) });
+  onTestFinished(() => worker.close());
+  await client.machine("tally", "sender").execute("start", { to: "receiver" });
+  await client.machine("tally", "receiver").waitFor((state) => (state as Tally).message === 1, { timeoutMs: hangMs });
+  await eventually(async () =>
+    expect((await client.machine("tally", "sender").get()).state).toMatchObject({ effect: 1, alarm: 1, wrong: 0 }),
+  );
+});
+
+it("a reload activates new code on every node", async () => {
+  writeMachine(cluster, "all", 2);
+  await cli("machines", "reload");
+  for (const name of ["n1", "n2", "n3"]) {
+    const { output } = await clientAt(name, undefined, false).machine("tally", "sender").execute("start", { to: name });
+    expect(output).toBe(2);
+  }
 });
 
 it("a write that is repeated with the same idempotency key is applied once", async () => {
@@ -211,6 +248,24 @@ it("the CLI and its diagnostics work against the cluster", async () => {
   expect(await cli("doctor")).toContain("n3");
 });
 
+it("the CLI exports and imports keys", async () => {
+  await client.put("exported/a", "1");
+  await cli("export", "--prefix", "exported/", "keys.jsonl");
+  await client.delete("exported/a");
+  await cli("import", "keys.jsonl");
+  expect(await getText("exported/a")).toBe("1");
+});
+
+it("the etcd gateway serves a key that it stored before a restart", async () => {
+  const flags = ["--cacert", tls.ca, "--cert", tls.cert, "--key", tls.key];
+  let gateway = await startGateway(cluster, { flags, script: `${script}-etcd` });
+  onTestFinished(async () => void (await gateway.stop()));
+  const entry = { key: btoa("greeting"), value: btoa("hello") };
+  await fetchJson("POST", `${gateway.url}/v3/kv/put`, entry);
+  gateway = await gateway.restart();
+  expect(await fetchJson("POST", `${gateway.url}/v3/kv/range`, { key: entry.key })).toMatchObject({ kvs: [entry] });
+});
+
 it("the cluster survives an interrupted backup, and a complete backup restores into a new cluster", async () => {
   await client.put("saved", "x");
   const interrupt = new AbortController();
@@ -222,20 +277,48 @@ it("the cluster survives an interrupted backup, and a complete backup restores i
   expect(await getText("saved", clientAt("restored"))).toBe("x");
 });
 
+async function listMembers(): Promise<string[]> {
+  return (await client.members()).members.map(({ name }) => name);
+}
+
+it("a standby serves clients, and autopilot promotes it in place of a voter that leaves", async () => {
+  await cluster.start("s1", ["--role", "standby", "--join", cluster.endpoints().join(), ...machineFlags(2)]);
+  expect(await getText("saved", clientAt("s1", undefined, false))).toBe("x");
+  await client.removeMember("n3");
+  await cluster.node("n3").waitForExit();
+  await client.autopilot.set({ voters: 3 });
+  await eventually(async () => expect(await client.members()).toMatchObject({ joint: false, members: { length: 3 } }));
+  await client.autopilot.disable();
+  expect(await listMembers()).toEqual(["n1", "n2", "s1"]);
+});
+
 it("the cluster serves while a member is dead, and replaces it with an embedded node", async () => {
-  await cluster.node("n3").kill();
+  await cluster.node("s1").kill();
   await client.put("degraded", "x");
   const certificates = join(cluster.directory, "certs");
   const embedded = await open({
     name: "n4",
     dir: join(cluster.directory, "n4"),
+    timeoutMs: hangMs,
     listen: "https://127.0.0.1:0",
     join: cluster.endpoints(),
     tls: { trustedCaFile: tls.ca, certFile: join(certificates, "node.pem"), keyFile: join(certificates, "node.key") },
   });
   onTestFinished(() => embedded.close());
-  await client.removeMember("n3");
-  expect((await client.members()).members.map(({ name }) => name)).toEqual(["n1", "n2", "n4"]);
+  await client.removeMember("s1");
+  expect(await listMembers()).toEqual(["n1", "n2", "n4"]);
   await cluster.node("n2").kill();
   expect(await getText("degraded", embedded)).toBe("x");
+});
+
+it("two voters and a witness keep serving when a voter dies", async () => {
+  await Promise.all(cluster.runningNodes().map((node) => node.kill()));
+  await cluster.form({ name: "v1" }, { name: "v2" });
+  await cluster.start("w1", ["--role", "witness", "--join", cluster.endpoints().join()]);
+  const survivor = clientAt("v1", undefined, false);
+  await survivor.put("before", "x");
+  await cluster.settle("v1");
+  await cluster.node("v2").kill();
+  await survivor.put("after", "x");
+  expect(await getText("before", survivor)).toBe("x");
 });

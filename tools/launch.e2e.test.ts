@@ -1,7 +1,7 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { spawnProcess } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { run } from "./run.ts";
@@ -19,26 +19,16 @@ beforeAll(() => {
   writeFileSync(join(folder, "flags.mjs"), "console.log(JSON.stringify(process.execArgv));");
   writeFileSync(
     join(folder, "wait.mjs"),
-    `process.on("SIGTERM", () => { process.stdout.write("term\\n"); setTimeout(() => process.exit(42), 200); });
-     setTimeout(() => process.exit(1), 20_000);
+    // The clock stands still, so that two signals count as simultaneous on any host.
+    `Date.now = () => 1_000;
+     process.on("SIGTERM", () => process.stdout.write("term\\n"));
+     process.on("SIGWINCH", () => process.exit(42));
+     setInterval(() => {}, 1_000);
      process.stdout.write("ready\\n");`,
   );
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));
-
-function startScript(script: string): {
-  readonly child: ChildProcess;
-  readonly ended: Promise<[number | null, string]>;
-} {
-  const child = spawn(process.execPath, [launcher, join(folder, script)], { stdio: ["ignore", "pipe", "inherit"] });
-  let output = "";
-  child.stdout.setEncoding("utf8").on("data", (text: string) => {
-    output += text;
-    if (text.includes("ready")) child.emit("ready");
-  });
-  return { child, ended: new Promise((resolve) => child.on("close", (code) => resolve([code, output]))) };
-}
 
 describe("the launcher", () => {
   it("passes arguments, stdin, stdout and the exit code through, and runs in the caller's directory", async () => {
@@ -67,19 +57,15 @@ describe("the launcher", () => {
     expect([ended.code, ended.stdout]).toEqual([0, `${JSON.stringify(all)}\n`]);
   });
 
-  it("forwards a signal to the script, which determines the exit code", async () => {
-    const { child, ended } = startScript("wait.mjs");
-    child.on("ready", () => child.kill("SIGTERM"));
-    expect(await ended).toEqual([42, "ready\nterm\n"]);
-  });
-
-  it("delivers a signal once when the terminal and npm both send it", async () => {
-    const { child, ended } = startScript("wait.mjs");
-    child.on("ready", () => {
-      child.kill("SIGTERM");
-      // The second copy arrives after the first was delivered.
-      child.stdout?.once("data", () => child.kill("SIGTERM"));
-    });
-    expect(await ended).toEqual([42, "ready\nterm\n"]);
+  it.each([
+    ["forwards a signal to the script, which determines the exit code", false],
+    ["delivers a signal once when the terminal and npm both send it", true],
+  ])("%s", async (_, isRepeated) => {
+    const script = spawnProcess(process.execPath, [launcher, join(folder, "wait.mjs")]);
+    await script.waitFor(/ready/);
+    script.child.kill("SIGTERM");
+    await script.waitFor(/term/);
+    if (isRepeated) script.child.kill("SIGTERM");
+    expect([(await script.kill("SIGWINCH")).code, script.stdout()]).toEqual([42, "ready\nterm\n"]);
   });
 });
