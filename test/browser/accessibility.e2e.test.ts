@@ -1,10 +1,11 @@
 /// <reference lib="dom" />
+import { eventually } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { press, region } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
 import { type Contrast, measureContrasts } from "./support/contrast.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 import { editor, editorText } from "./support/editors.ts";
 
 const browserFixture = useBrowser();
@@ -34,7 +35,7 @@ describe.each(pages)("accessibility of the page %s", (hash, panel) => {
       for (const colorScheme of ["light", "dark"] as const) {
         await page.emulateMedia({ colorScheme });
         expect((await measureContrasts(page)).length).toBeGreaterThan(3);
-        await expectEventually(() => findLowContrastTexts(page)).toEqual([]);
+        await eventually(async () => expect(await findLowContrastTexts(page)).toEqual([]));
       }
       expect(await findOverflowingElements(page), `${viewport.width} px`).toEqual([]);
     }
@@ -98,10 +99,10 @@ it("the visualizer remembers the selected theme after a reload", async () => {
   const readBackground = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
   const light = await readBackground();
   await page.getByRole("combobox", { name: "Theme" }).selectOption("Dark");
-  await expectEventually(readBackground).not.toBe(light);
+  await eventually(async () => expect(await readBackground()).not.toBe(light));
   const dark = await readBackground();
   await page.reload();
-  await expectEventually(readBackground).toBe(dark);
+  await eventually(async () => expect(await readBackground()).toBe(dark));
 });
 
 /** Advances the run so that the panels show messages, state and operations. */

@@ -1,16 +1,13 @@
+import { eventually } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { button, region } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
-/** A step simulates up to five seconds of a cluster, which takes a while on a busy machine. */
-const STEP_MS = 60_000;
 
-it("the witness lesson plays a failover and the suspended voter's return, and its run opens in cluster mode", {
-  timeout: 3 * STEP_MS,
-}, async () => {
+it("the witness lesson plays a failover and the suspended voter's return, and its run opens in cluster mode", async () => {
   const page = await browserFixture.visit("#lessons");
   await page.getByRole("link", { name: /^Two voters and a witness/ }).click();
 
@@ -18,13 +15,13 @@ it("the witness lesson plays a failover and the suspended voter's return, and it
   await expectNodes(page, "n1 voter apple", "n2 voter apple", "n3 witness none");
   await clickLessonButton(page, "Isolate n2 and write pear");
   await expectNodes(page, "n1 voter pear", "n2 voter apple", "n3 witness none");
-  await expectEventually(() => latestResult(page)).toContain("waiting for a quorum");
+  await eventually(async () => expect(await latestResult(page)).toContain("waiting for a quorum"));
 
   await clickLessonButton(page, "Wait for the failover");
   await expectNodes(page, "n1 voter pear", "n2 suspended apple", "n3 witness none");
   await expectText(page, "Cluster diagram", "quorum 1 of 1");
   await clickLessonButton(page, "Read through n2");
-  await expectEventually(() => latestResult(page), STEP_MS).toContain("not applied");
+  await eventually(async () => expect(await latestResult(page)).toContain("not applied"));
 
   await clickLessonButton(page, "Heal the partition");
   await expectNodes(page, "n1 voter pear", "n2 returning apple", "n3 witness none");
@@ -35,7 +32,7 @@ it("the witness lesson plays a failover and the suspended voter's return, and it
   expect(await latestResult(page)).toMatch(/n2\s+pear$/);
 
   await clickLessonButton(page, "Open in cluster mode");
-  await expectText(page, "Membership", "stable: n1 n2 (suspended) n3 (witness)", STEP_MS);
+  await expectText(page, "Membership", "stable: n1 n2 (suspended) n3 (witness)");
 });
 
 it("the witness lesson animates a step, skips the animation on request, and steps back", async () => {
@@ -80,7 +77,7 @@ it("the transaction lesson commits, completes and rolls back a transfer, and its
   await expectAccounts(page, "n1", "100 101 none");
 
   await clickLessonButton(page, "Open in cluster mode");
-  await expectText(page, "Request", "transfer 30 alice → bob", STEP_MS);
+  await expectText(page, "Request", "transfer 30 alice → bob");
 });
 
 /** Waits until a node's row shows these balances and this transaction record. */
@@ -90,11 +87,11 @@ async function expectAccounts(page: Page, node: string, expected: string): Promi
     .getByRole("row", { name: new RegExp(`^${node} `) })
     .getByRole("cell");
   const withoutBallots = async () => (await cells.allInnerTexts()).map((cell) => cell.split("\n")[0]).join(" ");
-  await expectEventually(withoutBallots, STEP_MS).toBe(expected);
+  await eventually(async () => expect(await withoutBallots()).toBe(expected));
 }
 
 async function clickLessonButton(page: Page, name: string): Promise<void> {
-  await button(page, "Lesson", name).click({ timeout: STEP_MS });
+  await button(page, "Lesson", name).click();
 }
 
 /** Waits until the table shows these names, roles and stored values. */
@@ -102,13 +99,9 @@ async function expectNodes(page: Page, ...expected: readonly string[]): Promise<
   const rows = page.getByRole("table", { name: "State of each node" }).getByRole("row");
   const withoutEpochs = async () =>
     (await rows.allInnerTexts()).slice(1).map((row) => row.replace(/\t\d+\t/, " ").replace("\t", " "));
-  await expectEventually(withoutEpochs, STEP_MS).toEqual(expected);
+  await eventually(async () => expect(await withoutEpochs()).toEqual(expected));
 }
 
 async function latestResult(page: Page): Promise<string> {
-  return await page
-    .getByRole("list", { name: "Client results" })
-    .getByRole("listitem")
-    .first()
-    .innerText({ timeout: STEP_MS });
+  return await page.getByRole("list", { name: "Client results" }).getByRole("listitem").first().innerText();
 }

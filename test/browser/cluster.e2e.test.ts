@@ -1,9 +1,10 @@
 /// <reference lib="dom" />
+import { eventually } from "@quorate/harness/wait";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { button, dropdown, press, region, panelText, panelTexts } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 /** An upper bound on the number of simulation events in a membership change. */
@@ -21,10 +22,10 @@ it("the simulated cluster grows from three to five members through joint configu
   }
   await pressTimeButton(page, "Run");
   await expectText(page, "Membership", /stable: n1 n2 n3 n4\b/);
-  await expectEventually(() => button(page, "Membership", "Add a node").isEnabled()).toBe(true);
+  await eventually(async () => expect(await button(page, "Membership", "Add a node").isEnabled()).toBe(true));
   await press(page, "Membership", "Add a node");
   await pressTimeButton(page, "Run");
-  await expectText(page, "Membership", /stable: n1 n2 n3 n4 n5\b/, 20_000);
+  await expectText(page, "Membership", /stable: n1 n2 n3 n4 n5\b/);
   await expectText(page, "Membership", /n5: member, epoch 7/);
   await expectText(page, "Events", "n5 adopted");
 
@@ -70,26 +71,26 @@ it("a user action after stepping back keeps the later steps as a branch, and the
   const before = await panelTexts(page, panels);
   expect(before).not.toEqual(later);
   await pressTimeButton(page, "Step");
-  await expectEventually(() => panelTexts(page, panels)).toEqual(later);
+  await eventually(async () => expect(await panelTexts(page, panels)).toEqual(later));
   await pressTimeButton(page, "Back");
-  await expectEventually(() => panelTexts(page, panels)).toEqual(before);
+  await eventually(async () => expect(await panelTexts(page, panels)).toEqual(before));
   await page.getByRole("slider", { name: "Timeline", exact: true }).press("Home");
-  await expectEventually(() => panelText(page, "Request")).toContain("No requests yet.");
+  await eventually(async () => expect(await panelText(page, "Request")).toContain("No requests yet."));
   await press(page, "Node", "Kill n1");
   await expectText(page, "Cluster diagram", "Branch 1");
   const shared = panels.slice(1);
   const end = await panelTexts(page, shared);
-  await expectEventually(() => page.url()).toContain("#cluster=");
+  await eventually(() => expect(page.url()).toContain("#cluster="));
   // The page updates its URL with a delay, so the URL may still describe an earlier step.
   let address = page.url();
   let other = await browserFixture.open(address);
-  await expectEventually(async () => {
+  await eventually(async () => {
     if (address !== page.url()) {
       address = page.url();
       other = await browserFixture.open(address);
     }
-    return await panelTexts(other, shared);
-  }).toEqual(end);
+    expect(await panelTexts(other, shared)).toEqual(end);
+  });
 });
 
 it("the Share link restores the current state, both right after an operation and while the simulation runs", async () => {
@@ -97,14 +98,14 @@ it("the Share link restores the current state, both right after an operation and
   const time = page.getByRole("group", { name: "Time", exact: true });
   await put(page, "n1");
   const afterPut = await openSharedLink(page);
-  await expectEventually(() => panelText(afterPut, "Request")).toContain("waiting for a quorum");
+  await eventually(async () => expect(await panelText(afterPut, "Request")).toContain("waiting for a quorum"));
 
   await press(page, "Membership", "Add a node");
   await dropdown(page, "Speed").selectOption("slow");
   await pressTimeButton(page, "Run");
   const running = await openSharedLink(page);
   expect(await time.getByRole("button", { name: "Pause", exact: true }).count()).toBe(1);
-  await expectEventually(() => panelText(running, "Membership")).toContain("n4: ");
+  await eventually(async () => expect(await panelText(running, "Membership")).toContain("n4: "));
 });
 
 it("the request form reports an invalid character in the key, and sends requests through a running node", async () => {
@@ -124,7 +125,9 @@ it("held network frames wait until the user delivers, drops or duplicates them",
   await pressTimeButton(page, "Hold frames");
   await put(page, "n1");
   const frames = page.getByRole("list", { name: "Frames in flight", exact: true });
-  await expectEventually(() => frames.getByRole("button", { name: /^Deliver n1 to / }).count()).toBeGreaterThan(1);
+  await eventually(async () =>
+    expect(await frames.getByRole("button", { name: /^Deliver n1 to / }).count()).toBeGreaterThan(1),
+  );
   const sent = await frames.getByRole("button", { name: /^Deliver n1 to / }).count();
   for (let count = 0; count < 6; count++) await pressTimeButton(page, "Step");
   expect(await frames.getByRole("button", { name: /^Deliver n1 to / }).count()).toBeGreaterThanOrEqual(sent);
@@ -134,9 +137,9 @@ it("held network frames wait until the user delivers, drops or duplicates them",
   );
   const before = (await duplicate?.count()) ?? 0;
   await duplicate?.first().click();
-  await expectEventually(() => duplicate?.count()).toBe(before + 1);
+  await eventually(async () => expect(await duplicate?.count()).toBe(before + 1));
   await lose?.first().click();
-  await expectEventually(() => lose?.count()).toBe(before);
+  await eventually(async () => expect(await lose?.count()).toBe(before));
 
   const results = page.getByRole("list", { name: "Client results" }).getByRole("listitem").first();
   for (let count = 0; (await results.innerText()).includes("waiting for a quorum"); count++) {
@@ -158,7 +161,7 @@ async function pressTimeButton(page: Page, name: string): Promise<void> {
   const time = page.getByRole("group", { name: "Time", exact: true });
   const before = await time.getByRole("status").innerText();
   await time.getByRole("button", { name, exact: true }).click();
-  await expectEventually(() => time.getByRole("status").innerText()).not.toBe(before);
+  await eventually(async () => expect(await time.getByRole("status").innerText()).not.toBe(before));
 }
 
 /** Returns the vertical screen position of a node's center. */
@@ -176,7 +179,7 @@ async function openSharedLink(page: Page): Promise<Page> {
   await page.evaluate(() => navigator.clipboard.writeText(""));
   await page.getByRole("button", { name: "Share", exact: true }).click();
   const readClipboard = () => page.evaluate(() => navigator.clipboard.readText());
-  await expectEventually(readClipboard).not.toBe("");
+  await eventually(async () => expect(await readClipboard()).not.toBe(""));
   const other = await browserFixture.open(await readClipboard());
   await expectText(other, "Membership", "stable:");
   return other;
@@ -193,8 +196,8 @@ async function putAndReadResult(page: Page, node: string): Promise<string> {
   const results = page.getByRole("list", { name: "Client results" }).getByRole("listitem");
   const count = await results.filter({ hasText: "put" }).count();
   await put(page, node);
-  await expectEventually(() => results.filter({ hasText: "put" }).count()).toBe(count + 1);
+  await eventually(async () => expect(await results.filter({ hasText: "put" }).count()).toBe(count + 1));
   await pressTimeButton(page, "Until idle");
-  await expectEventually(() => results.first().innerText()).not.toContain("waiting for a quorum");
+  await eventually(async () => expect(await results.first().innerText()).not.toContain("waiting for a quorum"));
   return await results.first().innerText();
 }

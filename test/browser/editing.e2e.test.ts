@@ -1,3 +1,4 @@
+import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import {
   button,
@@ -11,7 +12,7 @@ import {
   panelTexts,
 } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 import { editor, editorText, typeAfter } from "./support/editors.ts";
 
 const browserFixture = useBrowser();
@@ -44,7 +45,7 @@ it("the editor shows a syntax error at its line, and the run continues with the 
   await page.keyboard.press("End");
   for (let count = 0; count < "const const;".length; count++) await page.keyboard.press("Backspace");
   await page.keyboard.press("Escape");
-  await expectEventually(() => panelText(page, "Machine")).not.toContain("Line 10:");
+  await eventually(async () => expect(await panelText(page, "Machine")).not.toContain("Line 10:"));
 });
 
 it("an edited machine runs with its changed line marked, and Undo restores the previous run", async () => {
@@ -59,8 +60,8 @@ it("an edited machine runs with its changed line marked, and Undo restores the p
     'if (name === "Lee") return { signed: ["forged"], launched: false };',
   );
   await expectText(page, "Machine", "1 line differs");
-  await expectEventually(() => dropdown(page, "Example").getByRole("option", { selected: true }).innerText()).toBe(
-    "custom code",
+  await eventually(async () =>
+    expect(await dropdown(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("custom code"),
   );
   await expectText(page, "Lee", "not started");
 
@@ -74,18 +75,18 @@ it("an edited machine runs with its changed line marked, and Undo restores the p
     expect(count).toBeLessThan(3);
     await page.getByRole("button", { name: "Undo: restore the previous run", exact: true }).click();
   }
-  await expectEventually(() => panelTexts(page, statePanels)).toEqual(before);
+  await eventually(async () => expect(await panelTexts(page, statePanels)).toEqual(before));
   expect(await editorText(page, "Machine")).not.toContain("forged");
 });
 
 it("the Reset code button restores the original code, including a deleted line", async () => {
   const page = await browserFixture.visit("#code", tall);
   await dropdown(page, "Example").selectOption("Broken: a missing comparison");
-  await expectEventually(() => editorText(page, "Engine")).not.toContain("if (ballot <= slot.promised)");
+  await eventually(async () => expect(await editorText(page, "Engine")).not.toContain("if (ballot <= slot.promised)"));
   await press(page, "Engine", "Reset code");
-  await expectEventually(() => editorText(page, "Engine")).toContain("if (ballot <= slot.promised)");
-  await expectEventually(() => dropdown(page, "Example").getByRole("option", { selected: true }).innerText()).toBe(
-    "The launch",
+  await eventually(async () => expect(await editorText(page, "Engine")).toContain("if (ballot <= slot.promised)"));
+  await eventually(async () =>
+    expect(await dropdown(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("The launch"),
   );
 });
 
@@ -95,15 +96,17 @@ it("keyboard shortcuts drive a full Paxos round, and are ignored while an editor
     for (const name of names) await page.keyboard.press(name);
   };
   await pressKeys("s", "n");
-  await expectEventually(() => messagesInFlight(page)).toHaveLength(3);
+  await eventually(async () => expect(await messagesInFlight(page)).toHaveLength(3));
   await pressKeys("j", "Alt+ArrowUp");
-  await expectEventually(() => messagesInFlight(page)).toEqual(
-    ["A1", "A0", "A2"].map((acceptor) => `prepare 100 · Lee → ${acceptor}`),
+  await eventually(async () =>
+    expect(await messagesInFlight(page)).toEqual(
+      ["A1", "A0", "A2"].map((acceptor) => `prepare 100 · Lee → ${acceptor}`),
+    ),
   );
   await pressKeys("u");
-  await expectEventually(() => messagesInFlight(page)).toHaveLength(4);
+  await eventually(async () => expect(await messagesInFlight(page)).toHaveLength(4));
   await pressKeys("l", "l", "d", "d");
-  await expectEventually(() => messagesInFlight(page)).toHaveLength(2);
+  await eventually(async () => expect(await messagesInFlight(page)).toHaveLength(2));
   await pressKeys("d", "d");
   await pressKeys("n");
   await expectText(page, "Lee", "waiting for 2 more to accept");
@@ -143,11 +146,11 @@ it("the keyboard help opens, describes every shortcut, and closes", async () => 
   expect(keys.length).toBeGreaterThan(20);
   expect(meanings).toHaveLength(keys.length);
   await page.keyboard.press("Escape");
-  await expectEventually(() => page.getByRole("dialog").count()).toBe(0);
+  await eventually(async () => expect(await page.getByRole("dialog").count()).toBe(0));
   await page.getByRole("button", { name: "Help", exact: true }).click();
   await sheet.waitFor();
   await sheet.getByRole("button", { name: "Close", exact: true }).click();
-  await expectEventually(() => page.getByRole("dialog").count()).toBe(0);
+  await eventually(async () => expect(await page.getByRole("dialog").count()).toBe(0));
   expect(await button(page, "Lee", "Start").isEnabled()).toBe(true);
   expect(await region(page, "Lee").isVisible()).toBe(true);
 });

@@ -1,9 +1,10 @@
 /// <reference lib="dom" />
+import { eventually } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { button, press, region, panelText } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 import { measureLayout } from "./support/layout.ts";
 import { isGoalReached, mainButton } from "./support/lesson.ts";
 
@@ -12,14 +13,12 @@ const browserFixture = useBrowser();
 const ACTIONS_MAX = 150;
 const STEPS_MAX = 12;
 const LESSONS_MIN = 15;
-/** The timeout of a lesson step, which may include a search for a counterexample. */
-const STEP_MS = 60_000;
 const projector = { width: 1280, height: 720 };
 /** The site header has 8 controls, a lesson 6, and the playback of a counterexample 4 more. */
 const CONTROLS_MAX = 14;
 const PLAYBACK_CONTROLS = 4;
 
-it("every lesson can be completed with the Enter key alone", { timeout: 300_000 }, async () => {
+it("every lesson can be completed with the Enter key alone", async () => {
   const page = await browserFixture.visit("#lessons");
   for (const href of await lessonLinks(page)) {
     await openLesson(page, href);
@@ -29,8 +28,8 @@ it("every lesson can be completed with the Enter key alone", { timeout: 300_000 
       await page.keyboard.press("Enter");
       await waitForSearchEnd(page);
     }
-    await expectEventually(() => page.evaluate(() => document.activeElement?.textContent.slice(0, 12))).toBe(
-      "Goal reached",
+    await eventually(async () =>
+      expect(await page.evaluate(() => document.activeElement?.textContent.slice(0, 12))).toBe("Goal reached"),
     );
   }
 });
@@ -40,7 +39,6 @@ it.each([
   { width: 390, height: 844, diagramMin: 0.3 },
 ])(
   "the diagram fills at least $diagramMin of a $width x $height window in every step of every lesson",
-  { timeout: 300_000 },
   async ({ diagramMin, ...viewport }) => {
     const page = await browserFixture.visit("#lessons", { viewport });
     for (const href of await lessonLinks(page)) {
@@ -49,7 +47,7 @@ it.each([
         const where = `${href}, step ${step}`;
         expect(step, where).toBeLessThan(STEPS_MAX);
         // The diagram is resized one frame after its container.
-        await expectEventually(async () => [where, await findLayoutProblems(page, diagramMin)]).toEqual([where, []]);
+        await eventually(async () => expect([where, await findLayoutProblems(page, diagramMin)]).toEqual([where, []]));
         if (await isGoalReached(page)) break;
         await press(page, "Lesson", "Finish step");
         await waitForSearchEnd(page);
@@ -63,14 +61,14 @@ it("a lesson shows the code and all controls on demand, and the Code view keeps 
   await press(page, "Lesson", "Finish step");
   await press(page, "Diagram", "Show code");
   const waitingAt = region(page, "Engine").getByText("const promises = await ask");
-  await expectEventually(async () => (await measureLayout(page)).code).toBeGreaterThan(0.15);
-  await expectEventually(() => waitingAt.evaluate(isUncovered)).toBe(true);
+  await eventually(async () => expect((await measureLayout(page)).code).toBeGreaterThan(0.15));
+  await eventually(async () => expect(await waitingAt.evaluate(isUncovered)).toBe(true));
   const { diagram, code } = await measureLayout(page);
   expect(diagram).toBeGreaterThan(code);
 
   await press(page, "Diagram", "All controls");
   await press(page, "Network", "Deliver", "prepare 100 · Lee → A0");
-  await expectEventually(() => mainButton(page).innerText()).toBe("Deliver promise 100 · A0 → Lee");
+  await eventually(async () => expect(await mainButton(page).innerText()).toBe("Deliver promise 100 · A0 → Lee"));
   expect((await measureLayout(page)).code).toBe(0);
 
   await press(page, "Diagram", "Exit lesson");
@@ -85,11 +83,11 @@ it("clicking the highlighted element performs the lesson's next action, and Back
     await region(page, "Diagram")
       .locator(".is-target > .diagram-node, .is-target .diagram-pill")
       .click({ force: true });
-    await expectEventually(() => mainButton(page).innerText()).toBe(next);
+    await eventually(async () => expect(await mainButton(page).innerText()).toBe(next));
   }
   await expectText(page, "Diagram", "promised 100");
   await press(page, "Lesson", "Back");
-  await expectEventually(() => mainButton(page).innerText()).toBe("Deliver prepare 100 · Lee → A0");
+  await eventually(async () => expect(await mainButton(page).innerText()).toBe("Deliver prepare 100 · Lee → A0"));
   expect(await panelText(page, "Diagram")).not.toContain("promised 100");
 });
 
@@ -135,7 +133,7 @@ async function openLesson(page: Page, href: string): Promise<void> {
 }
 
 async function waitForSearchEnd(page: Page): Promise<void> {
-  await page.waitForFunction(() => document.querySelector(".spinner") === null, undefined, { timeout: STEP_MS });
+  await page.waitForFunction(() => document.querySelector(".spinner") === null);
 }
 
 /** Runs in the browser: whether the center of an element is visible. */

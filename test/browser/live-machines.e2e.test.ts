@@ -1,17 +1,13 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Readable } from "node:stream";
 import { type Client, connect } from "@quorate/client";
-import { resolveCliScript } from "@quorate/harness";
-import { withTimeout } from "@quorate/harness/wait";
+import { createTempDirectory, type ManagedProcess, resolveCliScript, spawnProcess } from "@quorate/harness";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { region } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 
 // Tests the instances and failures on the Live page of `quorate dev`, with authentication enabled.
 
@@ -38,20 +34,18 @@ const carrier = `export const carrier = defineMachine({ name: "carrier", initial
 
 const browserFixture = useBrowser();
 const instances = "State machine instances";
-const directory = mkdtempSync(join(tmpdir(), "quorate-live-"));
-const file = join(directory, "machines.ts");
-let dev: ChildProcess;
-let output = "";
+const directory = createTempDirectory("live");
+const file = join(directory.path, "machines.ts");
+let dev: ManagedProcess;
 let admin: Client;
 const tokens = { ada: "", bob: "" };
 
 beforeAll(async () => {
   writeFileSync(file, `${machines}\n${carrier}`);
   const ports = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
-  dev = spawn(process.execPath, [resolveCliScript(), "dev", file, ...ports]);
-  for (const stream of [dev.stdout, dev.stderr]) stream?.on("data", (chunk: Buffer) => (output += chunk.toString()));
-  await withTimeout("quorate dev to start", 60_000, waitForOutput("Press Ctrl-C"));
-  const anonymous = connect({ endpoints: [printedUrl("gRPC")] });
+  dev = spawnProcess(process.execPath, [resolveCliScript(), "dev", file, ...ports]);
+  await dev.waitFor(/Press Ctrl-C/);
+  const anonymous = connect({ endpoints: [printedUrl("gRPC")], timeoutMs: hangMs });
   await anonymous.auth.change({ addRole: "viewer" });
   await anonymous.auth.change({
     grant: { role: "viewer", permission: { right: "read", on: "machine/order/", prefix: true } },
@@ -65,22 +59,22 @@ beforeAll(async () => {
     tokens[user] = (await anonymous.auth.change({ addToken: user })).token ?? "";
   }
   anonymous.close();
-  admin = connect({ endpoints: [printedUrl("gRPC")], token: tokens.ada });
+  admin = connect({ endpoints: [printedUrl("gRPC")], token: tokens.ada, timeoutMs: hangMs });
   await admin.auth.change({ enabled: true });
 });
 afterAll(async () => {
   admin?.close();
-  if (dev?.kill("SIGTERM")) await once(dev, "close");
-  rmSync(directory, { recursive: true });
+  await dev?.stop();
+  directory.remove();
 });
 
 it("the Live page shows an instance's state and pending work as text, and updates them when they change", async () => {
   const id = `a/b?c#d ${markup}`;
   await execute("order", id, "create");
   // A message stays pending if it is retried while its receiver is not loaded.
-  await expectEventually(async () => (await request("failures"))["failures"]).toHaveLength(1);
+  await eventually(async () => expect((await request("failures"))["failures"]).toHaveLength(1));
   writeFileSync(file, machines);
-  await withTimeout("the reload", 60_000, waitForOutput("loaded order, stock"));
+  await dev.waitFor(/loaded order, stock/);
   for await (const { failureId } of admin.failures.list()) await admin.failures.retry(failureId);
   const page = await open("ada");
   const toggle = region(page, instances).getByRole("button", { name: id });
@@ -108,7 +102,7 @@ it("the Live page paginates the instances with one request per poll, regardless 
   const visibleIds = () => panel.getByRole("rowheader").allInnerTexts();
   await panel.getByRole("combobox", { name: "Machine" }).selectOption("stock");
   await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p");
-  await expectEventually(visibleIds).toEqual(ids.slice(0, 10));
+  await eventually(async () => expect(await visibleIds()).toEqual(ids.slice(0, 10)));
   for (const [name, start] of [
     ["Next", 10],
     ["Next", 20],
@@ -116,10 +110,10 @@ it("the Live page paginates the instances with one request per poll, regardless 
     ["First", 0],
   ] as const) {
     await pressWithKeyboard(panel.getByRole("button", { name: `${name} page` }));
-    await expectEventually(visibleIds).toEqual(ids.slice(start, start + 10));
+    await eventually(async () => expect(await visibleIds()).toEqual(ids.slice(start, start + 10)));
   }
   await panel.getByRole("combobox", { name: "Rows" }).selectOption("100");
-  await expectEventually(visibleIds).toEqual(ids.slice(0, 100));
+  await eventually(async () => expect(await visibleIds()).toEqual(ids.slice(0, 100)));
 
   const requests: { readonly url: string; readonly at: number }[] = [];
   // Measure from now, not from the first request event, which may be delivered late.
@@ -127,12 +121,12 @@ it("the Live page paginates the instances with one request per poll, regardless 
   page.on("request", (request) => {
     if (request.url().includes("/v1/machines/")) requests.push({ url: request.url(), at: performance.now() });
   });
-  await expectEventually(() => requests.length, 40_000).toBeGreaterThanOrEqual(3);
+  await eventually(() => expect(requests.length).toBeGreaterThanOrEqual(3));
   expect(new Set(requests.map(({ url }) => url)).size).toBe(1);
   expect((requests[2]?.at ?? 0) - startedAt).toBeGreaterThan(3_000);
 
   await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p12");
-  await expectEventually(visibleIds).toEqual(ids.slice(120));
+  await eventually(async () => expect(await visibleIds()).toEqual(ids.slice(120)));
   expect(await panel.getByRole("button", { name: "Next page" }).getAttribute("aria-disabled")).toBe("true");
 });
 
@@ -141,7 +135,7 @@ it("the Live page retries a failure, and discards one only after confirmation", 
   const page = await open("ada");
   const panel = region(page, "Failures");
   const visibleIds = () => panel.getByRole("rowheader").allInnerTexts();
-  await expectEventually(visibleIds).toEqual(["order/f/1", "order/f/2"]);
+  await eventually(async () => expect(await visibleIds()).toEqual(["order/f/1", "order/f/2"]));
   await expectText(page, "Failures", "stock/f/1: take()");
   await expectText(page, "Failures", markup);
   await expectText(page, "Failures", "SOLD_OUT");
@@ -150,8 +144,8 @@ it("the Live page retries a failure, and discards one only after confirmation", 
   await pressWithKeyboard(panel.getByRole("button", { name: "Retry: message take of order/f/1" }));
   await expectText(page, "Failures", "Queued the message take of order/f/1 for a retry.");
   expect(await hasFocus(panel.getByRole("status"))).toBe(true);
-  await expectEventually(async () => (await request("machines/stock/f%2F1"))["state"]).toBe(4);
-  await expectEventually(visibleIds).toEqual(["order/f/2"]);
+  await eventually(async () => expect((await request("machines/stock/f%2F1"))["state"]).toBe(4));
+  await eventually(async () => expect(await visibleIds()).toEqual(["order/f/2"]));
 
   await panel.getByRole("button", { name: /^Discard/ }).dblclick();
   await panel.getByRole("button", { name: /^Discard/ }).click();
@@ -173,12 +167,8 @@ it("the Live page shows the node's error when the user lacks a permission", asyn
   expect(await region(page, instances).getByRole("row").count()).toBe(0);
 });
 
-async function waitForOutput(text: string): Promise<void> {
-  while (!output.includes(text)) await once(dev.stdout as Readable, "data");
-}
-
 function printedUrl(label: string): string {
-  return new RegExp(`^${label}: +(\\S+)`, "m").exec(output)?.[1] ?? "";
+  return new RegExp(`^${label}: +(\\S+)`, "m").exec(dev.output())?.[1] ?? "";
 }
 
 function open(username: keyof typeof tokens): Promise<Page> {

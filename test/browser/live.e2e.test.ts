@@ -1,11 +1,12 @@
 import { connect } from "@quorate/client";
 import { type Cluster, startCluster } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from "vitest";
 import { region, panelText } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 let cluster: Cluster;
@@ -26,9 +27,9 @@ afterEach(({ task }) => {
 
 it("the Live page shows a restarted member as catching up until it is up to date", async () => {
   const page = await browserFixture.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
-  await expectEventually(() => dataStatusOf(page, "n3")).toBe("up to date");
+  await eventually(async () => expect(await dataStatusOf(page, "n3")).toBe("up to date"));
   await cluster.node("n3").kill();
-  await expectEventually(() => dataStatusOf(page, "n3")).toBe("unknown");
+  await eventually(async () => expect(await dataStatusOf(page, "n3")).toBe("unknown"));
 
   const others = cluster.runningNodes();
   const resumePeers = (): void => others.forEach((other) => other.resume());
@@ -42,12 +43,13 @@ it("the Live page shows a restarted member as catching up until it is up to date
       ({ ok }) => ok,
       () => false,
     );
-  await expectEventually(isServed, 60_000).toBe(true);
+  await eventually(async () => expect(await isServed()).toBe(true));
   const own = await browserFixture.open(`${n3Url}/ui/#live`);
-  await expectEventually(() => dataStatusOf(own, "n3")).toBe("catching up");
+  await eventually(async () => expect(await dataStatusOf(own, "n3")).toBe("catching up"));
   resumePeers();
   await returned;
-  for (const each of [own, page]) await expectEventually(() => dataStatusOf(each, "n3")).toBe("up to date");
+  for (const each of [own, page])
+    await eventually(async () => expect(await dataStatusOf(each, "n3")).toBe("up to date"));
 });
 
 it("the Live page shows members, registers and operation rates, and a change from three to five members", async () => {
@@ -57,26 +59,26 @@ it("the Live page shows members, registers and operation rates, and a change fro
   await expectText(page, "This node", "Node n1");
   expect(await page.getByRole("link", { name: "Live", exact: true }).count()).toBe(1);
 
-  const client = connect({ endpoints: cluster.endpoints("n1") });
+  const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: hangMs });
   try {
     await client.put("colour/sea", "blue");
     const registers = region(page, "Registers in this node's store");
     await registers.getByRole("searchbox", { name: "Key prefix" }).fill("kv/colour/");
     const row = registers.getByRole("row", { name: /kv\/colour\/sea/ });
-    await expectEventually(() => row.count()).toBe(1);
+    await eventually(async () => expect(await row.count()).toBe(1));
     const written = await row.innerText();
     const load = startWriteLoop(() => client.put("colour/sky", "grey"));
-    await expectEventually(() => plottedRate(page, "writes")).toBeGreaterThan(0);
+    await eventually(async () => expect(await plottedRate(page, "writes")).toBeGreaterThan(0));
     await client.put("colour/sea", "green");
-    await expectEventually(() => row.innerText()).not.toBe(written);
-    await expectEventually(() => registers.getByRole("row", { name: /kv\/colour\/sky/ }).count()).toBe(1);
+    await eventually(async () => expect(await row.innerText()).not.toBe(written));
+    await eventually(async () => expect(await registers.getByRole("row", { name: /kv\/colour\/sky/ }).count()).toBe(1));
     await load.stop();
-    await expectEventually(() => plottedRate(page, "writes")).toBe(0);
+    await eventually(async () => expect(await plottedRate(page, "writes")).toBe(0));
 
     const epoch = await epochOf(page);
     for (const name of ["n4", "n5"]) await cluster.start(name, ["--standby"]);
     const members = ["n1", "n2", "n3", "n4", "n5"].map((name) => ({ name, peerUrl: cluster.node(name).info.grpcUrl }));
-    await client.reconfigure(members, { timeoutMs: 30_000 });
+    await client.reconfigure(members, { timeoutMs: hangMs });
     await expectText(page, "Members", /stable: quorum is 3 of 5\./);
     expect(await memberNames(page)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
     expect(await epochOf(page)).toBe(epoch + 2);
@@ -92,8 +94,10 @@ it("the Live page shows when the node stopped responding, and keeps its last dat
   await expectText(page, "This node", "Node n3");
   browserFixture.ignoreErrors(/ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET/);
   await cluster.node("n3").kill();
-  await expectEventually(() => page.getByRole("status").allInnerTexts()).toContainEqual(
-    expect.stringContaining("No response from this node since"),
+  await eventually(async () =>
+    expect(await page.getByRole("status").allInnerTexts()).toContainEqual(
+      expect.stringContaining("No response from this node since"),
+    ),
   );
   await expectText(page, "This node", "Node n3");
 });

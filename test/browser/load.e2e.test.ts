@@ -1,7 +1,7 @@
+import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { press } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectEventually } from "./support/assertions.ts";
 import { type LoadedFile, recordLoadedFiles } from "./support/loaded-files.ts";
 
 const browserFixture = useBrowser();
@@ -19,7 +19,7 @@ it("the visualizer's first page is under 300 KB gzipped, and the search worker l
   expect(totalGzippedBytes(first), formatFiles(first)).toBeGreaterThan(FIRST_LOAD_MAX / 10);
 
   await press(page, "Verdict", "Find a violation");
-  await expectEventually(async () => (await files()).length).toBeGreaterThan(first.length);
+  await eventually(async () => expect((await files()).length).toBeGreaterThan(first.length));
   await press(page, "Verdict", "Cancel");
 });
 

@@ -1,23 +1,24 @@
 import { connect } from "@quorate/client";
 import { startCluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { launchChromium } from "./support/chromium.ts";
 
 it("the Live page prompts for a token, and shows the cluster even after a slow login", async () => {
   const [browser, cluster] = await Promise.all([launchChromium(), startCluster({ names: ["n1"], flags: [] })]);
   onTestFinished(async () => void (await Promise.all([browser.close(), cluster.close()])));
-  const anonymous = connect({ endpoints: cluster.endpoints() });
+  const anonymous = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
   await anonymous.auth.change({ addUser: "ada" });
   await anonymous.auth.change({ giveRole: { user: "ada", role: "admin" } });
   const { token = "" } = await anonymous.auth.change({ addToken: "ada" });
-  const ada = connect({ endpoints: cluster.endpoints(), token });
+  const ada = connect({ endpoints: cluster.endpoints(), token, timeoutMs: hangMs });
   await ada.auth.change({ enabled: true });
   await ada.put("greeting", "hello");
   for (const client of [anonymous, ada]) client.close();
 
   // The browser raises `authRequired` where it would show its login dialog.
   const page = await browser.newPage({ locale: "en" });
+  page.setDefaultTimeout(hangMs);
   const devtools = await page.context().newCDPSession(page);
   const prompts: { readonly requestId: string; readonly scheme: string }[] = [];
   devtools.on("Fetch.authRequired", ({ requestId, authChallenge: { scheme } }) => prompts.push({ requestId, scheme }));
@@ -35,7 +36,7 @@ it("the Live page prompts for a token, and shows the cluster even after a slow l
   await page.goto(`${cluster.node("n1").info.httpUrl}/ui/`);
   await answerPrompt("a wrong token");
   // The page stops waiting for the node, and shows its opening section behind the dialog.
-  await page.getByRole("main").getByRole("heading").first().waitFor({ timeout: 15_000 });
+  await page.getByRole("main").getByRole("heading").first().waitFor();
   await answerPrompt(token);
   await eventually(async () => expect(await page.getByRole("main").innerText()).toContain("kv/greeting"));
   expect(prompts).toEqual([]);

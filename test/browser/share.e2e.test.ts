@@ -1,4 +1,5 @@
 /// <reference lib="dom" />
+import { eventually } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import {
@@ -11,7 +12,7 @@ import {
   panelTexts,
 } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 import { editor, editorText, typeAfter } from "./support/editors.ts";
 
 const browserFixture = useBrowser();
@@ -22,15 +23,15 @@ const allPanels = [...statePanels, "Proposers", "Timeline", "Events"];
 it("a shared link restores a run with edited code, crashes and two branches in another browser context", async () => {
   const page = await browserFixture.visit("#code", tall);
   await typeAfter(page, "Machine", "const nobody: State", "// Two are enough.");
-  await expectEventually(() => dropdown(page, "Example").getByRole("option", { selected: true }).innerText()).toBe(
-    "custom code",
+  await eventually(async () =>
+    expect(await dropdown(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("custom code"),
   );
   await dropdown(page, "Acceptors").selectOption("4");
   await createBranchedRun(page);
   const url = await copyShareLink(page);
 
   const other = await browserFixture.open(url, tall);
-  await expectEventually(() => editorText(other, "Machine")).toContain("// Two are enough.");
+  await eventually(async () => expect(await editorText(other, "Machine")).toContain("// Two are enough."));
   expect(await editorText(other, "Machine")).toBe(await editorText(page, "Machine"));
   expect(await editorText(other, "Engine")).toBe(await editorText(page, "Engine"));
   await expectSamePanels(page, other);
@@ -55,7 +56,7 @@ it("Share copies the URL in the address bar, and a reload restores the run or le
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(url);
   const before = await panelTexts(page, allPanels);
   await page.reload();
-  await expectEventually(() => panelTexts(page, allPanels)).toEqual(before);
+  await eventually(async () => expect(await panelTexts(page, allPanels)).toEqual(before));
 
   const lesson = await browserFixture.visit("#lesson=conflict");
   await expectText(lesson, "Lesson", "Two proposers in conflict");
@@ -72,7 +73,9 @@ it("the page reports a truncated, mistyped or invalid link and stays usable", as
   for (const damaged of [link.slice(0, -12), mistyped, "nonsense"]) {
     const other = await browserFixture.open(`${site}#r=${damaged}`);
     const statusTexts = () => other.getByRole("status").allInnerTexts();
-    await expectEventually(statusTexts).toContainEqual(expect.stringContaining("Cannot open this link"));
+    await eventually(async () =>
+      expect(await statusTexts()).toContainEqual(expect.stringContaining("Cannot open this link")),
+    );
     await expectText(other, "Lee", "not started");
     await press(other, "Lee", "Start");
     await press(other, "Lee", "To next message");
@@ -104,14 +107,16 @@ async function createBranchedRun(page: Page): Promise<void> {
 /** Presses Share and returns the page's URL, which is also the copied link. */
 async function copyShareLink(page: Page): Promise<string> {
   await page.getByRole("button", { name: "Share", exact: true }).click();
-  await expectEventually(() => page.url()).toContain("#r=");
-  await expectEventually(() => page.getByRole("status").allInnerTexts()).toContainEqual(expect.stringMatching(/link/i));
+  await eventually(() => expect(page.url()).toContain("#r="));
+  await eventually(async () =>
+    expect(await page.getByRole("status").allInnerTexts()).toContainEqual(expect.stringMatching(/link/i)),
+  );
   return page.url();
 }
 
 async function expectSamePanels(page: Page, other: Page): Promise<void> {
   const wanted = await panelTexts(page, allPanels);
-  await expectEventually(() => panelTexts(other, allPanels)).toEqual(wanted);
+  await eventually(async () => expect(await panelTexts(other, allPanels)).toEqual(wanted));
   expect(await editor(other, "Engine").count()).toBe(1);
 }
 

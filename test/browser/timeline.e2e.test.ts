@@ -1,3 +1,4 @@
+import { eventually } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import {
@@ -12,7 +13,7 @@ import {
   panelTexts,
 } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 
@@ -75,7 +76,7 @@ it("the space-time diagram shows the run and can be navigated by mouse and keybo
   await deliverRoundTrips(page, "prepare 100", "Lee", "A0", "A1");
   await expectText(page, "Timeline", /\b(\d+) of \1\b/);
   const diagram = region(page, "Space-time").getByRole("slider");
-  await expectEventually(async () => (await diagram.getAttribute("aria-valuetext")) ?? "").toContain("quorum");
+  await eventually(async () => expect((await diagram.getAttribute("aria-valuetext")) ?? "").toContain("quorum"));
   const end = await panelText(page, "Timeline");
   await diagram.press("Home");
   await expectText(page, "Timeline", /\b0 of \d+/);
@@ -117,7 +118,7 @@ it("messages in flight can be reordered by dragging", async () => {
   await page.mouse.move(target.x, (grip.y + target.y) / 2, { steps: 4 });
   await page.mouse.move(target.x, target.y, { steps: 4 });
   await page.mouse.up();
-  await expectEventually(() => messagesInFlight(page)).toEqual([second, third, first]);
+  await eventually(async () => expect(await messagesInFlight(page)).toEqual([second, third, first]));
   await press(page, "Timeline", "Back");
   expect(await messagesInFlight(page)).toEqual([first, second, third]);
 });
@@ -145,7 +146,7 @@ it("an automatic run is identical for the same seed, and differs for another see
 async function sendPrepares(page: Page): Promise<void> {
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
-  await expectEventually(() => messagesInFlight(page)).toHaveLength(3);
+  await eventually(async () => expect(await messagesInFlight(page)).toHaveLength(3));
 }
 
 /** Returns the texts in a panel that have this `aria-description`. */

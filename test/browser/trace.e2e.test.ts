@@ -1,11 +1,12 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runCommand } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { runCommand } from "../cluster/support/cli.ts";
 import { press, region, panelText } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 const root = join(import.meta.dirname, "../..");
@@ -28,13 +29,13 @@ it("the trace viewer opens a trace from npm run simulate, and steps through its 
   await expectText(page, "Trace", "No invariant was violated.");
   const first = await panelText(page, "Event");
   await press(page, "Event", "Step");
-  await expectEventually(() => panelText(page, "Event")).not.toBe(first);
+  await eventually(async () => expect(await panelText(page, "Event")).not.toBe(first));
   const diagram = page.getByRole("slider");
   await diagram.press("End");
   await expectText(page, "Node state at this event", /n1.*epoch [1-9]/);
   await page.getByRole("combobox", { name: "Node", exact: true }).selectOption("n1");
-  await expectEventually(() => page.getByRole("form", { name: "Show" }).innerText()).toMatch(
-    /(\d+) of (?!\1 )\d+ events/,
+  await eventually(async () =>
+    expect(await page.getByRole("form", { name: "Show" }).innerText()).toMatch(/(\d+) of (?!\1 )\d+ events/),
   );
 });
 
@@ -43,8 +44,8 @@ it("the trace viewer reports a file that is not a trace and stays usable", async
   await writeFile(file, '{"seed": 7}');
   const page = await browserFixture.visit("#trace");
   await page.getByLabel("Open a trace file").setInputFiles(file);
-  await expectEventually(() => page.getByRole("status").allInnerTexts()).toContainEqual(
-    expect.stringMatching(/trace/i),
+  await eventually(async () =>
+    expect(await page.getByRole("status").allInnerTexts()).toContainEqual(expect.stringMatching(/trace/i)),
   );
   expect(await region(page, "Event").count()).toBe(0);
 });

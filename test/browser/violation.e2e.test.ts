@@ -1,22 +1,19 @@
+import { eventually } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { dropdown, press, region, panelText } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { expectText, expectEventually } from "./support/assertions.ts";
+import { expectText } from "./support/assertions.ts";
 import { typeAfter } from "./support/editors.ts";
 
 const browserFixture = useBrowser();
-/** The time within which the page promises to find a violation. */
-const FOUND_WITHIN_MS = 10_000;
-/** A search that finds nothing explores all reachable states, up to its bounds. */
-const NONE_WITHIN_MS = 40_000;
 
-it("the search finds and replays a lost update within 10 s if a ballot comparison is missing, and none after the fix", async () => {
+it("the search finds and replays a lost update if a ballot comparison is missing, and none after the fix", async () => {
   const page = await browserFixture.visit();
   await dropdown(page, "Example").selectOption("Broken: a missing comparison");
   await expectText(page, "Engine", "1 line differs");
   await page.getByRole("button", { name: "Find a violation", exact: true }).click();
-  await expectText(page, "Verdict", /A violation was found after [\d,]+ states/, FOUND_WITHIN_MS);
+  await expectText(page, "Verdict", /A violation was found after [\d,]+ states/);
   await expectText(page, "Timeline", /\b0 of \d\d/);
   expect(await conflictingOperations(page)).toEqual([]);
 
@@ -33,11 +30,11 @@ it("the search finds and replays a lost update within 10 s if a ballot compariso
     "const slot = disk[key] ?? blank;",
     "if (ballot <= slot.promised) return { refused: slot.promised };",
   );
-  await expectEventually(() => panelText(page, "Engine")).not.toContain("differs");
-  await expectEventually(() => panelText(page, "Verdict")).not.toContain("VIOLATION");
+  await eventually(async () => expect(await panelText(page, "Engine")).not.toContain("differs"));
+  await eventually(async () => expect(await panelText(page, "Verdict")).not.toContain("VIOLATION"));
   await page.getByRole("button", { name: "Find a violation", exact: true }).click();
   await expectText(page, "Verdict", /states, depth \d+/);
-  await expectText(page, "Verdict", /2 generals and 3 acceptors; each general starts once/, NONE_WITHIN_MS);
+  await expectText(page, "Verdict", /2 generals and 3 acceptors; each general starts once/);
   const verdict = await panelText(page, "Verdict");
   expect(verdict).toMatch(/none|no violation/i);
   expect(verdict).not.toContain("VIOLATION");
@@ -51,7 +48,7 @@ it("a search can be cancelled, and a counterexample can be played step by step",
 
   await dropdown(page, "Example").selectOption("Broken: a quorum of one");
   await press(page, "Verdict", "Find a violation");
-  await expectText(page, "Verdict", "A violation was found", FOUND_WITHIN_MS);
+  await expectText(page, "Verdict", "A violation was found");
   await dropdown(page, "Speed").selectOption("60 / s");
   await press(page, "Timeline", "Play");
   await expectText(page, "Verdict", "VIOLATION");

@@ -7,13 +7,9 @@ import { runChaos } from "./run.ts";
 
 const seed = readSeed(process.env["SEED"]);
 const DURATION_MS = 14_000;
-/** Recovery can take a long time on a busy machine. */
-const TEST_MS = 240_000;
 
 // A short run. `npm run chaos -- --minutes 10` runs the full test.
-it(`the cluster loses no acknowledged write while nodes crash and hang, links fail and members change (SEED=${seed})`, {
-  timeout: TEST_MS,
-}, async () => {
+it(`the cluster loses no acknowledged write while nodes crash and hang, links fail and members change (SEED=${seed})`, async () => {
   const report = await runChaos({ seed, durationMs: DURATION_MS, echo: () => undefined }, saveEvidence);
   console.log(formatReport(report));
   expect(report.violations).toEqual([]);
@@ -23,9 +19,7 @@ it(`the cluster loses no acknowledged write while nodes crash and hang, links fa
   for (const kind of ["put applied", "get applied"]) expect(report.operations.get(kind), kind).toBeGreaterThan(0);
 });
 
-it(`a cluster of two voters and a witness loses no data in any service under faults (SEED=${seed})`, {
-  timeout: TEST_MS,
-}, async () => {
+it(`a cluster of two voters and a witness loses no data in any service under faults (SEED=${seed})`, async () => {
   const report = await runChaos({ seed, durationMs: DURATION_MS, witness: true, echo: () => undefined }, saveEvidence);
   console.log(formatReport(report));
   expect(report.violations).toEqual([]);

@@ -1,21 +1,17 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
-import { type Cluster, createCluster } from "@quorate/harness";
+import { type Cluster, createCluster, type ManagedProcess, quorate, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { EffectRun } from "../actors/handlers.ts";
 import { addAdministrator } from "../cluster/support/cluster-fixture.ts";
-import { quorate } from "../cluster/support/cli.ts";
 import type { Random } from "./random.ts";
 
 const machinesFile = fileURLToPath(new URL("../actors/machines.ts", import.meta.url));
 const workerFile = fileURLToPath(new URL("orders-worker.ts", import.meta.url));
-const stepMs = 120_000;
 const standby = "standby";
 const workerCount = 2;
 
@@ -27,11 +23,10 @@ export class ShopCluster {
   readonly #cluster: Cluster;
   readonly #random: Random;
   readonly #urls = new Map<string, string>();
-  readonly #workers: ChildProcess[] = [];
+  readonly #workers: ManagedProcess[] = [];
   readonly #clients: Client[] = [];
   readonly #runsFile: string;
   #voters: readonly string[] = [];
-  #crash: Error | undefined;
 
   private constructor(cluster: Cluster, random: Random) {
     this.#cluster = cluster;
@@ -78,7 +73,8 @@ export class ShopCluster {
   /** Kills a worker with SIGKILL, and starts another. */
   async killWorker(): Promise<void> {
     const index = this.#random.below(workerCount);
-    await kill(this.#workers.at(index)!);
+    this.#checkWorkers();
+    await this.#workers.at(index)!.kill();
     this.counts.workerKills++;
     this.#workers[index] = this.#startWorker();
   }
@@ -91,7 +87,7 @@ export class ShopCluster {
     this.#voters = this.#voters.filter((voter) => voter !== old);
     const client = this.client();
     const target = [...this.#voters, name].map((voter) => ({ name: voter, peerUrl: this.#url(voter) }));
-    await eventually(`${name} to replace ${old}`, () => client.reconfigure(target, { timeoutMs: stepMs }));
+    await eventually(`${name} to replace ${old}`, () => client.reconfigure(target, { timeoutMs: hangMs }));
     client.close();
     this.#voters = [...this.#voters, name];
     this.counts.replacements++;
@@ -116,7 +112,7 @@ export class ShopCluster {
 
   /** Throws if a worker or a voter has exited unexpectedly. */
   checkAlive(): void {
-    if (this.#crash !== undefined) throw this.#crash;
+    this.#checkWorkers();
     const dead = this.#voters.find((name) => !this.#cluster.node(name).running());
     if (dead !== undefined) throw new Error(`${dead} exited by itself`);
   }
@@ -128,7 +124,7 @@ export class ShopCluster {
   /** Ends all processes, and keeps their files. */
   async stop(): Promise<void> {
     for (const client of this.#clients) client.close();
-    await Promise.all([...this.#workers.map(kill), ...this.#cluster.runningNodes().map((node) => node.kill())]);
+    await Promise.all([...this.#workers, ...this.#cluster.runningNodes()].map((one) => one.kill()));
   }
 
   /** Ends all processes, and removes their files. */
@@ -141,21 +137,22 @@ export class ShopCluster {
     const scheme = this.#cluster.tls === undefined ? "http" : "https";
     if (!this.#urls.has(name)) this.#urls.set(name, `${scheme}://127.0.0.1:${await freePort()}`);
     const env = flags.includes("--join") ? this.#env() : {};
-    const starting = this.#cluster.start(name, ["--listen-url", this.#url(name), ...flags], { env });
-    await withTimeout(`${name} to be ready`, stepMs, starting);
+    // The next fault may strike while a restarted voter is still catching up.
+    await this.#cluster.start(name, ["--listen-url", this.#url(name), ...flags], {
+      env,
+      settle: flags.includes("--join"),
+    });
   }
 
-  #startWorker(): ChildProcess {
+  #startWorker(): ManagedProcess {
     const via = this.#urls.has(standby) ? { endpoints: [this.#url(standby)], discovery: false } : {};
-    const env = {
-      ...process.env,
-      WORKER: JSON.stringify({ file: this.#runsFile, options: { ...this.#options(), ...via } }),
-    };
+    const env = { WORKER: JSON.stringify({ file: this.#runsFile, options: { ...this.#options(), ...via } }) };
     const args = ["--conditions=@quorate/source", workerFile];
-    const worker = spawn(process.execPath, args, { env, stdio: ["pipe", "inherit", "inherit"] });
-    return worker.once("exit", (code) => {
-      if (!worker.killed) this.#crash ??= new Error(`a worker exited by itself with ${code}`);
-    });
+    return this.#cluster.adopt(spawnProcess(process.execPath, args, { name: "worker", env, stdio: "pipe" }));
+  }
+
+  #checkWorkers(): void {
+    if (!this.#workers.every((worker) => worker.running())) throw new Error("a worker exited by itself");
   }
 
   async #enableAuthentication(): Promise<void> {
@@ -175,10 +172,4 @@ export class ShopCluster {
   #url(name: string): string {
     return this.#urls.get(name)!;
   }
-}
-
-async function kill(worker: ChildProcess): Promise<void> {
-  if (worker.exitCode !== null || worker.signalCode !== null) return;
-  worker.kill("SIGKILL");
-  await once(worker, "exit");
 }

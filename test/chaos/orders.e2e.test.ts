@@ -10,7 +10,6 @@ it.each([
   { orders: 120, isSecure: true, how: "with TLS, authentication and workers behind a standby" },
 ])(
   `the example shop applies each message and effect result once under faults and after a restore, $how (SEED=${seed})`,
-  { timeout: 600_000 },
   async ({ orders, isSecure }) => {
     const { original, restored } = await runOrdersTest({ orders, seed, isSecure, echo: console.log });
     expect(original).toMatchObject({ violations: [], orders });

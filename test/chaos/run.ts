@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { withTimeout } from "@quorate/harness/wait";
+import { hangMs, withTimeout } from "@quorate/harness/wait";
 import { messageOf } from "@quorate/primitives";
 import { Administrator } from "./faults/administrator.ts";
 import { AutopilotOperator } from "./faults/autopilot.ts";
@@ -60,8 +60,6 @@ const BANK_WORKERS = 4;
 const RESTART_POLL_MS = 250;
 const CHECK_MS = 1_000;
 const OVERTIME_MS = 60_000;
-const HEALED_MS = 60_000;
-const STOPPED_MS = 15_000;
 
 /** Runs a cluster under load and faults. On failure, `saveEvidence` saves the evidence and returns its location. */
 export async function runChaos(
@@ -198,12 +196,12 @@ async function recoverAndVerify(
   const keeping = setInterval(() => void fleet.restartExitedNodes(), RESTART_POLL_MS);
   try {
     try {
-      await withTimeout("the last change", HEALED_MS, Promise.all(work));
+      await withTimeout("the last change", hangMs, Promise.all(work));
     } finally {
-      await withTimeout("the last operations", STOPPED_MS, Promise.all([load.stop(), bank.stop(), services?.stop()]));
+      await withTimeout("the last operations", hangMs, Promise.all([load.stop(), bank.stop(), services?.stop()]));
     }
     if (fleet.unexpectedExits.length > 0) return;
-    const view = await administrator.waitUntilHealthy(HEALED_MS);
+    const view = await administrator.waitUntilHealthy(hangMs);
     tally.record(`all is well at epoch ${view.epoch}: ${view.members.map(({ name }) => name).join()}`);
     const members = view.members.map(({ name }) => fleet.slot(name));
     failures.others.push(...(await readFinalState(load, members)));

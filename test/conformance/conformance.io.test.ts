@@ -1,23 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { type OpenNode, open } from "@quorate/node";
+import type { OpenNode } from "@quorate/node";
 import { beforeAll } from "vitest";
 import { declareCoverageTests } from "./coverage.ts";
-import { counter, valueBytesMax } from "./model.ts";
+import { useNodes } from "./nodes.ts";
 import { declareConformanceTests } from "./suite.ts";
 
+const { start } = useNodes();
 let node: OpenNode;
 
 beforeAll(async () => {
-  const dir = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
-  const anyPort = "http://127.0.0.1:0";
-  const options = { name: "n1", listen: anyPort, http: anyPort, machines: [counter], valueBytesMax, timeoutMs: 60_000 };
-  node = await open({ ...options, dir: join(dir, "n1"), log: () => {} });
-  return async () => {
-    await node.close();
-    rmSync(dir, { recursive: true });
-  };
+  node = await start("n1");
 });
 
 // Runs a fifth of the cases for each interface. cluster.io.test.ts runs them all.

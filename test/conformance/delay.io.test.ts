@@ -1,45 +1,31 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
-import { type OpenNode, type OpenOptions, open } from "@quorate/node";
-import { expect, it, onTestFinished } from "vitest";
+import type { OpenNode, OpenOptions } from "@quorate/node";
+import { afterAll, expect, it, onTestFinished } from "vitest";
 import { createSeededRandom } from "../chaos/random.ts";
 import { cases } from "./cases.ts";
-import { counter, valueBytesMax } from "./model.ts";
+import { useNodes } from "./nodes.ts";
 import { findModelMismatches, drivers, whyUnsupported } from "./suite.ts";
 
 // A sample of the cases on every interface, against three nodes that reach each other through delaying proxies.
 
 const random = createSeededRandom(Number(process.env["SEED"]));
+const network = new Network();
+afterAll(() => network.close());
+const nodes = useNodes();
 
 /** Starts a node whose peers connect through a proxy. */
-async function start(network: Network, folder: string, name: string, options: OpenOptions = {}): Promise<OpenNode> {
+async function start(name: string, options: OpenOptions = {}): Promise<OpenNode> {
   const port = await freePort();
   const urls = { listen: `http://127.0.0.1:${port}`, advertise: await network.openProxy(name, port) };
-  const common = {
-    name,
-    dir: join(folder, name),
-    http: "http://127.0.0.1:0",
-    machines: [counter],
-    valueBytesMax,
-    timeoutMs: 60_000,
-  };
-  const node = await open({ ...common, ...urls, log: () => {}, ...options });
-  onTestFinished(() => node.close());
-  return node;
+  return await nodes.start(name, { ...urls, ...options });
 }
 
 it("every interface conforms with round trips of up to 300 ms between the nodes", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const network = new Network();
-  onTestFinished(() => network.close());
-  const joining = { join: [(await start(network, folder, "n1")).url] };
+  const joining = { join: [(await start("n1")).url] };
   const cluster = {
-    node: await start(network, folder, "n2", joining),
-    observer: await start(network, folder, "n3", joining),
+    node: await start("n2", joining),
+    observer: await start("n3", joining),
   };
   // The requests go to the second node, whose peers are both at the longest distance.
   for (const [name, roundTripMs] of Object.entries({ n1: 300, n2: random.between(0, 300), n3: 300 })) {

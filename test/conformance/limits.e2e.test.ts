@@ -1,15 +1,14 @@
 // oxlint-disable unicorn/no-thenable -- `then` is a field of the transaction document.
 import { randomUUID } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
-import { type OpenNode, type OpenOptions, open } from "@quorate/node";
+import { startNode } from "@quorate/harness";
+import { eventually, hangMs } from "@quorate/harness/wait";
+import type { OpenNode } from "@quorate/node";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { runCli } from "../../apps/node/src/cli/fake-cluster.test-support.ts";
-import { startNode } from "../../apps/node/src/start/process.test-support.ts";
 import { collect } from "../support/collect.ts";
+import { useNodes } from "./nodes.ts";
 
 // The limits of docs/reference/limits.md in combination, each at its maximum, at the lowest, the default and the highest
 // value limit. Whatever the cluster accepts must also be read, watched, ended, exported and restored.
@@ -32,11 +31,11 @@ interface Cluster {
 }
 
 function clientOf(url: string): Client {
-  return connect({ endpoints: [url], discovery: false, timeoutMs: 90_000 });
+  return connect({ endpoints: [url], discovery: false, timeoutMs: hangMs });
 }
 
 async function cli(url: string, ...argv: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await runCli([...argv, "--endpoints", url, "--timeout", "90s"], { connect });
+  const { code, stdout, stderr } = await runCli([...argv, "--endpoints", url, "--timeout", `${hangMs}ms`], { connect });
   expect(code === 0 ? "" : stderr).toBe("");
   return stdout;
 }
@@ -229,13 +228,11 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     await cli(nodes[2].url, "import", exported);
     const lease = await grantLeaseWithKeys(cluster, "restored/", 1_000);
     await cli(nodes[0].url, "backup", "save", backup);
-    const limit = ["--max-value-bytes", `${cluster.valueBytesMax}B`, "--request-timeout", "60s"];
-    const node = startNode(["--name", "r", "--data-dir", join(folder, "r"), "--form", "--restore", backup, ...limit]);
-    onTestFinished(async () => {
-      node.child.kill("SIGKILL");
-      await node.ended();
-    });
-    const restored = clientOf((await node.ready()).grpcUrl);
+    const limit = ["--max-value-bytes", `${cluster.valueBytesMax}B`, "--request-timeout", `${hangMs}ms`];
+    const flags = ["--form", "--restore", backup, ...limit];
+    const node = await startNode({ name: "r", directory: join(folder, "r"), flags });
+    onTestFinished(async () => void (await node.kill()));
+    const restored = clientOf(node.info.grpcUrl);
     onTestFinished(() => restored.close());
     expect(await contentsOf(restored)).toEqual(contents);
     expect((await restored.leases.status(lease)).keys).toHaveLength(1_000);
@@ -245,31 +242,21 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
 };
 
 describe.each([1, mebibyte, 2 * mebibyte])("a cluster with a value size limit of %i bytes", (valueBytesMax) => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
-  const started: OpenNode[] = [];
+  const { folder, start } = useNodes();
   let cluster: Cluster;
 
-  async function start(name: string, options: OpenOptions = {}): Promise<OpenNode> {
-    const anyPort = "http://127.0.0.1:0";
-    const common = { name, dir: join(folder, name), listen: anyPort, http: anyPort, valueBytesMax, log: () => {} };
-    const node = await open({ ...common, timeoutMs: 60_000, ...options });
-    started.unshift(node);
-    return node;
-  }
-
   beforeAll(async () => {
-    const first = await start("n1");
-    const joining = { join: [first.url] };
+    const options = { valueBytesMax, machines: [] };
+    const first = await start("n1", options);
+    const joining = { ...options, join: [first.url] };
     const nodes = [first, await start("n2", joining), await start("s1", { ...joining, role: "standby" })] as const;
     const clients = [clientOf(nodes[0].url), clientOf(nodes[1].url), clientOf(nodes[2].url)] as const;
     const value = (share = 1): string => "v".repeat(Math.ceil(share * valueBytesMax));
     cluster = { folder, valueBytesMax, nodes, clients, value };
   });
 
-  afterAll(async () => {
+  afterAll(() => {
     for (const client of cluster.clients) client.close();
-    for (const node of started) await node.close();
-    rmSync(folder, { recursive: true });
   });
 
   it.each(Object.entries(combinations))("%s", (_, run) => run(cluster));

@@ -1,12 +1,11 @@
-import { spawn } from "node:child_process";
 import { join } from "node:path";
+import { spawnProcess } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { SecureCluster, withinMs } from "../cluster/witness/secure-cluster.ts";
+import { SecureCluster } from "../cluster/witness/secure-cluster.ts";
 import { task } from "./task.ts";
 
 const flags = ["--machines", join(import.meta.dirname, "task.ts")];
-const pollOptions = { timeout: withinMs };
 const hour = { timeoutMs: 3_600_000 };
 
 let fixture: SecureCluster;
@@ -16,26 +15,24 @@ let token: string | undefined;
 function startWorker(via: string, ttlMs = 10_000) {
   const options = { ...fixture.credentials, token, endpoints: [fixture.url(via)], discovery: false };
   const args = ["--conditions=@quorate/source", join(import.meta.dirname, "program.ts"), JSON.stringify(options)];
-  const child = spawn(process.execPath, [...args, String(ttlMs)], { stdio: ["ignore", "pipe", "inherit"] });
-  onTestFinished(() => void child.kill("SIGKILL"));
-  let output = "";
-  child.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));
+  const worker = spawnProcess(process.execPath, [...args, String(ttlMs)], { name: "worker" });
+  onTestFinished(async () => void (await worker.kill()));
   return {
-    printed: (text: string) => eventually(() => expect(output).toContain(text)),
+    printed: (text: string) => worker.waitFor(new RegExp(text)),
     async stop(): Promise<void> {
-      expect(child.exitCode, output).toBeNull();
-      child.kill("SIGTERM");
-      await eventually(() => expect([child.exitCode, output.endsWith("closed\n")]).toEqual([0, true]));
+      expect(worker.running(), worker.output()).toBe(true);
+      expect(await worker.kill("SIGTERM")).toMatchObject({ code: 0 });
+      expect(worker.stdout()).toMatch(/closed\n$/);
     },
   };
 }
 
 // The tests share one cluster, and run in order.
-describe("a worker process with TLS and authentication", { timeout: 3 * withinMs }, () => {
+describe("a worker process with TLS and authentication", () => {
   const start = (id: string, effect: object) => fixture.client(["w1"]).machine("task", id).execute("start", effect);
-  const expectState = (id: string) => {
+  const expectState = (id: string, state: readonly string[]) => {
     const instance = fixture.client(["w1"]).machine(task, id);
-    return expect.poll(async () => (await instance.get()).state, pollOptions);
+    return eventually(async () => expect((await instance.get()).state).toEqual(state));
   };
 
   beforeAll(async () => {
@@ -56,7 +53,7 @@ describe("a worker process with TLS and authentication", { timeout: 3 * withinMs
     await auth.change({ addUser: "worker" });
     await auth.change({ giveRole: { user: "worker", role: "tasks" } });
     ({ token } = await auth.change({ addToken: "worker" }));
-  }, 3 * withinMs);
+  });
   afterEach(({ task: test }) => {
     if (test.result?.state === "fail") console.error(fixture.cluster.logs());
   });
@@ -65,7 +62,7 @@ describe("a worker process with TLS and authentication", { timeout: 3 * withinMs
   it("runs effects through a witness, and exits after the worker is closed although its client is open", async () => {
     const worker = startWorker("w1");
     await start("1", { type: "echo", input: "first", onDone: "forward" });
-    await expectState("log").toEqual(["first"]);
+    await expectState("log", ["first"]);
     await start("2", { type: "wait", ...hour });
     await worker.printed("waiting");
     await worker.stop();
@@ -79,9 +76,9 @@ describe("a worker process with TLS and authentication", { timeout: 3 * withinMs
     const worker = startWorker("n1", 2_000);
     await start("3", { type: "block", input: 6_000, onDone: "note", onError: "note" });
     await worker.printed("its event loop was blocked");
-    await expectState("3").toEqual(["unblocked"]);
+    await expectState("3", ["unblocked"]);
     await worker.stop();
-    await expectState("3").toEqual(["unblocked"]);
+    await expectState("3", ["unblocked"]);
   });
 
   it("continues through the witness after a voter is lost", async () => {
@@ -90,7 +87,7 @@ describe("a worker process with TLS and authentication", { timeout: 3 * withinMs
     await fixture.process("n1").kill();
     await fixture.waitForRoles({ n1: "suspended", n2: "voter", w1: "witness" }, ["n2"]);
     await start("4", { type: "echo", input: "second", onDone: "forward" });
-    await expectState("log").toEqual(["first", "second"]);
+    await expectState("log", ["first", "second"]);
     await worker.stop();
   });
 

@@ -1,6 +1,7 @@
+import { hangMs } from "@quorate/harness/wait";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
-import { BROWSER_MS, launchChromium } from "./chromium.ts";
+import { launchChromium } from "./chromium.ts";
 import { type Site, startSite } from "./site.ts";
 
 /** Opens pages in a real browser for the tests of one file. */
@@ -16,9 +17,6 @@ export interface BrowserFixture {
 }
 
 const desktop = { width: 1280, height: 800 };
-const CLOSE_MS = 20_000;
-/** The timeout of every page action. */
-const ACTION_MS = 30_000;
 /** The maximum length of page text that is printed for a failed test. */
 const SHOWN_MAX = 6_000;
 
@@ -35,22 +33,22 @@ export function useBrowser(): BrowserFixture {
 
   beforeAll(async () => {
     [browser, site] = await Promise.all([launchChromium(), startSite()]);
-  }, BROWSER_MS);
+  });
   afterAll(async () => {
     await Promise.all([browser?.close(), site?.close()]);
-  }, CLOSE_MS);
+  });
   afterEach(async ({ task }) => {
     if (task.result?.state === "fail") for (const page of pages) console.error(await describePage(page));
     await Promise.all(pages.splice(0).map((page) => page.context().close()));
     const allowed = ignoredPatterns.splice(0);
     const wrong = problems.splice(0).filter((problem) => !allowed.some((pattern) => pattern.test(problem)));
     expect(wrong, "page errors").toEqual([]);
-  }, CLOSE_MS);
+  });
 
   const open = async (url: string, options: BrowserContextOptions = {}): Promise<Page> => {
     if (browser === undefined) throw new Error("the browser is not started");
     const context = await browser.newContext({ viewport: desktop, locale: "en", reducedMotion: "reduce", ...options });
-    context.setDefaultTimeout(ACTION_MS);
+    context.setDefaultTimeout(hangMs);
     const page = await context.newPage();
     pages.push(page);
     collectPageErrors(page, problems);

@@ -1,14 +1,9 @@
-import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { createTempDirectory, runCommand } from "@quorate/harness";
+import { hangMs } from "@quorate/harness/wait";
 import { type Browser, chromium } from "playwright-core";
 import { findChromium, type Host } from "./find-chromium.ts";
 import { isExecutable } from "../../support/programs.ts";
 
-/** The timeout for finding, installing if necessary, and starting a browser. */
-export const BROWSER_MS = 460_000;
-const LAUNCH_MS = 30_000;
 const flags = [
   "--disable-gpu",
   "--disable-quic",
@@ -25,13 +20,7 @@ const flags = [
 export async function launchChromium(): Promise<Browser> {
   const executablePath = await findChromium(thisMachine);
   // Besides its profile, Chromium leaves a socket directory in TMPDIR.
-  const folder = mkdtempSync(join(tmpdir(), "quorate-browser-"));
-  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  process.once("exit", remove);
-  const cleanUp = (): void => {
-    process.off("exit", remove);
-    remove();
-  };
+  const { path: folder, remove } = createTempDirectory("browser");
   try {
     const browser = await chromium.launch({
       executablePath,
@@ -40,12 +29,12 @@ export async function launchChromium(): Promise<Browser> {
       chromiumSandbox: false,
       headless: true,
       env: { ...process.env, TMPDIR: folder },
-      timeout: LAUNCH_MS,
+      timeout: hangMs,
     });
-    browser.once("disconnected", cleanUp);
+    browser.once("disconnected", remove);
     return browser;
   } catch (error) {
-    cleanUp();
+    remove();
     throw error;
   }
 }
@@ -54,12 +43,8 @@ const thisMachine: Host = {
   env: process.env,
   isRoot: process.getuid?.() === 0,
   isExecutable,
-  run: (program, args, timeout) =>
-    new Promise((resolve, reject) => {
-      const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive" };
-      execFile(program, args, { timeout, env, maxBuffer: 64 * 1024 * 1024 }, (error, _, stderr) => {
-        if (error === null) resolve();
-        else reject(new Error(stderr.trim().split("\n").at(-1) || error.message, { cause: error }));
-      });
-    }),
+  async run(program, args, timeoutMs) {
+    const { code, stderr } = await runCommand(program, args, { timeoutMs, env: { DEBIAN_FRONTEND: "noninteractive" } });
+    if (code !== 0) throw new Error(stderr.trim().split("\n").at(-1) || `${program} exited with ${code}`);
+  },
 };

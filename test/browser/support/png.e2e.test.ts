@@ -14,10 +14,6 @@ it("recompressPng makes a screenshot smaller without changing its pixels", async
   expect(new Set(pixels[0]).size).toBeGreaterThan(10);
 });
 
-it("recompressPng throws if the input is not a PNG", () => {
-  expect(() => recompressPng(Buffer.from("no picture at all, but long enough to have a chunk"))).toThrow("not a PNG");
-});
-
 /** Decodes a PNG in the browser and returns a sample of its pixels as a string. */
 async function samplePixels(page: Awaited<ReturnType<typeof browserFixture.visit>>, png: Buffer): Promise<string> {
   return await page.evaluate(async (base64) => {

@@ -18,12 +18,12 @@ export interface AdministratorOptions {
   readonly stop: AbortSignal;
   /** Keeps the cluster at two voters and a witness, apart from conversions to three voters and back. */
   readonly witness?: boolean;
+  /** The longest pause between two changes. */
+  readonly pauseMaxMs?: number;
 }
 
 const MEMBERS_MIN = 3;
 const MEMBERS_MAX = 5;
-/** Generous, because the run cannot start without the initial nodes, however busy the machine is. */
-const BOOTSTRAP_TIMEOUT_MS = 90_000;
 const CHANGE_MS = 15_000;
 const SETTLED_MS = 40_000;
 const SUSPENDED_MS = 5_000;
@@ -53,10 +53,10 @@ export class Administrator {
     const { fleet } = this.#options;
     const [first, ...others] = fleet.slots.slice(0, size);
     if (first === undefined) throw new RangeError("a cluster has at least one node");
-    await fleet.startNode(first, ["--form"], BOOTSTRAP_TIMEOUT_MS);
+    await fleet.startNode(first, ["--form"]);
     this.#members = [first.name];
     if (others.length > 0) {
-      await Promise.all(others.map((slot) => fleet.startNode(slot, ["--standby"], BOOTSTRAP_TIMEOUT_MS)));
+      await Promise.all(others.map((slot) => fleet.startNode(slot)));
       const members = this.#toMemberList([first, ...others]).map((member, index) =>
         this.#options.witness === true && index === size - 1 ? { ...member, role: "witness" as const } : member,
       );
@@ -72,7 +72,7 @@ export class Administrator {
   async run(): Promise<void> {
     const { random, stop, tally } = this.#options;
     while (!stop.aborted) {
-      await sleepUnlessStopped(random.between(0, PAUSE_MAX_MS), stop);
+      await sleepUnlessStopped(random.between(0, this.#options.pauseMaxMs ?? PAUSE_MAX_MS), stop);
       if (stop.aborted || (await this.waitForStableView(stop)) === undefined) continue;
       try {
         await this.#stopNonMembers();

@@ -9,7 +9,6 @@ const voters = 3;
 const standbys = 2;
 /** Shorter than some outages and partitions, so that autopilot also replaces voters that are about to return. */
 const replaceAfterMs = 2_000;
-const bootstrapTimeoutMs = 90_000;
 const replacedMs = 30_000;
 const pollMs = 200;
 
@@ -40,11 +39,7 @@ export class AutopilotOperator {
       const seeds = this.#slots.filter((other) => other !== slot).map(({ url }) => url);
       slot.restartFlags = ["--join", seeds.join(","), "--role", "standby", "--zone", `zone${index % voters}`];
     }
-    await Promise.all(
-      this.#slots
-        .slice(voters)
-        .map((slot) => this.#options.fleet.startNode(slot, slot.restartFlags, bootstrapTimeoutMs)),
-    );
+    await Promise.all(this.#slots.slice(voters).map((slot) => this.#options.fleet.startNode(slot, slot.restartFlags)));
     await this.#withClient((client) => client.autopilot.set({ voters, replaceAfterMs }));
   }
 

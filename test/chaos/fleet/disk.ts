@@ -2,6 +2,7 @@ import { execFile, spawnSync } from "node:child_process";
 import { mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { atExit } from "@quorate/harness";
 
 const run = promisify(execFile);
 
@@ -17,16 +18,13 @@ export interface Disk {
   free(): Promise<void>;
   /** Deletes all data. */
   wipe(): Promise<void>;
-  close(): Promise<void>;
-  /** Releases the disk synchronously, for use during process exit. */
-  releaseSync(): void;
+  close(): void;
 }
 
 /** Enough for the tables and logs of a node under the load of a run. */
 const SMALL_DISK_BYTES = 192 * 1024 * 1024;
 /** The free space that remains after filling the disk. */
 const LEFT_BYTES = 16 * 1024;
-const UNMOUNT = "umount";
 const BLOCK = Buffer.alloc(1024 * 1024, "full");
 
 /** Mounts a dedicated in-memory file system below `path`; undefined if this user may not mount. */
@@ -37,6 +35,11 @@ export async function mountSmallDisk(path: string): Promise<Disk | undefined> {
   } catch {
     return undefined;
   }
+  const close = (): void => {
+    spawnSync("umount", ["--lazy", path]);
+    cancelCleanup();
+  };
+  const cancelCleanup = atExit(close);
   const [directory, ballast] = [join(path, "data"), join(path, "ballast")];
   return {
     directory,
@@ -55,10 +58,7 @@ export async function mountSmallDisk(path: string): Promise<Disk | undefined> {
     },
     free: () => rm(ballast, { force: true }),
     wipe: () => rm(directory, { recursive: true, force: true }),
-    async close() {
-      await run(UNMOUNT, ["--lazy", path]);
-    },
-    releaseSync: () => void spawnSync(UNMOUNT, ["--lazy", path]),
+    close,
   };
 }
 
@@ -78,7 +78,6 @@ export async function createSizeLimitedDisk(path: string): Promise<Disk> {
     },
     free: () => Promise.resolve(),
     wipe: () => rm(directory, { recursive: true, force: true }),
-    close: () => Promise.resolve(),
-    releaseSync: () => undefined,
+    close: () => undefined,
   };
 }

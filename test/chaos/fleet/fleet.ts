@@ -1,12 +1,10 @@
-import { mkdir, mkdtemp, rm } from "node:fs/promises";
-import { rmSync } from "node:fs";
-import { getPriority, setPriority, tmpdir } from "node:os";
+import { mkdir } from "node:fs/promises";
+import { getPriority, setPriority } from "node:os";
 import { join } from "node:path";
 import { machineFiles } from "@quorate/demo";
-import type { Exit } from "@quorate/harness";
+import { createTempDirectory, type Exit, formatExit, readReadyLine } from "@quorate/harness";
 import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
-import { withTimeout } from "@quorate/harness/wait";
 import type { Random } from "../random.ts";
 import { type Disk, createSizeLimitedDisk, mountSmallDisk } from "./disk.ts";
 import { Slot, type UnexpectedExit } from "./slot.ts";
@@ -21,7 +19,6 @@ export interface FleetOptions {
   readonly machines?: readonly string[];
 }
 
-const START_MS = 30_000;
 const NODE_FLAGS = ["--request-timeout", "2s", "--reconfig-timeout", "4s", "--log-level", "info"];
 const LOGS_KEPT = 40;
 const PRECEDENCE = 10;
@@ -34,24 +31,21 @@ export class Fleet {
   /** Processes that exited unexpectedly. */
   readonly unexpectedExits: UnexpectedExit[];
   readonly #note: (what: string) => void;
-  readonly #atExit: () => void;
-  readonly #priority: number;
+  readonly #cleanUp: () => void;
   #closed = false;
   #isRestarting = false;
 
   private constructor(
     parts: Pick<Fleet, "directory" | "network" | "slots" | "unexpectedExits">,
     note: (what: string) => void,
-    priority: number,
+    cleanUp: () => void,
   ) {
     this.directory = parts.directory;
     this.network = parts.network;
     this.slots = parts.slots;
     this.unexpectedExits = parts.unexpectedExits;
     this.#note = note;
-    this.#priority = priority;
-    this.#atExit = () => this.#cleanUpSync();
-    process.on("exit", this.#atExit);
+    this.#cleanUp = cleanUp;
   }
 
   /**
@@ -59,7 +53,7 @@ export class Fleet {
    * nodes get their own small file system.
    */
   static async create({ slots: count, random, note, machines = [] }: FleetOptions): Promise<Fleet> {
-    const directory = await mkdtemp(join(tmpdir(), "quorate-chaos-"));
+    const { path: directory, remove } = createTempDirectory("chaos");
     const slots: Slot[] = [];
     const namesByPid = (): ReadonlyMap<number, string> =>
       new Map(slots.flatMap(({ pid, name }) => (pid === undefined ? [] : [[pid, name] as const])));
@@ -76,7 +70,10 @@ export class Fleet {
       const url = await network.openProxy(name, port);
       slots.push(new Slot({ name, port, url, disk, flags, by, onEnd }));
     }
-    return new Fleet({ directory, network, slots, unexpectedExits }, note, priority);
+    return new Fleet({ directory, network, slots, unexpectedExits }, note, () => {
+      remove();
+      setPriority(priority);
+    });
   }
 
   slot(name: string): Slot {
@@ -94,14 +91,10 @@ export class Fleet {
    * Starts a standby node on its existing data, and resolves when it is ready. Until then it is not restarted
    * automatically.
    */
-  async startNode(
-    slot: Slot,
-    bootstrapFlags: readonly string[] = ["--standby"],
-    withinMs: number = START_MS,
-  ): Promise<void> {
+  async startNode(slot: Slot, bootstrapFlags: readonly string[] = ["--standby"]): Promise<void> {
     [slot.enlisted, slot.held] = [true, true];
     try {
-      await withTimeout(`${slot.name} to be ready`, withinMs, slot.start(bootstrapFlags).ready);
+      await readReadyLine(slot.start(bootstrapFlags));
     } finally {
       slot.held = false;
     }
@@ -155,18 +148,8 @@ export class Fleet {
     for (const slot of this.slots) slot.enlisted = false;
     await Promise.allSettled(this.slots.map((slot) => slot.kill()));
     await this.network.close();
-    await Promise.allSettled(this.slots.map(({ disk }) => disk.close()));
-    await rm(this.directory, { recursive: true, force: true, maxRetries: 3 });
-    process.off("exit", this.#atExit);
-    setPriority(this.#priority);
-  }
-
-  #cleanUpSync(): void {
-    for (const { pid, disk } of this.slots) {
-      if (pid !== undefined) process.kill(pid, "SIGKILL");
-      disk.releaseSync();
-    }
-    rmSync(this.directory, { recursive: true, force: true });
+    for (const { disk } of this.slots) disk.close();
+    this.#cleanUp();
   }
 }
 
@@ -191,9 +174,15 @@ async function createDisk(path: string, small: boolean): Promise<Disk> {
 /** Classifies a process exit: killed by the test, disk full, removed from the cluster, or unexpected. */
 function classifyExit(slot: Slot, exit: Exit, unexpectedExits: UnexpectedExit[], note: (what: string) => void): void {
   if (slot.wasKilled || !slot.enlisted) return;
-  const end = exit.signal ?? `exit code ${exit.code}`;
+  const end = formatExit(exit);
   note(`${slot.name} ended with ${end}`);
-  const wasRemoved = exit.code === 0 || (exit.code === 5 && slot.logs().some((line) => line.includes("NOT_A_MEMBER")));
+  const wasRemoved =
+    exit.code === 0 ||
+    (exit.code === 5 &&
+      slot
+        .logs()
+        .slice(-LOGS_KEPT)
+        .some((line) => line.includes("NOT_A_MEMBER")));
   if (wasRemoved) {
     slot.enlisted = false;
     return;

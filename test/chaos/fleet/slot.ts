@@ -31,7 +31,6 @@ export class Slot {
   readonly disk: Disk;
   readonly #options: SlotOptions;
   #process: NodeProcess | undefined;
-  #paused = false;
   #killed = false;
   #ready = false;
   /** Whether the node should be running, so that its process is restarted after an exit. */
@@ -56,7 +55,7 @@ export class Slot {
 
   get condition(): ProcessState {
     if (this.#process === undefined || !this.#process.running()) return "off";
-    return this.#paused ? "paused" : "running";
+    return this.#process.paused() ? "paused" : "running";
   }
 
   /** Whether the process is running, not paused, and ready to serve. */
@@ -90,7 +89,6 @@ export class Slot {
     const flags = [...urls, ...this.#options.flags, ...bootstrapFlags];
     const started = spawnNode({ name: this.name, directory: this.disk.directory, flags, by: this.#options.by });
     this.#process = started;
-    this.#paused = false;
     this.#killed = false;
     this.#ready = false;
     const markReady = (): void => {
@@ -111,21 +109,16 @@ export class Slot {
   }
 
   pause(): void {
-    if (this.condition !== "running") return;
-    this.#paused = true;
     this.#process?.pause();
   }
 
   resume(): void {
-    if (this.condition !== "paused") return;
-    this.#paused = false;
     this.#process?.resume();
   }
 
   /** Sends SIGTERM, and resolves when the process has exited. */
   async stop(): Promise<void> {
     this.#killed = true;
-    this.resume();
     await this.#process?.stop();
   }
 }

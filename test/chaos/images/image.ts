@@ -2,6 +2,7 @@ import { cp, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { type Cluster, startCluster } from "@quorate/harness";
+import { hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { sameUrlFlags } from "../../cluster/support/cluster-fixture.ts";
 import type { Random } from "../random.ts";
@@ -26,11 +27,11 @@ const WRITERS = 32;
  * stopped.
  */
 export async function createCrashImages(random: Random): Promise<Images> {
-  const cluster = await startCluster({ names: NODES, flags: ["--request-timeout", "2s"] });
+  const cluster = await startCluster({ names: NODES, flags: [] });
   const acknowledged = new Map<string, string>();
   for (let session = 1; session <= SESSIONS; session++) {
     if (session > 1) await Promise.all(NODES.map((name) => cluster.start(name, sameUrlFlags(cluster, name))));
-    const client = connect({ endpoints: cluster.endpoints() });
+    const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
     const turns = Array.from({ length: 2 * KEYS }, (_, turn) => ({ key: `key/${turn % KEYS}`, turn }));
     // Writes to a key are sequential, so its last value is the one acknowledged last.
     for (const half of [turns.slice(0, KEYS), turns.slice(KEYS)]) {
@@ -48,7 +49,8 @@ export async function createCrashImages(random: Random): Promise<Images> {
     cluster,
     directories,
     acknowledged,
-    start: (name, directory) => cluster.spawn(name, sameUrlFlags(cluster, name), { directory }),
+    start: (name, directory) =>
+      cluster.spawn(name, [...sameUrlFlags(cluster, name), "--request-timeout", "2s"], { directory }),
   };
 }
 

@@ -2,7 +2,7 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeProcess, ReadyInfo } from "@quorate/harness";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { eventually, hangMs, withTimeout } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
 import { connectRawNode } from "../../cluster/support/raw.ts";
@@ -11,8 +11,6 @@ import { applyDamage, damageKinds, randomDamage } from "./damage.ts";
 import { copyDataDirectory, type Images, fileKind } from "./image.ts";
 import type { Results } from "./results.ts";
 
-const END_MS = 20_000;
-const ANSWER_MS = 20_000;
 const READERS = 32;
 
 /** The behaviour of a node started on a damaged directory. */
@@ -59,7 +57,7 @@ async function runOnDamagedDirectory(images: Images, directory: string, label: s
   const peerDirectory = await copyDataDirectory(images, "n2", label);
   const [peer, node] = [images.start("n2", peerDirectory), images.start("n1", directory)];
   try {
-    await withTimeout("the sound node to be ready", END_MS, peer.ready);
+    await withTimeout("the sound node to be ready", hangMs, peer.ready);
     return await Promise.race([waitForStoreRejection(node), readAllKeys(images, node)]);
   } finally {
     await Promise.all([node.kill(), peer.kill()]);
@@ -74,7 +72,7 @@ async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehav
   const wrong: string[] = [];
   const client = connectRawNode(info.grpcUrl);
   try {
-    const until = performance.now() + ANSWER_MS;
+    const until = performance.now() + hangMs;
     await mapConcurrently(images.acknowledged, READERS, async ([key, value]) => {
       for (;;) {
         const response = await client.call(services.KV.Get, { key });
@@ -100,7 +98,7 @@ async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehav
  */
 async function waitForStoreRejection(node: NodeProcess): Promise<NodeBehaviour> {
   const hasRejectedStore = () => !node.running() || node.logs().some((line) => line.includes("the store is damaged"));
-  await eventually("the damaged node to answer or to refuse", () => hasRejectedStore() || undefined);
+  await eventually("the damaged node to answer or to refuse", hasRejectedStore);
   const [reason] = /\b(CORRUPT|INCOMPLETE|FOREIGN|UNSUPPORTED|saw batch)\b/.exec(node.logs().join("\n")) ?? [];
   return { kind: "refused", reason };
 }

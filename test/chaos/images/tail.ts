@@ -1,7 +1,7 @@
 import { rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import type { NodeProcess, ReadyInfo } from "@quorate/harness";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { eventually, hangMs, withTimeout } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { type RawNode, connectRawNode } from "../../cluster/support/raw.ts";
 import { copyDataDirectory, type Images, newestLog } from "./image.ts";
@@ -17,8 +17,6 @@ export interface TruncationResult {
 }
 
 const KEYS = 40;
-const READY_MS = 20_000;
-const END_MS = 20_000;
 const READ_CONCURRENCY = 4;
 /**
  * The number of batches written after the truncation. It exceeds the number lost, so that sequence numbers are reused.
@@ -63,7 +61,7 @@ export async function truncateLogTail(
   const keys = Array.from({ length: KEYS }, (_, index) => `cut/${round}/${index}`);
   try {
     const ready = Promise.all([n1.ready, n2.ready, n3.ready]);
-    const [info1, , info3] = await withTimeout("all to be ready", READY_MS, ready);
+    const [info1, , info3] = await withTimeout("all to be ready", hangMs, ready);
     const [first, third] = [connectTo(info1), connectTo(info3)];
     await put(first, keys, "old");
     await put(third, ["cut/all"], "settles");
@@ -77,16 +75,16 @@ export async function truncateLogTail(
     await put(first, [`cut/${round}/told`], "new");
     await n1.kill();
     await truncate(log, size);
-    if (lost !== "many") await withTimeout("n3 to be ready again", READY_MS, start("n3").ready);
+    if (lost !== "many") await withTimeout("n3 to be ready again", hangMs, start("n3").ready);
     if (lost === "late") n2.pause();
     const again = start("n1");
     if (lost === "late") {
-      await withTimeout("the cut node to be ready", READY_MS, again.ready);
+      await withTimeout("the cut node to be ready", hangMs, again.ready);
       for (let batch = 0; batch < BATCHES_AGAIN; batch++) await put(third, [`cut/${round}/again/${batch}`], "again");
       n2.resume();
     }
     const isLossDetected = () => again.logs().some((line) => line.includes("saw batch"));
-    const caught = eventually("the cut node to be caught", () => isLossDetected() || undefined).catch(() => false);
+    const caught = eventually("the cut node to be caught", isLossDetected).catch(() => false);
     const stale = lost === "late" ? [] : await collectStaleReads(third, keys, caught);
     return { caught: await caught, stale, why: "it went on" };
   } finally {
@@ -116,10 +114,7 @@ async function collectStaleReads(
 ): Promise<readonly string[]> {
   const stale: string[] = [];
   let ended = false;
-  const stopped = withTimeout("the end of the reads", END_MS, end).finally(() => {
-    ended = true;
-  });
-  stopped.catch(() => undefined);
+  void end.then(() => (ended = true));
   const readers = Array.from({ length: READ_CONCURRENCY }, async (_, reader) => {
     for (let turn = reader; !ended; turn += READ_CONCURRENCY) {
       const key = keys[turn % keys.length] ?? "";

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
 import { type RawMethod, type RawNode, connectRawNode } from "../../cluster/support/raw.ts";
@@ -8,7 +9,6 @@ import type { Load } from "./load.ts";
 import { parseValueName } from "./operations.ts";
 
 const READERS = 64;
-const READ_MS = 30_000;
 
 /**
  * Reads every key and counter (contended keys through all members, other keys through one) and adds the reads to the
@@ -61,7 +61,7 @@ async function callWithRetry<Request, Response>(
   method: RawMethod<Request, Response>,
   request: Request,
 ): Promise<Response> {
-  const until = performance.now() + READ_MS;
+  const until = performance.now() + hangMs;
   for (;;) {
     const response = await node.call(method, request);
     if (response.kind === "answered") return response.response;

@@ -1,4 +1,5 @@
 import { connect } from "@quorate/client";
+import { hangMs } from "@quorate/harness/wait";
 import { runCli } from "../../../apps/node/src/cli/fake-cluster.test-support.ts";
 import {
   type Call,
@@ -29,7 +30,7 @@ function cliCall(
     omits,
     async send({ url, token, ca }) {
       const { stdout, stderr } = await runCli(
-        [...argv, ...toFlags({ endpoints: url, token, timeout: "60s", writeOut: "json" })],
+        [...argv, ...toFlags({ endpoints: url, token, timeout: `${hangMs}ms`, writeOut: "json" })],
         {
           stdin: [Buffer.from(stdin)],
           connect: (options) => connect(ca === undefined ? options : { ...options, tls: { ca } }),

@@ -1,4 +1,5 @@
 import { type Client, QuorateError, connect } from "@quorate/client";
+import { hangMs } from "@quorate/harness/wait";
 import { type Call, type Calls, type Driver, type Result, selectCall, normalizeStepResult } from "../request.ts";
 import { collect } from "../../support/collect.ts";
 
@@ -76,7 +77,7 @@ export const clientDriver: Driver<Api> = {
     connect({
       endpoints: [url],
       discovery: false,
-      timeoutMs: 60_000,
+      timeoutMs: hangMs,
       token,
       tls: ca === undefined ? undefined : { ca },
     }),

@@ -1,4 +1,5 @@
 import { Client, Metadata, type MethodDefinition, type ServiceError, credentials } from "@grpc/grpc-js";
+import { hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos/contract";
 import {
   type Call,
@@ -34,7 +35,7 @@ type Method = Pick<MethodDefinition<never, unknown>, "path" | "requestSerialize"
 function invoke({ client, metadata }: Connection, method: Method, request: object): Promise<Response> {
   const { path, requestSerialize, responseDeserialize } = method;
   return new Promise((resolve, reject) => {
-    const options = { deadline: Date.now() + 60_000 };
+    const options = { deadline: Date.now() + hangMs };
     client.makeUnaryRequest(
       path,
       requestSerialize,

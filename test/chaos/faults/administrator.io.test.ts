@@ -1,6 +1,7 @@
 import { Server, ServerCredentials, type ServerWritableStream } from "@grpc/grpc-js";
+import { eventually } from "@quorate/harness/wait";
 import { type ChangeOptionsReceived, services } from "@quorate/protos";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
 import { createSeededRandom } from "../random.ts";
@@ -8,7 +9,6 @@ import { Administrator } from "./administrator.ts";
 import { FaultLog } from "./fault-log.ts";
 
 const seed = Number(process.env["SEED"]);
-const DEADLINE = { timeout: 20_000, interval: 20 };
 
 it(`the administrator keeps a joining node running while the outcome of its membership change is unknown (seed ${seed})`, async () => {
   const requestEpochs: string[] = [];
@@ -38,18 +38,24 @@ it(`the administrator keeps a joining node running while the outcome of its memb
   };
   const stop = new AbortController();
   const tally = new FaultLog(() => undefined);
-  const work = new Administrator({ fleet, random: createSeededRandom(seed), tally, stop: stop.signal }).run();
+  const work = new Administrator({
+    fleet,
+    random: createSeededRandom(seed),
+    tally,
+    stop: stop.signal,
+    pauseMaxMs: 0,
+  }).run();
   try {
-    await vi.waitUntil(() => newcomer?.enlisted && requestEpochs.length > 0, DEADLINE);
+    await eventually("a change that adds a node", () => newcomer?.enlisted && requestEpochs.length > 0);
     const before = requestEpochs.length;
     // The administrator cleans up between changes.
-    await vi.waitUntil(() => requestEpochs.length > before + 1, DEADLINE);
+    await eventually("two more changes", () => requestEpochs.length > before + 1);
     expect(dismissed).toBe(0);
     expect(new Set(requestEpochs)).toEqual(new Set(["5"]));
-    await vi.waitUntil(() => {
+    await eventually("the node to be stopped", () => {
       epoch += 2;
       return dismissed > 0;
-    }, DEADLINE);
+    });
   } finally {
     stop.abort();
     await work;
@@ -92,8 +98,7 @@ function createSlot(name: string, port: number): Slot {
     fill: noop,
     free: noop,
     wipe: noop,
-    close: noop,
-    releaseSync: () => undefined,
+    close: () => undefined,
   };
   return new Slot({ name, port, url: `http://127.0.0.1:${port}`, disk, flags: [], by: [], onEnd: () => undefined });
 }
