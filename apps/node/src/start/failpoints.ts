@@ -1,11 +1,14 @@
+import { existsSync } from "node:fs";
 import type { Failpoint } from "@quorate/replica";
 import { sleep } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { UsageError, type Environment } from "./settings/sources.ts";
 
+const pollMs = 10;
+
 /**
- * Parses `QUORATE_FAILPOINT=<name>=exit|sleep:<ms>`. Throws UsageError for an unknown name or action, or if
- * `QUORATE_UNSAFE_FAILPOINTS=1` is not set.
+ * Parses `QUORATE_FAILPOINT=<name>=exit|sleep:<ms>|block:<file>`. Throws UsageError for an unknown name or action,
+ * or if `QUORATE_UNSAFE_FAILPOINTS=1` is not set.
  */
 export function readFailpoint(environment: Environment, known: readonly string[]): Failpoint {
   const text = environment["QUORATE_FAILPOINT"];
@@ -25,11 +28,19 @@ export function readFailpoint(environment: Environment, known: readonly string[]
 
 function readAction(text: string): () => Promise<void> {
   if (text === "exit") return crash;
+  const [, file] = /^block:(.+)$/.exec(text) ?? [];
+  if (file !== undefined) return () => waitForRemoval(file);
   const [, digits] = /^sleep:(\d{1,9})$/.exec(text) ?? [];
   if (digits === undefined) {
-    throw new UsageError(`QUORATE_FAILPOINT: the action must be exit or sleep:<milliseconds>, got "${text}"`);
+    throw new UsageError(
+      `QUORATE_FAILPOINT: the action must be exit, sleep:<milliseconds> or block:<file>, got "${text}"`,
+    );
   }
   return () => sleep(systemClock, Number(digits));
+}
+
+async function waitForRemoval(file: string): Promise<void> {
+  while (existsSync(file)) await sleep(systemClock, pollMs);
 }
 
 /** Simulates a crash: nothing is flushed, closed or answered. */

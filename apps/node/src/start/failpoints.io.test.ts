@@ -1,3 +1,7 @@
+import { mkdtempSync, rmdirSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { readFailpoint } from "./failpoints.ts";
 import { UsageError } from "./settings/sources.ts";
@@ -17,6 +21,7 @@ describe("readFailpoint", () => {
     "reconfig-probe=",
     "reconfig-probe=sleep:",
     "reconfig-probe=sleep:-1",
+    "reconfig-probe=block:",
     "=exit",
   ])("throws a UsageError for %j", (text) => {
     const environment = { QUORATE_FAILPOINT: text, QUORATE_UNSAFE_FAILPOINTS: "1" };
@@ -27,11 +32,20 @@ describe("readFailpoint", () => {
     const environment = { QUORATE_FAILPOINT: "reconfig-list=sleep:40", QUORATE_UNSAFE_FAILPOINTS: "1" };
     const failpoint = readFailpoint(environment, known);
     const startedAt = performance.now();
-    await failpoint("reconfig-probe");
-    const passed = performance.now() - startedAt;
-    await failpoint("reconfig-list");
-    expect(performance.now() - startedAt - passed).toBeGreaterThanOrEqual(35);
-    expect(passed).toBeLessThan(35);
+    const sleeping = failpoint("reconfig-list").then(() => "slept");
+    expect(await Promise.race([sleeping, failpoint("reconfig-probe")])).toBeUndefined();
+    await sleeping;
+    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(35);
+  });
+
+  it("blocks while the file exists", async () => {
+    const path = mkdtempSync(join(tmpdir(), "quorate-failpoint-"));
+    const environment = { QUORATE_FAILPOINT: `reconfig-list=block:${path}`, QUORATE_UNSAFE_FAILPOINTS: "1" };
+    const blocked = readFailpoint(environment, known)("reconfig-list");
+    const first = await Promise.race([blocked, sleep(50, "still blocked")]);
+    rmdirSync(path);
+    expect(first).toBe("still blocked");
+    await blocked;
   });
 
   it("arms no failpoint by default", async () => {
