@@ -24,7 +24,6 @@ afterEach(() => cluster.close());
 
 it.each(stepNames)(
   "a coordinator crash at %s ends with the old or new members, loses no write, and does not block clients",
-  { timeout: 60_000 },
   async (step) => {
     const { a, b, c, killed: runUntilCrash } = await startClusterWithCrashAt(step);
     await Promise.all(Array.from({ length: keysTotal }, (_, key) => cluster.put(a, `k${key}`, "v")));

@@ -1,6 +1,6 @@
 import { type StepName, stepNames } from "@quorate/membership";
 import { afterEach, expect, it } from "vitest";
-import { type TestNode, agreedMembers, reconfigure } from "../test-support/cluster.test-support.ts";
+import { type TestNode, agreedMembers, reconfigure, testLimits } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 // Tests that a change ends with all data on all new members or on all old ones, and that its error names the lost
@@ -37,10 +37,15 @@ afterEach(() => cluster.close());
 
 it.each(losses)(
   "a membership change leaves all data on every member if a joining node %s at any step",
-  { timeout: 60_000 },
   async (_, loss) => {
-    for (const [index, step] of steps.entries()) {
-      const target = changes[(index + losses.findIndex(([, each]) => each === loss)) % changes.length] as string;
+    const offset = losses.findIndex(([, each]) => each === loss);
+    // Every change is tried at the steps that copy data. At the others, the changes take turns.
+    const cases = steps.flatMap((step, index) =>
+      changes
+        .filter((_, at) => /list|copy/.test(step) || at === (index + offset) % changes.length)
+        .map((target) => ({ step, target })),
+    );
+    for (const { step, target } of cases) {
       const { memberNames: currentConfiguration, said } = await changeWithOutage(target, loss, step);
       const isCommitted = loss.backMs < 1_000 || decided.includes(step);
       expect(currentConfiguration, `${step}: ${said}`).toBe(isCommitted ? target : "a b c");
@@ -49,6 +54,34 @@ it.each(losses)(
     }
   },
 );
+
+it.each([
+  ["crash", { dead: "d e f", backMs: 5_000 }],
+  ["are isolated", { cut: "d e f", backMs: 5_000 }],
+])("writes stall for at most the reconfiguration timeout plus one second if all joining nodes %s", async (_, loss) => {
+  cluster = await startVirtualCluster(["a", "b"], seed);
+  let back: Promise<void> | undefined;
+  const c = await cluster.add("c", async (name) => {
+    if (name === "reconfig-adopt-joint") back ??= injectOutage(loss);
+  });
+  await reconfigure(cluster.node("a"), nodesNamed("a b c"));
+  for (const name of "def") await cluster.add(name);
+  let [isOver, longestMs] = [false, 0];
+  const writers = nodesNamed("a b c").map(async (node) => {
+    for (let turn = 0; !isOver; turn++, await cluster.pause(20)) {
+      const startedAtMs = cluster.now();
+      await cluster.put(node, node.node, `${turn}`);
+      expect(await cluster.get(node, node.node)).toBe(`${turn}`);
+      longestMs = Math.max(longestMs, cluster.now() - startedAtMs);
+    }
+  });
+  await expect(reconfigure(c, nodesNamed("d e f"))).rejects.toMatchObject({ reason: "RECONFIG_ABORTED" });
+  isOver = true;
+  await Promise.all([...writers, back]);
+  expect(longestMs).toBeGreaterThan(testLimits.change.reachMs / 2);
+  expect(longestMs).toBeLessThan(testLimits.change.reachMs + 1_000);
+  expect(agreedMembers(nodesNamed("a b c"))).toHaveLength(3);
+});
 
 /** Changes the members, and injects an outage at the given step. Resolves once all resulting members have all data. */
 async function changeWithOutage(
