@@ -32,10 +32,13 @@ describe("mutation testing", () => {
     expect(await runner.kill(mutant)).toBeDefined();
   });
 
-  it("reports a survivor if the pinned seed is stale, and finds a seed that kills it", async () => {
-    const mutant = mutantNamed("floor-not-raised");
-    const stale = { ...mutant, killer: bySimulator(1) };
+  it("reports a survivor if the pinned seed does not reach the bug", async () => {
+    const stale = { ...mutantNamed("scan-bound-ignored"), killer: bySimulator(1) };
     expect(await new MutantRunner([stale]).kill(stale)).toBeUndefined();
-    expect(await searchSeed(stale, 100)).toMatchObject({ check: mutant.killer });
+  });
+
+  it("searches for a killing seed from the first seed on", async () => {
+    const mutant = { ...mutantNamed("accept-below-the-promise"), killer: bySimulator(500) };
+    expect(await searchSeed(mutant, 10)).toMatchObject({ check: bySimulator(1) });
   });
 });

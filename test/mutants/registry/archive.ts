@@ -64,7 +64,7 @@ export const archive: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "apps/node/src/start/joining/restore.e2e.test.ts",
+      "apps/node/src/start/joining/restore.io.test.ts",
       "a restore keeps the backup's keys, and gives locks fencing tokens above all earlier ones",
     ),
   },

@@ -1,6 +1,6 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const runnerTest = "apps/node/src/sandbox/runner.e2e.test.ts";
+const runnerTest = "apps/node/src/sandbox/runner.io.test.ts";
 const suspects = "apps/node/src/sandbox/quarantine.ts";
 
 /** Mutants of how a node runs the code of machines. */

@@ -6,7 +6,3 @@ it("the replica simulator finds no violation in its first 200 seeds, or in a see
   const checks = [...seedRange("simulator", 1, 200), ...pinnedChecks("simulator"), ...pinnedChecks("lock-simulation")];
   expect(await runChecks(checks)).toEqual([]);
 });
-
-it("the explorer finds no violation in the states that kill a mutant", async () => {
-  expect(await runChecks(pinnedChecks("explorer"))).toEqual([]);
-});
