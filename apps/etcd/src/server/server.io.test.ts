@@ -6,6 +6,7 @@ import { buffer, text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { pino } from "pino";
 import { Registry } from "prom-client";
+import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Calls, Gateway } from "../gateway/api.ts";
 import { methods } from "../wire/methods.ts";
@@ -17,7 +18,6 @@ import { Server } from "./server.ts";
 const header = { revision: 1 };
 const key = Buffer.from("a");
 const putRequest = methods.put.request.encode({ key });
-const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: 20_000, interval: 2 });
 
 function useFakeTimers(...toFake: ("performance" | "setTimeout" | "clearTimeout")[]): void {
   vi.useFakeTimers({ toFake });
@@ -152,9 +152,9 @@ describe("gRPC", () => {
     await once(stream.end(frame(Buffer.alloc(0))), "response");
     expect([await call(), state.sent]).toEqual(["0", 1]);
     stream.resume();
-    await until(() => state.sent === 50);
+    await eventually(() => expect(state.sent).toBe(50));
     stream.close(http2.constants.NGHTTP2_CANCEL);
-    await until(() => state.closed === 1);
+    await eventually(() => expect(state.closed).toBe(1));
   });
 
   it("resets the most stalled call when the buffers are full, and limits the number of calls", async () => {
@@ -172,7 +172,7 @@ describe("gRPC", () => {
     const { server, open, put } = await start({ calls: 9, bufferedBytes: 900_000 });
     put.mockReturnValueOnce(new Promise(() => {}));
     const waiting = open(methods.put.path).stream.end(frame(putRequest));
-    await until(() => put.mock.calls.length === 1);
+    await eventually(() => expect(put.mock.calls.length).toBe(1));
     expect(server.buffers.isCongested).toBe(false);
     for (let count = 0; count < 5; count++)
       await once(open(methods.watch.path).stream.end(frame(Buffer.alloc(0))), "response");
@@ -181,7 +181,7 @@ describe("gRPC", () => {
     vi.advanceTimersByTime(5_000);
     expect(server.buffers.isCongested).toBe(false);
     waiting.close(http2.constants.NGHTTP2_CANCEL);
-    await until(() => signal.aborted);
+    await eventually(() => expect(signal.aborted).toBe(true));
   });
 
   it("overlaps a bounded number of keepalives, and answers them in order", async () => {
@@ -192,7 +192,7 @@ describe("gRPC", () => {
     const ids = Array.from({ length: 1_100 }, (_, index) => BigInt(index));
     const { stream } = open(path);
     stream.end(Buffer.concat(ids.map((id) => frame(request.encode({ id })))));
-    await until(() => leaseKeepAlive.mock.calls.length >= 1_024);
+    await eventually(() => expect(leaseKeepAlive.mock.calls.length).toBeGreaterThanOrEqual(1_024));
     await call();
     expect(leaseKeepAlive).toHaveBeenCalledTimes(1_024);
     first.resolve();
@@ -245,7 +245,7 @@ it("ends streams but finishes other calls when it closes", async () => {
   watch.stream.write(frame(Buffer.alloc(0)));
   await once(watch.stream, "response");
   const jsonWatch = await fetch(`${url}/v3/watch`, { method: "POST", body: "{}" });
-  await until(() => put.mock.calls.length === 1);
+  await eventually(() => expect(put.mock.calls.length).toBe(1));
   const closing = server.close(Number.POSITIVE_INFINITY);
   watch.stream.resume();
   idleWatch.stream.resume();

@@ -1,30 +1,11 @@
-import { spawnSync } from "node:child_process";
-import { describe, expect, it } from "vitest";
-import { formatConsoleLine } from "./log.ts";
+import { runCommand } from "@quorate/harness";
+import { expect, it } from "vitest";
 
-const base = { level: 30, time: "2026-01-02T03:04:05.678Z", node: "n1" };
-
-it("logs a process warning as one JSON record", () => {
+it("logs a process warning as one JSON record", async () => {
   const script = `
     import { createLogger, logProcessWarnings } from ${JSON.stringify(new URL("log.ts", import.meta.url).href)};
     logProcessWarnings(createLogger("n1", "info", "json"));
     setTimeout(() => {}, -1);`;
-  const { stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", script], { encoding: "utf8" });
+  const { stderr } = await runCommand(process.execPath, ["--input-type=module", "--eval", script]);
   expect(JSON.parse(stderr)).toMatchObject({ level: 40, msg: expect.stringMatching(/^TimeoutNegativeWarning: /) });
-});
-
-describe("console log format", () => {
-  it("prints the time, level, node, message and fields", () => {
-    const record = { ...base, msg: "adopted a configuration", epoch: 3, joint: false, to: "a b" };
-    expect(formatConsoleLine(JSON.stringify(record))).toBe(
-      '03:04:05.678 INFO  n1: adopted a configuration epoch=3 joint=false to="a b"\n',
-    );
-  });
-
-  it("shows an error with its stack, indented", () => {
-    const record = { ...base, level: 50, msg: "failed", err: { message: "no", stack: "Error: no\n    at here" } };
-    expect(formatConsoleLine(JSON.stringify(record))).toBe(
-      "03:04:05.678 ERROR n1: failed\n  Error: no\n      at here\n",
-    );
-  });
 });

@@ -3,7 +3,7 @@ import { readFileSync, readdirSync, readlinkSync } from "node:fs";
 import { type FileHandle, appendFile, mkdtemp, open, readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { accessRegister, encodeUsers } from "@quorate/services/auth/content";
 import { queueUsersChange, readQueuedChanges, removeQueuedChanges } from "../start/security/auth-recovery-file.ts";
@@ -112,7 +112,7 @@ async function writeMemberTokenFile(): Promise<void> {
   const root = { name: "root", id: "1", roles: ["admin"], tokens: [token] };
   const payload = encodeUsers({ isEnabled: true, users: [root], roles: [] });
   await replica.write(accessRegister, payload);
-  await node.access.ask(node.clock.now() + 50_000);
+  await node.access.ask(node.clock.now() + hangMs);
   node.role.current = "voter";
   registerMemberToken(node, directory);
   const readAccessRegister = () => Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();

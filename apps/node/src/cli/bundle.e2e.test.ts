@@ -1,10 +1,10 @@
-import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runCommand } from "@quorate/harness";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 
 const dist = new URL("../../dist/", import.meta.url);
@@ -19,11 +19,11 @@ const printLoadedFiles = `process.getBuiltinModule("node:module").registerHooks(
 });`;
 
 /** Runs the built program. Returns its exit code, its errors and the files that it loaded. */
-function runBuiltCli(...args: readonly string[]): { status: number | null; stderr: string; files: readonly string[] } {
+async function runBuiltCli(...args: readonly string[]) {
   const hook = `data:text/javascript,${encodeURIComponent(printLoadedFiles)}`;
   const argv = ["--import", hook, fileURLToPath(new URL("main.js", dist)), ...args];
-  const options = { env: { HOME: home }, cwd: home, encoding: "utf8", timeout: 30_000 } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, argv, options);
+  const options = { env: { HOME: home }, cwd: home, inheritEnv: false };
+  const { code: status, stdout, stderr } = await runCommand(process.execPath, argv, options);
   return { status, stderr, files: stdout.trim().replaceAll(dist.href, "").split("\n") };
 }
 
@@ -33,26 +33,26 @@ it("the bundled CLI runs `quorate get` without loading any module outside the bu
   await once(server, "listening");
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   // The client is loaded and rejects the empty key, so the server need not respond.
-  const { status, stderr, files } = runBuiltCli("get", "", "--endpoints", endpoint);
+  const { status, stderr, files } = await runBuiltCli("get", "", "--endpoints", endpoint);
   expect(stderr).toContain("quorate get: key must");
   expect(status).toBe(3);
   expect(files).toEqual(["main.js", "load-bundle.js"]);
 });
 
-it("the bundled CLI reuses a command's code cache, and replaces a cache written by another build", () => {
+it("the bundled CLI reuses a command's code cache, and replaces a cache written by another build", async () => {
   const cache = join(home, ".cache/quorate/version");
-  expect(runBuiltCli("version").status).toBe(0);
+  expect((await runBuiltCli("version")).status).toBe(0);
   const { ino } = statSync(cache);
-  expect(runBuiltCli("version").status).toBe(0);
+  expect((await runBuiltCli("version")).status).toBe(0);
   expect(statSync(cache).ino).toBe(ino);
   writeFileSync(cache, "x", { flag: "r+" });
-  expect(runBuiltCli("version").status).toBe(0);
+  expect((await runBuiltCli("version")).status).toBe(0);
   expect(statSync(cache).ino).not.toBe(ino);
 });
 
-it("the bundled CLI runs a command even if the code cache cannot be written", () => {
+it("the bundled CLI runs a command even if the code cache cannot be written", async () => {
   rmSync(join(home, ".cache"), { recursive: true, force: true });
   writeFileSync(join(home, ".cache"), "");
   onTestFinished(() => rmSync(join(home, ".cache")));
-  expect(runBuiltCli("version")).toMatchObject({ status: 0, stderr: "" });
+  expect(await runBuiltCli("version")).toMatchObject({ status: 0, stderr: "" });
 });

@@ -1,8 +1,8 @@
-import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "@quorate/harness/wait";
+import { spawnProcess } from "@quorate/harness";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { runProcessGroup } from "./execute.ts";
 
@@ -26,7 +26,7 @@ function isRunning(file: string): boolean {
 }
 
 /** A background job that takes a moment to clean up after SIGTERM. */
-const job = `sh -c 'trap "sleep 0.2; : > cleaned; exit" TERM; echo $$ > ready; sleep 60 & wait' &`;
+const job = `sh -c 'trap "sleep 0.2; : > cleaned; exit" TERM; echo $$ > ready; sleep 600 & wait' &`;
 
 it.each([
   ["end", 128 + 15],
@@ -41,7 +41,7 @@ it.each([
 
 it("the command runner kills a script's child that ignores SIGTERM", async () => {
   const { run, ready: waitUntilReady, path, end } = setUp();
-  const ended = run(`sh -c 'trap "" TERM; echo $$ > ready; exec sleep 60' & wait`, 100);
+  const ended = run(`sh -c 'trap "" TERM; echo $$ > ready; exec sleep 600' & wait`, 100);
   await waitUntilReady();
   end.abort();
   expect([await ended, isRunning(path("ready"))]).toEqual([128 + 15, false]);
@@ -51,7 +51,7 @@ it.each([false, true])(
   "the command runner kills a program that ignores SIGTERM (foreground: %s)",
   async (isForeground) => {
     const { run, ready: waitUntilReady, end } = setUp();
-    const ended = run(`trap "" TERM; echo > ready; exec sleep 60`, 100, isForeground);
+    const ended = run(`trap "" TERM; echo > ready; exec sleep 600`, 100, isForeground);
     await waitUntilReady();
     end.abort();
     expect(await ended).toBe(128 + 9);
@@ -76,14 +76,14 @@ it("the command runner kills the child's process group when the parent process i
   const source = `import { runProcessGroup } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
     import { writeFileSync } from "node:fs";
     const { signal } = new AbortController();
-    runProcessGroup(["sh", "-c", "sleep 60 & echo $! > ready; wait"], {}, { end: signal, interrupt: signal });
+    runProcessGroup(["sh", "-c", "sleep 600 & echo $! > ready; wait"], {}, { end: signal, interrupt: signal });
     writeFileSync("started", "");`;
   writeFileSync(path("main.mjs"), source);
-  const parent = spawn(process.execPath, ["main.mjs"], { cwd: path(""), stdio: "ignore" });
+  const parent = spawnProcess(process.execPath, ["main.mjs"], { cwd: path(""), stdio: "ignore" });
   onTestFinished(() => void parent.kill("SIGKILL"));
   await waitUntilReady();
   await eventually(() => readFileSync(path("started")));
   expect(isRunning(path("ready"))).toBe(true);
-  parent.kill("SIGKILL");
+  await parent.kill();
   await eventually(() => expect(isRunning(path("ready"))).toBe(false));
 });

@@ -1,31 +1,9 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
-import { fileURLToPath } from "node:url";
+import { resolveCliScript, runCommand, spawnProcess } from "@quorate/harness";
 import { describe, expect, it } from "vitest";
 
-const MAIN = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
-// Each test spawns a process, on a machine that may be busy.
-const SLOW = { timeout: 60_000 };
-
-interface ProcessResult {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-async function spawnCli(argv: readonly string[], reader: "reads" | "is gone" = "reads"): Promise<ProcessResult> {
-  const child = spawn(process.execPath, [MAIN, ...argv], {
-    stdio: ["ignore", "pipe", "pipe"],
-    timeout: 50_000,
-  });
-  let [stdout, stderr] = ["", ""];
-  if (reader === "is gone") child.stdout.destroy();
-  child.stdout.on("data", (chunk: Buffer) => void (stdout += chunk.toString()));
-  child.stderr.on("data", (chunk: Buffer) => void (stderr += chunk.toString()));
-  const [code] = (await once(child, "close")) as [number | null];
-  return { code, stdout, stderr };
-}
+const spawnCli = (argv: readonly string[]) => runCommand(process.execPath, [resolveCliScript(), ...argv]);
 
 /** Runs `use` with a port that either accepts connections and never responds, or is closed. */
 async function withPort(kind: "silent" | "closed", use: (url: string) => Promise<void>): Promise<void> {
@@ -49,7 +27,7 @@ async function withPort(kind: "silent" | "closed", use: (url: string) => Promise
 }
 
 describe("the quorate process", () => {
-  it("exits with 2 if the connection is refused", SLOW, async () => {
+  it("exits with 2 if the connection is refused", async () => {
     await withPort("closed", async (url) => {
       const { code, stdout, stderr } = await spawnCli(["put", "k", "v", "--endpoints", url, "--timeout", "500ms"]);
       expect([code, stdout]).toEqual([2, ""]);
@@ -57,7 +35,7 @@ describe("the quorate process", () => {
     });
   });
 
-  it("exits with 7 and outcome not-applied if the server accepts the connection but never responds", SLOW, async () => {
+  it("exits with 7 and outcome not-applied if the server accepts the connection but never responds", async () => {
     await withPort("silent", async (url) => {
       const { code, stderr } = await spawnCli(["put", "k", "v", "--endpoints", url, "--timeout", "500ms"]);
       expect(code).toBe(7);
@@ -65,7 +43,7 @@ describe("the quorate process", () => {
     });
   });
 
-  it("exits with 5 if `endpoint health` finds a closed or unresponsive endpoint", SLOW, async () => {
+  it("exits with 5 if `endpoint health` finds a closed or unresponsive endpoint", async () => {
     await withPort("closed", async (closed) => {
       await withPort("silent", async (silent) => {
         const argv = ["endpoint", "health", "--endpoints", `${closed},${silent}`, "--timeout", "500ms"];
@@ -77,8 +55,9 @@ describe("the quorate process", () => {
     });
   });
 
-  it("exits with 0 and prints no error if standard output is closed", SLOW, async () => {
-    const { code, stderr } = await spawnCli(["--help"], "is gone");
-    expect([code, stderr]).toEqual([0, ""]);
+  it("exits with 0 and prints no error if standard output is closed", async () => {
+    const cli = spawnProcess(process.execPath, [resolveCliScript(), "--help"]);
+    cli.child.stdout?.destroy();
+    expect([(await cli.waitForExit()).code, cli.stderr()]).toEqual([0, ""]);
   });
 });

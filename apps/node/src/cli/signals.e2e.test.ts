@@ -1,9 +1,8 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "@quorate/harness/wait";
+import { spawnProcess } from "@quorate/harness";
 import { describe, expect, it, onTestFinished } from "vitest";
 
 /** A process that supervises a script as `lock` or `watch` does. */
@@ -31,8 +30,8 @@ async function startSupervisor(mode: "group" | "foreground" | "watch") {
   const read = (name: string) => readFileSync(join(cwd, name), "utf8");
   write("main.mjs", supervisor);
   write("job.sh", job);
-  const parent = spawn(process.execPath, ["main.mjs", mode], { cwd, stdio: "ignore" });
-  const exit = once(parent, "exit").then(([code, signal]: unknown[]) => code ?? signal);
+  const { child: parent, exited } = spawnProcess(process.execPath, ["main.mjs", mode], { cwd, stdio: "ignore" });
+  const exit = exited.then(({ code, signal }) => code ?? signal);
   onTestFinished(() => {
     parent.kill("SIGKILL");
     rmSync(cwd, { recursive: true });
@@ -50,7 +49,7 @@ async function startSupervisor(mode: "group" | "foreground" | "watch") {
   };
 }
 
-describe("a command that `quorate lock` runs", { timeout: 30_000 }, () => {
+describe("a command that `quorate lock` runs", () => {
   it.each([
     ["SIGTERM", "group"],
     ["SIGHUP", "foreground"],
@@ -91,7 +90,7 @@ describe("a command that `quorate lock` runs", { timeout: 30_000 }, () => {
   });
 });
 
-it("watch forwards SIGTERM to its command and waits for it to exit", { timeout: 30_000 }, async () => {
+it("watch forwards SIGTERM to its command and waits for it to exit", async () => {
   const { parent, logged, finish, isRunning } = await startSupervisor("watch");
   parent.kill("SIGTERM");
   await logged("TERM");

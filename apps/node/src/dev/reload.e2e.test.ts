@@ -18,7 +18,7 @@ const labelModuleSource = (text: string): string => `export const label: string 
 const expectLabel = (dev: DevProcess, text: string) =>
   eventually(async () => expect(await dev.execute("m/1", "label")).toBe(text));
 
-describe("quorate dev", { timeout: 120_000 }, () => {
+describe("quorate dev", () => {
   it("prints its URLs, runs at the newest format level, and removes its data and child processes after Ctrl-C", async () => {
     const dev = await new Project({ "m.ts": labelledMachineSource('"a"') }).startDev("m.ts");
     expect(dev.bannerValue("Live")).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/ui\/#live$/);

@@ -1,9 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { pino } from "pino";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { createTestNodes } from "../embedded/cluster.test-support.ts";
 import { tlsSettingsFromFlags } from "../start/settings/tls.ts";
 import { Certificates } from "../net/tls/certificates.ts";
@@ -11,6 +10,7 @@ import { type TestCertificate, createTestPki } from "../net/tls/pki.test-support
 import { diagnoseCluster } from "./cluster-findings.ts";
 import { surveyCluster } from "./survey.ts";
 import { type TrustFacts, diagnoseMutualTrust, describeTrust } from "./security.ts";
+import { connectClient } from "../integration/client.test-support.ts";
 
 const hourMs = 3_600_000;
 const named = { "peer-cert-allowed-cn": ["n1"] };
@@ -96,8 +96,7 @@ it("diagnostics require action if a running node's certificate was renewed by an
   await issueTlsOptions("n2", await issue("other", { subject: "CN=other", isCa: true }));
   await eventually(() => expect(logOf("n2")).toContain("is not signed by"));
   const findProblems = async (insecureSkipVerify: boolean) => {
-    const client = connect({ endpoints: [n1.url], tls: { ca: ca.certFile, insecureSkipVerify }, timeoutMs: 5_000 });
-    onTestFinished(() => client.close());
+    const client = connectClient(n1.url, { tls: { ca: ca.certFile, insecureSkipVerify } });
     const surveyed = await surveyCluster([n1.url], async (endpoint) => {
       const [examined, status] = await Promise.all([client.examine(endpoint), client.status(endpoint)]);
       return { ...examined, status, isServing: true, aheadMs: 0, unsureMs: 0 };

@@ -3,9 +3,22 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client } from "@quorate/client";
 import { freePort } from "@quorate/harness/ports";
-import { onTestFinished } from "vitest";
+import { hangMs } from "@quorate/harness/wait";
+import { onTestFinished, vi } from "vitest";
 import { type OpenNode, open } from "./open.ts";
+import * as settings from "./options.ts";
 import type { OpenOptions } from "./options.ts";
+
+const { readOpenOptions } = settings;
+
+/** Opens a node whose timeouts only detect hangs, including those for which `open()` has no option. */
+export function openEmbeddedNode(options: OpenOptions): Promise<OpenNode> {
+  using _ = vi.spyOn(settings, "readOpenOptions").mockImplementation((given) => {
+    const read = readOpenOptions(given);
+    return { ...read, startOptions: { ...read.startOptions, requestTimeoutMs: hangMs, reconfigTimeoutMs: hangMs } };
+  });
+  return open({ timeoutMs: hangMs, ...options });
+}
 
 export interface TestNodes {
   /** Opens a node on a free port, or reopens it on its directory and its previous port. */
@@ -30,7 +43,7 @@ export function createTestNodes(): TestNodes {
   const directoryOf = (name: string): string => join(folder, name);
   const logOf = (name: string): string => logs.get(name) ?? "";
   const start: TestNodes["start"] = async (name, options = {}) => {
-    const pending = open({
+    const pending = openEmbeddedNode({
       name,
       dir: directoryOf(name),
       listen: urls.get(name) ?? `${options.tls === undefined ? "http" : "https"}://127.0.0.1:${await freePort()}`,

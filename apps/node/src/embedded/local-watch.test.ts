@@ -1,5 +1,5 @@
 import { connectLocally } from "@quorate/client/local";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
@@ -15,7 +15,7 @@ const counter = defineMachine({
 function setUp() {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
-  return { replica, node, ...connectLocally(createLocalNode(node, "http://127.0.0.1:1"), 1_000) };
+  return { replica, node, ...connectLocally(createLocalNode(node, "http://127.0.0.1:1"), hangMs) };
 }
 
 describe("a watch on an embedded node", () => {

@@ -3,12 +3,13 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect, QuorateError } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine, reject } from "@quorate/machine";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { LogEntry } from "./log.ts";
-import { type OpenNode, open } from "./open.ts";
+import { type OpenNode } from "./open.ts";
 import type { OpenOptions } from "./options.ts";
+import { openEmbeddedNode } from "./cluster.test-support.ts";
 
 const listen = "http://127.0.0.1:0";
 const counter = defineMachine({
@@ -39,7 +40,7 @@ afterEach(async () => {
 });
 
 async function openTestNode(name: string, options: OpenOptions = {}): Promise<OpenNode> {
-  const node = await open({ name, dir: join(folder, name), listen, machines: [counter], ...options });
+  const node = await openEmbeddedNode({ name, dir: join(folder, name), listen, machines: [counter], ...options });
   opened.push(node);
   return node;
 }
@@ -82,8 +83,8 @@ describe("an embedded node", () => {
   });
 
   it("returns the same results and errors to local calls as to a remote client", async () => {
-    const node = await openTestNode("a", { timeoutMs: 5_000, http: listen });
-    const client = connect({ endpoints: [node.url], timeoutMs: 5_000 });
+    const node = await openTestNode("a", { http: listen });
+    const client = connect({ endpoints: [node.url], timeoutMs: hangMs });
     const { revision } = await node.put("greeting", "hello");
     expect(await client.get("greeting")).toEqual({
       value: Uint8Array.from(Buffer.from("hello")),
@@ -115,7 +116,7 @@ describe("an embedded node", () => {
   });
 
   it("queues operations beyond its concurrency limit and completes them all", async () => {
-    const node = await openTestNode("a", { timeoutMs: 60_000 });
+    const node = await openTestNode("a");
     const keys = Array.from({ length: 9_000 }, (_, index) => `key-${index}`);
     await Promise.all(keys.map((key) => node.put(key, key)));
     expect((await node.status()).registers).toBeGreaterThanOrEqual(keys.length);

@@ -1,16 +1,15 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Client, connect } from "@quorate/client";
+import { type Client } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { addAdministrator, createTestNodes } from "./cluster.test-support.ts";
 import type { OpenNode } from "./open.ts";
+import { connectClient } from "../integration/client.test-support.ts";
 
 function connectTo({ url }: OpenNode, token?: string): Client {
-  const client = connect({ endpoints: [url], token, discovery: false, timeoutMs: 30_000 });
-  onTestFinished(() => client.close());
-  return client;
+  return connectClient(url, { token, discovery: false });
 }
 
 const getText = async (client: Pick<Client, "get">, key: string): Promise<string> =>

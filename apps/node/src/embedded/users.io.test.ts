@@ -1,7 +1,6 @@
 import { access, chown, mkdir, mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { OperationError } from "@quorate/replica";
 import { expect, it } from "vitest";
@@ -13,12 +12,13 @@ import { updateUsers } from "@quorate/services/auth/update-users";
 import { queueUsersChange } from "../start/security/auth-recovery-file.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { systemRandom } from "@quorate/transport-grpc/system";
-import { open } from "./open.ts";
+import { openEmbeddedNode } from "./cluster.test-support.ts";
+import { connectClient } from "../integration/client.test-support.ts";
 
 it("the embedding program has full access while remote clients must authenticate", async () => {
   const directory = await mkdtemp(join(tmpdir(), "quorate-users-"));
-  const db = await open({ name: "a", dir: join(directory, "a"), listen: "http://127.0.0.1:0" });
-  const anonymous = connect({ endpoints: [db.url] });
+  const db = await openEmbeddedNode({ name: "a", dir: join(directory, "a"), listen: "http://127.0.0.1:0" });
+  const anonymous = connectClient(db.url);
   try {
     await db.auth.change({ addUser: "ada" });
     await db.auth.change({ giveRole: { user: "ada", role: "admin" } });
@@ -33,7 +33,6 @@ it("the embedding program has full access while remote clients must authenticate
     await db.auth.change({ enabled: false });
     expect(await anonymous.get("a")).toBeDefined();
   } finally {
-    anonymous.close();
     await db.close();
     await rm(directory, { recursive: true, force: true });
   }
@@ -43,7 +42,12 @@ it("a node applies all offline user changes in its directory, and logs an error 
   const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
   const messages: string[] = [];
   const start = () =>
-    open({ name: "a", dir, listen: "http://127.0.0.1:0", log: ({ message }) => void messages.push(message) });
+    openEmbeddedNode({
+      name: "a",
+      dir,
+      listen: "http://127.0.0.1:0",
+      log: ({ message }) => void messages.push(message),
+    });
   const changesFile = join(dir, "quorate-users.json");
   let db = await start();
   try {

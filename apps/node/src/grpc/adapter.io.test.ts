@@ -17,7 +17,9 @@ import {
   errorDetailsKey,
   services,
 } from "@quorate/protos/contract";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { hangMs } from "@quorate/harness/wait";
+import { realClock } from "@quorate/services/testing/platform.test-support";
+import { afterEach, describe, expect, it, vi, onTestFinished } from "vitest";
 import { type ErrorReason, ServiceError } from "@quorate/services";
 import { wireStatus } from "@quorate/services/internal";
 import {
@@ -54,7 +56,7 @@ async function startServer(node: RequestContext) {
   });
   const unaryMethod =
     (client: Client, method: string): Call =>
-    (message, { deadlineMs = 5_000 } = {}) =>
+    (message, { deadlineMs = hangMs } = {}) =>
       new Promise((resolve, reject) => {
         const call = (client as unknown as Record<string, (...parts: unknown[]) => void>)[method];
         call?.call(
@@ -259,22 +261,24 @@ describe("gRPC error responses", () => {
 describe("the deadline of a gRPC call", () => {
   it("is the client's deadline minus a margin for sending the response", async () => {
     const replica = new MemoryReplica();
-    const node = memoryNode(replica);
+    const node = memoryNode(replica, { requestTimeoutMs: 2 * hangMs, clock: { ...realClock, now: () => 0 } });
     const { put } = await startServer(node);
-    const before = node.clock.now();
-    await put({ key: "k" }, { deadlineMs: 1_000 });
-    expect((replica.deadlines[0] ?? 0) - node.clock.now()).toBeLessThanOrEqual(950);
-    expect((replica.deadlines[0] ?? 0) - before).toBeGreaterThan(500);
+    // grpc-js computes the remaining time from the wall clock.
+    vi.useFakeTimers({ toFake: ["Date"] });
+    onTestFinished(() => void vi.useRealTimers());
+    await put({ key: "k" }, { deadlineMs: hangMs });
+    expect(replica.deadlines[0]).toBeLessThanOrEqual(hangMs - 50);
+    expect(replica.deadlines[0]).toBeGreaterThan(hangMs - 500);
   });
 
   it("is capped by the node's request timeout", async () => {
     const replica = new MemoryReplica();
-    const node = memoryNode(replica, { requestTimeoutMs: 300 });
+    const node = memoryNode(replica, { requestTimeoutMs: hangMs });
     const { put } = await startServer(node);
     const before = node.clock.now();
-    await put({ key: "k" }, { deadlineMs: 4_000 });
-    expect((replica.deadlines[0] ?? 0) - node.clock.now()).toBeLessThanOrEqual(300);
-    expect((replica.deadlines[0] ?? 0) - before).toBeGreaterThanOrEqual(300);
+    await put({ key: "k" }, { deadlineMs: 2 * hangMs });
+    expect((replica.deadlines[0] ?? 0) - node.clock.now()).toBeLessThanOrEqual(hangMs);
+    expect((replica.deadlines[0] ?? 0) - before).toBeGreaterThanOrEqual(hangMs);
   });
 
   it("fails an operation that never completes with OUTCOME_UNKNOWN", async () => {

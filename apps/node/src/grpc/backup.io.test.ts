@@ -1,5 +1,5 @@
-import { type Client, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { type Client } from "@quorate/client";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import {
   type BackupSnapshot,
   type BackupSnapshotEntry,
@@ -8,9 +8,10 @@ import {
   restoreCluster,
 } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
-import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { beforeEach, expect, it, vi, onTestFinished } from "vitest";
 import { MemoryReplica, memoryNode, memberNamed } from "@quorate/services/testing/memory-node.test-support";
 import { startGrpcServer } from "./server.test-support.ts";
+import { connectClient } from "../integration/client.test-support.ts";
 
 let replica: MemoryReplica;
 let client: Client;
@@ -18,8 +19,7 @@ let client: Client;
 beforeEach(async () => {
   replica = new MemoryReplica();
   const { port } = await startGrpcServer(memoryNode(replica));
-  client = connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 5_000 });
-  onTestFinished(() => client.close());
+  client = connectClient(`http://127.0.0.1:${port}`);
 });
 
 /** Returns the entries of a store that was restored from these contents. */
@@ -126,7 +126,7 @@ it("aborting a backup's signal rejects it with CANCELLED and releases the snapsh
     proceed.resolve();
     await eventually(() => expect(closed()).toBe(1));
   }
-}, 10_000);
+});
 
 it("aborting a backup's signal rejects it while the node is still waiting to take the snapshot", async () => {
   const [requested, proceed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
@@ -145,7 +145,7 @@ it("aborting a backup's signal rejects it while the node is still waiting to tak
   await expect(backup).rejects.toMatchObject({ reason: "CANCELLED" });
   proceed.resolve();
   await eventually(() => expect(closed()).toBe(1));
-}, 10_000);
+});
 
 it.each(["NOT_READY", "MEMBER_UNREACHABLE"] as const)(
   "the client retries a backup if its snapshot fails with %s",
@@ -162,8 +162,14 @@ it.each(["NOT_READY", "MEMBER_UNREACHABLE"] as const)(
 );
 
 it("a backup rejects with the snapshot's error, whether it occurs at the start or during streaming", async () => {
-  replica.cut = () => Promise.reject(new OperationError("NOT_READY", "not-applied", "this node is stopping"));
-  await expect(client.backup({ timeoutMs: 1_000 })).rejects.toMatchObject({
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  replica.cut = () => {
+    // The client retries until its timeout.
+    vi.advanceTimersByTime(hangMs / 2);
+    return Promise.reject(new OperationError("NOT_READY", "not-applied", "this node is stopping"));
+  };
+  await expect(client.backup({ timeoutMs: hangMs })).rejects.toMatchObject({
     reason: "NOT_READY",
     outcome: "not-applied",
   });

@@ -2,6 +2,7 @@ import type { Transaction } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createLocalNode } from "../embedded/local-node.ts";
 
@@ -17,7 +18,7 @@ function setUp() {
     memoryNode(new MemoryReplica(), { machines: new Map([[door.name, door]]) }),
     "http://127.0.0.1:1",
   );
-  const [{ client }, { client: other }] = [connectLocally(node, 5_000), connectLocally(node, 5_000)];
+  const [{ client }, { client: other }] = [connectLocally(node, hangMs), connectLocally(node, hangMs)];
   onTestFinished(() => {
     client.close();
     other.close();

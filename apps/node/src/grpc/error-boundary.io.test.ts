@@ -1,6 +1,7 @@
 import { Client, Server, credentials } from "@grpc/grpc-js";
 import type { ServiceError } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/contract";
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { affectsOneRequest, sanitizeStatus } from "./error-boundary.ts";
 import { bindFreePort } from "./server.test-support.ts";
@@ -17,7 +18,7 @@ async function receiveError(details: string): Promise<ServiceError | null> {
   const { path, requestSerialize, responseDeserialize } = services.KV.Get;
   try {
     return await new Promise((resolve) => {
-      const deadline = { deadline: Date.now() + 5_000 };
+      const deadline = { deadline: Date.now() + hangMs };
       client.makeUnaryRequest(path, requestSerialize, responseDeserialize, { key: "k" }, deadline, resolve);
     });
   } finally {

@@ -1,12 +1,14 @@
 import { Metadata, credentials, status } from "@grpc/grpc-js";
-import { type Client, connect } from "@quorate/client";
+import { type Client } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { clients } from "@quorate/protos/contract";
 import { system, withCaller } from "@quorate/services/internal";
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createLocalNode } from "../embedded/local-node.ts";
 import { startTestServers, tokenOf } from "../integration/interfaces.test-support.ts";
 import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
+import { connectClient } from "../integration/client.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -20,11 +22,7 @@ async function setUp() {
     { ada: everything, bob: everything },
     { machines: new Map([["counter", counter]]) },
   );
-  const connectAs = (user: string): Client => {
-    const client = connect({ endpoints: [servers.url], token: tokenOf(user) });
-    onTestFinished(() => client.close());
-    return client;
-  };
+  const connectAs = (user: string): Client => connectClient(servers.url, { token: tokenOf(user) });
   const listRecordKeys = () =>
     [...servers.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted((a, b) => (a < b ? -1 : 1));
   return { ...servers, ada: connectAs("ada"), bob: connectAs("bob"), records: listRecordKeys };
@@ -172,7 +170,7 @@ describe("idempotency keys with authentication", () => {
   it("still deduplicate for the second user after an unauthenticated request has used the same key", async () => {
     const { bob, change, enable, node } = await setUpWithExpiredFirstRecord();
     await change({ kind: "disable" });
-    await node.access.ask(node.clock.now() + 50_000);
+    await node.access.ask(node.clock.now() + hangMs);
     expect(await incrementCounter(bob)).toBe(3);
     await enable();
     expect(await incrementCounter(bob)).toBe(2);
@@ -183,9 +181,9 @@ describe("idempotency keys with authentication", () => {
     await enable();
     const embedded = createLocalNode(withCaller(node, system), "");
     const put = { kind: "put", key: "k", value: Buffer.from("v"), idempotencyKey: "1" } as const;
-    expect(await embedded.operate(put, 5_000)).toMatchObject({ version: 1 });
+    expect(await embedded.operate(put, hangMs)).toMatchObject({ version: 1 });
     expect(await incrementCounter(ada)).toBe(1);
-    expect(await embedded.operate(put, 5_000)).toMatchObject({ version: 1 });
+    expect(await embedded.operate(put, hangMs)).toMatchObject({ version: 1 });
   });
 
   it("apply to every user if they were recorded without a user, as release 0.2.0 does", async () => {

@@ -1,12 +1,11 @@
-import { type Client, connect } from "@quorate/client";
 import { ServiceError } from "@quorate/services/base/error";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { startTestServers, tokenOf } from "../integration/interfaces.test-support.ts";
+import { connectClient } from "../integration/client.test-support.ts";
 
 async function setUp() {
   const servers = await startTestServers({});
-  const client: Client = connect({ endpoints: [servers.url], token: tokenOf("root") });
-  onTestFinished(() => client.close());
+  const client = connectClient(servers.url, { token: tokenOf("root") });
   return { ...servers, client };
 }
 

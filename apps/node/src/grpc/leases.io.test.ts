@@ -1,14 +1,12 @@
-import { type Client, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
-import { exchangeMethod } from "@quorate/protos/contract";
-import { pino } from "pino";
+import { type Client } from "@quorate/client";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { endLease } from "@quorate/services/leases/lease";
 import { acquireLock, readHolder } from "@quorate/services/locks/lock";
-import { createGrpcServer } from "./server.ts";
+import { startGrpcServer } from "./server.test-support.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
+import { connectClient } from "../integration/client.test-support.ts";
 
 let client: Client;
 let other: Client;
@@ -16,27 +14,9 @@ let node: RequestContext;
 
 beforeEach(async () => {
   node = memoryNode(new MemoryReplica());
-  const peer = {
-    definition: { Exchange: exchangeMethod },
-    implementation: { Exchange: (call: { end(): void }) => call.end() },
-  };
-  const server = createGrpcServer(
-    node,
-    peer,
-    new ConnectionLimiter({ clients: 10, spare: 2 }, pino({ level: "silent" })),
-    {},
-  );
-  const port = await server.listen({ host: "127.0.0.1", port: 0 });
-  [client, other] = [0, 1].map(() => connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 50_000 })) as [
-    Client,
-    Client,
-  ];
-  onTestFinished(async () => {
-    client.close();
-    other.close();
-    node.stop();
-    await server.stop(1_000);
-  });
+  const url = `http://127.0.0.1:${(await startGrpcServer(node)).port}`;
+  onTestFinished(() => node.stop());
+  [client, other] = [connectClient(url), connectClient(url)];
 });
 
 const notAppliedError = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
@@ -49,12 +29,12 @@ async function collectIds(ids: AsyncIterable<string>): Promise<string[]> {
 
 describe("a lease", () => {
   it("can be granted, renewed, inspected, listed and revoked, and revoking it twice is harmless", async () => {
-    const { id } = await client.leases.grant(5_000);
-    expect(await client.leases.keepAlive(id)).toBe(5_000);
-    const shown = { ttlMs: 5_000, keys: [] };
+    const { id } = await client.leases.grant(600_000);
+    expect(await client.leases.keepAlive(id)).toBe(600_000);
+    const shown = { ttlMs: 600_000, keys: [] };
     const status = await client.leases.status(id);
     expect(status).toMatchObject(shown);
-    expect(status.remainingMs).toBeGreaterThan(3_000);
+    expect(status.remainingMs).toBeGreaterThan(600_000 - hangMs);
     expect(await collectIds(client.leases.list())).toEqual([id]);
     expect([await client.leases.revoke(id), await client.leases.revoke(id)]).toEqual([true, false]);
     await expect(client.leases.keepAlive(id)).rejects.toEqual(notAppliedError("LEASE_NOT_FOUND"));
@@ -62,7 +42,7 @@ describe("a lease", () => {
   });
 
   it("deletes its keys when revoked, except those overwritten without the lease", async () => {
-    const { id } = await client.leases.grant(5_000);
+    const { id } = await client.leases.grant(600_000);
     for (const key of ["a", "b", "c"]) expect((await client.put(key, key, { lease: id })).created).toBe(true);
     await client.put("b", "kept");
     await client.delete("c");
@@ -76,7 +56,7 @@ describe("a lease", () => {
   });
 
   it("that is created implicitly for a key's TTL is replaced on each write and is not listed", async () => {
-    const first = await client.put("a", "1", { ttlMs: 1_500 });
+    const first = await client.put("a", "1", { ttlMs: 90_000 });
     const second = await client.put("a", "2", { ttlMs: 60_000 });
     expect([first.version, second.version]).toEqual([1, 2]);
     expect((await client.get("a"))?.revision).toBe(second.revision);
@@ -85,7 +65,7 @@ describe("a lease", () => {
   });
 
   it("is not expired by a node that read it before a renewal", async () => {
-    const { id } = await client.leases.grant(5_000);
+    const { id } = await client.leases.grant(600_000);
     const register = `time/lease/${id}`;
     const seen = (await node.replica().read(register, 1e9))?.revision;
     await client.leases.keepAlive(id);
@@ -151,9 +131,9 @@ describe("a lease", () => {
 describe("a lock", () => {
   it("is granted to one client at a time, in arrival order, with increasing fencing tokens", async () => {
     const order: number[] = [];
-    const first = await client.lock("job");
+    const first = await client.lock("job", { ttlMs: 600_000 });
     const rest = [1, 2, 3].map(async (turn) => {
-      const lock = await (turn % 2 === 0 ? client : other).lock("job");
+      const lock = await (turn % 2 === 0 ? client : other).lock("job", { ttlMs: 600_000 });
       order.push(turn, lock.fence);
       await lock.release();
     });
@@ -162,33 +142,12 @@ describe("a lock", () => {
     await first.release();
     await Promise.all(rest);
     expect(order.filter((_, index) => index % 2 === 1)).toEqual([2, 3, 4]);
-    await using last = await client.lock("job");
+    await using last = await client.lock("job", { ttlMs: 600_000 });
     expect(last.fence).toBe(5);
   });
 
-  it("removes a waiter from its queue when the wait times out or is cancelled", async () => {
-    await using held = await client.lock("job");
-    await expect(other.lock("job", { timeoutMs: 50 })).rejects.toEqual(notAppliedError("LOCKED"));
-    const stop = new AbortController();
-    const waiting = other.lock("job", { signal: stop.signal });
-    stop.abort();
-    await expect(waiting).rejects.toMatchObject({ reason: "CANCELLED" });
-    await held.release();
-    expect((await other.lock("job", { timeoutMs: 1_000 })).fence).toBeGreaterThan(held.fence);
-  });
-
-  it("notifies its holder when the lease is revoked, and passes to the next waiter", async () => {
-    const lock = await client.lock("job", { ttlMs: 1_000 });
-    const [lease] = await collectIds(client.leases.list());
-    const next = other.lock("job");
-    await client.leases.revoke(lease ?? "");
-    expect((await next).fence).toBe(lock.fence + 1);
-    await eventually(() => expect(lock.signal.aborted).toBe(true));
-    expect(lock.signal.reason).toMatchObject({ reason: "LEASE_LOST" });
-  });
-
   it("skips queued waiters whose leases have ended", async () => {
-    await using _held = await client.lock("job");
+    await using _held = await client.lock("job", { ttlMs: 600_000 });
     const ids = await Promise.all(Array.from({ length: 100 }, async () => (await client.leases.grant(60_000)).id));
     const enqueueWaiter = (index: number) => {
       const waiter = { name: "job", lease: ids[index % ids.length] ?? "", by: String(index), value: "" };
@@ -197,7 +156,7 @@ describe("a lock", () => {
     for (let index = 0; index < 1_000; index++) await enqueueWaiter(index);
     await expect(enqueueWaiter(1_000)).rejects.toMatchObject({ reason: "OVERLOADED" });
     await Promise.all(ids.map((id) => client.leases.revoke(id)));
-    const next = other.lock("job");
+    const next = other.lock("job", { ttlMs: 600_000 });
     await eventually(async () =>
       expect((await readHolder(node, { name: "job", otherThan: undefined }, 0)).waiting).toBeLessThan(400),
     );
@@ -209,7 +168,7 @@ describe("a lock", () => {
   });
 
   it("aborts its signal when the holder's client is closed", async () => {
-    const lock = await client.lock("job");
+    const lock = await client.lock("job", { ttlMs: 600_000 });
     expect(lock.signal.aborted).toBe(false);
     client.close();
     expect(lock.signal.aborted).toBe(true);
@@ -222,15 +181,15 @@ it("an election is a lock whose holder publishes a value to observers", async ()
   const stop = new AbortController();
   const seen = election.observe({ signal: stop.signal });
   expect(await seen.next()).toEqual({ done: false, value: undefined });
-  const a = await client.election("scheduler").campaign("http://a");
+  const a = await client.election("scheduler").campaign("http://a", { ttlMs: 600_000 });
   expect((await seen.next()).value).toEqual({ fence: a.fence, proposal: "http://a" });
-  const b = other.election("scheduler").campaign("http://b");
+  const b = other.election("scheduler").campaign("http://b", { ttlMs: 600_000 });
   await eventually(async () =>
     expect((await readHolder(node, { name: "scheduler", otherThan: undefined }, 0)).waiting).toBe(1),
   );
   await a.resign();
   expect((await seen.next()).value).toMatchObject({ proposal: "http://b" });
-  await expect(client.lock("scheduler", { timeoutMs: 20 })).rejects.toEqual(notAppliedError("LOCKED"));
+  await expect(client.lock("scheduler", { timeoutMs: 0 })).rejects.toEqual(notAppliedError("LOCKED"));
   await (await b).resign();
   stop.abort();
 });

@@ -1,11 +1,10 @@
-import { execFile } from "node:child_process";
 import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { eventually } from "@quorate/harness/wait";
 import { WireReader, services } from "@quorate/protos/contract";
+import { runCommand } from "@quorate/harness";
 import { type TestContext, afterAll, beforeAll, describe, expect, it } from "vitest";
 import { requireProgram } from "../../../../test/support/programs.ts";
 import { type NodeProcess, startNode } from "../start/process.test-support.ts";
@@ -18,7 +17,7 @@ let target: string;
 beforeAll(async () => {
   node = startNode(["--form", "--name", "n1", "--data-dir", join(folder, "n1")]);
   target = new URL((await node.ready()).grpcUrl).host;
-}, 60_000);
+});
 
 afterAll(async () => {
   node.child.kill("SIGKILL");
@@ -28,7 +27,9 @@ afterAll(async () => {
 
 async function grpcurl(context: TestContext, ...args: string[]): Promise<string> {
   const program = requireProgram(context, "grpcurl");
-  return (await promisify(execFile)(program, ["-plaintext", ...args], { timeout: 20_000 })).stdout;
+  const { code, stdout, stderr } = await runCommand(program, ["-plaintext", ...args]);
+  expect(code, stderr).toBe(0);
+  return stdout;
 }
 
 /** The field of a FileDescriptorProto that holds comments and line numbers. */
@@ -49,7 +50,7 @@ function readDescriptorFiles(path: string): Record<string, string[]> {
   return files;
 }
 
-describe("grpcurl, using reflection", { timeout: 60_000 }, () => {
+describe("grpcurl, using reflection", () => {
   it("lists every service", async (context) => {
     const names = ["grpc.health.v1.Health", ...Object.keys(services).map((name) => `quorate.v1.${name}`)];
     expect((await grpcurl(context, target, "list")).trim().split("\n")).toEqual(names.toSorted());

@@ -4,6 +4,7 @@ import { connect } from "node:http2";
 import { Client, type ServiceError, credentials, status } from "@grpc/grpc-js";
 import { eventually } from "@quorate/harness/wait";
 import { clients, exchangeMethod, services } from "@quorate/protos/contract";
+import { realClock } from "@quorate/services/testing/platform.test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import * as memoryLimit from "../base/memory-limit.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
@@ -25,7 +26,8 @@ afterEach(() => {
  * immediately.
  */
 async function startServer(clientsMax: number): Promise<string> {
-  node = memoryNode(new MemoryReplica());
+  // Timers never fire, so that a failed heartbeat cannot be what releases a stream.
+  node = memoryNode(new MemoryReplica(), { clock: { ...realClock, after: () => () => {} } });
   const { port } = await startGrpcServer(node, undefined, clientsMax);
   return `127.0.0.1:${port}`;
 }

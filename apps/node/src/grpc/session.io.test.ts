@@ -10,6 +10,7 @@ import {
   operateMethod,
 } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
+import { realClock } from "@quorate/services/testing/platform.test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryReplica, initialStatus, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { RpcServer } from "@quorate/services/api/rpc/server";
@@ -279,21 +280,16 @@ describe("a gRPC session stream", () => {
 
   it("uses the client's timeout for an operation, capped by the node's request timeout", async () => {
     const replica = new MemoryReplica();
-    const node = memoryNode(replica, { requestTimeoutMs: 2_000 });
+    const node = memoryNode(replica, { requestTimeoutMs: 2_000, clock: { ...realClock, now: () => 0 } });
     const { caller } = await startServer(node);
-    const before = node.clock.now();
     caller.send({ ...putRequest(1), timeoutMs: 400 });
     await caller.waitForResponses(1);
     caller.send({ ...putRequest(2), timeoutMs: 60_000 }, putRequest(3));
     await caller.waitForResponses(3);
-    const after = node.clock.now();
-    const [short = 0, long = 0, none = 0] = replica.deadlines;
-    expect(short).toBeGreaterThan(before);
-    expect(short).toBeLessThan(after + 400);
-    for (const deadline of [long, none]) {
-      expect(deadline).toBeGreaterThanOrEqual(before + 2_000);
-      expect(deadline).toBeLessThanOrEqual(after + 2_000);
-    }
+    const [short, ...capped] = replica.deadlines;
+    expect(short).toBeGreaterThan(0);
+    expect(short).toBeLessThan(400);
+    expect(capped).toEqual([2_000, 2_000]);
   });
 
   it("returns OUTCOME_UNKNOWN if the replica misses the deadline, and ignores its late result", async () => {
@@ -304,7 +300,7 @@ describe("a gRPC session stream", () => {
     let skippedMs = 0;
     const clock = {
       ...real,
-      now: () => real.now() + skippedMs,
+      now: () => skippedMs,
       after: (_: number, task: () => void) => (due.push(task), () => {}),
     };
     const { caller } = await startServer(memoryNode(replica, { clock, requestTimeoutMs: 2_000 }));

@@ -1,7 +1,8 @@
 import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { hangMs } from "@quorate/harness/wait";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { createLocalNode } from "../embedded/local-node.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 
@@ -26,7 +27,7 @@ function setUp() {
     memoryNode(replica, { machines: new Map([[article.name, article]]) }),
     "http://127.0.0.1:1",
   );
-  const [{ client }, { client: other }] = [connectLocally(node, 5_000), connectLocally(node, 5_000)];
+  const [{ client }, { client: other }] = [connectLocally(node, hangMs), connectLocally(node, hangMs)];
   onTestFinished(() => {
     client.close();
     other.close();
@@ -77,6 +78,8 @@ describe("a transaction function that fails after a single read", () => {
   });
 
   it("fails with NO_QUORUM instead of its own error if its read cannot be verified", async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
     const { client, replica } = setUp();
     const failing = client.transaction(
       async (tx) => {
@@ -86,6 +89,7 @@ describe("a transaction function that fails after a single read", () => {
       },
       { timeoutMs: 500 },
     );
+    await Promise.allSettled([failing, vi.advanceTimersByTimeAsync(500)]);
     await expect(failing).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
   });
 });

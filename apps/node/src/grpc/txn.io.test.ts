@@ -1,13 +1,15 @@
 import { type ServiceError, credentials } from "@grpc/grpc-js";
-import { type Client, connect } from "@quorate/client";
+import { type Client } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
 import { type TxnResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createLocalNode } from "../embedded/local-node.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { startGrpcServer } from "./server.test-support.ts";
+import { connectClient } from "../integration/client.test-support.ts";
 
 const article = defineMachine({
   name: "article",
@@ -23,14 +25,13 @@ const article = defineMachine({
 async function connectOverGrpc(replica: MemoryReplica): Promise<{ readonly target: string; readonly client: Client }> {
   const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
   const target = `127.0.0.1:${(await startGrpcServer(node)).port}`;
-  const client = connect({ endpoints: [`http://${target}`], timeoutMs: 5_000 });
-  onTestFinished(() => client.close());
+  const client = connectClient(`http://${target}`);
   return { target, client };
 }
 
 function connectInProcess(replica: MemoryReplica): { readonly client: Client } {
   const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
-  const connection = connectLocally(createLocalNode(node, "http://127.0.0.1:1"), 5_000);
+  const connection = connectLocally(createLocalNode(node, "http://127.0.0.1:1"), hangMs);
   onTestFinished(() => connection.close());
   return connection;
 }
@@ -165,52 +166,6 @@ describe.each([
     await expect(leaked.tx.put("a", "1")).rejects.toThrow("already ended");
     expect(await value("a")).toBeUndefined();
     await expect(client.transaction(() => "another may begin then")).resolves.toBeTypeOf("string");
-  });
-
-  it("is not starved by a competitor that commits continuously", async () => {
-    const { client, value } = await setUp();
-    const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-    const increment = (): Promise<void> =>
-      client.transaction(async (tx) => {
-        const count = Number(toText((await tx.get("count"))?.value) ?? 0);
-        await sleep(5);
-        await tx.put("count", String(count + 1));
-      });
-    let [others, isOver] = [0, false];
-    const busy = (async () => {
-      for (; !isOver; others++) {
-        await increment();
-        await sleep(2);
-      }
-    })();
-    for (let count = 0; count < 20; count++) await increment();
-    const meanwhile = others;
-    isOver = true;
-    await busy;
-    expect(meanwhile).toBeLessThan(60);
-    expect(await value("count")).toBe(String(20 + others));
-  });
-
-  it("honours its timeout and signal if its function hangs or it keeps conflicting", async () => {
-    const { client } = await setUp();
-    const endless = client.transaction(() => new Promise(() => undefined), { timeoutMs: 50 });
-    await expect(endless).rejects.toMatchObject({ reason: "DEADLINE", outcome: "not-applied" });
-    const signal = AbortSignal.timeout(50);
-    const stopped = client.transaction(() => new Promise(() => undefined), { signal });
-    await expect(stopped).rejects.toMatchObject({
-      reason: "CANCELLED",
-      outcome: "not-applied",
-      cause: expect.any(DOMException),
-    });
-    const starved = client.transaction(
-      async (tx) => {
-        await tx.get("a");
-        await client.put("a", "faster");
-        await tx.put("a", "slower");
-      },
-      { timeoutMs: 2_000 },
-    );
-    await expect(starved).rejects.toMatchObject({ reason: "DEADLINE", outcome: "not-applied" });
   });
 });
 

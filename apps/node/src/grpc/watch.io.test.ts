@@ -3,7 +3,9 @@ import { eventually } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { type WatchCreate, type WatchRequest, type WatchResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { ManualClock } from "@quorate/services/base/manual-clock.test-support";
+import { realClock } from "@quorate/services/testing/platform.test-support";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { execute } from "@quorate/services/actors/instances/execute";
 import { putKey } from "@quorate/services/kv/kv";
@@ -107,11 +109,14 @@ describe("a gRPC watch stream", () => {
   });
 
   it("sends a heartbeat immediately and then every second while idle", async () => {
-    const caller = (await startServer(memoryNode(new MemoryReplica())))();
-    const startedAt = performance.now();
-    await eventually(() => expect(caller.messages.length).toBe(1));
-    await eventually(() => expect(caller.messages.length).toBe(3));
-    expect(performance.now() - startedAt).toBeGreaterThan(1_800);
+    const timers = new ManualClock();
+    const after = vi.fn<typeof timers.after>(timers.after);
+    const caller = (await startServer(memoryNode(new MemoryReplica(), { clock: { ...realClock, after } })))();
+    for (const count of [1, 2, 3]) {
+      await eventually(() => expect(caller.messages).toHaveLength(count));
+      expect(after).toHaveBeenLastCalledWith(1_000, expect.any(Function));
+      await timers.advance(1_000);
+    }
     expect(caller.messages.every(({ watches }) => watches.length === 0)).toBe(true);
   });
 

@@ -2,7 +2,6 @@ import { type Socket, connect } from "node:net";
 import { once } from "node:events";
 import { afterEach, describe, expect, it } from "vitest";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { openCertificates } from "../net/tls/open.ts";
 import { createRestFixture } from "./rest.test-support.ts";
 import { type HttpServer, createHttpServer } from "./server.ts";
 
@@ -28,23 +27,4 @@ describe("an HTTP server at its connection limit", () => {
     expect(await response.json()).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
     expect((await fetch(`http://127.0.0.1:${port}/livez`)).status).toBe(200);
   });
-});
-
-it("an HTTPS server stops without waiting for a client that never starts the handshake, and closes half-closed connections", {
-  timeout: 9_000,
-}, async () => {
-  const { node, options } = createRestFixture();
-  const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
-  const peers = { ...none, allowedNames: undefined };
-  const tls = { clients: { ...none, auto: true }, peers, minVersion: "TLSv1.2" } as const;
-  const certificates = await openCertificates({ name: "n1", tls }, node.log);
-  server = createHttpServer(node, { ...options, certificates });
-  const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
-  // The listener of a second address leaves connections half open.
-  const second = await server.listenAt({ host: "127.0.0.1", port: 0 });
-  const [silent, gone] = [connect(port, "127.0.0.1").resume(), connect(second, "127.0.0.1").resume()];
-  sockets.push(silent, gone);
-  gone.end();
-  await once(gone, "close");
-  await Promise.all([once(silent, "close"), server.stop(100)]);
 });

@@ -1,6 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Socket } from "node:net";
-import { describe, expect, it } from "vitest";
+import { eventually } from "@quorate/harness/wait";
+import { systemClock } from "@quorate/transport-grpc/system";
+import { describe, expect, it, vi } from "vitest";
 import { Connection } from "./connection.ts";
 import { createRestFixture, sendRawRequests } from "./rest.test-support.ts";
 
@@ -49,8 +51,10 @@ describe("HTTP request framing", () => {
       await excessReceived.promise;
       return change(...operation) as never;
     };
+    using markBroken = vi.spyOn(Connection.prototype, "markBroken");
     const responses = sendRawRequests(node, [putRequest("k", "v"), begun.promise], 2);
-    setTimeout(() => excessReceived.resolve(), 200);
+    await eventually(() => expect(markBroken).toHaveBeenCalled());
+    excessReceived.resolve();
     expect((await responses).map((response) => response.slice(0, 3))).toEqual(["201"]);
   });
 
@@ -117,6 +121,8 @@ describe("pipelined requests", () => {
   });
 
   it("may be split across TCP segments", async () => {
+    // The server would wait only one second for the second segment.
+    using _ = vi.spyOn(systemClock, "after").mockReturnValueOnce(() => {});
     const node = createRestFixture();
     const responses = await sendRawRequests(node, [`${putRequest("k", "one")}GE`, requestHead("GET", "k").slice(2)], 2);
     expect(responses.map((response) => response.slice(0, 3))).toEqual(["201", "200"]);

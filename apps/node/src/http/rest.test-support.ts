@@ -2,6 +2,7 @@ import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { defineMachine } from "@quorate/machine";
 import type { InjectOptions } from "fastify";
+import { hangMs } from "@quorate/harness/wait";
 import { expect } from "vitest";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
@@ -76,7 +77,7 @@ export async function sendRawRequests(
   const socket = connect({ port, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
   let text = "";
   const received = new Promise<void>((resolve, reject) => {
-    socket.setEncoding("utf8").setTimeout(5_000, () => socket.destroy(new Error(`no answer after ${text}`)));
+    socket.setEncoding("utf8").setTimeout(hangMs, () => socket.destroy(new Error(`no answer after ${text}`)));
     socket.on("data", (part: string) => {
       text += part;
       if (text.split("HTTP/1.1 ").length > responseCount) resolve();

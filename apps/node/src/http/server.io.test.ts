@@ -4,6 +4,7 @@ import type { NodeId } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { InjectOptions } from "fastify";
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { type MemoryReplica, initialStatus } from "@quorate/services/testing/memory-node.test-support";
 import { notAppliedProblem, createRestFixture } from "./rest.test-support.ts";
@@ -248,7 +249,7 @@ describe("HTTP error responses", () => {
       const response = await new Promise<string>((resolve, reject) => {
         let text = "";
         const socket = connect(port, "127.0.0.1", () => socket.write(request));
-        socket.setEncoding("utf8").setTimeout(5_000, () => socket.destroy(new Error("no answer")));
+        socket.setEncoding("utf8").setTimeout(hangMs, () => socket.destroy(new Error("no answer")));
         socket.on("data", (part: string) => {
           text += part;
         });

@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { Client as GrpcClient, Metadata, credentials, status } from "@grpc/grpc-js";
-import { type Client, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { type Client } from "@quorate/client";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { services } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
@@ -19,6 +19,7 @@ import type { Grant } from "@quorate/services/auth/rights";
 import { UserIndex } from "@quorate/services/auth/user-index";
 import { startAuthorizedWatch } from "@quorate/services/watch/authorized-watch";
 import { realClock } from "@quorate/services/testing/platform.test-support";
+import { connectClient } from "./client.test-support.ts";
 
 const reminder = defineMachine({
   name: "reminder",
@@ -42,11 +43,7 @@ async function setUp() {
     { ada, eve: [createGrant("read", "kv/other/")] },
     { machines: new Map([["reminder", reminder]]) },
   );
-  const connectAs = (user: string): Client => {
-    const client = connect({ endpoints: [edges.url], timeoutMs: 3_000, token: tokenOf(user) });
-    onTestFinished(() => client.close());
-    return client;
-  };
+  const connectAs = (user: string): Client => connectClient(edges.url, { token: tokenOf(user) });
   return { ...edges, ada: connectAs("ada"), eve: connectAs("eve"), root: connectAs("root") };
 }
 
@@ -109,7 +106,7 @@ describe("access control", () => {
   it("lets a user revoke a lease only with permission for all its keys", async () => {
     const { ada, root, replica, enable } = await setUp();
     // The lease is granted before authentication is enabled, so that it has no owner.
-    const { id } = await root.leases.grant(5_000);
+    const { id } = await root.leases.grant(600_000);
     await enable();
     await root.put("secret", "1", { lease: id });
     await ada.put("app/1", "1", { lease: id });
@@ -195,8 +192,7 @@ describe("changes to users and roles", () => {
     const { node, url, replica, enable } = await setUp();
     await enable();
     node.access.pass = "pass";
-    const program = connect({ endpoints: [url], timeoutMs: 3_000, token: "pass" });
-    onTestFinished(() => program.close());
+    const program = connectClient(url, { token: "pass" });
     await program.machine("reminder", "1").execute("set");
     const register = "machine/reminder/1";
     const [alarm] = Object.values(parseAlarms(replica.registers.get(register)?.tag));
@@ -234,12 +230,12 @@ describe("permission changes during long-running requests", () => {
     const readLockQueue = () => parseLock(replica.registers.get("time/lock/app/1")).places;
     const held = await root.lock("app/1");
     const waiting = Promise.all([
-      ada.lock("app/1", { timeoutMs: 5_000 }).catch((error: unknown) => error),
+      ada.lock("app/1", { timeoutMs: hangMs }).catch((error: unknown) => error),
       http.inject({
         method: "POST",
         url: "/v1/locks/app%2F1/acquire",
         headers: { authorization: `Bearer ${tokenOf("ada")}`, "content-type": "application/json" },
-        payload: '{"waitMs":5000}',
+        payload: '{"waitMs":60000}',
       }),
     ]);
     await eventually(() => expect(readLockQueue()).toHaveLength(3));
@@ -277,8 +273,8 @@ describe("permission changes during long-running requests", () => {
     const nobody = new GrpcClient(url.slice("http://".length), credentials.createInsecure());
     onTestFinished(() => nobody.close());
     const { path, requestSerialize, responseDeserialize } = services.Lock.Acquire;
-    const { id: lease } = await root.leases.grant(5_000);
-    const acquireRequest = { name: "app/1", lease, by: "", value: "", waitMs: 5_000 };
+    const { id: lease } = await root.leases.grant(600_000);
+    const acquireRequest = { name: "app/1", lease, by: "", value: "", waitMs: hangMs };
     const waiting = Promise.all([
       new Promise((resolve) => {
         nobody.makeUnaryRequest(path, requestSerialize, responseDeserialize, acquireRequest, (error) =>
@@ -289,7 +285,7 @@ describe("permission changes during long-running requests", () => {
         method: "POST",
         url: "/v1/locks/app%2F1/acquire",
         headers: { "content-type": "application/json" },
-        payload: '{"waitMs":5000}',
+        payload: '{"waitMs":60000}',
       }),
     ]);
     await eventually(() => expect(readLockQueue()).toHaveLength(3));

@@ -1,10 +1,11 @@
 import { connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { Autopilot } from "@quorate/services/cluster/autopilot/autopilot";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { runCli } from "../cli/fake-cluster.test-support.ts";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
+import { connectClient } from "./client.test-support.ts";
 
 async function setUp() {
   // The test node is never started, so its own autopilot has no replica.
@@ -19,11 +20,10 @@ async function setUp() {
   autopilot.start();
   onTestFinished(() => autopilot.stop());
   await enable();
-  const client = connect({ endpoints: [url], discovery: false, token: tokenOf("root") });
-  onTestFinished(() => client.close());
+  const client = connectClient(url, { discovery: false, token: tokenOf("root") });
   const runAutopilotCli = (commandLine: string, user = "root") => {
     const env = { QUORATE_ENDPOINTS: url, QUORATE_DISCOVERY: "false", QUORATE_TOKEN: tokenOf(user) };
-    return runCli(["autopilot", ...commandLine.split(" ")], { env, connect });
+    return runCli(["autopilot", ...commandLine.split(" "), "--timeout", `${hangMs}ms`], { env, connect });
   };
   const getRestStatus = async (): Promise<unknown> =>
     (await http.inject({ url: "/v1/autopilot", headers: { authorization: `Bearer ${tokenOf("guest")}` } })).json();

@@ -1,11 +1,12 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
-import { open } from "../embedded/open.ts";
+import { connectClient } from "./client.test-support.ts";
+import { openEmbeddedNode } from "../embedded/cluster.test-support.ts";
 
 const order = defineMachine({
   name: "order",
@@ -26,13 +27,12 @@ async function createNodeOpener() {
   const dir = await mkdtemp(join(tmpdir(), "quorate-effects-"));
   onTestFinished(() => rm(dir, { recursive: true }));
   const [listen, http] = ["http://127.0.0.1:0", "http://127.0.0.1:0"];
-  return () => open({ name: "a", dir, listen, http, machines: [order] });
+  return () => openEmbeddedNode({ name: "a", dir, listen, http, machines: [order] });
 }
 
 it("an effect worker over gRPC finishes its running effect within the grace period of close(), and claims no more effects", async () => {
   await using db = await (await createNodeOpener())();
-  const client = connect({ endpoints: [db.url] });
-  onTestFinished(() => client.close());
+  const client = connectClient(db.url);
   const [errors, started, finish] = [[] as unknown[], Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const worker = client.work(
     order,
@@ -49,7 +49,7 @@ it("an effect worker over gRPC finishes its running effect within the grace peri
   );
   await db.machine(order, "1").execute("place");
   await started.promise;
-  const closed = worker.close({ graceMs: 20_000 });
+  const closed = worker.close({ graceMs: hangMs });
   await db.machine(order, "2").execute("place");
   finish.resolve();
   await closed;

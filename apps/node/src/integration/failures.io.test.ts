@@ -1,11 +1,12 @@
 import { readFileSync } from "node:fs";
 import { type Client, type Failure, type ListFailuresOptions, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine, message, reject } from "@quorate/machine";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { createClientError, runCli } from "../cli/fake-cluster.test-support.ts";
 import { addAdministrator, createTestNodes } from "../embedded/cluster.test-support.ts";
 import { createTestPki } from "../net/tls/pki.test-support.ts";
+import { connectClient } from "./client.test-support.ts";
 
 const number = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as number }) },
@@ -57,8 +58,7 @@ async function setUp(via: "voter" | "standby" = "voter") {
   const node = via === "voter" ? voter : await start("s", { ...options, join: [voter.url], role: "standby" });
   const token = await addAdministrator(voter);
   await voter.auth.change({ enabled: true });
-  const client = connect({ endpoints: [node.url], token, discovery: false, timeoutMs: 20_000 });
-  onTestFinished(() => client.close());
+  const client = connectClient(node.url, { token, discovery: false });
   const headers = { authorization: `Bearer ${token}` };
   const callRest = async (method: string, path: string) => {
     const response = await fetch(`${node.httpUrl}${path}`, { method, headers });
@@ -66,7 +66,10 @@ async function setUp(via: "voter" | "standby" = "voter") {
     return { status: response.status, text, body: text.startsWith("{") ? (JSON.parse(text) as unknown) : undefined };
   };
   const runCommand = (...argv: string[]) =>
-    runCli(argv, { connect, env: { QUORATE_ENDPOINTS: node.url, QUORATE_TOKEN: token, QUORATE_TIMEOUT: "20s" } });
+    runCli(argv, {
+      connect,
+      env: { QUORATE_ENDPOINTS: node.url, QUORATE_TOKEN: token, QUORATE_TIMEOUT: `${hangMs}ms` },
+    });
   const readAdded = async (id: string) => (await voter.machine(gate, id).get()).state.added;
   return { node, client, rest: callRest, cli: runCommand, added: readAdded, logOf };
 }
@@ -249,16 +252,8 @@ it.each(["voter", "standby"] as const)(
         ? voter
         : await start("s", { ...(await issueNodeOptions("s")), join: [voter.url], role: "standby" });
     await addAdministrator(voter);
-    const connectWithToken = (token: string | undefined) => {
-      const client = connect({
-        endpoints: [node.url],
-        tls: { ca: readFileSync(ca.certFile) },
-        token,
-        discovery: false,
-      });
-      onTestFinished(() => client.close());
-      return client;
-    };
+    const connectWithToken = (token: string | undefined) =>
+      connectClient(node.url, { tls: { ca: readFileSync(ca.certFile) }, token, discovery: false });
     const addUserWith = async (right: "read" | "execute" | "write") => {
       const user = `may-${right}`;
       await voter.auth.change({ addUser: user });

@@ -1,5 +1,6 @@
 import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/contract";
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, vi } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../http/rest.test-support.ts";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
@@ -13,7 +14,7 @@ const counter = defineMachine({
   },
 });
 const addStep = { kind: "execute", machine: "counter", id: "a", transition: "add", inputJson: "" } as const;
-const createDeadline = () => performance.now() + 5_000;
+const createDeadline = () => performance.now() + hangMs;
 
 function setUp() {
   const replica = new MemoryReplica();

@@ -1,5 +1,5 @@
 import { connectWith } from "@quorate/client/local";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos/contract";
 import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
 import type { CallEvents } from "@quorate/services/cluster/standby/port";
@@ -13,7 +13,7 @@ async function setUp(user?: string) {
   const server = new RpcServer(node);
   const open = () => inProcessConnection(server, { authorization: () => user && `Bearer ${tokenOf(user)}` });
   const transport = { connect: () => ({ ready: Promise.resolve(open()), cancel: () => {} }), diagnose: async () => "" };
-  const connection = connectWith(transport, { endpoints: ["http://n1:1"], timeoutMs: 30_000, discovery: false });
+  const connection = connectWith(transport, { endpoints: ["http://n1:1"], timeoutMs: hangMs, discovery: false });
   onTestFinished(() => connection.close());
   return { node, enable, open, client: connection.client };
 }

@@ -1,3 +1,4 @@
+import { hangMs } from "@quorate/harness/wait";
 import { onTestFinished } from "vitest";
 import { createRoutes } from "../http/server.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
@@ -25,7 +26,7 @@ export async function startTestServers(
   const replica = new MemoryReplica();
   const node = memoryNode(replica, changes);
   const applyUsersChange = (usersChange: UsersChange): Promise<void> =>
-    updateUsers(node, usersChange, operator, node.clock.now() + 1_000);
+    updateUsers(node, usersChange, operator, node.clock.now() + hangMs);
   const root: Grant = { right: "admin", on: "", isPrefix: true };
   for (const [user, grants] of Object.entries({ root: [root], ...users })) {
     await applyUsersChange({ kind: "addUser", user, id: `id-of-${user}` });
@@ -43,14 +44,16 @@ export async function startTestServers(
   const enableAuth = async (): Promise<void> => {
     const payload = Buffer.from(JSON.stringify(enabled));
     await replica.write(accessRegister, payload);
-    await node.access.ask(node.clock.now() + 50_000);
+    await node.access.ask(node.clock.now() + hangMs);
   };
   const { limiter, port } = await startGrpcServer(node, certificates);
   const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
   const http = createRoutes(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", limiter });
   onTestFinished(async () => {
     node.stop();
-    await http.close();
+    const closed = http.close();
+    http.server.closeAllConnections();
+    await closed;
   });
   return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change: applyUsersChange, enable: enableAuth };
 }

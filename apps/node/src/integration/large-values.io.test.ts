@@ -3,7 +3,8 @@ import { credentials } from "@grpc/grpc-js";
 import { connect } from "@quorate/client";
 import type { Change } from "@quorate/replica";
 import { clients } from "@quorate/protos/contract";
-import { afterEach, describe, expect, it } from "vitest";
+import { hangMs } from "@quorate/harness/wait";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { createHttpServer } from "../http/server.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
 import { ByteBudget } from "@quorate/services/base/byte-budget";
@@ -13,7 +14,6 @@ import { startGrpcServer } from "../grpc/server.test-support.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 const value: Bytes = new Uint8Array(200_000).fill(1);
-const slow = { timeout: 60_000 };
 const count = 8;
 /** Enough memory for two large values. */
 const bytesMax = 450_000;
@@ -46,12 +46,12 @@ afterEach(async () => {
 });
 
 /** Starts one node, and returns a client for each of its interfaces. */
-async function startNode(requestTimeoutMs = 10_000) {
+async function startNode(budgetClock = systemClock) {
   const replica = new SlowReplica();
-  const createBudget = () => new ByteBudget(systemClock, { bytesMax, waitingMax: 1_000 });
+  const createBudget = () => new ByteBudget(budgetClock, { bytesMax, waitingMax: 1_000 });
   const changes = {
     valueBytesMax: value.length,
-    requestTimeoutMs,
+    requestTimeoutMs: hangMs,
     arriving: createBudget(),
     answering: createBudget(),
   };
@@ -62,7 +62,7 @@ async function startNode(requestTimeoutMs = 10_000) {
   const target = `127.0.0.1:${port}`;
   const url = `http://127.0.0.1:${await http.listenAt({ host: "127.0.0.1", port: 0 })}/v1/kv/`;
   const kv = new clients.KV(target, credentials.createInsecure());
-  const client = connect({ endpoints: [`http://${target}`], timeoutMs: 10_000 });
+  const client = connect({ endpoints: [`http://${target}`], timeoutMs: hangMs });
   cleanups.push(() => http.stop(100));
   cleanups.push(
     () => kv.close(),
@@ -104,7 +104,7 @@ async function startNode(requestTimeoutMs = 10_000) {
 describe.each(["a call", "a session", "REST", "REST in chunks"] as const)(
   "memory admission for large values over %s",
   (transport) => {
-    it("limits concurrent large reads and writes without delaying small ones", slow, async () => {
+    it("limits concurrent large reads and writes without delaying small ones", async () => {
       const { replica, edges } = await startNode();
       const { put, get } = edges[transport];
       const keys = Array.from({ length: count }, (_, index) => `k${index}`);
@@ -121,8 +121,10 @@ describe.each(["a call", "a session", "REST", "REST in chunks"] as const)(
 );
 
 describe.each(["a call", "REST"] as const)("an exhausted memory budget over %s", (transport) => {
-  it("rejects a large value at the timeout, and accepts it once memory is free", slow, async () => {
-    const { node, edges } = await startNode(200);
+  it("rejects a large value at the timeout, and accepts it once memory is free", async () => {
+    // Only the waits for memory time out early.
+    const after = vi.fn<typeof systemClock.after>((_, task) => systemClock.after(0, task));
+    const { node, edges } = await startNode({ ...systemClock, after });
     const { put, get } = edges[transport];
     void node.arriving.take(bytesMax, 0);
     await expect(put("k", value)).rejects.toThrow(/memory budget/);
@@ -132,5 +134,6 @@ describe.each(["a call", "REST"] as const)("an exhausted memory budget over %s",
     await expect(get("k")).rejects.toThrow(/memory budget/);
     node.answering.give(bytesMax);
     await expect(get("k")).resolves.toHaveLength(value.length);
+    for (const [delayMs] of after.mock.calls) expect(delayMs).toBeLessThanOrEqual(hangMs);
   });
 });

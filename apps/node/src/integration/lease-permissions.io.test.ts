@@ -1,7 +1,7 @@
-import { connect } from "@quorate/client";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
+import { connectClient } from "./client.test-support.ts";
 
 const createWriteGrant = (on: string): Grant => ({ right: "write", on: `kv/${on}`, isPrefix: on.endsWith("/") });
 const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
@@ -11,11 +11,7 @@ async function setUp() {
     ada: [createWriteGrant("app/"), createWriteGrant("ada/"), createWriteGrant("one")],
     eve: [createWriteGrant("app/"), createWriteGrant("eve/")],
   });
-  const connectAs = (user: string) => {
-    const client = connect({ endpoints: [servers.url], token: tokenOf(user) });
-    onTestFinished(() => client.close());
-    return client;
-  };
+  const connectAs = (user: string) => connectClient(servers.url, { token: tokenOf(user) });
   const callRest = (user: string, method: "POST" | "PUT" | "DELETE", url: string, body: object = {}) => {
     const headers = { authorization: `Bearer ${tokenOf(user)}` };
     return servers.http.inject({

@@ -1,6 +1,6 @@
 import { type ClientRequest, request } from "node:http";
 import { Client, credentials } from "@grpc/grpc-js";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -77,7 +77,7 @@ describe("R16: a lock request that loses the quorum", () => {
       .mockImplementation(noQuorum);
     vi.spyOn(node.lockWaiters, "wait").mockImplementation(noQuorum);
     const request =
-      api === "REST" ? acquireOrLeave(node, party("a"), 1_000, connection) : acquireLock(node, party("a"), noDeadline);
+      api === "REST" ? acquireOrLeave(node, party("a"), hangMs, connection) : acquireLock(node, party("a"), noDeadline);
     await expect(request).rejects.toMatchObject({ reason: "NO_QUORUM", outcome });
     expect(queue()).toEqual(queued);
   });

@@ -3,6 +3,7 @@ import { Client, Metadata, Server, type ServiceDefinition, credentials, status }
 import { services } from "@quorate/protos/contract";
 import { defineMachine } from "@quorate/machine";
 import type { FastifyInstance } from "fastify";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { grantLease } from "@quorate/services/leases/lease";
 import { stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
@@ -144,7 +145,7 @@ async function probeGrpcAccess(client: Client, path: string, caller: string): Pr
     (bytes) => bytes,
     metadata,
     {
-      deadline: Date.now() + 5_000,
+      deadline: Date.now() + hangMs,
     },
   );
   stream.on("error", () => undefined);

@@ -5,13 +5,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { runCli } from "../cli/fake-cluster.test-support.ts";
-import { type OpenNode, type OpenOptions, open } from "../index.ts";
+import { type OpenNode, type OpenOptions } from "../index.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 import { startTestServers } from "./interfaces.test-support.ts";
+import { openEmbeddedNode } from "../embedded/cluster.test-support.ts";
 
 const job = defineMachine({
   name: "job",
@@ -32,8 +33,8 @@ const tokens = { root: "", guest: "" };
 async function start(name: string, options: OpenOptions = {}): Promise<OpenNode> {
   const listen = "https://127.0.0.1:0";
   const tls = { certFile: join(folder, `${name}.pem`), keyFile: join(folder, `${name}.key`), trustedCaFile: caFile };
-  const common = { listen, http: listen, machines: [job], timeoutMs: 60_000, tls, log: () => {} };
-  const node = await open({ name, dir: join(folder, name), ...common, ...options });
+  const common = { listen, http: listen, machines: [job], tls, log: () => {} };
+  const node = await openEmbeddedNode({ name, dir: join(folder, name), ...common, ...options });
   nodes.set(name, node);
   return node;
 }
@@ -49,7 +50,7 @@ async function rest({ httpUrl }: OpenNode, id: string, query: Record<string, str
 
 function cli({ url }: OpenNode, ...words: string[]) {
   const flags = ["--endpoints", url, "--no-discovery", "--cacert", caFile, "--token", tokens.root];
-  return runCli(["wait", "job", ...flags, ...words], { connect });
+  return runCli(["wait", "job", ...flags, "--timeout", `${hangMs}ms`, ...words], { connect });
 }
 
 beforeAll(async () => {

@@ -1,8 +1,8 @@
-import { connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { Replica } from "@quorate/replica";
 import { expect, it, onTestFinished } from "vitest";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
+import { connectClient } from "./client.test-support.ts";
 
 /** Writes keys in one transaction. The value of each key is its name. */
 function writeAll(replica: Pick<Replica, "transact">, deadline: number, keys: readonly string[]): Promise<void> {
@@ -15,8 +15,7 @@ it("a gRPC or REST watch marks the last key that the user may read as the last e
     ada: [{ right: "read", on: "kv/app/", isPrefix: true }],
   });
   await enable();
-  const client = connect({ endpoints: [url], token: tokenOf("ada") });
-  onTestFinished(() => client.close());
+  const client = connectClient(url, { token: tokenOf("ada") });
   const seen: string[] = [];
   void (async () => {
     for await (const event of client.watch({ prefix: "" })) {
@@ -32,7 +31,7 @@ it("a gRPC or REST watch marks the last key that the user may read as the last e
   void body?.pipeTo(sink, { signal: abort.signal }).catch(() => undefined);
   await eventually(() => expect([seen, text]).toEqual([["synced"], expect.stringContaining("synced")]));
 
-  await writeAll(replica, node.clock.now() + 20_000, ["a", "app/1", "app/2", "z"]);
+  await writeAll(replica, node.clock.now() + hangMs, ["a", "app/1", "app/2", "z"]);
 
   const parseRestEvents = () => [...text.matchAll(/^data: (\{"key.*)$/gm)].map(([, data = ""]) => JSON.parse(data));
   await eventually(() => expect([seen.length, parseRestEvents().length]).toEqual([3, 2]));

@@ -1,7 +1,7 @@
-import { connect } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
+import { connectClient } from "./client.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -16,11 +16,7 @@ async function setUp() {
     { machines: new Map([["counter", counter]]) },
   );
   await enable();
-  const clientOf = (user: string) => {
-    const client = connect({ endpoints: [url], discovery: false, token: tokenOf(user) });
-    onTestFinished(() => client.close());
-    return client;
-  };
+  const clientOf = (user: string) => connectClient(url, { discovery: false, token: tokenOf(user) });
   return { http, root: clientOf("root"), ada: clientOf("ada"), bob: clientOf("bob") };
 }
 

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, connect, createServer } from "node:net";
 import { pino } from "pino";
+import { hangMs, withTimeout } from "@quorate/harness/wait";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { ConnectionLimiter, type ConnectionSlot } from "./connection-limiter.ts";
 
@@ -60,6 +61,6 @@ it("waitUntilClosed destroys connections that are still open at the timeout", as
 it("waitUntilClosed does not wait for a connection that has sent nothing", async () => {
   const limiter = new ConnectionLimiter({ clients: 1, spare: 2 }, pino({ level: "silent" }));
   const { socket } = await connectAndAdmit(limiter, "");
-  await limiter.waitUntilClosed(60_000);
+  await withTimeout("the connection to close", hangMs, limiter.waitUntilClosed(2 * hangMs));
   expect(socket.destroyed).toBe(true);
 });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 import { FailureLog } from "@quorate/services/actors/transitions/failure-log";
 import { pino } from "pino";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { MachineFiles } from "./machine-files.ts";
 
@@ -24,7 +25,7 @@ it("the machine process migrates an input that was written for an earlier machin
   const log = pino({ level: "silent" });
   const machines = await new MachineFiles({
     files: [file],
-    operationMs: 60_000,
+    operationMs: hangMs,
     log,
     failureLog: new FailureLog(realClock, log),
   }).open();

@@ -1,8 +1,7 @@
-import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { runCommand } from "@quorate/harness";
 import { afterAll, describe, expect, it } from "vitest";
 
 // This folder has no node_modules above it, so `@quorate/machine` can only resolve to the node's own copy.
@@ -47,7 +46,8 @@ async function loadEach(deployments: readonly (readonly string[])[]): Promise<re
     }
     console.log(JSON.stringify(answers));`;
   const options = ["--conditions=@quorate/source", "--input-type=module", "--eval", script];
-  const { stdout } = await promisify(execFile)(process.execPath, options, { timeout: 20_000 });
+  const { code, stdout, stderr } = await runCommand(process.execPath, options);
+  expect(code, stderr).toBe(0);
   return JSON.parse(stdout) as Loaded[];
 }
 

@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pino } from "pino";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { MachineProcess } from "./machine-process.ts";
 import { noModules } from "./module-record.ts";
@@ -19,7 +20,7 @@ function startMachineProcess(
   vi.stubEnv("NODE_OPTIONS", `--require=${preload}`);
   const process = new MachineProcess({
     files: [file],
-    timeoutMs: 30_000,
+    timeoutMs: hangMs,
     sources: noModules,
     log: pino({ level: "silent" }),
   });

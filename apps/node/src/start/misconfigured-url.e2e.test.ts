@@ -7,7 +7,6 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type NodeProcess, startWithFlags, startNode } from "./process.test-support.ts";
 import { LogThrottle } from "../base/log-throttle.ts";
 
-const slow = { timeout: 60_000 };
 let folder: string;
 let node: NodeProcess | undefined;
 
@@ -22,7 +21,7 @@ afterEach(async () => {
 });
 
 describe("a node with a misconfigured URL", () => {
-  it("exits with 64 and advice if --join points to itself", slow, async () => {
+  it("exits with 64 and advice if --join points to itself", async () => {
     const port = await freePort();
     const urls = ["--listen-url", `http://127.0.0.1:${port}`, "--listen-http-url", "http://127.0.0.1:0"];
     const data = ["--name", "n2", "--data-dir", join(folder, "n2")];
@@ -31,7 +30,7 @@ describe("a node with a misconfigured URL", () => {
     expect(node.stderr()).toMatch(/points to n2 itself.*\n.*running member.*--form/);
   });
 
-  it("logs where it listens if --initial-cluster lists it at another URL", slow, async () => {
+  it("logs where it listens if --initial-cluster lists it at another URL", async () => {
     const [wrong, other] = [await freePort(), await freePort()];
     const list = `n1=http://127.0.0.1:${wrong},n2=http://127.0.0.1:${other}`;
     const started = startNode(["--name", "n1", "--data-dir", join(folder, "n1"), "--initial-cluster", list]);

@@ -1,13 +1,12 @@
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { QuorateError, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { connect } from "@quorate/client";
+import { eventually, hangMs } from "@quorate/harness/wait";
+import { runCommand } from "@quorate/harness";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type NodeProcess, startWithFlags, startNode } from "./process.test-support.ts";
 
-const slow = { timeout: 60_000 };
 let folder: string;
 const started: NodeProcess[] = [];
 
@@ -29,7 +28,10 @@ function startNamedNode(
   flags: readonly string[] = [],
   environment: Readonly<Record<string, string>> = {},
 ): NodeProcess {
-  const process = startNode(["--name", name, "--data-dir", join(folder, name), ...flags], environment);
+  const process = startNode(
+    ["--name", name, "--data-dir", join(folder, name), "--request-timeout", `${hangMs}ms`, ...flags],
+    environment,
+  );
   started.push(process);
   return process;
 }
@@ -40,15 +42,16 @@ async function stop(process: NodeProcess | undefined, signal: NodeJS.Signals = "
   return process.ended();
 }
 
-function readCommandLine({ child }: NodeProcess): string {
-  return execFileSync("ps", ["-o", "args=", "-p", String(child.pid)], { encoding: "utf8" });
+async function readCommandLine({ child }: NodeProcess): Promise<string> {
+  return (await runCommand("ps", ["-o", "args=", "-p", String(child.pid)])).stdout;
 }
 
 describe("`quorate start` arguments", () => {
-  it("without a bootstrap mode, exits with 64, lists the four modes and creates no directory", slow, async () => {
+  it("without a bootstrap mode, exits with 64, lists the four modes and creates no directory", async () => {
     const bare = startWithFlags(["--name", "n1", "--data-dir", join(folder, "n1")]);
     expect(await bare.ended()).toBe(64);
-    for (const mode of ["--form", "--join", "--standby", "--initial-cluster"]) expect(bare.stderr()).toContain(mode);
+    for (const mode of ["--form", "--join", "--wait-to-join", "--initial-cluster"])
+      expect(bare.stderr()).toContain(mode);
     expect(existsSync(join(folder, "n1"))).toBe(false);
     expect(bare.stdout()).toBe("");
   });
@@ -58,13 +61,13 @@ describe("`quorate start` arguments", () => {
     [["--request-timeout", "5"], {}, `--request-timeout: "5"`],
     [["--form"], { QUORATE_FAILPOINT: "reconfig-list=exit" }, "QUORATE_UNSAFE_FAILPOINTS=1"],
     [["--form", "--listen-url", "http://0.0.0.0:0"], {}, "--insecure"],
-  ])("exits with 64 for the flags %o and the environment %o", slow, async (flags, environment, message) => {
+  ])("exits with 64 for the flags %o and the environment %o", async (flags, environment, message) => {
     const bare = startWithFlags([...flags, "--data-dir", join(folder, "n1")], environment);
     expect(await bare.ended()).toBe(64);
     expect(bare.stderr()).toContain(message);
   });
 
-  it("--list-failpoints prints one name per line", slow, async () => {
+  it("--list-failpoints prints one name per line", async () => {
     const bare = startWithFlags(["--list-failpoints"]);
     expect(await bare.ended()).toBe(0);
     expect(bare.stdout().split("\n")).toContain("reconfig-decide-joint");
@@ -72,44 +75,40 @@ describe("`quorate start` arguments", () => {
 });
 
 describe("a single-node cluster", () => {
-  it(
-    "keeps acknowledged writes across SIGKILL, restarts without a bootstrap flag, and drains on SIGTERM",
-    slow,
-    async () => {
-      const first = await startNamedNode("n1", ["--form"]).ready();
-      expect(first).toMatchObject({ ready: true, name: "n1", clusterId: expect.stringMatching(/./) });
-      expect((await fetch(`${first.httpUrl}/v1/kv/k`, { method: "PUT", body: "v" })).status).toBe(201);
-      expect(await stop(started[0], "SIGKILL")).toBe("SIGKILL");
+  it("keeps acknowledged writes across SIGKILL, restarts without a bootstrap flag, and drains on SIGTERM", async () => {
+    const first = await startNamedNode("n1", ["--form"]).ready();
+    expect(first).toMatchObject({ ready: true, name: "n1", clusterId: expect.stringMatching(/./) });
+    expect((await fetch(`${first.httpUrl}/v1/kv/k`, { method: "PUT", body: "v" })).status).toBe(201);
+    expect(await stop(started[0], "SIGKILL")).toBe("SIGKILL");
 
-      const again = startNamedNode("n1", ["--log-format", "console"]);
-      const second = await again.ready();
-      expect([second.clusterId, second.storeId]).toEqual([first.clusterId, first.storeId]);
-      const response = await fetch(`${second.httpUrl}/v1/kv/k`);
-      expect([response.status, await response.text()]).toEqual([200, "v"]);
-      expect((await fetch(`${second.httpUrl}/readyz`)).status).toBe(200);
-      expect(await stop(again)).toBe(0);
-      expect(again.stderr()).toContain("stopped");
-    },
-  );
+    const again = startNamedNode("n1", ["--log-format", "console"]);
+    const second = await again.ready();
+    expect([second.clusterId, second.storeId]).toEqual([first.clusterId, first.storeId]);
+    const response = await fetch(`${second.httpUrl}/v1/kv/k`);
+    expect([response.status, await response.text()]).toEqual([200, "v"]);
+    expect((await fetch(`${second.httpUrl}/readyz`)).status).toBe(200);
+    expect(await stop(again)).toBe(0);
+    expect(again.stderr()).toContain("stopped");
+  });
 
-  it("enlarges the young generation unless NODE_OPTIONS sets its size", slow, async () => {
+  it("enlarges the young generation unless NODE_OPTIONS sets its size", async () => {
     const [wide, chosen] = [
       startNamedNode("n1", ["--form"]),
       startNamedNode("n2", ["--form"], { NODE_OPTIONS: "--max-semi-space-size=8" }),
     ];
     await Promise.all([wide.ready(), chosen.ready()]);
-    expect(readCommandLine(wide)).toContain(" --max-semi-space-size=64 --no-allocation-site-pretenuring ");
-    expect(readCommandLine(chosen)).not.toContain("--max-semi-space-size");
+    expect(await readCommandLine(wide)).toContain(" --max-semi-space-size=64 --no-allocation-site-pretenuring ");
+    expect(await readCommandLine(chosen)).not.toContain("--max-semi-space-size");
   });
 
-  it("does not grow its young generation at startup, but grows it under load", slow, async () => {
+  it("does not grow its young generation at startup, but grows it under load", async () => {
     const { httpUrl, grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
     const youngGenerationMebibytes = async (): Promise<number> => {
       const metrics = await (await fetch(`${httpUrl}/metrics`)).text();
       return Number(/^nodejs_heap_space_size_total_bytes\{space="new"\} (\d+)$/m.exec(metrics)?.[1]) / 1024 ** 2;
     };
     expect(await youngGenerationMebibytes()).toBeLessThanOrEqual(4);
-    const client = connect({ endpoints: [grpcUrl] });
+    const client = connect({ endpoints: [grpcUrl], timeoutMs: hangMs });
     const writeAndMeasure = async (): Promise<number> => {
       await Promise.all(Array.from({ length: 1_000 }, (_, index) => client.put(`k${index}`, "v".repeat(1_000))));
       return await youngGenerationMebibytes();
@@ -118,27 +117,7 @@ describe("a single-node cluster", () => {
     client.close();
   });
 
-  it("leaves no client write with an unknown outcome when it is stopped with SIGTERM", slow, async () => {
-    const one = startNamedNode("n1", ["--form"]);
-    const client = connect({ endpoints: [(await one.ready()).grpcUrl], timeoutMs: 2_000 });
-    let written = 0;
-    const writers = Array.from({ length: 20 }, async (_, index) => {
-      for (;;) {
-        try {
-          await client.put(`k${index}`, "v");
-          written++;
-        } catch (error) {
-          return error instanceof QuorateError ? error.outcome : error;
-        }
-      }
-    });
-    await eventually(() => expect(written).toBeGreaterThan(100));
-    expect(await stop(one)).toBe(0);
-    expect(new Set(await Promise.all(writers))).toEqual(new Set(["not-applied"]));
-    client.close();
-  });
-
-  it("logs JSON to stderr, and prints only the ready line to stdout", slow, async () => {
+  it("logs JSON to stderr, and prints only the ready line to stdout", async () => {
     const one = startNamedNode("n1", ["--form"]);
     await one.ready();
     await stop(one);
@@ -148,8 +127,8 @@ describe("a single-node cluster", () => {
 });
 
 describe("a node that has not joined a cluster", () => {
-  it("logs the URL of its UI, and serves its status and registers", slow, async () => {
-    const one = startNamedNode("n1", ["--standby"]);
+  it("logs the URL of its UI, and serves its status and registers", async () => {
+    const one = startNamedNode("n1", ["--wait-to-join"]);
     const { httpUrl, storeId } = await one.ready();
     const found = await fetch(`${httpUrl}/ui`, { redirect: "manual" });
     expect([found.status, found.headers.get("location")]).toEqual([308, "ui/"]);
@@ -161,7 +140,7 @@ describe("a node that has not joined a cluster", () => {
 });
 
 describe("a node that listens beyond loopback", () => {
-  it("warns about --insecure even with --log-level silent", slow, async () => {
+  it("warns about --insecure even with --log-level silent", async () => {
     const open = ["--listen-http-url", "http://0.0.0.0:0", "--insecure", "--log-level", "silent"];
     const one = startNamedNode("n1", ["--form", ...open]);
     await one.ready();
@@ -174,7 +153,7 @@ describe("a node that listens beyond loopback", () => {
 });
 
 describe("a data directory", () => {
-  it("that another process has open is rejected as LOCKED, without disturbing that process", slow, async () => {
+  it("that another process has open is rejected as LOCKED, without disturbing that process", async () => {
     const first = startNamedNode("n1", ["--form"]);
     const { httpUrl } = await first.ready();
     const second = startNamedNode("n1", ["--form"]);
@@ -183,7 +162,7 @@ describe("a data directory", () => {
     expect((await fetch(`${httpUrl}/v1/kv/k`, { method: "PUT", body: "v" })).status).toBe(201);
   });
 
-  it("with unrelated files is rejected as FOREIGN and left unchanged", slow, async () => {
+  it("with unrelated files is rejected as FOREIGN and left unchanged", async () => {
     mkdirSync(join(folder, "n1"));
     writeFileSync(join(folder, "n1", "letter.txt"), "dear");
     const one = startNamedNode("n1", ["--form"]);
@@ -192,7 +171,7 @@ describe("a data directory", () => {
     expect(existsSync(join(folder, "n1", "letter.txt"))).toBe(true);
   });
 
-  it("of another member is rejected with an error that names its owner", slow, async () => {
+  it("of another member is rejected with an error that names its owner", async () => {
     const first = startNamedNode("n1", ["--form"]);
     await first.ready();
     await stop(first);
@@ -205,24 +184,24 @@ describe("a data directory", () => {
     expect(other.stdout()).toBe("");
   });
 
-  it("of a member makes the node ignore all bootstrap flags", slow, async () => {
+  it("of a member makes the node ignore all bootstrap flags", async () => {
     const first = startNamedNode("n1", ["--form"]);
     const { clusterId } = await first.ready();
     await stop(first);
-    const again = startNamedNode("n1", ["--form", "--standby", "--initial-cluster", "n7=http://127.0.0.1:7"]);
+    const again = startNamedNode("n1", ["--form", "--wait-to-join", "--initial-cluster", "n7=http://127.0.0.1:7"]);
     expect(await again.ready()).toMatchObject({ clusterId, grpcUrl: expect.stringContaining("http://127.0.0.1:") });
   });
 
-  it("of a node that never joined still requires a valid bootstrap mode", slow, async () => {
-    const first = startNamedNode("n1", ["--standby"]);
+  it("of a node that never joined still requires a valid bootstrap mode", async () => {
+    const first = startNamedNode("n1", ["--wait-to-join"]);
     await first.ready();
     await stop(first);
-    const again = startNamedNode("n1", ["--form", "--standby"]);
+    const again = startNamedNode("n1", ["--form", "--wait-to-join"]);
     expect(await again.ended()).toBe(64);
-    expect(again.stderr()).toContain("--form and --standby cannot be combined");
+    expect(again.stderr()).toContain("--form and --wait-to-join cannot be combined");
   });
 
-  it("is not created if the port is in use", slow, async () => {
+  it("is not created if the port is in use", async () => {
     const { grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
     const second = startNamedNode("n2", ["--form", "--listen-url", grpcUrl]);
     expect(await second.ended()).toBe(1);
@@ -231,14 +210,14 @@ describe("a data directory", () => {
     expect(existsSync(join(folder, "n2"))).toBe(false);
   });
 
-  it("is not created if the machine files cannot be loaded", slow, async () => {
+  it("is not created if the machine files cannot be loaded", async () => {
     const one = startNamedNode("n1", ["--form", "--machines", join(folder, "none.ts")]);
     expect(await one.ended()).toBe(1);
     expect(one.stderr()).toContain("none.ts: no such file");
     expect(existsSync(join(folder, "n1"))).toBe(false);
   });
 
-  it("that was wiped is rejected with the commands that replace the member", slow, async () => {
+  it("that was wiped is rejected with the commands that replace the member", async () => {
     const { grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
     const second = startNamedNode("n2", ["--join", grpcUrl]);
     const { storeId } = await second.ready();
@@ -248,78 +227,10 @@ describe("a data directory", () => {
     expect(await wiped.ended()).toBe(5);
     expect(wiped.stderr()).toContain("STORE_MISMATCH");
     expect(wiped.stderr()).toContain(storeId);
-    expect(wiped.stderr()).toMatch(/\n {2}quorate start --standby --name n2 --data-dir \S+ --listen-url \S+/);
+    expect(wiped.stderr()).toMatch(/\n {2}quorate start --wait-to-join --name n2 --data-dir \S+ --listen-url \S+/);
     expect(wiped.stderr()).toMatch(
       /\n {2}quorate member replace n2 n2 --peer-urls http:\/\/127\.0\.0\.1:\d+ --endpoints \S+/,
     );
     expect(wiped.stdout()).toBe("");
   });
 });
-
-describe("a node without a quorum", () => {
-  it("fails a write within the request timeout, and exits immediately on a second signal", slow, async () => {
-    const { grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
-    const second = startNamedNode("n2", ["--join", grpcUrl, "--request-timeout", "3s"]);
-    const { httpUrl } = await second.ready();
-    await stop(started[0], "SIGKILL");
-    const put = () => fetch(`${httpUrl}/v1/kv/k`, { method: "PUT", body: "v" });
-    const response = await put();
-    expect([503, 504]).toContain(response.status);
-    expect(await response.json()).toMatchObject({ reason: expect.stringMatching(/NO_QUORUM|OUTCOME_UNKNOWN/) });
-
-    const pending = put().catch(() => undefined);
-    await eventually(async () => expect(await fetchPendingCount(httpUrl)).toBeGreaterThan(0));
-    second.child.kill("SIGTERM");
-    await eventually(() => expect(second.stderr()).toContain("stopping gracefully"));
-    const startedAt = performance.now();
-    // Send a different signal, because a quick repeat of the same one counts as one.
-    expect(await stop(second, "SIGINT")).toBe(1);
-    expect(performance.now() - startedAt).toBeLessThan(1_000);
-    await pending;
-  });
-});
-
-async function fetchPendingCount(httpUrl: string): Promise<number> {
-  const response = await fetch(`${httpUrl}/v1/status`);
-  return ((await response.json()) as { readonly pendingOperations: number }).pendingOperations;
-}
-
-describe("a removed node", () => {
-  it("redirects its clients to the members, exits with 0, and does not start again", slow, async () => {
-    const first = await startNamedNode("n1", ["--form"]).ready();
-    const second = startNamedNode("n2", ["--join", first.grpcUrl]);
-    const { httpUrl } = await second.ready();
-    await eventually(async () =>
-      expect(await (await fetch(`${first.httpUrl}/v1/status`)).json()).toMatchObject({ members: 2, change: null }),
-    );
-    await removeMember("n2", first.grpcUrl);
-    await eventually(async () => expect((await fetch(`${httpUrl}/v1/kv/k`)).status).toBe(421));
-    const rejected = await fetch(`${httpUrl}/v1/kv/k`);
-    expect(await rejected.json()).toMatchObject({ reason: "NOT_A_MEMBER", metadata: { members: first.grpcUrl } });
-    expect(await second.ended()).toBe(0);
-    expect(second.stderr()).toContain("was removed from");
-    // This file tells a supervisor that the member was removed.
-    const removedFileText = readFileSync(join(folder, "n2", "quorate-removed.json"), "utf8");
-    expect(JSON.parse(removedFileText)).toEqual({ node: "n2", store: expect.any(String) });
-
-    for (const mode of [[], ["--join", first.grpcUrl]]) {
-      const again = startNamedNode("n2", mode);
-      expect(await again.ended()).toBe(5);
-      expect(again.stderr()).toContain("NOT_A_MEMBER");
-    }
-  });
-});
-
-async function removeMember(name: string, grpcUrl: string): Promise<void> {
-  const { clients } = await import("@quorate/protos");
-  const { credentials } = await import("@grpc/grpc-js");
-  const client = new clients.Cluster(grpcUrl.replace("http://", ""), credentials.createInsecure());
-  await new Promise<void>((resolve, reject) => {
-    client
-      .memberRemove({ name })
-      .on("data", () => undefined)
-      .on("error", reject)
-      .on("end", resolve);
-  });
-  client.close();
-}

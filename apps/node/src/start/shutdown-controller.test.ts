@@ -1,6 +1,5 @@
 // @isolated: replaces globals
-import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { InFlight } from "@quorate/services/base/in-flight";
@@ -44,20 +43,19 @@ function setUpRemovedNode(close: () => Promise<void>): void {
     clock,
   } as unknown as ShutdownOptions);
   stopOnSignals(exits, clock, log);
-  exits.stopAfterRemoval(0);
+  // Extends the grace period beyond the deadline of any wait, so that only a signal can end it.
+  exits.stopAfterRemoval(-10 * hangMs);
 }
 
 describe("a removed node during its grace period", () => {
   it("shuts down gracefully, without waiting, on the first signal", async () => {
     setUpRemovedNode(() => Promise.resolve());
-    const startedAt = performance.now();
     process.emit("SIGTERM", "SIGTERM");
     await eventually(() => expect(codes).toEqual([0]));
-    expect(performance.now() - startedAt).toBeLessThan(1_000);
   });
 
   it("exits immediately with code 1 on a second signal", async () => {
-    setUpRemovedNode(() => sleep(60_000, undefined, { ref: false }));
+    setUpRemovedNode(() => new Promise(() => {}));
     process.emit("SIGTERM", "SIGTERM");
     expect(codes).toEqual([]);
     now += 100;
@@ -66,7 +64,7 @@ describe("a removed node during its grace period", () => {
   });
 
   it("treats a duplicate signal within 100 ms, as `timeout` sends it, as one signal", async () => {
-    setUpRemovedNode(() => sleep(60_000, undefined, { ref: false }));
+    setUpRemovedNode(() => new Promise(() => {}));
     process.emit("SIGTERM", "SIGTERM");
     now += 99;
     process.emit("SIGTERM", "SIGTERM");

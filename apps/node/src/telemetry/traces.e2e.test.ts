@@ -39,7 +39,7 @@ beforeAll(async () => {
   trace.setGlobalTracerProvider(
     new TracerProvider({ sampler, spanProcessors: [new SimpleSpanProcessor({ exporter: own })] }),
   );
-}, 60_000);
+});
 
 afterAll(async () => {
   trace.disable();
@@ -62,9 +62,7 @@ function ancestorNames(name: string, traceId: string): readonly string[] {
 }
 
 describe("observability of a node process", () => {
-  it("provides register details to client.inspect, host diagnostics to client.examine, and a slow operation log", {
-    timeout: 60_000,
-  }, async () => {
+  it("provides register details to client.inspect, host diagnostics to client.examine, and a slow operation log", async () => {
     const client = connect({ endpoints: [ready.grpcUrl] });
     await client.put("greeting", "hello");
     const { member, register } = await client.inspect(ready.grpcUrl, { key: "greeting" }, { withValue: true });
@@ -92,7 +90,7 @@ describe("observability of a node process", () => {
     expect(handler?.parentSpanContext).toMatchObject({ traceId, spanId });
   });
 
-  it("continues its clients' traces over sessions, unary calls and HTTP", { timeout: 60_000 }, async () => {
+  it("continues its clients' traces over sessions, unary calls and HTTP", async () => {
     own.reset();
     const client = connect({ endpoints: [ready.grpcUrl] });
     await client.put("a", "1");
@@ -210,8 +208,10 @@ describe("OpenTelemetry environment variables", () => {
     vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
     const tracing = await openTracing({ ...process.env, OTEL_BSP_SCHEDULE_DELAY: "1" }, "n1", log);
     try {
+      vi.useFakeTimers({ toFake: ["setTimeout"] });
       await tracing?.serve("get", untraced, () => Promise.resolve());
       // The default delay is 5 s.
+      vi.advanceTimersByTime(1).useRealTimers();
       await eventually(() => expect(collector.spans.length).toBe(1));
     } finally {
       await tracing?.close();

@@ -1,17 +1,15 @@
-import { execFileSync } from "node:child_process";
+import { runCommand } from "@quorate/harness";
 import { describe, expect, it } from "vitest";
 import { runCli } from "../fake-cluster.test-support.ts";
 
 const scripts = { bash: "", zsh: "", fish: "" };
 
 /** Returns the completions that bash offers for the last of these words. */
-function bashCompletions(...words: readonly string[]): readonly string[] {
+async function bashCompletions(...words: readonly string[]): Promise<readonly string[]> {
   const script = `COMP_WORDS=(quorate "$@"); COMP_CWORD=$#; _quorate 2>/dev/null; printf '%s\\n' "\${COMPREPLY[@]}"`;
-  const output = execFileSync("bash", ["-c", `${scripts.bash}\n${script}`, "bash", ...words], {
-    encoding: "utf8",
-    timeout: 10_000,
-  });
-  return output.trim().split("\n");
+  const { code, stdout, stderr } = await runCommand("bash", ["-c", `${scripts.bash}\n${script}`, "bash", ...words]);
+  expect(code, stderr).toBe(0);
+  return stdout.trim().split("\n");
 }
 
 describe("quorate completion", () => {
@@ -26,22 +24,22 @@ describe("quorate completion", () => {
     expect([code, stderr]).toEqual([64, expect.stringContaining("bash, zsh, fish")]);
   });
 
-  it("completes commands, subcommands, flags and fixed flag values", () => {
-    expect(bashCompletions("mem")).toEqual(["member"]);
-    expect(bashCompletions("member", "re")).toEqual(["remove", "replace"]);
-    expect(bashCompletions("completion", "")).toEqual(["bash", "zsh", "fish"]);
-    expect(bashCompletions("get", "--print")).toEqual(["--print-value-only"]);
-    expect(bashCompletions("get", "-w", "")).toEqual(["simple", "json", "table"]);
+  it("completes commands, subcommands, flags and fixed flag values", async () => {
+    expect(await bashCompletions("mem")).toEqual(["member"]);
+    expect(await bashCompletions("member", "re")).toEqual(["remove", "replace"]);
+    expect(await bashCompletions("completion", "")).toEqual(["bash", "zsh", "fish"]);
+    expect(await bashCompletions("get", "--print")).toEqual(["--print-value-only"]);
+    expect(await bashCompletions("get", "-w", "")).toEqual(["simple", "json", "table"]);
   });
 
-  it("does not mistake a flag value for a command, and offers nothing for a free-form value", () => {
-    expect(bashCompletions("--endpoints", "member", "endp")).toEqual(["endpoint"]);
-    expect(bashCompletions("member", "--timeout", "")).toEqual([""]);
+  it("does not mistake a flag value for a command, and offers nothing for a free-form value", async () => {
+    expect(await bashCompletions("--endpoints", "member", "endp")).toEqual(["endpoint"]);
+    expect(await bashCompletions("member", "--timeout", "")).toEqual([""]);
   });
 
-  it("completes a flag value after =, which bash splits into a separate word", () => {
-    expect(bashCompletions("get", "--write-out", "=")).toEqual(["simple", "json", "table"]);
-    expect(bashCompletions("get", "--write-out", "=", "js")).toEqual(["json"]);
-    expect(bashCompletions("--token", "=", "member", "endp")).toEqual(["endpoint"]);
+  it("completes a flag value after =, which bash splits into a separate word", async () => {
+    expect(await bashCompletions("get", "--write-out", "=")).toEqual(["simple", "json", "table"]);
+    expect(await bashCompletions("get", "--write-out", "=", "js")).toEqual(["json"]);
+    expect(await bashCompletions("--token", "=", "member", "endp")).toEqual(["endpoint"]);
   });
 });

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { afterAll, describe, expect, it, vi, beforeAll } from "vitest";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { type CliRunOptions, createClientError, runCli } from "../fake-cluster.test-support.ts";
 
@@ -17,6 +17,9 @@ vi.mock("node:dns/promises", async (original) => {
     args[0] === silentHost ? new Promise(() => undefined) : dns.lookup(...args);
   return { ...dns, lookup };
 });
+
+// The doctor measures disk latency and clock skew, which a busy host would turn into findings.
+beforeAll(() => void vi.useFakeTimers({ toFake: ["Date", "performance"] }));
 
 const members = [{ name: "n1", storeId: "s1", peerUrl: "http://n1:1" }];
 const identity = { clusterId: "c", member: "n1", epoch: 1, storeId: "s1", stage: "member", joint: false };
@@ -133,10 +136,10 @@ describe("quorate doctor before a node's first start", () => {
     const [fresh, begun] = [join(directory, "data"), join(directory, "begun")];
     mkdirSync(begun);
     writeFileSync(join(begun, "CURRENT"), "");
-    const wrong = ["--form", "--standby"];
+    const wrong = ["--form", "--wait-to-join"];
     expect((await runCli([...flags, "--data-dir", fresh])).stdout).toMatch(/note {2}n1 flags: .* pass one of --form/);
     expect((await runCli([...flags, "--data-dir", fresh, ...wrong])).stdout).toMatch(
-      /must {2}n1 flags: .*--form and --standby/,
+      /must {2}n1 flags: .*--form and --wait-to-join/,
     );
     const { code, stdout } = await runCli([...flags, "--data-dir", begun, ...wrong]);
     expect([code, stdout]).toEqual([0, expect.not.stringContaining("n1 flags")]);

@@ -1,4 +1,5 @@
 import type { Client } from "@quorate/client";
+import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { createClientError, runCli } from "../fake-cluster.test-support.ts";
 
@@ -24,7 +25,11 @@ describe("quorate lock", () => {
 
   it("prints the fencing token and holds the lock until Ctrl-C if no command is given", async () => {
     const lock = createFakeLock();
-    const ended = runCli(["lock", "job"], { answers: { lock }, interruption: AbortSignal.timeout(50) });
+    const [stop, writes] = [new AbortController(), [] as Buffer[]];
+    const ended = runCli(["lock", "job"], { answers: { lock }, interruption: stop.signal, writes });
+    await eventually(() => expect(writes).not.toEqual([]));
+    expect(lock.released).toBe(0);
+    stop.abort();
     expect(await ended).toMatchObject({ code: 0, stdout: "17\n" });
     expect(lock.released).toBe(1);
   });

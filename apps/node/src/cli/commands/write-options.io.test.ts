@@ -1,14 +1,18 @@
 import { connect } from "@quorate/client";
-import { expect, it, onTestFinished } from "vitest";
+import { hangMs } from "@quorate/harness/wait";
+import { expect, it } from "vitest";
 import { createTestNodes } from "../../embedded/cluster.test-support.ts";
 import { type CliRunResult, runCli } from "../fake-cluster.test-support.ts";
+import { connectClient } from "../../integration/client.test-support.ts";
 
 it("the put, cas, del and txn commands combine preconditions, expiry and idempotency keys", async () => {
   const { url } = await createTestNodes().start("n1");
-  const client = connect({ endpoints: [url] });
-  onTestFinished(() => client.close());
+  const client = connectClient(url);
   const run = (line: string, input = ""): Promise<CliRunResult> =>
-    runCli([...line.split(" "), "--endpoints", url], { connect, stdin: [Buffer.from(input)] });
+    runCli([...line.split(" "), "--endpoints", url, "--timeout", `${hangMs}ms`], {
+      connect,
+      stdin: [Buffer.from(input)],
+    });
   const runForExitCodes = async (...lines: readonly string[]): Promise<readonly number[]> => {
     const results: number[] = [];
     for (const line of lines) results.push((await run(line)).code);

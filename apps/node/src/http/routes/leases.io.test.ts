@@ -1,3 +1,4 @@
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
@@ -14,12 +15,12 @@ function setUp() {
 describe("/v1/leases", () => {
   it("grants, renews, shows, lists and revokes leases", async () => {
     const { request, post, read } = setUp();
-    const granted = await post("/v1/leases", { ttlMs: 5_000 });
+    const granted = await post("/v1/leases", { ttlMs: 600_000 });
     const { lease } = granted.body;
-    expect([granted.status, granted.body]).toEqual([201, { lease: expect.any(String), ttlMs: 5_000 }]);
+    expect([granted.status, granted.body]).toEqual([201, { lease: expect.any(String), ttlMs: 600_000 }]);
     expect((await request("PUT", `/v1/kv/a?lease=${lease}`, { payload: "1" })).status).toBe(201);
-    expect((await post(`/v1/leases/${lease}/keep-alive`)).body).toEqual({ ttlMs: 5_000 });
-    expect(await read(`/v1/leases/${lease}`)).toMatchObject({ ttlMs: 5_000, keys: ["a"] });
+    expect((await post(`/v1/leases/${lease}/keep-alive`)).body).toEqual({ ttlMs: 600_000 });
+    expect(await read(`/v1/leases/${lease}`)).toMatchObject({ ttlMs: 600_000, keys: ["a"] });
     expect(await read("/v1/leases")).toEqual({ leases: [lease], next: null });
     expect((await request("DELETE", `/v1/leases/${lease}`)).status).toBe(204);
     expect((await request("GET", "/v1/kv/a")).status).toBe(404);
@@ -54,7 +55,7 @@ describe("/v1/locks", () => {
     expect(await post("/v1/locks/a%2Fb/acquire", { waitMs: 20 })).toMatchObject(notAppliedProblem(409, "LOCKED"));
     expect(await read("/v1/locks/a%2Fb")).toEqual({ held: true, fence: 1, value: "me", waiting: 0 });
     expect(await read("/v1/leases")).toEqual({ leases: [first.lease], next: null });
-    const next = post("/v1/locks/a%2Fb/acquire", { waitMs: 5_000 });
+    const next = post("/v1/locks/a%2Fb/acquire", { waitMs: hangMs });
     // A release with another fencing token, such as a delayed retry, must not release the current acquisition.
     const late = { lease: first.lease, fence: 1_000 };
     expect((await post("/v1/locks/a%2Fb/release", late)).body).toEqual({ released: false });

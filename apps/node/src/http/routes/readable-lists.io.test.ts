@@ -1,3 +1,4 @@
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it, vi } from "vitest";
 import { accessRegister, decodeUsers, encodeUsers } from "@quorate/services/auth/content";
 import { startTestServers, tokenOf } from "../../integration/interfaces.test-support.ts";
@@ -27,7 +28,7 @@ it("listing keys takes one replica call for a user with 10 or 10,000 per-key per
   const roles = users.roles.map((role) => (role.name === "many" ? { ...role, grants } : role));
   const payload = encodeUsers({ ...users, roles });
   await replica.write(accessRegister, payload);
-  await node.access.ask(node.clock.now() + 50_000);
+  await node.access.ask(node.clock.now() + hangMs);
   const few = { pages: [[["00003", "00007"], null]], lists: 1 };
   const all = { pages: [[["00003", "00007", "05000"], null]], lists: 1 };
   expect([await listAllPages("ten", "limit=9"), await listAllPages("many", "limit=9")]).toEqual([few, all]);

@@ -3,6 +3,7 @@ import { request as httpRequest } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OperationError } from "@quorate/replica";
+import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ServiceError } from "@quorate/services/base/error";
 import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
@@ -141,7 +142,7 @@ describe("the web UI", () => {
 /** Requests a path without normalizing it. */
 function getRawPath(port: number, path: string): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
-    const outgoing = httpRequest({ host: "127.0.0.1", port, path, timeout: 5_000, agent: false }, (response) => {
+    const outgoing = httpRequest({ host: "127.0.0.1", port, path, timeout: hangMs, agent: false }, (response) => {
       let text = "";
       response.setEncoding("utf8");
       response.on("data", (part: string) => {

@@ -1,6 +1,8 @@
 import { connect } from "node:net";
 import { eventually } from "@quorate/harness/wait";
 import { OperationError, type Watch } from "@quorate/replica";
+import { ManualClock } from "@quorate/services/base/manual-clock.test-support";
+import { realClock } from "@quorate/services/testing/platform.test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 import { createHttpServer } from "../server.ts";
@@ -14,7 +16,7 @@ afterEach(async () => {
 async function listenOnFreePort(served = createRestFixture()) {
   const server = createHttpServer(served.node, served.options);
   const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
-  cleanups.push(() => server.stop(1_000));
+  cleanups.push(() => server.stop(0));
   const url = `http://127.0.0.1:${port}`;
   /** Opens an event stream, and records the text received so far and whether the stream has ended. */
   const read = async (path: string, headers: Readonly<Record<string, string>> = {}) => {
@@ -63,7 +65,7 @@ describe("GET /v1/watch", () => {
     // The last event of the initial contents and `synced` may have the same position.
     expect(new Set(ids.slice(1)).size).toBe(3);
     expect(ids[0]).toBeTruthy();
-    expect(parseEvents(one.text)[1]?.data).toEqual({ key: "a/2", ...register });
+    await eventually(() => expect(parseEvents(one.text)[1]?.data).toEqual({ key: "a/2", ...register }));
   });
 
   it("streams the states of a machine's instances", async () => {
@@ -93,10 +95,13 @@ describe("GET /v1/watch", () => {
   });
 
   it("sends heartbeat comments while idle, and forwards progress events", async () => {
-    const served = createRestFixture();
+    const timers = new ManualClock();
+    const served = createRestFixture({ clock: { ...realClock, after: timers.after } });
     const watch = vi.spyOn(served.replica, "watch");
     const { read } = await listenOnFreePort(served);
     const stream = await read("/v1/watch?prefix=");
+    await eventually(() => expect(stream.text).toContain("synced"));
+    await timers.advance(3_000);
     await eventually(() => expect(stream.text).toContain("\n:\n\n"));
     (watch.mock.results[0]?.value as Watch | undefined)?.progress();
     await eventually(() => expect(parseEvents(stream.text).at(-1)?.kind).toBe("progress"));

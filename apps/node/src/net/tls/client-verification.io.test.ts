@@ -115,7 +115,9 @@ it("the TLS listener reloads a renewed certificate, but keeps the old one while 
     socket.destroy();
     return serialNumber;
   };
-  const stop = certificates.watch(systemClock);
+  const after = vi.fn<typeof systemClock.after>((_, task) => systemClock.after(10, task));
+  const stop = certificates.watch({ ...systemClock, after });
+  expect(after).toHaveBeenCalledWith(1_000, expect.any(Function));
   const before = await readServerSerial();
   const pem = readFileSync(pathOf("n1.pem"), "utf8");
   writeFileSync(pathOf("n1.pem"), pem.slice(0, 300));

@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { connect } from "@quorate/client";
 import { readCredentials, secure } from "@quorate/client/tls";
 import { eventually } from "@quorate/harness/wait";
 import { pino } from "pino";
@@ -11,19 +10,14 @@ import { tlsSettingsFromFlags } from "../../start/settings/tls.ts";
 import { Certificates } from "./certificates.ts";
 import { terminateTls } from "./http2-listener.ts";
 import { type TestCertificate, createTestPki } from "./pki.test-support.ts";
+import { connectClient } from "../../integration/client.test-support.ts";
 
 function tlsOptionsFor({ certFile, keyFile }: TestCertificate, ca: TestCertificate): OpenTls {
   return { certFile, keyFile, trustedCaFile: ca.certFile, clientCertAuth: true };
 }
 
-async function putWithCertificate(
-  url: string,
-  { certFile, keyFile }: TestCertificate,
-  ca: TestCertificate,
-): Promise<void> {
-  const tls = { ca: ca.certFile, cert: certFile, key: keyFile };
-  const client = connect({ endpoints: [url], tls, timeoutMs: 3_000 });
-  await client.put("key", "value").finally(() => client.close());
+function connectAs(url: string, { certFile, keyFile }: TestCertificate, ca: TestCertificate) {
+  return connectClient(url, { tls: { ca: ca.certFile, cert: certFile, key: keyFile } });
 }
 
 it("a node accepts peers and clients whose certificates have an empty subject", async () => {
@@ -33,13 +27,13 @@ it("a node accepts peers and clients whose certificates have an empty subject", 
   const nameless = await issue("nameless", { subject: "", issuer: ca });
   const n1 = await start("n1", { tls: tlsOptionsFor(nameless, ca) });
   await start("n2", { tls: tlsOptionsFor(nameless, ca), join: [n1.url] });
-  await putWithCertificate(n1.url, nameless, ca);
+  await connectAs(n1.url, nameless, ca).put("key", "value");
   await eventually(async () => expect((await n1.members()).members).toHaveLength(2));
 
   const strict = await start("strict", { tls: { ...tlsOptionsFor(nameless, ca), peerCertAllowedCn: ["n1"] } });
   start("n3", { tls: tlsOptionsFor(nameless, ca), join: [strict.url] }).catch(() => undefined);
   await eventually(() => expect(logOf("strict")).toContain("--peer-cert-allowed-cn"));
-}, 30_000);
+});
 
 it("the TLS listener closes only the connection whose handler throws", async () => {
   const { certFile, keyFile } = await createTestPki().issue("n1", { subject: "CN=n1" });
@@ -73,7 +67,7 @@ it("the error for an RSA key that is too small names the certificate file", asyn
   const weak = await issue("weak", { subject: "CN=weak", issuer: ca, rsaBits: 1024 });
   const message = /weak\.pem.*1024-bit RSA key.*at least 2048/;
   await expect(createTestNodes().start("n1", { tls: tlsOptionsFor(weak, ca) })).rejects.toThrow(message);
-  await expect(putWithCertificate("https://127.0.0.1:1", weak, ca)).rejects.toThrow(message);
+  await expect(async () => connectAs("https://127.0.0.1:1", weak, ca).put("key", "value")).rejects.toThrow(message);
 });
 
 it("a node trusts an intermediate CA without its root, but not other CAs under that root", async () => {
@@ -86,11 +80,11 @@ it("a node trusts an intermediate CA without its root, but not other CAs under t
   const full = await issue("full", { subject: "CN=full", issuer: ca, chain: [ca, root] });
   const n1 = await start("n1", { tls: tlsOptionsFor(bare, ca) });
   const n2 = await start("n2", { tls: tlsOptionsFor(full, ca), join: [n1.url] });
-  await putWithCertificate(n1.url, full, ca);
-  await putWithCertificate(n2.url, bare, ca);
+  await connectAs(n1.url, full, ca).put("key", "value");
+  await connectAs(n2.url, bare, ca).put("key", "value");
   const cousin = await issue("cousin", { subject: "CN=cousin", issuer: sibling, chain: [sibling, root] });
-  await expect(putWithCertificate(n1.url, cousin, ca)).rejects.toThrow("rejected the certificate CN=cousin");
-}, 30_000);
+  await expect(connectAs(n1.url, cousin, ca).status(n1.url)).rejects.toThrow("rejected the certificate CN=cousin");
+});
 
 it("a node enforces the key usages and the expiry of an intermediate CA", async () => {
   const { issue } = createTestPki();
@@ -102,6 +96,6 @@ it("a node enforces the key usages and the expiry of an intermediate CA", async 
     const ca = await issue("ca", { subject: "CN=ca", isCa: true, issuer: root, ...limit });
     const alice = await issue("alice", { subject: "CN=alice", issuer: ca });
     const { url } = await start(name, { tls: tlsOptionsFor(server, ca) });
-    await expect(putWithCertificate(url, alice, root), name).rejects.toThrow("rejected the certificate CN=alice");
+    await expect(connectAs(url, alice, root).status(url), name).rejects.toThrow("rejected the certificate CN=alice");
   }
-}, 30_000);
+});

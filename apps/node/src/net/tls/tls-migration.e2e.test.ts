@@ -36,9 +36,7 @@ async function start(name: string, url: string, ...flags: readonly string[]): Pr
   return node;
 }
 
-it("a plaintext cluster migrates to mutual TLS with a rolling restart and stays available", {
-  timeout: 90_000,
-}, async () => {
+it("a plaintext cluster migrates to mutual TLS with a rolling restart and stays available", async () => {
   const first = await start("n1", "http://127.0.0.1:0", "--form");
   const { grpcUrl: one } = await first.ready();
   const second = await start("n2", "http://127.0.0.1:0", "--join", one);

@@ -1,27 +1,21 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
+import { spawnProcess } from "@quorate/harness";
 import { expect, it } from "vitest";
 
 const quotedUrlOf = (file: string): string => JSON.stringify(new URL(file, import.meta.url).href);
-/** A script whose execve call takes ten seconds. */
+/** A script whose execve call never returns. */
 const slow = `
   import { listenForSignals } from ${quotedUrlOf("../signals.ts")};
   import { replaceProcess } from ${quotedUrlOf("replace-process.ts")};
   listenForSignals();
   process.execve = () => {
-    process.send("now");
-    const until = Date.now() + 10_000;
-    while (Date.now() < until);
+    console.log("now");
+    for (;;);
   };
   await replaceProcess([]);
 `;
 
 it("SIGTERM still terminates a process while it is being re-executed", async () => {
-  const child = spawn(process.execPath, ["--input-type=module", "--eval", slow], {
-    stdio: ["ignore", "inherit", "inherit", "ipc"],
-  });
-  const exit = once(child, "exit");
-  await once(child, "message");
-  child.kill("SIGTERM");
-  expect(await exit).toEqual([null, "SIGTERM"]);
+  const script = spawnProcess(process.execPath, ["--input-type=module", "--eval", slow]);
+  await script.waitFor(/now/);
+  expect(await script.kill("SIGTERM")).toEqual({ code: null, signal: "SIGTERM" });
 });

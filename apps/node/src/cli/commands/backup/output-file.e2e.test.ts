@@ -1,8 +1,8 @@
-import { execFile } from "node:child_process";
 import { appendFile, lstat, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runCommand } from "@quorate/harness";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { runCli } from "../../fake-cluster.test-support.ts";
 import { createBackup } from "./save.test-support.ts";
@@ -20,18 +20,15 @@ const save = (name: string, ...flags: string[]) => runCli(["backup", "save", pat
 const inspect = (name: string, ...flags: string[]) => runCli(["backup", "inspect", pathOf(name), ...flags]);
 
 /** Runs a shell command in which `save` is `quorate backup save` in a process of its own. */
-function runInShell(command: string): Promise<{ readonly code: unknown; readonly stderr: string }> {
+async function runInShell(command: string): Promise<{ readonly code: unknown; readonly stderr: string }> {
   const script = fileURLToPath(new URL("save.test-support.ts", import.meta.url));
   const prelude = 'set -o pipefail; save() { "$0" --conditions=@quorate/source "$SCRIPT" backup save "$@"; }';
-  const options = { cwd: folder, env: { ...process.env, SCRIPT: script } };
-  return new Promise((resolve) => {
-    execFile("bash", ["-c", `${prelude}; ${command}`, process.execPath], options, (error, _, stderr) =>
-      resolve({ code: error?.code ?? 0, stderr }),
-    );
-  });
+  const options = { cwd: folder, env: { SCRIPT: script } };
+  const { code, stderr } = await runCommand("bash", ["-c", `${prelude}; ${command}`, process.execPath], options);
+  return { code, stderr };
 }
 
-describe("a backup on standard output", { timeout: 30_000 }, () => {
+describe("a backup on standard output", () => {
   it.each(["save /dev/stdout | cat >out", "save /dev/fd/1 >out"])("can be restored: %s", async (command) => {
     expect(await runInShell(command)).toEqual({ code: 0, stderr: expect.stringContaining("2000 keys") });
     expect(await inspect("out")).toMatchObject({ code: 0, stdout: expect.stringContaining("2000 keys") });
@@ -98,15 +95,11 @@ describe("a backup in a file", () => {
     ["secret\n", "secret\n\n", 0],
     ["secret\n\n", "secret", 0],
     ["secret\n", "secret \n", 3],
-  ])(
-    "when saved with the passphrase %j and read with %j, gives exit code %i",
-    { timeout: 30_000 },
-    async (saved, read, code) => {
-      await writeFile(pathOf("key"), saved);
-      await save("out", "--passphrase-file", pathOf("key"));
-      await writeFile(pathOf("key"), read);
-      const opened = await inspect("out", "--passphrase-file", pathOf("key"));
-      expect([opened.code, opened.stderr.includes("spaces")]).toEqual([code, code !== 0]);
-    },
-  );
+  ])("when saved with the passphrase %j and read with %j, gives exit code %i", async (saved, read, code) => {
+    await writeFile(pathOf("key"), saved);
+    await save("out", "--passphrase-file", pathOf("key"));
+    await writeFile(pathOf("key"), read);
+    const opened = await inspect("out", "--passphrase-file", pathOf("key"));
+    expect([opened.code, opened.stderr.includes("spaces")]).toEqual([code, code !== 0]);
+  });
 });

@@ -1,6 +1,7 @@
-import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { hangMs } from "@quorate/harness/wait";
+import { runCommand } from "@quorate/harness";
 import { expect, it } from "vitest";
 import { createTestNodes } from "../../../embedded/cluster.test-support.ts";
 
@@ -35,20 +36,14 @@ it.each<[string, () => string, RegExp]>([
     () => `${`{"key":"a","value":"${repeatToLength("€")}"}\n`.repeat(3)}?`,
     /line 4: /,
   ],
-])(
-  "quorate import rejects %s without exceeding a heap of 128 MB",
-  { timeout: 150_000 },
-  async (name, inputOf, message) => {
-    const nodes = createTestNodes();
-    const [{ url }, file] = [await nodes.start("n1"), nodes.directoryOf("keys.json")];
-    writeFileSync(file, inputOf());
-    const node = ["--conditions=@quorate/source", "--max-old-space-size=128", main];
-    const flags = ["--endpoints", url, "--escape-keys", ...(name.startsWith("several") ? ["--skip-invalid"] : [])];
-    const ending = await new Promise((resolve) => {
-      execFile(process.execPath, [...node, "import", file, ...flags], { timeout: 120_000 }, (error, _, stderr) =>
-        resolve([error?.code ?? error?.signal, stderr]),
-      );
-    });
-    expect(ending).toEqual([3, expect.stringMatching(message)]);
-  },
-);
+])("quorate import rejects %s without exceeding a heap of 128 MB", async (name, inputOf, message) => {
+  const nodes = createTestNodes();
+  const [{ url }, file] = [await nodes.start("n1"), nodes.directoryOf("keys.json")];
+  writeFileSync(file, inputOf());
+  const node = ["--conditions=@quorate/source", "--max-old-space-size=128", main];
+  const flags = ["--endpoints", url, "--escape-keys", ...(name.startsWith("several") ? ["--skip-invalid"] : [])];
+  const { code, stderr } = await runCommand(process.execPath, [...node, "import", file, ...flags], {
+    timeoutMs: 2 * hangMs,
+  });
+  expect([code, stderr]).toEqual([3, expect.stringMatching(message)]);
+});

@@ -1,8 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { type Client, type ListOptions, connect } from "@quorate/client";
-import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { hangMs } from "@quorate/harness/wait";
+import { beforeEach, describe, expect, it } from "vitest";
 import { addAdministrator, createTestNodes } from "../../../embedded/cluster.test-support.ts";
 import { type CliRunOptions, type CliRunResult, createClientError, runCli } from "../../fake-cluster.test-support.ts";
+import { connectClient } from "../../../integration/client.test-support.ts";
 
 const hour = 3_600_000;
 const valueBytesMax = 4_096;
@@ -13,12 +15,15 @@ beforeEach(async () => {
   const nodes = createTestNodes();
   ({ url } = await nodes.start("n1", { valueBytesMax }));
   file = nodes.directoryOf("keys.jsonl");
-  client = connect({ endpoints: [url] });
-  onTestFinished(() => client.close());
+  client = connectClient(url);
 });
 
 function run(argv: readonly string[], input = "", given: CliRunOptions = {}): Promise<CliRunResult> {
-  return runCli([...argv, "--endpoints", url], { connect, stdin: [Buffer.from(input)], ...given });
+  return runCli([...argv, "--endpoints", url, "--timeout", `${hangMs}ms`], {
+    connect,
+    stdin: [Buffer.from(input)],
+    ...given,
+  });
 }
 
 const toJsonLines = (...entries: readonly object[]): string =>

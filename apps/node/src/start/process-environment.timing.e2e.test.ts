@@ -1,19 +1,17 @@
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
-import { env, execPath, kill } from "node:process";
+import { execPath, kill } from "node:process";
 import { fileURLToPath } from "node:url";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
+import { runCommand, spawnProcess } from "@quorate/harness";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type NodeProcess, startNode } from "./process.test-support.ts";
 
-const slow = { timeout: 60_000 };
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
 /** The `unshare` flags that run a command as PID 1, as in a container. */
 const isolated = ["--pid", "--fork", "--mount-proc"];
-const canIsolate = spawnSync("unshare", [...isolated, "true"]).status === 0;
+const canIsolate = (await runCommand("unshare", [...isolated, "true"]).catch(() => undefined))?.code === 0;
 let folder: string;
 let node: NodeProcess | undefined;
 
@@ -40,7 +38,7 @@ async function expectAlive(process: NodeProcess): Promise<void> {
 }
 
 describe("a running node keeps serving", () => {
-  it.skipIf(!existsSync("/dev/full"))("if its log is on a full disk", slow, async () => {
+  it.skipIf(!existsSync("/dev/full"))("if its log is on a full disk", async () => {
     const full = openSync("/dev/full", "w");
     const process = startNodeProcess(full);
     closeSync(full);
@@ -49,7 +47,7 @@ describe("a running node keeps serving", () => {
     expect(await process.ended()).toBe(0);
   });
 
-  it("if the reader of its log exits", slow, async () => {
+  it("if the reader of its log exits", async () => {
     const process = startNodeProcess();
     process.child.stderr?.destroy();
     await expectAlive(process);
@@ -57,7 +55,7 @@ describe("a running node keeps serving", () => {
     expect(await process.ended()).toBe(0);
   });
 
-  it("after SIGHUP if it has no terminal", slow, async () => {
+  it("after SIGHUP if it has no terminal", async () => {
     const process = startNodeProcess();
     await process.ready();
     process.child.kill("SIGHUP");
@@ -65,24 +63,24 @@ describe("a running node keeps serving", () => {
   });
 });
 
-it("a node starts with a warning if a passphrase file is set without --restore", slow, async () => {
+it("a node starts with a warning if a passphrase file is set without --restore", async () => {
   const process = startNodeProcess("pipe", { QUORATE_PASSPHRASE_FILE: join(folder, "missing") });
   await expectAlive(process);
   await eventually(() => expect(process.stderr()).toContain("ignoring --passphrase-file"));
 });
 
 describe("SIGTERM during startup", () => {
-  it.skipIf(!existsSync("/proc/self/status"))("exits the node with 0 before it is ready", slow, async () => {
+  it.skipIf(!existsSync("/proc/self/status"))("exits the node with 0 before it is ready", async () => {
     // With explicit heap flags, the process does not re-execute itself.
     const process = startNodeProcess("pipe", { NODE_OPTIONS: "--max-semi-space-size=16" });
     // Node.js installs no SIGHUP handler itself, so this shows that the node's handlers are in place.
-    await eventually(() => expect(hasSignalHandler("SIGHUP", process.child.pid)).toBe(true));
+    spinUntil(() => hasSignalHandler("SIGHUP", process.child.pid));
     process.child.kill("SIGTERM");
     expect(await process.ended()).toBe(0);
     expect(process.stdout()).toBe("");
   });
 
-  it.skipIf(!canIsolate)("stops PID 1 of a container even while Node.js itself is loading", slow, async () => {
+  it.skipIf(!canIsolate)("stops PID 1 of a container even while Node.js itself is loading", async () => {
     const ports = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
     const node = [
       execPath,
@@ -94,20 +92,16 @@ describe("SIGTERM during startup", () => {
       join(folder, "data"),
     ];
     // With explicit heap flags, the process does not re-execute itself.
-    const environment = { ...env, NODE_OPTIONS: "--max-semi-space-size=16 --max-old-space-size=512" };
-    const outer = spawn("unshare", [...isolated, ...node, ...ports], {
-      env: environment,
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    const ended = once(outer, "exit");
+    const env = { NODE_OPTIONS: "--max-semi-space-size=16 --max-old-space-size=512" };
+    const outer = spawnProcess("unshare", [...isolated, ...node, ...ports], { env });
     const findInitPid = (): number => Number(readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8"));
     try {
-      await eventually(() => expect(findInitPid() > 0 && hasSignalHandler("SIGTERM", findInitPid())).toBe(true));
+      spinUntil(() => findInitPid() > 0 && hasSignalHandler("SIGTERM", findInitPid()));
       kill(findInitPid(), "SIGTERM");
-      expect(await Promise.race([ended, once(outer.stdout, "data").then(() => "ready")])).toEqual([0, null]);
+      expect([await outer.waitForExit(), outer.stdout()]).toEqual([{ code: 0, signal: null }, ""]);
     } finally {
-      if (outer.exitCode === null) kill(findInitPid(), "SIGKILL");
-      await ended;
+      if (outer.running()) kill(findInitPid(), "SIGKILL");
+      await outer.exited;
     }
   });
 });
@@ -116,4 +110,10 @@ describe("SIGTERM during startup", () => {
 function hasSignalHandler(signal: "SIGHUP" | "SIGTERM", pid: number | undefined): boolean {
   const [, caught = "0"] = /^SigCgt:\s*(\w+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
   return (BigInt(`0x${caught}`) & (1n << BigInt(constants.signals[signal] - 1))) !== 0n;
+}
+
+/** Polls without backing off, because the signal must arrive in the first milliseconds after the condition holds. */
+function spinUntil(condition: () => boolean): void {
+  const deadline = performance.now() + hangMs;
+  while (!condition()) if (performance.now() > deadline) throw new Error("the process installed no signal handler");
 }

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { mkdir, mkdtemp, readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,6 +5,7 @@ import { type AcceptorStore, BackupResolver, mergeStoreRegisters } from "@quorat
 import { openLevelStore, openStoreCopy } from "@quorate/store-level";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
+import * as backupSet from "../../backup/backup-set.ts";
 import type { BackupMetadata } from "../../backup/format/metadata.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupWriter } from "../../backup/format/writer.ts";
@@ -190,12 +190,16 @@ it("a backup is verified completely before an interrupted restore is repeated", 
 it("the second of two concurrent restores into one directory fails with LOCKED and leaves the first intact", async () => {
   const { write: writeBackup, restore, contents: readContents, directory } = await setUp();
   const file = await writeBackup("whole", fullEntries);
-  // Reading the FIFO blocks until the test writes to it.
-  execFileSync("mkfifo", [`${file}.late`]);
-  const late = restore([`${file}.late`]).catch((error: unknown) => error);
+  const [verifying, verified] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  using _ = vi.spyOn(backupSet, "verifyBackupFiles").mockImplementationOnce(() => {
+    verifying.resolve();
+    return verified.promise;
+  });
+  const late = restore([file]).catch((error: unknown) => error);
+  await verifying.promise;
   await restore([file], async () => {
     expect(await readdir(directory)).toContain("CURRENT");
-    await writeFile(`${file}.late`, await readFile(file));
+    verified.resolve();
     expect(await late).toMatchObject({ code: "LOCKED" });
   });
   expect((await readContents()).get("kv/a")).toBe("1");

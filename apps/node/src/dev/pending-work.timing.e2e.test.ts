@@ -1,4 +1,4 @@
-import { eventually } from "@quorate/harness/wait";
+import { eventually, withTimeout } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { type DevProcess, Project } from "./dev-process.test-support.ts";
@@ -18,6 +18,8 @@ const moduleSource = (...machines: readonly string[]): string =>
 const fetchState = async (dev: DevProcess, instance: string): Promise<unknown> =>
   (await dev.restRequest(`machines/${instance}`))["state"];
 const fetchFailures = async (dev: DevProcess): Promise<unknown> => (await dev.restRequest("failures"))["failures"];
+/** Waits for well below the 10 s interval at which work that waits for code is retried without a reload. */
+const promptly = (assert: () => Promise<void>) => withTimeout("the waiting work to run", 3_000, eventually(assert));
 const send = 'send: [{ machine: "b", id: "1", transition: "receive" }]';
 
 /** Leaves a failed message of a/1 for the machine b, and then removes b. A retry makes the message wait for b. */
@@ -39,7 +41,7 @@ async function retryFailures({ client }: DevProcess): Promise<void> {
   for await (const { failureId } of client.failures.list()) await client.failures.retry(failureId);
 }
 
-describe("pending alarms, messages and effects under quorate dev", { timeout: 120_000 }, () => {
+describe("pending alarms, messages and effects under quorate dev", () => {
   it("survive a code reload", async () => {
     const [project, dev] = await startWithFailedMessage(
       `${send}, alarms: { later: { afterMs: 3_600_000, transition: "ring" } }, effects: { mail: { type: "email" } }`,
@@ -68,7 +70,7 @@ describe("pending alarms, messages and effects under quorate dev", { timeout: 12
     expect(await dev.restRequest("machines/a/1/pending")).toMatchObject({ messages: [{ machine: "b" }] });
     project.write("gate", "");
     await dev.waitForOutput("loaded a, b");
-    await eventually(async () => expect(await fetchState(dev, "b/1")).toEqual(["receive"]));
+    await promptly(async () => expect(await fetchState(dev, "b/1")).toEqual(["receive"]));
   });
 
   it("an overdue alarm fires as soon as a file that was broken at startup is fixed", async () => {
@@ -88,7 +90,7 @@ describe("pending alarms, messages and effects under quorate dev", { timeout: 12
       `${tickingMachineSource("fixed")}\nawait new Promise((resolve) => setTimeout(resolve, 2_000));`,
     );
     await dev.waitForOutput("loaded a");
-    await eventually(async () => expect(await fetchState(dev, "a/1")).toBe("fixed"));
+    await promptly(async () => expect(await fetchState(dev, "a/1")).toBe("fixed"));
   });
 
   it("a worker stays connected during a reload, and the result of its running effect is applied with the new code", async () => {

@@ -78,3 +78,24 @@ it(
     await server.stop(stopMs);
   },
 );
+
+it(
+  "an HTTPS server stops without waiting for a client that never starts the handshake, and closes half-closed connections",
+  testOptions,
+  async () => {
+    const { node, options } = createRestFixture();
+    const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
+    const peers = { ...none, allowedNames: undefined };
+    const tls = { clients: { ...none, auto: true }, peers, minVersion: "TLSv1.2" } as const;
+    const certificates = await openCertificates({ name: "n1", tls }, node.log);
+    const server = createHttpServer(node, { ...options, certificates });
+    const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
+    // The listener of a second address leaves connections half open.
+    const second = await server.listenAt({ host: "127.0.0.1", port: 0 });
+    const [silent, gone] = [connect(port, "127.0.0.1").resume(), connect(second, "127.0.0.1").resume()];
+    sockets.push(silent, gone);
+    gone.end();
+    await once(gone, "close");
+    await Promise.all([once(silent, "close"), server.stop(100)]);
+  },
+);

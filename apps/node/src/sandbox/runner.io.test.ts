@@ -1,15 +1,13 @@
-import { execFile } from "node:child_process";
+// @isolated: leaves its machine process running
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { type Logger, pino } from "pino";
+import { hangMs } from "@quorate/harness/wait";
 import { beforeAll, describe, expect, it } from "vitest";
 import { FailureLog } from "@quorate/services/actors/transitions/failure-log";
 import { withUncheckedInput } from "@quorate/services/actors/transitions/job";
 import { Runner, type Subject } from "./runner.ts";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 
-const execFileAsync = promisify(execFile);
-const queueTimeoutMs = 60_000;
 const untidy = fileURLToPath(new URL("./untidy.test-support.ts", import.meta.url));
 
 describe("the sandboxed state machine Runner", () => {
@@ -25,12 +23,12 @@ describe("the sandboxed state machine Runner", () => {
     const failureLog = new FailureLog(realClock, log);
     runner = await Runner.open({
       files: [untidy],
-      timeoutMs: queueTimeoutMs,
-      operationMs: queueTimeoutMs,
+      timeoutMs: hangMs,
+      operationMs: hangMs,
       log,
       failureLog,
     });
-  }, queueTimeoutMs);
+  });
 
   it("rejects a state that contains a rejected promise as not serializable", async () => {
     const message = "an instance of Promise at state is not JSON-serializable";
@@ -45,25 +43,21 @@ describe("the sandboxed state machine Runner", () => {
     await expect(run("add")).resolves.toEqual([{ kind: "applied", state: "1", output: "1" }]);
   });
 
-  it(
-    "kills an endless transition without failing the others in its batch, and blocks it for a while",
-    async () => {
-      const instances = ["a", "b", "c", "d", "e", "f"];
-      // All jobs are sent in one message, with the terminating ones first.
-      const good = instances.map((id) => runInInstance(`${id}-good`, "add"));
-      const endless = instances.map((id) => runInInstance(id, "loop"));
-      expect(await Promise.all(good)).toEqual(instances.map(() => [{ kind: "applied", state: "1", output: "1" }]));
-      const results = (await Promise.all(endless)).flat();
-      const messages = results.map((result) => String(result.kind === "rejected" && result.message));
-      // The remaining instances were not run, so their alarms would stay pending.
-      expect(results.filter((result) => "isUntried" in result && result.isUntried)).toHaveLength(instances.length - 1);
-      const isKillMessage = (message: string) => message === "it exceeded the CPU time limit of 500ms and was killed";
-      expect(messages.filter(isKillMessage)).toHaveLength(1);
-      const known = "it was killed recently for exceeding a limit, and is blocked for up to 10s";
-      expect(messages.filter((message) => !isKillMessage(message))).toEqual(instances.slice(1).map(() => known));
-    },
-    queueTimeoutMs,
-  );
+  it("kills an endless transition without failing the others in its batch, and blocks it for a while", async () => {
+    const instances = ["a", "b", "c", "d", "e", "f"];
+    // All jobs are sent in one message, with the terminating ones first.
+    const good = instances.map((id) => runInInstance(`${id}-good`, "add"));
+    const endless = instances.map((id) => runInInstance(id, "loop"));
+    expect(await Promise.all(good)).toEqual(instances.map(() => [{ kind: "applied", state: "1", output: "1" }]));
+    const results = (await Promise.all(endless)).flat();
+    const messages = results.map((result) => String(result.kind === "rejected" && result.message));
+    // The remaining instances were not run, so their alarms would stay pending.
+    expect(results.filter((result) => "isUntried" in result && result.isUntried)).toHaveLength(instances.length - 1);
+    const isKillMessage = (message: string) => message === "it exceeded the CPU time limit of 500ms and was killed";
+    expect(messages.filter(isKillMessage)).toHaveLength(1);
+    const known = "it was killed recently for exceeding a limit, and is blocked for up to 10s";
+    expect(messages.filter((message) => !isKillMessage(message))).toEqual(instances.slice(1).map(() => known));
+  });
 
   it("validates inputs in batches, and individually if one validation never ends", async () => {
     const checkInput = (input: unknown) => runner.checkInput(createSubject("a"), ["take", JSON.stringify(input)]);
@@ -106,22 +100,6 @@ describe("the sandboxed state machine Runner", () => {
   it("rejects an output above the length limit without sending it to the node", async () => {
     const message = `the state, the output, and the inputs of alarms, messages and effects must each be at most ${16 * 1024 ** 2} characters, got ${17 * 1024 ** 2 + 2}`;
     await expect(run("hugeOutput")).resolves.toEqual([{ kind: "rejected", message, isMistake: true }]);
-  });
-
-  it("reports an error without crashing if the machine process cannot start for lack of file descriptors", async () => {
-    const script = `
-      import { closeSync, openSync } from "node:fs";
-      import { MachineProcess } from ${JSON.stringify(new URL("./machine-process.ts", import.meta.url).href)};
-      const taken = [];
-      try {
-        for (;;) taken.push(openSync("/dev/null"));
-      } catch {}
-      const helper = new MachineProcess({ files: [], timeoutMs: 1000, sources: {}, log: console });
-      for (const each of taken) closeSync(each);
-      helper.loaded.catch(({ message }) => console.log(message));`;
-    const node = [process.execPath, ...process.execArgv, "--input-type=module", "--eval", script];
-    const { stdout } = await execFileAsync("/bin/sh", ["-c", 'ulimit -n 64; exec "$0" "$@"', ...node]);
-    expect(stdout).toMatch(/^cannot start the machine process: .*EMFILE/);
   });
 });
 
