@@ -1,9 +1,7 @@
 import { type Client, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
-
-const timeoutMs = 20_000;
 
 /** Creates a user with a role and returns a token for that user. */
 async function createUser(
@@ -21,7 +19,7 @@ it("every node, including one added later, enforces permissions, and revoking a 
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const clients: Client[] = [];
     const connectTo = (node: string, token?: string): Client => {
-      const made = connect({ endpoints: [cluster.node(node).info.grpcUrl], timeoutMs, token });
+      const made = connect({ endpoints: [cluster.node(node).info.grpcUrl], timeoutMs: hangMs, token });
       clients.push(made);
       return made;
     };

@@ -1,6 +1,6 @@
 import { connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { expect, it } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
@@ -16,8 +16,8 @@ async function restartOnNewPorts(
 ) {
   await Promise.all(moving.map((name) => cluster.node(name).stop()));
   const [first = "", ...rest] = moving;
-  const port = (await cluster.start(first, [])).info.grpcUrl;
-  await Promise.all(rest.map((name) => cluster.start(name, flagsFor(port))));
+  const port = (await cluster.start(first, [], { settle: false })).info.grpcUrl;
+  await Promise.all(rest.map((name) => cluster.start(name, flagsFor(port), { settle: false })));
 }
 
 async function urlsKnownTo(url: string): Promise<readonly string[]> {
@@ -39,12 +39,12 @@ async function waitForAddressUpdate(cluster: Cluster): Promise<void> {
 it("the cluster recovers when a majority restarts at new addresses, or all nodes do and are given one address to join", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {
     const read = async () => {
-      const client = connect({ endpoints: cluster.endpoints("n3") });
+      const client = connect({ endpoints: cluster.endpoints("n3"), timeoutMs: hangMs });
       const entry = await client.get("k");
       client.close();
       return entry && Buffer.from(entry.value).toString();
     };
-    const client = connect({ endpoints: cluster.endpoints() });
+    const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
     await client.put("k", "v");
     client.close();
     await restartOnNewPorts(cluster, ["n1", "n2"], () => []);

@@ -1,13 +1,11 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, createCluster } from "@quorate/harness";
+import { type Cluster, createCluster, type ManagedProcess, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { OpenOptions } from "@quorate/node";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { readSeed, createSeededRandom } from "../chaos/random.ts";
@@ -16,14 +14,12 @@ import { collect } from "../support/collect.ts";
 
 const script = fileURLToPath(new URL("autopilot-service.ts", import.meta.url));
 const seed = readSeed(process.env["SEED"]);
-const withinMs = 120_000;
 
 /** The processes of a service, each with an embedded node. */
 class Service {
-  readonly running = new Map<string, ChildProcess>();
+  readonly running = new Map<string, ManagedProcess>();
   readonly written: string[] = [];
   readonly failures: string[] = [];
-  readonly logs: string[] = [];
   readonly urls: Readonly<Record<string, string>>;
   readonly #cluster: Cluster;
 
@@ -38,11 +34,10 @@ class Service {
     const [certFile, keyFile] = ["node.pem", "node.key"].map((file) => join(dirname(ca), file));
     const tls = { certFile, keyFile, trustedCaFile: ca, clientCertAuth: true };
     const dir = join(this.#cluster.directory, name);
-    const options = { name, dir, listen: this.urls[name], tls, timeoutMs: withinMs, ...bootstrap };
-    const child = spawn(process.execPath, [script], { env: { ...process.env, OPTIONS: JSON.stringify(options) } });
-    this.running.set(name, child);
-    createInterface(child.stderr).on("line", (line) => this.logs.push(line));
-    createInterface(child.stdout).on("line", (line) => {
+    const options = { name, dir, listen: this.urls[name], tls, timeoutMs: hangMs, ...bootstrap };
+    const started = spawnProcess(process.execPath, [script], { name, env: { OPTIONS: JSON.stringify(options) } });
+    this.running.set(name, this.#cluster.adopt(started));
+    createInterface(started.child.stdout!).on("line", (line) => {
       if (line.startsWith("written ")) this.written.push(line.slice("written ".length));
       else this.failures.push(line);
     });
@@ -52,10 +47,7 @@ class Service {
   /** Stops the processes concurrently. */
   async stop(names: readonly string[]): Promise<void> {
     const stop = async (name: string): Promise<void> => {
-      const child = this.running.get(name)!;
-      const closed = once(child, "close");
-      child.kill("SIGTERM");
-      expect(await withTimeout(`${name} to exit`, withinMs, closed)).toEqual([0, null]);
+      expect(await this.running.get(name)!.stop()).toEqual({ code: 0, signal: null });
       this.running.delete(name);
     };
     await Promise.all(names.map(stop));
@@ -74,21 +66,19 @@ async function enableAuthentication(client: Client, asRoot: (token?: string) => 
   return token;
 }
 
-it(`autopilot keeps three voters while an embedded service scales from 3 to 12 processes and back (SEED=${seed})`, {
-  timeout: 6 * withinMs,
-}, async () => {
+it(`autopilot keeps three voters while an embedded service scales from 3 to 12 processes and back (SEED=${seed})`, async () => {
   const cluster = await createCluster({ flags: [], tls: true });
   const names = Array.from({ length: 12 }, (_, index) => `p${index + 1}`);
   const urls: Record<string, string> = {};
   for (const name of names) urls[name] = `https://127.0.0.1:${await freePort()}`;
   const service = new Service(cluster, urls);
   onTestFinished(async () => {
-    for (const child of service.running.values()) child.kill("SIGKILL");
+    await Promise.all([...service.running.values()].map((each) => each.kill()));
     await cluster.close();
   });
-  onTestFailed(() => console.error(service.logs.slice(-300).join("\n")));
+  onTestFailed(() => console.error(cluster.logs()));
   const clientWith = (token?: string): Client => {
-    const client = connect({ endpoints: Object.values(urls), tls: cluster.tls, token, timeoutMs: withinMs });
+    const client = connect({ endpoints: Object.values(urls), tls: cluster.tls, token, timeoutMs: hangMs });
     onTestFinished(() => client.close());
     return client;
   };
@@ -133,7 +123,7 @@ it(`autopilot keeps three voters while an embedded service scales from 3 to 12 p
 
   const remaining = [...service.running.keys()];
   await Promise.all(remaining.map((name) => service.waitForWrite(name)));
-  await eventually("a healthy cluster", async () => (await admin.autopilot.status()).reason === "healthy" || undefined);
+  await eventually("a healthy cluster", async () => (await admin.autopilot.status()).reason === "healthy");
   expect((await listVoters()).toSorted()).toEqual(remaining.toSorted());
   sampling.abort();
   await sampled;

@@ -3,15 +3,14 @@ import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AutopilotStatus, Client } from "@quorate/client";
 import { noImpairment } from "@quorate/harness/network";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, expect, it, onTestFailed, onTestFinished } from "vitest";
-import { SecureCluster, withinMs } from "./witness/secure-cluster.ts";
+import { SecureCluster } from "./witness/secure-cluster.ts";
 import { startWorkload } from "./witness/workload.ts";
 import { collect } from "../support/collect.ts";
 
 const keys = Number(process.env["AUTOPILOT_KEYS"] ?? 1_000);
-const timeout = 8 * withinMs;
 const zones = { n1: "a", n2: "b", n3: "c", s1: "a", s2: "b", s3: "c" };
 const voters = ["n1", "n2", "n3"] as const;
 const standbys = ["s1", "s2", "s3"] as const;
@@ -31,7 +30,7 @@ beforeAll(async () => {
   );
   const filler = fixture.client(voters);
   await mapConcurrently(Array(keys).keys(), 256, async (index) => void (await filler.put(`filled/${index}`, "value")));
-}, timeout);
+});
 
 afterAll(() => fixture.close());
 
@@ -49,14 +48,12 @@ function waitForStatus(
 
 const isHealthy = ({ reason }: AutopilotStatus): boolean => reason === "healthy";
 
-it("autopilot does not replace a voter during a rolling reboot, a flapping link or a one-way partition", {
-  timeout,
-}, async () => {
+it("autopilot does not replace a voter during a rolling reboot, a flapping link or a one-way partition", async () => {
   onTestFailed(() => console.error(fixture.cluster.logs()));
   const admin = fixture.client(standbys);
   const { epoch } = await fixture.client(["n1"]).members();
   // `replaceAfterMs` must exceed the duration of a reboot, which can be long on a busy machine.
-  await admin.autopilot.set({ voters: 3, replaceAfterMs: 2 * withinMs });
+  await admin.autopilot.set({ voters: 3, replaceAfterMs: 2 * hangMs });
   for (const name of voters) {
     await waitForStatus(admin, "a healthy cluster", isHealthy);
     await fixture.process(name).kill();
@@ -91,9 +88,7 @@ it("autopilot does not replace a voter during a rolling reboot, a flapping link 
   expect((await observer.members()).epoch).toBe(epoch);
 });
 
-it("autopilot replaces all three original voters under load, without losing a write or failing a call", {
-  timeout,
-}, async () => {
+it("autopilot replaces all three original voters under load, without losing a write or failing a call", async () => {
   onTestFailed(() => console.error(fixture.cluster.logs()));
   expect((await fixture.cli("s1", "autopilot", "set", "--voters", "3", "--replace-after", "6s")).code).toBe(0);
   const live = new Set(Object.keys(zones));

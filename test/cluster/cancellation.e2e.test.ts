@@ -1,11 +1,10 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { request } from "node:http";
 import { type AddressInfo, type Socket, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, resolveCliScript, startCluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { type Cluster, resolveCliScript, startCluster, spawnProcess } from "@quorate/harness";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { type Random, readSeed, createSeededRandom } from "../chaos/random.ts";
@@ -27,7 +26,7 @@ const countOpenFiles = async (): Promise<readonly number[]> =>
 
 beforeAll(async () => {
   cluster = await startCluster({ names, flags: [] });
-  clients = new Map(names.map((name) => [name, connect({ endpoints: cluster.endpoints(name) })]));
+  clients = new Map(names.map((name) => [name, connect({ endpoints: cluster.endpoints(name), timeoutMs: hangMs })]));
   await mapConcurrently(
     Array(keys).keys(),
     250,
@@ -118,7 +117,7 @@ async function cancelStream(
     await due;
     return void (await items.return?.());
   }
-  const own = connect({ endpoints: [cluster.node(name).info.grpcUrl] });
+  const own = connect({ endpoints: [cluster.node(name).info.grpcUrl], timeoutMs: hangMs });
   void due.then(() => own.close());
   try {
     await drain(await open(own));
@@ -153,13 +152,13 @@ function cancelRestRequest({ name, due, random }: Call, path: string, body?: obj
 
 /** Cancels waiters for a lock that this test holds, and expects them to leave the queue long before their TTL. */
 async function cancelLockWaiters(lock: string, wait: (call: Call) => Promise<unknown>): Promise<void> {
-  const holder = await clientOf("n1").lock(lock);
+  const holder = await clientOf("n1").lock(lock, { ttlMs });
   await cancelRepeatedly({ withinMs: 400 }, wait);
   const url = `${cluster.node("n2").info.httpUrl}/v1/locks/${lock}`;
   const fetchLockState = async (): Promise<unknown> => await (await fetch(url)).json();
   await eventually(async () => expect(await fetchLockState()).toMatchObject({ fence: holder.fence, waiting: 0 }));
   await holder.release();
-  await (await clientOf("n3").lock(lock, { timeoutMs: 5_000 })).release();
+  await (await clientOf("n3").lock(lock, { timeoutMs: hangMs })).release();
   await expectNoLeaks();
 }
 
@@ -172,9 +171,10 @@ async function cancelUnderWrites(...given: Parameters<typeof cancelRepeatedly>):
   await Promise.all([write(), cancelRepeatedly(...given).finally(() => (isOver = true))]);
 }
 
-const ttlMs = 60_000;
+/** Longer than any wait, so that expiry cannot hide a waiter that was not removed. */
+const ttlMs = 5 * hangMs;
 
-describe(`cancelling a call ${times} times at random points`, { timeout: 240_000 }, () => {
+describe(`cancelling a call ${times} times at random points`, () => {
   it("frees the resources of a backup", async () => {
     await cancelUnderWrites({ withinMs: 400, concurrency: 3 }, (call) =>
       cancelStream(call, async (client, signal) => (await client.backup({ signal })).entries),
@@ -198,12 +198,17 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
     // Starting a process costs too much to do it 100 times; the client's part is covered above.
     for (let count = 0; count < 10; count++) {
       const endpoints = cluster.endpoints(random.pick(names)).join();
-      const child = spawn(process.execPath, [resolveCliScript(), "backup", "save", "-", "--endpoints", endpoints]);
-      const exited = once(child, "exit");
-      await Promise.race([once(child.stdout, "data"), exited]);
+      const save = spawnProcess(process.execPath, [
+        resolveCliScript(),
+        "backup",
+        "save",
+        "-",
+        "--endpoints",
+        endpoints,
+      ]);
+      await Promise.race([once(save.child.stdout!, "data"), save.exited]);
       await sleep(random.below(50));
-      child.kill(random.pick(["SIGINT", "SIGKILL"] as const));
-      await exited;
+      await save.kill(random.pick(["SIGINT", "SIGKILL"] as const));
     }
     await expectNoLeaks();
   });
@@ -244,7 +249,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
 
   it("removes a REST lock waiter from the queue", async () => {
     await cancelLockWaiters("rest", (call) =>
-      cancelRestRequest(call, "/v1/locks/rest/acquire", { ttlMs, waitMs: 60_000 }),
+      cancelRestRequest(call, "/v1/locks/rest/acquire", { ttlMs, waitMs: ttlMs }),
     );
   });
 
@@ -254,7 +259,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
       await sleep(10);
       await lock.release();
     });
-    await (await clientOf("n3").lock("passed", { timeoutMs: 8_000 })).release();
+    await (await clientOf("n3").lock("passed", { timeoutMs: hangMs })).release();
     await expectNoLeaks();
   });
 

@@ -1,10 +1,12 @@
 import { connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
+import { hangMs } from "@quorate/harness/wait";
 import { openLevelStore } from "@quorate/store-level";
 import { decodeEnvelope } from "@quorate/replica/steps";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 
 const KEYS = 20_000;
 const SEEDERS = 256;
@@ -13,8 +15,8 @@ const DELETED_EVERY = 100;
 const PREFIX = "copied/";
 
 it("a new member receives all values, revisions and deletions while clients write", async () => {
-  await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
-    const client = connect({ endpoints: cluster.endpoints() });
+  await withCluster({ names: ["n1", "n2", "n3"], flags: longTimeoutFlags }, async (cluster) => {
+    const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
     const keys = Array.from({ length: KEYS }, (_, index) => `${PREFIX}${index}`);
     const deleted = new Set(keys.filter((_, index) => index % DELETED_EVERY === 0));
     const written = new Map<string, string>();
@@ -45,7 +47,7 @@ it("a new member receives all values, revisions and deletions while clients writ
     expect(phases.filter((phase) => phase === "CATCH_UP").length).toBeGreaterThan(10);
     expect(keysDone).toBeGreaterThanOrEqual(KEYS - deleted.size);
     expect(bytesDone).toBeGreaterThan(KEYS * "first of ".length);
-    const reader = connect({ endpoints: cluster.endpoints("n4").slice(0, 1) });
+    const reader = connect({ endpoints: cluster.endpoints("n4").slice(0, 1), timeoutMs: hangMs });
     await mapConcurrently(deleted, SEEDERS, async (key) => {
       expect(await reader.get(key), key).toBeUndefined();
     });

@@ -1,15 +1,11 @@
-import { execFile } from "node:child_process";
 import { Socket } from "node:net";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { connect } from "@quorate/client";
 import { machineFiles } from "@quorate/demo";
-import { type Cluster, startCluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { type Cluster, startCluster, runCommand } from "@quorate/harness";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { connectRawNode } from "./support/raw.ts";
-
-const READY_MS = 20_000;
 
 let cluster: Cluster;
 let base = "";
@@ -64,7 +60,7 @@ describe("/v1/kv/{key}", () => {
   });
 
   it("uses the percent-decoded rest of the path as the key", async () => {
-    const client = connect({ endpoints: cluster.endpoints("n2") });
+    const client = connect({ endpoints: cluster.endpoints("n2"), timeoutMs: hangMs });
     expect((await sendRequest("PUT", "/v1/kv/a%2Fb/c%20d/%C3%A9", { body: "deep" })).status).toBe(201);
     expect(Buffer.from((await client.get("a/b/c d/é"))?.value ?? []).toString()).toBe("deep");
     client.close();
@@ -117,10 +113,10 @@ describe("a PUT with curl", () => {
     ],
   ])("with %s returns a status that matches whether the value was stored", async (_, curlArgs, status, value) => {
     const [path = ""] = curlArgs.slice(-1);
-    const options = ["-sS", "--max-time", "10", "-w", "%{http_code}", "-o", "/dev/null"];
+    const options = ["-sS", "--max-time", `${hangMs / 1_000}`, "-w", "%{http_code}", "-o", "/dev/null"];
     const args = [...options, ...curlArgs.slice(0, -1).map((word) => (word === "" ? base : word)), `${base}${path}`];
-    const { stdout } = await promisify(execFile)("curl", args);
-    expect(stdout).toBe(status);
+    const { code, stdout } = await runCommand("curl", args);
+    expect([code, stdout]).toEqual([0, status]);
     const stored = await sendRequest("GET", path.replace(/\?.*/, ""));
     expect(stored.status === 200 ? await stored.text() : undefined).toBe(value);
   });
@@ -164,7 +160,7 @@ describe("operational endpoints", () => {
   });
 
   it("serve grpc.health.v1 and gRPC reflection", async () => {
-    const client = connect({ endpoints: [cluster.node("n1").info.grpcUrl] });
+    const client = connect({ endpoints: [cluster.node("n1").info.grpcUrl], timeoutMs: hangMs });
     expect(await client.health(cluster.node("n1").info.grpcUrl)).toBe("serving");
     client.close();
     const node = connectRawNode(cluster.node("n1").info.grpcUrl);
@@ -197,7 +193,7 @@ describe("operational endpoints", () => {
 });
 
 function sendRequest(method: string, path: string, init: RequestInit = {}): Promise<Response> {
-  return fetch(`${base}${path}`, { ...init, method, signal: AbortSignal.timeout(READY_MS) });
+  return fetch(`${base}${path}`, { ...init, method, signal: AbortSignal.timeout(hangMs) });
 }
 
 async function expectProblem(response: Response, status: number, reason: string): Promise<void> {

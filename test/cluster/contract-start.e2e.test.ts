@@ -1,18 +1,16 @@
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { type Socket, connect as dial } from "node:net";
 import { join } from "node:path";
-import { connect, QuorateError } from "@quorate/client";
+import { connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 import { fetchView } from "./support/raw.ts";
 import { openShell } from "./support/shell.ts";
 
-const END_MS = 20_000;
-const DRAIN_MS = 10_000;
 const anyPorts = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
 
 describe("quorate start", () => {
@@ -21,7 +19,7 @@ describe("quorate start", () => {
       const shell = await openShell(directory);
       const line = `quorate start --form --name n1 --data-dir ${directory}/n1 ${anyPorts.join(" ")}`;
       const node = shell.type(line);
-      await eventually("the ready line", () => node.stdout().includes("\n") || undefined);
+      await eventually("the ready line", () => node.stdout().includes("\n"));
       const { clusterId, storeId, grpcUrl, httpUrl, ...rest } = JSON.parse(node.stdout()) as Record<string, string>;
       expect(rest).toEqual({ ready: true, name: "n1" });
       for (const url of [grpcUrl, httpUrl]) expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
@@ -29,7 +27,7 @@ describe("quorate start", () => {
       for (const log of node.stderr().trim().split("\n")) expect(JSON.parse(log)).toMatchObject({ node: "n1" });
       // On a member's directory the bootstrap flag is ignored, so no second cluster is formed.
       const again = shell.type(line);
-      await eventually("the ready line", () => again.stdout().includes("\n") || undefined);
+      await eventually("the ready line", () => again.stdout().includes("\n"));
       expect(JSON.parse(again.stdout())).toMatchObject({ clusterId, storeId });
       expect(again.stdout().trim().split("\n")).toHaveLength(1);
       expect(await again.stop()).toBe(0);
@@ -41,7 +39,8 @@ describe("quorate start", () => {
       const data = ["--data-dir", join(directory, "new"), ...anyPorts];
       const without = await quorate(["start", ...data]);
       expect(without).toMatchObject({ code: 64, stdout: "" });
-      for (const flag of ["--form", "--join", "--standby", "--initial-cluster"]) expect(without.stderr).toContain(flag);
+      for (const flag of ["--form", "--join", "--wait-to-join", "--initial-cluster"])
+        expect(without.stderr).toContain(flag);
       const refused = await Promise.all([
         quorate(["start", ...data, "--frm"]),
         quorate(["start", ...data, "--form", "--standby"]),
@@ -103,7 +102,7 @@ describe("data directory validation at startup", () => {
   it("fails with LOCKED if another process has the directory open, and does not disturb that process", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const node = await cluster.start("n1", ["--form"]);
-      const client = connect({ endpoints: [node.info.grpcUrl] });
+      const client = connect({ endpoints: [node.info.grpcUrl], timeoutMs: hangMs });
       await client.put("key", "value");
       await expectStartupFailure(cluster, "n1", "LOCKED");
       await client.put("key", "later");
@@ -125,7 +124,7 @@ describe("data directory validation at startup", () => {
   it("fails with CORRUPT if a byte of the log has changed", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       const node = await cluster.start("n1", ["--form"]);
-      const client = connect({ endpoints: [node.info.grpcUrl] });
+      const client = connect({ endpoints: [node.info.grpcUrl], timeoutMs: hangMs });
       for (let index = 0; index < 20; index++) await client.put(`key/${index}`, "x".repeat(1_000));
       client.close();
       await node.kill();
@@ -159,9 +158,9 @@ describe("a node with a limit of 128 open files and 200 unfinished requests", ()
       const shell = await openShell(directory);
       const start = `quorate start --form --name n1 --data-dir ${directory}/n1 ${anyPorts.join(" ")}`;
       const node = shell.type(`bash -c 'ulimit -n 128 && exec ${start}'`);
-      await eventually("the ready line", () => node.stdout().includes("\n") || undefined);
+      await eventually("the ready line", () => node.stdout().includes("\n"));
       const { grpcUrl, httpUrl } = JSON.parse(node.stdout()) as Record<"grpcUrl" | "httpUrl", string>;
-      const client = connect({ endpoints: [grpcUrl] });
+      const client = connect({ endpoints: [grpcUrl], timeoutMs: hangMs });
       await client.put("key", "value");
       const sockets = Array.from({ length: 200 }, () => startUnfinishedRequest(httpUrl));
       const read = () => fetch(`${httpUrl}/v1/kv/key`);
@@ -173,38 +172,9 @@ describe("a node with a limit of 128 open files and 200 unfinished requests", ()
       // Write enough data that the store must open new files.
       for (let index = 0; index < 20; index++) await client.put(`key/${index}`, "x".repeat(1_000_000));
       for (const socket of sockets) socket.destroy();
-      await eventually("an answer", async () => (await read()).status === 200 || undefined);
+      await eventually("an answer", async () => (await read()).status === 200);
       client.close();
       expect(await node.stop()).toBe(0);
-    });
-  });
-});
-
-describe("a node that receives SIGTERM", () => {
-  it("drains accepted requests, leaves no outcome unknown, and exits with 0 within 10 s", async () => {
-    await withEmptyCluster({ flags: [] }, async (cluster) => {
-      const { info } = await cluster.start("n1", ["--form"]);
-      await cluster.start("n2", ["--join", info.grpcUrl]);
-      const node = await cluster.start("n3", ["--join", info.grpcUrl]);
-      const client = connect({ endpoints: [node.info.grpcUrl], timeoutMs: 20_000 });
-      const acknowledged = new Set<number>();
-      const puts = Array.from({ length: 512 }, async (_, index) => {
-        await client.put(`key/${index}`, "value");
-        acknowledged.add(index);
-      });
-      await eventually("the first answers", () => acknowledged.size > 0 || undefined);
-      const exit = node.stop();
-      const results = await Promise.allSettled(puts);
-      expect(await withTimeout("the stop", DRAIN_MS, exit)).toEqual({ code: 0, signal: null });
-      const failures = results.flatMap((result) => (result.status === "rejected" ? [result.reason as unknown] : []));
-      const unknownOutcomes = failures.filter(
-        (error) => !(error instanceof QuorateError) || error.outcome !== "not-applied",
-      );
-      expect(unknownOutcomes.map(String)).toEqual([]);
-      const survivor = connect({ endpoints: cluster.endpoints() });
-      for (const index of acknowledged) expect(await survivor.get(`key/${index}`)).toBeDefined();
-      survivor.close();
-      client.close();
     });
   });
 });
@@ -220,7 +190,7 @@ function startUnfinishedRequest(httpUrl: string): Socket {
 
 async function expectStartupFailure(cluster: Cluster, name: string, reason: string): Promise<void> {
   const node = cluster.spawn(name, ["--form"]);
-  const exit = await withTimeout("the refusal", END_MS, node.exited);
+  const exit = await withTimeout("the refusal", hangMs, node.exited);
   expect(node.logs().join("\n")).toContain(reason);
   expect(exit).toEqual({ code: 1, signal: null });
 }

@@ -2,16 +2,18 @@ import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { freePort } from "@quorate/harness/ports";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 
 it("a node started on a copy of a member's directory is rejected, and the member keeps running", async () => {
-  await withEmptyCluster({ flags: [] }, async (cluster) => {
+  await withEmptyCluster({ flags: longTimeoutFlags }, async (cluster) => {
     const flags = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
     await cluster.form({ name: "n1" }, { name: "n2", flags });
     const { info } = cluster.node("n1");
     const n2 = cluster.node("n2");
-    const client = connect({ endpoints: [info.grpcUrl] });
+    const client = connect({ endpoints: [info.grpcUrl], timeoutMs: hangMs });
     await client.put("k", "before");
     await n2.stop();
     const directory = join(cluster.directory, "copy-of-n2");

@@ -4,18 +4,18 @@ import { join } from "node:path";
 import { type Member, connect } from "@quorate/client";
 import type { Cluster, ReadyNode } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
-import { Ledger, createGrpcReader, readBack } from "./support/load.ts";
+import { type Ledger, createGrpcReader, readBack, seedKeys } from "./support/load.ts";
 import { connectRawNode } from "./support/raw.ts";
 
 const KEYS = 400;
 const DAMAGED = 100;
 
-it.concurrent("a member automatically replaces its store when it reads a corrupt record at run time", async () => {
+it("a member automatically replaces its store when it reads a corrupt record at run time", async () => {
   await withThreeMembers(async ({ cluster, n2, restartN2, ledger }) => {
     await n2.kill();
     await damageRecords(n2.directory, DAMAGED);
@@ -28,7 +28,7 @@ it.concurrent("a member automatically replaces its store when it reads a corrupt
   });
 });
 
-it.concurrent("a member automatically replaces its store when its log is corrupt, or has lost batches that peers saw", async () => {
+it("a member automatically replaces its store when its log is corrupt, or has lost batches that peers saw", async () => {
   await withThreeMembers(async ({ cluster, n2, restartN2, ledger }) => {
     await n2.kill();
     const name = (await readdir(n2.directory)).find((file) => file.endsWith(".log")) ?? "";
@@ -59,21 +59,16 @@ async function withThreeMembers(body: (fixture: Fixture) => Promise<void>): Prom
     const flags = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
     await cluster.form({ name: "n1" }, { name: "n2", flags }, { name: "n3" });
     const n2 = cluster.node("n2");
-    const ledger = new Ledger();
-    const client = connect({ endpoints: cluster.endpoints("n1") });
-    const keys = Array.from({ length: KEYS }, (_, index) => `key/${index}`);
-    await mapConcurrently(keys, KEYS, async (key) => {
-      await client.put(key, key);
-      ledger.acknowledge(key, key);
-    });
+    const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: hangMs });
+    const ledger = await seedKeys(client, KEYS);
     client.close();
-    await body({ cluster, n2, restartN2: () => cluster.start("n2", flags), ledger });
+    await body({ cluster, n2, restartN2: () => cluster.start("n2", flags, { settle: false }), ledger });
   });
 }
 
 /** Expects the node to be a member again, with a new store that has all keys, and the damaged store to be kept. */
 async function expectRecovered(cluster: Cluster, lostStore: string, node: ReadyNode, ledger: Ledger): Promise<Member> {
-  const client = connect({ endpoints: cluster.endpoints("n1") });
+  const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: hangMs });
   const member = await eventually("the new store to be a member", async () => {
     const { members, joining } = await client.members();
     return joining.length > 0 ? undefined : members.find(({ name, storeId }) => name === "n2" && storeId !== lostStore);
@@ -84,7 +79,7 @@ async function expectRecovered(cluster: Cluster, lostStore: string, node: ReadyN
   const raw = connectRawNode(node.info.grpcUrl);
   try {
     const read = createGrpcReader(raw);
-    await eventually("an answer", async () => (await read("key/0")) !== undefined || undefined);
+    await eventually("an answer", async () => (await read("key/0")) !== undefined);
     expect(await readBack(read, ledger, ledger.keys())).toEqual([]);
   } finally {
     raw.close();

@@ -1,45 +1,32 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { type ManagedProcess, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
+import { withEmptyCluster } from "./support/cluster-fixture.ts";
 
 const NAMES = ["a", "b", "c"];
 const WORKERS = 4;
 /** The number of orders that each worker of a surviving process completes before and after the kill. */
 const ORDERS = 25;
-const REQUEST_TIMEOUT_MS = 15_000;
-const END_MS = 15_000;
 
 const example = join(
   dirname(createRequire(import.meta.url).resolve("@quorate/node/package.json")),
   "examples/orders.ts",
 );
 
-interface Service {
-  readonly url: string;
-  readonly child: ChildProcess;
-  /** Resolves when the process has exited and all its output has been read. */
-  readonly closed: Promise<unknown>;
-  readonly stdout: () => string;
-  readonly stderr: () => string;
-}
+type Service = ManagedProcess & { readonly url: string };
 
 describe("a web service of three processes with embedded nodes", () => {
-  it("fails only the requests in flight at a killed process, and loses no order", { timeout: 150_000 }, async () => {
+  it("fails only the requests in flight at a killed process, and loses no order", async () => {
     await withServices(async (services, start) => {
       const [a, b, c] = services as [Service, Service, Service];
       const taken = new Set<string>();
       const survivors = [a, b].flatMap(({ url }) => startWorkers(url, taken));
       const victims = startWorkers(c.url, taken);
       await waitForOrders([...survivors, ...victims], ORDERS);
-      const killed = once(c.child, "exit");
-      c.child.kill("SIGKILL");
-      await killed;
+      await c.kill();
       await waitForOrders(survivors, ORDERS);
       await Promise.all([...survivors, ...victims].map((worker) => worker.stop()));
       expect(failuresOf(survivors)).toEqual([]);
@@ -54,13 +41,12 @@ describe("a web service of three processes with embedded nodes", () => {
     });
   });
 
-  it("exits cleanly on SIGTERM", { timeout: 150_000 }, async () => {
+  it("exits cleanly on SIGTERM", async () => {
     await withServices(async (services) => {
-      for (const { child } of services) child.kill("SIGTERM");
-      for (const { child, closed, url, stdout, stderr } of services) {
-        await withTimeout(`the end of ${url}`, END_MS, closed);
-        expect([child.exitCode, stdout(), stderr()]).toEqual([0, `orders at ${url}\n`, ""]);
-      }
+      const exits = await Promise.all(services.map((service) => service.stop()));
+      expect(exits.map(({ code }) => code)).toEqual([0, 0, 0]);
+      for (const service of services)
+        expect([service.stdout(), service.stderr()]).toEqual([`orders at ${service.url}\n`, ""]);
     });
   });
 });
@@ -69,35 +55,18 @@ describe("a web service of three processes with embedded nodes", () => {
 async function withServices(
   body: (services: readonly Service[], start: (name: string) => Promise<Service>) => Promise<void>,
 ): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-orders-"));
   const peers: Record<string, string> = {};
   for (const name of NAMES) peers[name] = `http://127.0.0.1:${await freePort()}`;
-  const started: Service[] = [];
-  const start = async (name: string): Promise<Service> => {
-    const port = await freePort();
-    const env = { ...process.env, NAME: name, PORT: `${port}`, DIR: join(folder, name), PEERS: JSON.stringify(peers) };
-    const child = spawn(process.execPath, [example], { env, stdio: ["ignore", "pipe", "pipe"] });
-    let [stdout, stderr] = ["", ""];
-    child.stdout.setEncoding("utf8").on("data", (part: string) => void (stdout += part));
-    child.stderr.setEncoding("utf8").on("data", (part: string) => void (stderr += part));
-    const closed = once(child, "close");
-    const service = { url: `http://127.0.0.1:${port}`, child, closed, stdout: () => stdout, stderr: () => stderr };
-    started.push(service);
-    await eventually(`the first word of ${name}`, () => stdout.includes("\n") || undefined);
-    return service;
-  };
-  try {
+  await withEmptyCluster({ flags: [] }, async (cluster) => {
+    const start = async (name: string): Promise<Service> => {
+      const port = await freePort();
+      const env = { NAME: name, PORT: `${port}`, DIR: join(cluster.directory, name), PEERS: JSON.stringify(peers) };
+      const service = cluster.adopt(spawnProcess(process.execPath, [example], { name, env }));
+      await service.waitFor(/orders at .*\n/);
+      return { ...service, url: `http://127.0.0.1:${port}` };
+    };
     await body(await Promise.all(NAMES.map(start)), start);
-  } catch (error) {
-    console.error(started.map(({ url, stderr }) => `${url}:\n${stderr()}`).join("\n"));
-    throw error;
-  } finally {
-    for (const { child } of started) {
-      const ended = once(child, "exit");
-      if (child.exitCode === null && child.signalCode === null && child.kill("SIGKILL")) await ended;
-    }
-    rmSync(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 interface Worker {
@@ -152,7 +121,7 @@ function failuresOf(all: readonly Worker[]): readonly string[] {
 async function request(url: string, body?: string): Promise<{ readonly status: number; readonly text: string }> {
   const sent = body === undefined ? {} : { method: "POST", body };
   try {
-    const response = await fetch(url, { ...sent, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    const response = await fetch(url, { ...sent, signal: AbortSignal.timeout(hangMs) });
     return { status: response.status, text: await response.text() };
   } catch (error) {
     return { status: 0, text: String(error) };

@@ -1,12 +1,11 @@
 import { type Client, type Entry, QuorateError, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
 
 const names = ["n1", "n2", "n3"];
 const accounts = Array.from({ length: 10 }, (_, index) => `bank/${index}`);
 const total = 1_000;
-const waitMs = 60_000;
 
 const amountOf = (entry: Pick<Entry, "value"> | undefined) => Number(Buffer.from(entry?.value ?? []).toString());
 const sumOf = (entries: Iterable<Entry | undefined>) => [...entries].reduce((sum, each) => sum + amountOf(each), 0);
@@ -26,7 +25,7 @@ function transfer(client: Client, turn: number): Promise<void> {
 describe("a bank with transfers from every node", () => {
   it("always shows the correct total through client.follow and snapshots, even while nodes are killed", async () => {
     await withCluster({ names, flags: [] }, async (cluster) => {
-      const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name) }));
+      const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name), timeoutMs: hangMs }));
       const [first] = clients as [Client];
       let [isOver, turn] = [false, 0];
       onTestFinished(() => {
@@ -40,7 +39,7 @@ describe("a bank with transfers from every node", () => {
         }
       });
       const observers = clients.map((client) => {
-        const [bank, totals] = [client.follow({ prefix: "bank/" }, { timeoutMs: waitMs }), [] as number[]];
+        const [bank, totals] = [client.follow({ prefix: "bank/" }, { timeoutMs: hangMs }), [] as number[]];
         bank.on("change", () => totals.push(sumOf(bank.values())));
         return { bank, totals };
       });
@@ -48,12 +47,12 @@ describe("a bank with transfers from every node", () => {
         const goals = observers.map(({ totals }) => totals.length + 100);
         const haveEnoughChanges = () =>
           observers.every(({ totals }, index) => totals.length >= (goals.at(index) as number));
-        return eventually("100 changes in every map", () => haveEnoughChanges() || undefined);
+        return eventually("100 changes in every map", () => haveEnoughChanges());
       };
 
       await waitForChanges();
       for (let left = 20; left > 0; left--)
-        expect(sumOf(await first.snapshot(accounts, { timeoutMs: waitMs }))).toBe(total);
+        expect(sumOf(await first.snapshot(accounts, { timeoutMs: hangMs }))).toBe(total);
       for (const name of names) {
         const { grpcUrl } = cluster.node(name).info;
         await cluster.node(name).kill();
@@ -64,10 +63,10 @@ describe("a bank with transfers from every node", () => {
       isOver = true;
       await Promise.all(tellers);
 
-      const stored = (await first.snapshot(accounts, { timeoutMs: waitMs })).map((entry) => entry?.revision).join();
+      const stored = (await first.snapshot(accounts, { timeoutMs: hangMs })).map((entry) => entry?.revision).join();
       for (const { bank, totals } of observers) {
         const followedRevisions = () => accounts.map((key) => bank.get(key)?.revision).join();
-        await eventually("the last transfer", () => followedRevisions() === stored || undefined);
+        await eventually("the last transfer", () => followedRevisions() === stored);
         expect(new Set(totals)).toEqual(new Set([total]));
       }
     });

@@ -1,15 +1,15 @@
 import { machineFiles } from "@quorate/demo";
 import type { Cluster } from "@quorate/harness";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 import { type RawNode, connectRawNode } from "./support/raw.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const CLIENTS_OF_NODE = 16;
-const FLAGS = machineFiles.flatMap((file) => ["--machines", file]);
-const LOAD_MS = 60_000;
+const FLAGS = [...longTimeoutFlags, ...machineFiles.flatMap((file) => ["--machines", file])];
 
 /** The outcomes of the increments of one node's clients. */
 interface Tally {
@@ -32,7 +32,7 @@ class Load {
 
   async stop(): Promise<Tally> {
     this.#isOver = true;
-    await withTimeout("the clients to end", LOAD_MS, Promise.all(this.#loops));
+    await withTimeout("the clients to end", hangMs, Promise.all(this.#loops));
     this.#raw.close();
     return this.tally;
   }

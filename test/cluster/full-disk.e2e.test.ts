@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { QuorateError, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
@@ -34,7 +34,7 @@ async function fillDisksAndVerify(cluster: Cluster, disks: readonly string[]): P
     const bootstrapFlags = index === 0 ? ["--form"] : ["--join", cluster.node("n1").info.grpcUrl];
     await cluster.start(name, bootstrapFlags, { directory: join(disks[index] ?? "", "data") });
   }
-  const client = connect({ endpoints: cluster.endpoints() });
+  const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
   const { httpUrl, grpcUrl } = cluster.node("n2").info;
   const stored: string[] = [];
   const rejections: unknown[] = [];

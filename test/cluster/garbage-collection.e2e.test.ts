@@ -1,10 +1,11 @@
 import { type Client, connect, type NodeStatus } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
-import { withCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
+import { shareCluster } from "./support/shared-cluster.ts";
 
 // Tests garbage collection (R14) with real processes, disks and sockets.
 
@@ -17,7 +18,33 @@ const WIDTH = 256;
  */
 const REGISTERS_LEFT = 1;
 
-describe.concurrent("garbage collection of deleted keys", () => {
+const getCluster = shareCluster({ names: NAMES, flags: longTimeoutFlags });
+
+describe("garbage collection of deleted keys", () => {
+  it("waits for an unresponsive member, names it in the status and metrics, and completes when it responds", async () => {
+    await withClients(async (cluster, clients) => {
+      await clientAt(clients, 0).put("key", "value");
+      cluster.node("n3").pause();
+      await clientAt(clients, 0).delete("key");
+      const endpoint = cluster.node("n1").info.grpcUrl;
+      const status = () => quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "json"]);
+      const blocked = await eventually("a status that names n3", async () => {
+        const found = parseStatus((await status()).stdout);
+        return found.collection.blockedBy.join() === "n3" ? found : undefined;
+      });
+      expect(blocked.collection).toEqual({ waiting: 1, blockedBy: ["n3"], collected: 0 });
+      const table = await quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "table"]);
+      expect(table.stdout).toMatch(/DELETED +\| BLOCKED BY/);
+      const metrics = await (await fetch(new URL("/metrics", cluster.node("n1").info.httpUrl))).text();
+      expect(metrics).toContain('quorate_gc_blocked{peer="n3"} 1');
+      const rest = await (await fetch(new URL("/v1/status", cluster.node("n1").info.httpUrl))).json();
+      expect(rest).toMatchObject({ collection: { waiting: 1, blockedBy: ["n3"] } });
+      cluster.node("n3").resume();
+      await eventually("the collection", () => assertCollected(cluster, clients));
+      expect(parseStatus((await status()).stdout).collection).toMatchObject({ waiting: 0, blockedBy: [] });
+    });
+  });
+
   it("removes 2,000 deleted keys, and the registers of missing keys that were accessed, from every store", async () => {
     await withClients(async (cluster, clients) => {
       const startedAt = performance.now();
@@ -44,30 +71,6 @@ describe.concurrent("garbage collection of deleted keys", () => {
       expect(again).toMatchObject({ version: 1, created: true });
     });
   });
-
-  it("waits for an unresponsive member, names it in the status and metrics, and completes when it responds", async () => {
-    await withClients(async (cluster, clients) => {
-      await clientAt(clients, 0).put("key", "value");
-      cluster.node("n3").pause();
-      await clientAt(clients, 0).delete("key");
-      const endpoint = cluster.node("n1").info.grpcUrl;
-      const status = () => quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "json"]);
-      const blocked = await eventually("a status that names n3", async () => {
-        const found = parseStatus((await status()).stdout);
-        return found.collection.blockedBy.join() === "n3" ? found : undefined;
-      });
-      expect(blocked.collection).toEqual({ waiting: 1, blockedBy: ["n3"], collected: 0 });
-      const table = await quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "table"]);
-      expect(table.stdout).toMatch(/DELETED +\| BLOCKED BY/);
-      const metrics = await (await fetch(new URL("/metrics", cluster.node("n1").info.httpUrl))).text();
-      expect(metrics).toContain('quorate_gc_blocked{peer="n3"} 1');
-      const rest = await (await fetch(new URL("/v1/status", cluster.node("n1").info.httpUrl))).json();
-      expect(rest).toMatchObject({ collection: { waiting: 1, blockedBy: ["n3"] } });
-      cluster.node("n3").resume();
-      await eventually("the collection", () => assertCollected(cluster, clients));
-      expect(parseStatus((await status()).stdout).collection).toMatchObject({ waiting: 0, blockedBy: [] });
-    });
-  });
 });
 
 interface Status {
@@ -81,14 +84,13 @@ function parseStatus(stdout: string): Status {
 }
 
 async function withClients(body: (cluster: Cluster, clients: readonly Client[]) => Promise<void>): Promise<void> {
-  await withCluster({ names: NAMES, flags: [] }, async (cluster) => {
-    const clients = NAMES.map((name) => connect({ endpoints: [cluster.node(name).info.grpcUrl] }));
-    try {
-      await body(cluster, clients);
-    } finally {
-      for (const client of clients) client.close();
-    }
-  });
+  const cluster = getCluster();
+  const clients = NAMES.map((name) => connect({ endpoints: [cluster.node(name).info.grpcUrl], timeoutMs: hangMs }));
+  try {
+    await body(cluster, clients);
+  } finally {
+    for (const client of clients) client.close();
+  }
 }
 
 function clientAt(clients: readonly Client[], index: number): Client {

@@ -1,16 +1,14 @@
-import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { connect } from "@quorate/client";
-import { resolveCliScript } from "@quorate/harness";
+import { resolveCliScript, runCommand, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { requireProgram } from "../support/programs.ts";
 import { withCluster } from "./support/cluster-fixture.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 
 let folder: string;
 
@@ -21,20 +19,16 @@ beforeEach(() => {
 
 /** Runs a server until the test ends. */
 function startServer(program: string, args: readonly string[]): void {
-  const server = spawn(program, args, { stdio: "ignore" });
-  const exited = once(server, "exit");
-  onTestFinished(async () => {
-    server.kill("SIGKILL");
-    await exited;
-  });
+  const server = spawnProcess(program, args);
+  onTestFinished(async () => void (await server.kill()));
 }
 
 /** Resolves with the standard output of a program, and rejects unless it exits with 0. */
 async function runProgram(program: string, args: readonly string[], input = ""): Promise<string> {
-  const running = promisify(execFile)(program, args, { maxBuffer: 2 ** 28, cwd: folder });
-  onTestFinished(() => void running.child.kill("SIGKILL"));
-  running.child.stdin?.on("error", () => undefined).end(input);
-  return (await running).stdout;
+  // Importing 100,000 keys can take minutes on a busy host.
+  const { code, stdout, stderr } = await runCommand(program, args, { input, cwd: folder, timeoutMs: 4 * hangMs });
+  expect(code, stderr).toBe(0);
+  return stdout;
 }
 
 /** Runs `quorate` with a heap that is too small for the parsed input, and logs its time and peak memory. */
@@ -71,9 +65,7 @@ function sampleValue(index: number): string | Uint8Array {
   return index % 10 === 1 ? Buffer.alloc(200, index % 256) : `{"größe":${index}}\n`.repeat(10);
 }
 
-it("the CLI imports 100,000 keys from etcd and exports identical keys and values", {
-  timeout: 600_000,
-}, async (context) => {
+it("the CLI imports 100,000 keys from etcd and exports identical keys and values", async (context) => {
   const [etcd, etcdctl] = [requireProgram(context, "etcd"), requireProgram(context, "etcdctl")];
   const [keys, batch] = [100_000, 2_000];
   const [url, peerUrl] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
@@ -114,7 +106,7 @@ it("the CLI imports 100,000 keys from etcd and exports identical keys and values
     expect(kvs.filter(({ key, value = "" }, index) => pairs[index] !== `${key} ${value}`).slice(0, 3)).toEqual([]);
     expect(exported.match(/,"ttlMs":\d+\}\n/g)).toHaveLength(keys / 1_000);
   };
-  const options = { names: ["n1", "n2", "n3"], flags: [] };
+  const options = { names: ["n1", "n2", "n3"], flags: longTimeoutFlags };
   await withCluster(options, (cluster) => checkRoundTrip(`--endpoints=${cluster.endpoints().join(",")}`), 480_000);
 });
 
@@ -149,7 +141,7 @@ it("the CLI imports a Consul export over TLS while a node is killed", async (con
   );
   expect(expected).toHaveLength(6_402);
 
-  await withCluster({ names: ["n1", "n2", "n3"], flags: [], tls: true }, async (cluster) => {
+  await withCluster({ names: ["n1", "n2", "n3"], flags: longTimeoutFlags, tls: true }, async (cluster) => {
     const { ca, cert, key } = cluster.tls ?? {};
     const flags = [
       `--endpoints=${cluster.endpoints("n1").join(",")}`,
@@ -157,7 +149,7 @@ it("the CLI imports a Consul export over TLS while a node is killed", async (con
       `--cert=${cert}`,
       `--key=${key}`,
     ];
-    const client = connect({ endpoints: cluster.endpoints("n2"), tls: cluster.tls });
+    const client = connect({ endpoints: cluster.endpoints("n2"), tls: cluster.tls, timeoutMs: hangMs });
     onTestFinished(() => client.close());
     const killed = (async () => {
       for await (const event of client.watch({ prefix: "folder/" })) if (event.type === "put") break;

@@ -2,18 +2,18 @@ import { readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, type ReadyNode, resolveCliScript } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { createProject } from "../released/support/release.ts";
 import { withCluster, withEmptyCluster, addAdministrator } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
+import { blockAt } from "./support/failpoints.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
 
 const names = ["n1", "n2", "n3"];
-const withinMs = 30_000;
 
 function clientOf(endpoints: readonly string[], token?: string): Client {
-  const client = connect({ endpoints, token, timeoutMs: withinMs });
+  const client = connect({ endpoints, token, timeoutMs: hangMs });
   onTestFinished(() => client.close());
   return client;
 }
@@ -47,7 +47,7 @@ it("nodes warn of unauthenticated peers if release 0.2.0 enabled authentication,
     const warning = "peers are not authenticated";
     expect(await cli("auth", "enable")).toMatchObject({ code: 0, stderr: expect.stringContaining(warning) });
     expect((await cli("doctor")).stdout).toContain(warning);
-    expect(cluster.node("n3").logs().join("\n")).toContain(warning);
+    await eventually(() => expect(cluster.node("n3").logs().join("\n")).toContain(warning));
 
     const client = clientOf(cluster.endpoints(), token);
     for (const name of ["n1", "n2"]) {
@@ -115,18 +115,19 @@ it("a member that missed the peer key forms a quorum with a member that was adde
 
 it("a node that was down when its first join was aborted can join again", async () => {
   await withEmptyCluster({ flags: ["--reconfig-timeout", "3s"] }, async (cluster) => {
-    const failpoint = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "reconfig-copy=sleep:1500" };
-    const { grpcUrl } = (await cluster.start("n1", ["--form"], { env: failpoint })).info;
+    const failpoint = blockAt(cluster, "reconfig-copy");
+    const { grpcUrl } = (await cluster.start("n1", ["--form"], { env: failpoint.env })).info;
     const token = await enableAuthentication(cluster);
     const env = { QUORATE_TOKEN: token };
     const n2 = await cluster.start("n2", ["--standby"]);
     const added = quorate(["member", "add", "n2", "--peer-urls", n2.info.grpcUrl, "--endpoints", grpcUrl], { env });
-    await eventually(async () => expect(await cluster.node("n1").logs().join("\n")).toContain(": reconfig-copy"));
-    cluster.node("n1").pause();
-    // n2 has data by now, but has not read the users yet.
-    expect((await exchangeBytes(n2.info.grpcUrl, [], { expectsEnd: true })).code).toBe("UNAUTHENTICATED");
-    await n2.kill();
-    cluster.node("n1").resume();
+    await failpoint.whileBlocked("n1", async () => {
+      cluster.node("n1").pause();
+      // n2 has data by now, but has not read the users yet.
+      expect((await exchangeBytes(n2.info.grpcUrl, [], { expectsEnd: true })).code).toBe("UNAUTHENTICATED");
+      await n2.kill();
+      cluster.node("n1").resume();
+    });
     expect(await added).toMatchObject({ code: 4 });
     const again = await cluster.start("n2", ["--join", grpcUrl, "--listen-url", n2.info.grpcUrl], { env });
     expect(again.info.storeId).not.toBe(n2.info.storeId);

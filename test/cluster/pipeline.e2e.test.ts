@@ -1,23 +1,23 @@
 import { connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
-import { withTimeout } from "@quorate/harness/wait";
+import { withTimeout, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 
 const CONCURRENT = 256;
 const PUTS = 4_096;
-const PUTS_MS = 60_000;
 const SHARED_MIN = 4;
 
 it("256 concurrent puts are batched into shared network frames and fsyncs", async () => {
-  await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
-    const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 20_000 });
+  await withCluster({ names: ["n1", "n2", "n3"], flags: longTimeoutFlags }, async (cluster) => {
+    const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: hangMs });
     const keys = Array.from({ length: PUTS }, (_, index) => `key/${index}`);
     const before = await scrapeMetrics(cluster);
     const startedAt = performance.now();
     const puts = mapConcurrently(keys, CONCURRENT, async (key) => void (await client.put(key, "value")));
-    await withTimeout(`${PUTS} puts`, PUTS_MS, puts);
+    await withTimeout(`${PUTS} puts`, hangMs, puts);
     const seconds = (performance.now() - startedAt) / 1_000;
     const after = await scrapeMetrics(cluster);
     client.close();

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, createCluster, resolveCliScript } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createCli } from "../../deploy/src/pod/command.ts";
 import type { Context } from "../../deploy/src/pod/context.ts";
@@ -15,7 +15,7 @@ import { prepareStop } from "../../deploy/src/pod/stop.ts";
 describe.each([
   { name: "TLS and authentication", tls: true },
   { name: "authentication without TLS", tls: false },
-])("pods with $name", { timeout: 240_000 }, ({ tls }) => {
+])("pods with $name", ({ tls }) => {
   let cluster: Cluster;
   let admin: Client;
   let token: string;
@@ -48,7 +48,7 @@ describe.each([
     const context = podContext(ordinal);
     const flags = await prepareStart(context);
     const env = existsSync(adminTokenFile()) ? { QUORATE_TOKEN_FILE: adminTokenFile() } : {};
-    await cluster.start(context.pod.name, ["--listen-url", context.pod.url, ...flags], { env });
+    await cluster.start(context.pod.name, ["--listen-url", context.pod.url, ...flags], { env, settle: false });
   }
 
   async function stop(ordinal: number): Promise<void> {
@@ -63,11 +63,11 @@ describe.each([
     await cluster.form(...urls.map((url, ordinal) => ({ name: `quorate-${ordinal}`, flags: ["--listen-url", url] })));
     const { quorate } = podContext(0);
     const file = join(cluster.directory, "alice.token");
-    expect(await quorate(["user", "add", "alice", "--role", "admin", "--out", file], urls, 20_000)).toMatchObject({
+    expect(await quorate(["user", "add", "alice", "--role", "admin", "--out", file], urls, hangMs)).toMatchObject({
       code: 0,
     });
     token = readFileSync(file, "utf8").trim();
-    admin = connect({ endpoints: urls, tls: cluster.tls, token, timeoutMs: 30_000 });
+    admin = connect({ endpoints: urls, tls: cluster.tls, token, timeoutMs: hangMs });
     await admin.auth.change({ enabled: true });
     await admin.put("greeting", "hello");
   });

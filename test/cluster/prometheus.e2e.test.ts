@@ -1,24 +1,23 @@
-import { execFile, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { once } from "node:events";
 import { copyFileSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { resolveCliScript } from "@quorate/harness";
+import { quorate, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
 
-const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [resolveCliScript(), ...args]);
+async function cli(...args: readonly string[]): Promise<void> {
+  expect(await quorate(args)).toMatchObject({ code: 0 });
+}
 
 it("Prometheus scrapes a node with TLS and authentication, and notices when it is down", async (context) => {
   const program = requireProgram(context, "prometheus");
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const pathOf = (name: string): string => join(cluster.directory, name);
-    await quorate("cert", "n1=127.0.0.1", "--out", cluster.directory);
+    await cli("cert", "n1=127.0.0.1", "--out", cluster.directory);
     const node = await cluster.start("n1", [
       "--form",
       "--listen-url",
@@ -32,10 +31,10 @@ it("Prometheus scrapes a node with TLS and authentication, and notices when it i
       "--trusted-ca-file",
       pathOf("ca.pem"),
     ]);
-    const flags = ["--endpoints", node.info.grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", "30s"];
-    await quorate("user", "add", "prometheus", "--out", pathOf("prometheus.token"), ...flags);
-    await quorate("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...flags);
-    await quorate("auth", "enable", "--token-file", pathOf("alice.token"), ...flags);
+    const flags = ["--endpoints", node.info.grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", `${hangMs}ms`];
+    await cli("user", "add", "prometheus", "--out", pathOf("prometheus.token"), ...flags);
+    await cli("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...flags);
+    await cli("auth", "enable", "--token-file", pathOf("alice.token"), ...flags);
 
     copyFileSync(join(root, "deploy/monitoring/alerts.yaml"), pathOf("alerts.yaml"));
     const config = readFileSync(join(root, "deploy/monitoring/prometheus.yaml"), "utf8");
@@ -43,39 +42,23 @@ it("Prometheus scrapes a node with TLS and authentication, and notices when it i
     const intervals = "global: { scrape_interval: 2s, evaluation_interval: 1s }\n";
     writeFileSync(pathOf("prometheus.yaml"), intervals + config.replace(/targets: .*/, targets));
     const address = `127.0.0.1:${await freePort()}`;
-    const prometheus = spawn(
-      program,
-      [
-        "--config.file",
-        pathOf("prometheus.yaml"),
-        "--storage.tsdb.path",
-        pathOf("tsdb"),
-        "--web.listen-address",
-        address,
-      ],
-      { stdio: "ignore" },
-    );
-    const exited = once(prometheus, "exit");
+    const paths = ["--config.file", pathOf("prometheus.yaml"), "--storage.tsdb.path", pathOf("tsdb")];
+    cluster.adopt(spawnProcess(program, [...paths, "--web.listen-address", address]));
     const queryValue = (query: string): Promise<number> =>
       eventually(query, async () => {
         const response = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
         const { data } = (await response.json()) as { data: { result: { value: [number, string] }[] } };
         return data.result.map(({ value }) => Number(value[1]))[0];
       });
-    try {
-      const { blocks, bsize } = statfsSync(node.directory);
-      expect(await queryValue("quorate_disk_size_bytes")).toBe(blocks * bsize);
-      expect(await queryValue("quorate_disk_available_bytes")).toBeGreaterThan(0);
-      for (const name of ["n1.pem", "ca.pem"]) {
-        const { serialNumber, validTo } = new X509Certificate(readFileSync(pathOf(name)));
-        const expiry = await queryValue(`quorate_tls_certificate_expiry_timestamp_seconds{serial="${serialNumber}"}`);
-        expect(expiry * 1_000).toBe(Date.parse(validTo));
-      }
-      await node.kill();
-      expect(await queryValue('ALERTS{alertname="QuorateAllTargetsDown",job="quorate"}')).toBe(1);
-    } finally {
-      prometheus.kill("SIGKILL");
-      await exited;
+    const { blocks, bsize } = statfsSync(node.directory);
+    expect(await queryValue("quorate_disk_size_bytes")).toBe(blocks * bsize);
+    expect(await queryValue("quorate_disk_available_bytes")).toBeGreaterThan(0);
+    for (const name of ["n1.pem", "ca.pem"]) {
+      const { serialNumber, validTo } = new X509Certificate(readFileSync(pathOf(name)));
+      const expiry = await queryValue(`quorate_tls_certificate_expiry_timestamp_seconds{serial="${serialNumber}"}`);
+      expect(expiry * 1_000).toBe(Date.parse(validTo));
     }
+    await node.kill();
+    expect(await queryValue('ALERTS{alertname="QuorateAllTargetsDown",job="quorate"}')).toBe(1);
   });
 });

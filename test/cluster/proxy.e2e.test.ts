@@ -1,20 +1,20 @@
-import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { promisify } from "node:util";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
-import { type Cluster, createCluster, resolveCliScript } from "@quorate/harness";
+import { type Cluster, createCluster, quorate, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, type TestContext } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
 
-const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [resolveCliScript(), ...args]);
+async function cli(...args: readonly string[]): Promise<void> {
+  expect(await quorate(args)).toMatchObject({ code: 0 });
+}
 
 let cluster: Cluster;
 let token: string | undefined;
@@ -23,7 +23,7 @@ const pathOf = (name: string): string => join(cluster.directory, name);
 async function createClusterAndCertificates(): Promise<void> {
   token = undefined;
   cluster = await createCluster({ flags: [] });
-  await quorate("cert", "node=127.0.0.1", "proxy=127.0.0.1", "--out", cluster.directory);
+  await cli("cert", "node=127.0.0.1", "proxy=127.0.0.1", "--out", cluster.directory);
 }
 
 interface Proxy {
@@ -40,14 +40,10 @@ async function startProxy(context: TestContext, server: (address: string) => str
   );
   const main = `daemon off; master_process off; pid ${pathOf("nginx.pid")}; events {}`;
   writeFileSync(pathOf("nginx.conf"), `${main} http { access_log off; ${paths.join(" ")}\n${server(address)} }`);
-  const nginx = spawn(program, ["-c", pathOf("nginx.conf"), "-e", "stderr"], {
+  const nginx = spawnProcess(program, ["-c", pathOf("nginx.conf"), "-e", "stderr"], {
     stdio: ["ignore", "ignore", "inherit"],
   });
-  const exited = once(nginx, "exit");
-  const stop = async (): Promise<void> => {
-    nginx.kill("SIGKILL");
-    await exited;
-  };
+  const stop = async (): Promise<void> => void (await nginx.kill());
   onTestFinished(stop);
   const proxy = { url: `https://${address}`, stop };
   await eventually("the start of nginx", () => callRest(proxy, "GET", "/livez"));
@@ -55,7 +51,7 @@ async function startProxy(context: TestContext, server: (address: string) => str
 }
 
 function clientOf({ url }: Proxy, options: Partial<ConnectOptions> = {}): Client {
-  const client = connect({ endpoints: [url], tls: { ca: pathOf("ca.pem") }, token, timeoutMs: 60_000, ...options });
+  const client = connect({ endpoints: [url], tls: { ca: pathOf("ca.pem") }, token, timeoutMs: hangMs, ...options });
   onTestFinished(() => client.close());
   return client;
 }
@@ -168,9 +164,9 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
     ];
     const { grpcUrl } = (await cluster.start("n1", ["--form", ...flags])).info;
     for (const name of ["n2", "n3"]) await cluster.start(name, ["--join", grpcUrl, ...flags]);
-    const common = ["--endpoints", grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", "30s"];
-    await quorate("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...common);
-    await quorate("auth", "enable", "--token-file", pathOf("alice.token"), ...common);
+    const common = ["--endpoints", grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", `${hangMs}ms`];
+    await cli("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...common);
+    await cli("auth", "enable", "--token-file", pathOf("alice.token"), ...common);
     token = readFileSync(pathOf("alice.token"), "utf8").trim();
   });
   afterAll(() => cluster.close());
@@ -209,10 +205,8 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
   it("the CLI contacts only the proxy with --no-discovery", async (context) => {
     const { url } = await start(context);
     const flags = ["--endpoints", url, "--cacert", pathOf("ca.pem"), "--token-file", pathOf("alice.token")];
-    await quorate("put", "greeting", "hello", "--no-discovery", ...flags);
-    const { stdout } = await quorate("--no-discovery", "explain", "greeting", ...flags).catch(
-      (error: { stdout: string }) => error,
-    );
+    await cli("put", "greeting", "hello", "--no-discovery", ...flags);
+    const { stdout } = await quorate(["--no-discovery", "explain", "greeting", ...flags]);
     expect(stdout.match(/was not contacted: discovery is disabled/g)).toHaveLength(2);
   });
 

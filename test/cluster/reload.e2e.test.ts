@@ -1,9 +1,10 @@
 import { type Client, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { quorate } from "./support/cli.ts";
 import { addAdministrator, withEmptyCluster } from "./support/cluster-fixture.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 import { type Tally, sandboxPids, writeMachine } from "./support/reloaded-machine.ts";
 
 const names = ["a", "b", "c"];
@@ -23,7 +24,7 @@ function openClient(cluster: Cluster, node: string, options: { token?: string; d
   const client = connect({
     endpoints: [cluster.node(node).info.grpcUrl],
     tls: cluster.tls,
-    timeoutMs: 20_000,
+    timeoutMs: hangMs,
     ...options,
   });
   onTestFinished(() => client.close());
@@ -85,12 +86,10 @@ function startLoad(cluster: Cluster) {
   return { load, loops };
 }
 
-it("twenty good and broken reloads under load fail no call, and all work runs once with the right version", {
-  timeout: 300_000,
-}, async () => {
+it("twenty good and broken reloads under load fail no call, and all work runs once with the right version", async () => {
   // Each reload starts six processes on this one host, which can starve the nodes of CPU time for seconds.
   await withEmptyCluster(
-    { flags: ["--request-timeout", "20s"] },
+    { flags: longTimeoutFlags },
     async (cluster) => {
       await cluster.form(...names.map((name) => ({ name, flags: ["--machines", writeMachine(cluster, name, 1)] })));
       const client = openClient(cluster, "a");

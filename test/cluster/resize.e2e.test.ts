@@ -1,10 +1,11 @@
 import { rm } from "node:fs/promises";
 import { connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { withTimeout, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 import {
   type KeyChooser,
   createClientReader,
@@ -17,6 +18,7 @@ import {
   type Write,
   type Writer,
   type WriterReport,
+  waitForWrites,
 } from "./support/load.ts";
 import { connectRawNode } from "./support/raw.ts";
 
@@ -24,11 +26,9 @@ const KEYS = 10_000;
 const SEEDERS = 255;
 /** The number of keys that each writer rewrites in rotation. */
 const KEYS_OF_WRITER = 40;
-const EXIT_MS = 20_000;
-const SETTLE_WRITES = 20;
 
 it("no acknowledged write is lost while the cluster goes from 3 to 5 to 3 members and all are replaced under load", async () => {
-  await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
+  await withCluster({ names: ["n1", "n2", "n3"], flags: longTimeoutFlags }, async (cluster) => {
     const startedAt = performance.now();
     const ledger = new Ledger();
     await seedKeys(cluster, ledger);
@@ -41,17 +41,16 @@ it("no acknowledged write is lost while the cluster goes from 3 to 5 to 3 member
     load.addNode("n5");
 
     await load.expectProgressDuring("5 → 3", () => reconfigure(cluster, ["n1", "n2", "n3"]));
-    for (const { exited } of added) expect((await withTimeout("a removed node to end", EXIT_MS, exited)).code).toBe(0);
+    for (const { exited } of added) expect((await withTimeout("a removed node to end", hangMs, exited)).code).toBe(0);
 
     await Promise.all(["n6", "n7", "n8"].map((name) => cluster.start(name, ["--standby"])));
     await load.expectProgressDuring("replacement", () => reconfigure(cluster, ["n6", "n7", "n8"]));
     for (const name of ["n6", "n7", "n8"]) load.addNode(name);
     const old = ["n1", "n2", "n3"].map((name) => cluster.node(name));
-    const exits = await Promise.all(old.map((node) => withTimeout("an old node to end", EXIT_MS, node.exited)));
+    const exits = await Promise.all(old.map((node) => withTimeout("an old node to end", hangMs, node.exited)));
     expect(exits.map(({ code }) => code)).toEqual([0, 0, 0]);
     for (const name of ["n1", "n2", "n3", "n4", "n5"]) await rm(cluster.node(name).directory, { recursive: true });
 
-    await load.waitForWrites();
     await load.finish();
     console.log(`load ended after ${formatElapsed(startedAt)}`);
     expect(ledger.size).toBeGreaterThan(KEYS);
@@ -66,7 +65,7 @@ async function seedKeys(cluster: Cluster, ledger: Ledger): Promise<void> {
   const indices = Array.from({ length: KEYS }, (_, index) => index);
   await Promise.all(
     nodes.map(async ({ name }, share) => {
-      const client = connect({ endpoints: cluster.endpoints(name) });
+      const client = connect({ endpoints: cluster.endpoints(name), timeoutMs: hangMs });
       const own = indices.filter((index) => index % nodes.length === share);
       await mapConcurrently(own, SEEDERS / nodes.length, async (index) => {
         await client.put(keyAt(index), `seed ${index}`);
@@ -96,7 +95,7 @@ class Load {
   }
 
   addNode(name: string): void {
-    const client = connect({ endpoints: this.#cluster.endpoints(name) });
+    const client = connect({ endpoints: this.#cluster.endpoints(name), timeoutMs: hangMs });
     const raw = connectRawNode(this.#cluster.node(name).info.grpcUrl);
     this.#closers.push(
       () => client.close(),
@@ -120,15 +119,8 @@ class Load {
     for (const count of written) expect(count).toBeGreaterThan(0);
   }
 
-  /** Waits until every client has completed some writes with the current members. */
-  async waitForWrites(): Promise<void> {
-    for (const writer of this.#clientWriters) {
-      const enough = writer.acknowledged() + SETTLE_WRITES;
-      await eventually("a client's next writes", () => writer.acknowledged() >= enough || undefined);
-    }
-  }
-
   async finish(): Promise<void> {
+    await waitForWrites(this.#clientWriters);
     const clients = await Promise.all(this.#clientWriters.map((writer) => writer.stop()));
     const raw = await Promise.all(this.#rawWriters.map((writer) => writer.stop()));
     for (const close of this.#closers) close();
@@ -146,11 +138,11 @@ class Load {
 
 /** Replaces the member set with the running nodes of these names. */
 async function reconfigure(cluster: Cluster, names: readonly string[]): Promise<void> {
-  const client = connect({ endpoints: cluster.endpoints() });
+  const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
   try {
     await client.reconfigure(
       names.map((name) => ({ name, peerUrl: cluster.node(name).info.grpcUrl })),
-      { timeoutMs: 60_000 },
+      { timeoutMs: hangMs },
     );
   } finally {
     client.close();
@@ -164,7 +156,7 @@ async function checkAllKeys(cluster: Cluster, ledger: Ledger): Promise<void> {
   expect(nodes.map(({ name }) => name).toSorted()).toEqual(["n6", "n7", "n8"]);
   const problems = await Promise.all(
     nodes.map(async ({ name }, share) => {
-      const client = connect({ endpoints: cluster.endpoints(name) });
+      const client = connect({ endpoints: cluster.endpoints(name), timeoutMs: hangMs });
       const keys = ledger.keys().filter((_, index) => index % nodes.length === share);
       try {
         return await readBack(createClientReader(client), ledger, keys);

@@ -1,11 +1,9 @@
 import { join } from "node:path";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
-import { SecureCluster, withinMs } from "./witness/secure-cluster.ts";
+import { SecureCluster } from "./witness/secure-cluster.ts";
 
-it("a standby serves clients while the voters restart, die and are replaced, with TLS and authentication", {
-  timeout: 4 * withinMs,
-}, async () => {
+it("a standby serves clients while the voters restart, die and are replaced, with TLS and authentication", async () => {
   const fixture = await SecureCluster.create();
   onTestFinished(() => fixture.close());
   await fixture.start("a", "--form");
@@ -26,7 +24,7 @@ it("a standby serves clients while the voters restart, die and are replaced, wit
   await client.auth.change({ addRole: "readers" });
   await client.auth.change({ grant: { role: "readers", permission: { right: "read", on: "kv/", prefix: true } } });
   await client.auth.change({ giveRole: { user, role: "readers" } });
-  await eventually("the new user", async () => (await certified.get("k")) === undefined || undefined);
+  await eventually("the new user", async () => (await certified.get("k")) === undefined);
   await expect(certified.put("k", "")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
 
   let seen = "";
@@ -36,11 +34,11 @@ it("a standby serves clients while the voters restart, die and are replaced, wit
       if (seen === "last") return;
     }
   })();
-  const lock = await client.lock("l", { ttlMs: 60_000 });
+  const lock = await client.lock("l", { ttlMs: hangMs });
   let writes = 0;
   const write = async (value: string): Promise<void> => {
     expect(await client.put("k", value, { idempotencyKey: value })).toMatchObject({ version: ++writes });
-    await eventually(`the watch to report ${value}`, () => seen === value || undefined);
+    await eventually(`the watch to report ${value}`, () => seen === value);
   };
   for (const name of ["a", "b", "c"]) {
     await fixture.process(name).kill();
@@ -57,7 +55,7 @@ it("a standby serves clients while the voters restart, die and are replaced, wit
     await fixture.start(name, ...asStandby);
   }
   await write("last");
-  await withTimeout("the watch to end", withinMs, watching);
+  await withTimeout("the watch to end", hangMs, watching);
   expect(await fixture.client(["b"]).election("l").leader()).toMatchObject({ fence: lock.fence });
   expect(await fixture.cli("s", "backup", "save", join(fixture.process("s").directory, "..", "backup"))).toMatchObject({
     code: 0,

@@ -1,10 +1,10 @@
 import { type Client, QuorateError, connect } from "@quorate/client";
 import { machineFiles } from "@quorate/demo";
 import type { Cluster } from "@quorate/harness";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
-import { withCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
+import { shareCluster } from "./support/shared-cluster.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const FLAGS = machineFiles.flatMap((file) => ["--machines", file]);
@@ -12,7 +12,6 @@ const CLIENTS_OF_NODE = 2;
 const ACCOUNTS = Array.from({ length: 12 }, (_, index) => `account/${index}`);
 const EACH = 100;
 const TRANSFERS = 40;
-const LOAD_MS = 60_000;
 
 const parseAmount = (value: Uint8Array | undefined): number => Number(new TextDecoder().decode(value));
 
@@ -30,7 +29,7 @@ class TransferClient {
 
   constructor(cluster: Cluster, node: string, index: number) {
     this.name = `${node}-${index}`;
-    this.client = connect({ endpoints: cluster.endpoints(node), timeoutMs: 20_000 });
+    this.client = connect({ endpoints: cluster.endpoints(node), timeoutMs: hangMs });
     this.done = this.#runTransfers(index);
   }
 
@@ -68,76 +67,74 @@ async function readTotal(client: Client): Promise<number> {
   return results.reduce((sum, { value }) => sum + parseAmount(value), 0);
 }
 
+const getCluster = shareCluster({ names: NODES, flags: FLAGS });
+
 describe("transactions on a three-node cluster", () => {
-  it("preserve the total of concurrent transfers at all times while one node is killed", {
-    timeout: 150_000,
-  }, async () => {
-    await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
-      const teller = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 20_000 });
-      await teller.txn({ then: ACCOUNTS.map((key) => ({ put: { key, value: `${EACH}` } })) });
-      const clerks = NODES.flatMap((node) =>
-        Array.from({ length: CLIENTS_OF_NODE }, (_, index) => new TransferClient(cluster, node, index)),
-      );
-      const moved = (): number => clerks.reduce((sum, clerk) => sum + clerk.moved, 0);
-      const totals = new Set<number>();
-      const waitForTransfers = (count: number): Promise<unknown> =>
-        eventually(`${count} transfers`, async () => {
-          totals.add(await readTotal(teller));
-          return moved() >= count ? true : undefined;
-        });
-      await waitForTransfers(TRANSFERS);
-      await cluster.node("n3").kill();
-      await waitForTransfers(moved() + TRANSFERS);
-      for (const clerk of clerks) clerk.isOver = true;
-      await withTimeout("the clerks to end", LOAD_MS, Promise.all(clerks.map(({ done }) => done)));
-      totals.add(await readTotal(teller));
-      expect([...totals]).toEqual([EACH * ACCOUNTS.length]);
-      expect(clerks.flatMap(({ failures }) => failures)).toEqual([]);
-      for (const { name, moved, unknown, client } of clerks) {
-        const { state } = await teller.machine("counter", name).get();
-        const { value, doubled } = state as { readonly value: number; readonly doubled: number };
-        expect(doubled).toBe(0);
-        expect(value).toBeGreaterThanOrEqual(moved);
-        expect(value).toBeLessThanOrEqual(moved + unknown);
-        client.close();
-      }
-      teller.close();
+  it("behave the same through the CLI and HTTP", async () => {
+    const cluster = getCluster();
+    const input = JSON.stringify({
+      compare: [{ key: "a", absent: true }],
+      then: [
+        { put: { key: "a", value: "1" } },
+        { put: { key: "b", value: "2" } },
+        { execute: { machine: "icbm", id: "1", transition: "sign", input: { general: "Lee" } } },
+      ],
+      else: [{ get: { key: "a" } }, { get: { key: "b" } }],
     });
+    const endpoints = ["--endpoints", cluster.node("n2").info.grpcUrl];
+    const first = await quorate(["txn", "-", ...endpoints], { input });
+    expect(first).toMatchObject({ code: 0, stderr: "" });
+    expect(JSON.parse(first.stdout)).toMatchObject({
+      succeeded: true,
+      results: [{ created: true }, { created: true }, {}],
+    });
+    const response = await fetch(`${cluster.node("n3").info.httpUrl}/v1/txn`, { method: "POST", body: input });
+    const again = (await response.json()) as { readonly results: readonly object[] };
+    expect(again).toMatchObject({
+      succeeded: false,
+      results: [
+        { key: "a", value: "1" },
+        { key: "b", value: "2" },
+      ],
+    });
+    // A get in a transaction returns the same fields as a plain get.
+    const { stdout } = await quorate(["get", "b", "-w", "json", ...endpoints]);
+    expect(JSON.parse(stdout)).toMatchObject(again.results[1] ?? {});
+    const text = String.raw`version("a") = "1"` + "\n\nput a 2\ndel b\nget a\n\n";
+    const third = await quorate(["txn", ...endpoints], { input: text });
+    expect(third).toMatchObject({ code: 0, stdout: "SUCCESS\n\nOK\n\n1\n\na\n2\n" });
   });
 
-  it("behave the same through the CLI and HTTP", { timeout: 150_000 }, async () => {
-    await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
-      const input = JSON.stringify({
-        compare: [{ key: "a", absent: true }],
-        then: [
-          { put: { key: "a", value: "1" } },
-          { put: { key: "b", value: "2" } },
-          { execute: { machine: "icbm", id: "1", transition: "sign", input: { general: "Lee" } } },
-        ],
-        else: [{ get: { key: "a" } }, { get: { key: "b" } }],
+  it("preserve the total of concurrent transfers at all times while one node is killed", async () => {
+    const cluster = getCluster();
+    const teller = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: hangMs });
+    await teller.txn({ then: ACCOUNTS.map((key) => ({ put: { key, value: `${EACH}` } })) });
+    const clerks = NODES.flatMap((node) =>
+      Array.from({ length: CLIENTS_OF_NODE }, (_, index) => new TransferClient(cluster, node, index)),
+    );
+    const moved = (): number => clerks.reduce((sum, clerk) => sum + clerk.moved, 0);
+    const totals = new Set<number>();
+    const waitForTransfers = (count: number): Promise<unknown> =>
+      eventually(`${count} transfers`, async () => {
+        totals.add(await readTotal(teller));
+        return moved() >= count ? true : undefined;
       });
-      const endpoints = ["--endpoints", cluster.node("n2").info.grpcUrl];
-      const first = await quorate(["txn", "-", ...endpoints], { input });
-      expect(first).toMatchObject({ code: 0, stderr: "" });
-      expect(JSON.parse(first.stdout)).toMatchObject({
-        succeeded: true,
-        results: [{ created: true }, { created: true }, {}],
-      });
-      const response = await fetch(`${cluster.node("n3").info.httpUrl}/v1/txn`, { method: "POST", body: input });
-      const again = (await response.json()) as { readonly results: readonly object[] };
-      expect(again).toMatchObject({
-        succeeded: false,
-        results: [
-          { key: "a", value: "1" },
-          { key: "b", value: "2" },
-        ],
-      });
-      // A get in a transaction returns the same fields as a plain get.
-      const { stdout } = await quorate(["get", "b", "-w", "json", ...endpoints]);
-      expect(JSON.parse(stdout)).toMatchObject(again.results[1] ?? {});
-      const text = String.raw`version("a") = "1"` + "\n\nput a 2\ndel b\nget a\n\n";
-      const third = await quorate(["txn", ...endpoints], { input: text });
-      expect(third).toMatchObject({ code: 0, stdout: "SUCCESS\n\nOK\n\n1\n\na\n2\n" });
-    });
+    await waitForTransfers(TRANSFERS);
+    await cluster.node("n3").kill();
+    await waitForTransfers(moved() + TRANSFERS);
+    for (const clerk of clerks) clerk.isOver = true;
+    await withTimeout("the clerks to end", hangMs, Promise.all(clerks.map(({ done }) => done)));
+    totals.add(await readTotal(teller));
+    expect([...totals]).toEqual([EACH * ACCOUNTS.length]);
+    expect(clerks.flatMap(({ failures }) => failures)).toEqual([]);
+    for (const { name, moved, unknown, client } of clerks) {
+      const { state } = await teller.machine("counter", name).get();
+      const { value, doubled } = state as { readonly value: number; readonly doubled: number };
+      expect(doubled).toBe(0);
+      expect(value).toBeGreaterThanOrEqual(moved);
+      expect(value).toBeLessThanOrEqual(moved + unknown);
+      client.close();
+    }
+    teller.close();
   });
 });

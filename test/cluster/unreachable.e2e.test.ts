@@ -1,110 +1,49 @@
-import { connect } from "@quorate/client";
-import type { Cluster } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
-import { describe, expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
-import { createClientReader, createClientWriter, roundRobin, Ledger, readBack, startWriter } from "./support/load.ts";
+import { blockAt } from "./support/failpoints.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
+import { Ledger, readBackThrough, waitForWrites } from "./support/load.ts";
 import { connectRawNode, fetchView } from "./support/raw.ts";
+import { startWriters } from "./support/writers.ts";
 
-const RECONFIG_TIMEOUT_MS = 4_000;
-/**
- * The coordinator sleeps right after the joint configuration is chosen, long enough for the test to fail the joining
- * nodes.
- */
-const FAILPOINT = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "reconfig-adopt-joint=sleep:1000" };
+const flags = ["--reconfig-timeout", "4s", ...longTimeoutFlags];
 
-const losses = [
-  ["killed", async (cluster: Cluster) => void (await Promise.all(joiningNodes(cluster).map((node) => node.kill())))],
-  ["silent", (cluster: Cluster) => joiningNodes(cluster).forEach((node) => node.pause())],
-] as const;
+// @quorate/replica has a test that bounds the stall, for crashed and isolated nodes, in virtual time.
+it("writes resume after the abort if all joining nodes hang right after the joint configuration is chosen", async () => {
+  await withEmptyCluster({ flags }, async (cluster) => {
+    const failpoint = blockAt(cluster, "reconfig-adopt-joint");
+    const [, ...joining] = await Promise.all([
+      cluster.form({ name: "n1" }, { name: "n2" }, { name: "n3", env: failpoint.env }),
+      ...["n4", "n5", "n6"].map((name) => cluster.start(name, ["--standby"])),
+    ]);
+    const urlOf = (name: string) => cluster.node(name).info.grpcUrl;
+    const coordinator = connectRawNode(urlOf("n3"));
+    onTestFinished(() => coordinator.close());
+    const wanted = joining.map(({ name }) => ({ name, peerUrl: urlOf(name) }));
+    const replaceAll = () => coordinator.stream(services.Cluster.Reconfigure, { members: wanted }, () => undefined);
+    const { epoch, members } = await fetchView(urlOf("n1"));
+    const ledger = new Ledger();
+    const writers = startWriters(cluster, ledger);
+    await waitForWrites(writers);
 
-describe("when all joining nodes are lost right after the joint configuration is chosen", () => {
-  it.concurrent.each(losses)(
-    "writes stall for at most --reconfig-timeout plus one second and resume after the abort (nodes %s)",
-    async (how, lose) => {
-      await withEmptyCluster({ flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] }, async (cluster) => {
-        await startNodes(cluster);
-        const url = cluster.node("n1").info.grpcUrl;
-        const { epoch } = await fetchView(url);
-        const ledger = new Ledger();
-        const clients = ["n1", "n2", "n3"].map((name) => connect({ endpoints: cluster.endpoints(name) }));
-        const writers = clients.map((client, index) =>
-          startWriter(`client ${index}`, roundRobin(keysOf(index)), ledger, createClientWriter(client)),
-        );
-        const countWrites = () => writers.reduce((sum, writer) => sum + writer.acknowledged(), 0);
-        try {
-          await eventually("the first writes", () => countWrites() > 100 || undefined);
-          const ended = replaceAll(cluster);
-          const isChosen = () =>
-            cluster
-              .node("n3")
-              .logs()
-              .some((line) => line.includes("reconfig-adopt-joint"));
-          await eventually("the choice of the joint configuration", () => isChosen() || undefined);
-          await lose(cluster);
-          const isAborted = async () => {
-            const view = await fetchView(url);
-            return (view.epoch === epoch + 2 && !view.joint) || undefined;
-          };
-          await eventually("the abort", isAborted);
-          expect(await ended).toMatchObject({ kind: "refused", reason: "RECONFIG_ABORTED", outcome: "not-applied" });
-          const enough = countWrites() + 100;
-          await eventually("the next writes", () => countWrites() > enough || undefined);
-        } finally {
-          const reports = await Promise.all(writers.map((writer) => writer.stop()));
-          const longestMs = Math.max(...reports.map(({ longestPauseMs }) => longestPauseMs));
-          console.log(`${how}: the longest pause of ${reports.length} writers was ${Math.round(longestMs)} ms`);
-          expect(longestMs).toBeLessThan(RECONFIG_TIMEOUT_MS + 1_000);
-          expect(longestMs).toBeGreaterThan(RECONFIG_TIMEOUT_MS / 2);
-          expect(reports.flatMap(({ notApplied, unknown }) => [...notApplied, ...unknown])).toEqual([]);
-        }
-        expect((await fetchView(url)).members).toEqual(["n1", "n2", "n3"]);
-        for (const client of clients)
-          expect(await readBack(createClientReader(client), ledger, ledger.keys())).toEqual([]);
-        if (how === "silent") await retryChange(cluster);
-        for (const client of clients) client.close();
-      });
-    },
-  );
+    const ended = replaceAll();
+    await failpoint.whileBlocked("n3", () => joining.forEach((node) => node.pause()));
+    expect(await ended).toMatchObject({ kind: "refused", reason: "RECONFIG_ABORTED", outcome: "not-applied" });
+    await eventually(async () =>
+      expect(await fetchView(urlOf("n1"))).toMatchObject({ members, epoch: epoch + 2, joint: false }),
+    );
+    await waitForWrites(writers);
+    const reports = await Promise.all(writers.map((writer) => writer.stop()));
+    expect(reports.flatMap(({ notApplied, unknown }) => [...notApplied, ...unknown])).toEqual([]);
+    expect(await readBackThrough(members.map(urlOf), ledger)).toEqual([]);
+
+    // Once the joining nodes have learned of the abort, the same change succeeds.
+    for (const node of joining) node.resume();
+    for (const { name } of joining) {
+      await eventually(`${name} to become blank`, async () => (await fetchView(urlOf(name))).stage === "blank");
+    }
+    expect(await replaceAll()).toMatchObject({ kind: "answered" });
+  });
 });
-
-/** Starts the members n1, n2 and n3, and their replacements n4, n5 and n6. n3 sleeps at the failpoint. */
-async function startNodes(cluster: Cluster): Promise<void> {
-  await Promise.all([
-    cluster.form({ name: "n1" }, { name: "n2" }, { name: "n3", env: FAILPOINT }),
-    ...["n4", "n5", "n6"].map((name) => cluster.start(name, ["--standby"])),
-  ]);
-}
-
-function joiningNodes(cluster: Cluster): ReturnType<Cluster["node"]>[] {
-  return ["n4", "n5", "n6"].map((name) => cluster.node(name));
-}
-
-/** Requests from n3 that the joining nodes replace all members. */
-async function replaceAll(cluster: Cluster): Promise<unknown> {
-  const node = connectRawNode(cluster.node("n3").info.grpcUrl);
-  try {
-    const members = joiningNodes(cluster).map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
-    return await node.stream(services.Cluster.Reconfigure, { members }, () => undefined);
-  } finally {
-    node.close();
-  }
-}
-
-/**
- * Resumes the joining nodes, waits until they learn of the abort and become blank, and expects the same change to
- * succeed.
- */
-async function retryChange(cluster: Cluster): Promise<void> {
-  for (const node of joiningNodes(cluster)) node.resume();
-  for (const { info } of joiningNodes(cluster)) {
-    const isBlank = async () => (await fetchView(info.grpcUrl)).stage === "blank" || undefined;
-    await eventually("a blank newcomer", isBlank);
-  }
-  expect(await replaceAll(cluster)).toMatchObject({ kind: "answered" });
-}
-
-function keysOf(writer: number): readonly string[] {
-  return Array.from({ length: 10 }, (_, index) => `writer/${writer}/${index}`);
-}

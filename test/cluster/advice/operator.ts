@@ -1,5 +1,5 @@
 import { eventually } from "@quorate/harness/wait";
-import { type Host, type Site, withinMs } from "./site.ts";
+import type { Host, Site } from "./site.ts";
 
 interface Finding {
   readonly urgency: string;

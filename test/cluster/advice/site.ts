@@ -6,16 +6,13 @@ import { join } from "node:path";
 import type { Client } from "@quorate/client";
 import type { Cluster, NodeProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { withClient } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** What can happen to a host. `dead` is permanent. A `reimaged` host restarts its node on an empty directory. */
 export const faults = ["dead", "full", "rolled back", "reimaged"] as const;
 export type Fault = (typeof faults)[number];
-
-/** The timeout of every wait. */
-export const withinMs = 60_000;
 
 /** A machine that runs one node. Its name gives its role: n for a voter, w for a witness, s for a standby. */
 export interface Host {
@@ -35,7 +32,10 @@ export class Site {
   readonly hosts = new Map<string, Host>();
   readonly #cluster: Cluster;
   readonly #mounts: string[] = [];
+  readonly #canMount = canMount();
   #disks = 0;
+  /** Counts the scenarios that have used this site, so that each has its own files and keys. */
+  round = 0;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -52,22 +52,19 @@ export class Site {
   }
 
   file(name: string): string {
-    return join(this.#cluster.directory, name);
+    return join(this.#cluster.directory, `${this.round}-${name}`);
   }
 
-  /**
-   * Gives the named host an empty disk, and a new address unless `url` is set. Only a disk created with `isSmall` can
-   * be filled.
-   */
-  async provision(name: string, { url, isSmall = false }: { url?: string; isSmall?: boolean } = {}): Promise<Host> {
+  /** Gives the named host a new address and an empty disk. With the right to mount, the disk is small enough to fill. */
+  async provision(name: string): Promise<Host> {
     const disk = this.file(`disk-${this.#disks++}`);
     mkdirSync(disk);
-    if (isSmall) {
+    if (this.#canMount) {
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=32m", "tmpfs", disk]);
       this.#mounts.push(disk);
     }
-    const address = url ?? `http://127.0.0.1:${await freePort()}`;
-    const host = { name, url: address, disk, directory: join(disk, "data"), flags: [], fault: undefined };
+    const url = `http://127.0.0.1:${await freePort()}`;
+    const host = { name, url, disk, directory: join(disk, "data"), flags: [], fault: undefined };
     this.hosts.set(name, host);
     return host;
   }
@@ -80,7 +77,7 @@ export class Site {
   }
 
   async start(host: Host, flags: readonly string[]): Promise<void> {
-    await withTimeout(`${host.name} to be ready`, withinMs, this.spawn(host, flags).ready);
+    await withTimeout(`${host.name} to be ready`, hangMs, this.spawn(host, flags).ready);
   }
 
   /** The flags in the host's service configuration. */
@@ -158,12 +155,17 @@ export class Site {
   }
 
   withClient<Result>(endpoints: readonly string[], use: (client: Client) => Promise<Result>): Promise<Result> {
-    return withClient({ endpoints, timeoutMs: withinMs }, use);
+    return withClient({ endpoints, timeoutMs: hangMs }, use);
+  }
+
+  logs(): string {
+    return this.#cluster.logs();
   }
 
   async close(): Promise<void> {
     await Promise.all([...this.hosts.values()].map((host) => this.kill(host)));
     for (const disk of this.#mounts) execFileSync("umount", ["-l", disk]);
+    await this.#cluster.close();
   }
 }
 

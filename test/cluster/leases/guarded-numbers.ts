@@ -1,7 +1,8 @@
-import { type ChildProcess, fork } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Fence } from "@quorate/client";
+import { spawnProcess } from "@quorate/harness";
 import type { GuardResponse, GuardRequest, Values } from "./locker.ts";
 
 interface Guarded {
@@ -32,7 +33,10 @@ export class GuardedNumbers {
   /** Starts a process with this many clients. */
   start(endpoints: readonly string[], clients: number, names: number, ttlMs: number): ChildProcess {
     const args = [endpoints.join(), clients, names, ttlMs].map(String);
-    const child = fork(join(import.meta.dirname, "locker.ts"), args);
+    const script = join(import.meta.dirname, "locker.ts");
+    const { child } = spawnProcess(process.execPath, [...process.execArgv, script, ...args], {
+      stdio: ["ignore", "inherit", "inherit", "ipc"],
+    });
     this.#midUpdate.set(child, 0);
     child.on("message", (request: GuardRequest) => {
       this.#midUpdate.set(child, (this.#midUpdate.get(child) ?? 0) + (request.kind === "read" ? 1 : -1));

@@ -4,6 +4,7 @@ import { type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { createProject } from "../../released/support/release.ts";
 import { withCluster, withEmptyCluster } from "../support/cluster-fixture.ts";
@@ -12,7 +13,11 @@ const names = ["n1", "n2", "n3"];
 const flags = ["--machines", join(import.meta.dirname, "stock.ts")];
 
 function clientOf(cluster: Cluster, ...nodes: readonly string[]): Client {
-  const client = connect({ endpoints: nodes.map((name) => cluster.node(name).info.grpcUrl), discovery: false });
+  const client = connect({
+    endpoints: nodes.map((name) => cluster.node(name).info.grpcUrl),
+    discovery: false,
+    timeoutMs: hangMs,
+  });
   onTestFinished(() => client.close());
   return client;
 }

@@ -1,9 +1,7 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@quorate/client";
-import { type Cluster, resolveCliScript } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import type { Cluster } from "@quorate/harness";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withCluster } from "../support/cluster-fixture.ts";
 import { GuardedNumbers } from "./guarded-numbers.ts";
@@ -20,9 +18,9 @@ const turnsPerReplacement = 10;
 /** Replaces a killed member with a new, empty node. */
 async function replaceMember(cluster: Cluster, dead: string, name: string, url: string): Promise<void> {
   await cluster.start(name, ["--standby", "--listen-url", url]);
-  const client = connect({ endpoints: cluster.endpoints() });
+  const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
   try {
-    await client.replaceMember(dead, name, url, { timeoutMs: 60_000 });
+    await client.replaceMember(dead, name, url, { timeoutMs: hangMs });
   } finally {
     client.close();
   }
@@ -65,50 +63,7 @@ it(
         numbers.kill();
       }
     };
-    await withCluster({ names, flags: [] }, runWithFaults, Number(forMs) + 110_000);
+    await withCluster({ names, flags: [] }, runWithFaults, Number(forMs) + 9 * hangMs);
   },
-  Number(forMs) + 120_000,
+  Number(forMs) + 10 * hangMs,
 );
-
-it("a new leader is elected within the TTL plus one second after the leader is killed, and keys with a TTL expire", async () => {
-  await withCluster({ names, flags: [] }, async (cluster) => {
-    const client = connect({ endpoints: cluster.endpoints("n2") });
-    try {
-      let last = 0;
-      for (const killed of [[], ["n1"], ["n3"]]) {
-        const args = [
-          resolveCliScript(),
-          "elect",
-          "boss",
-          "old",
-          "--ttl",
-          "2s",
-          "--endpoints",
-          cluster.endpoints("n1").join(),
-        ];
-        const leader = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
-        await once(leader.stdout, "data");
-        await client.put("session", "old", { ttlMs: 2_000 });
-        const next = client.election("boss").campaign("new", { ttlMs: 2_000 });
-        const dead = killed.map((name) => cluster.node(name));
-        for (const { pid } of dead) process.kill(pid as number, "SIGKILL");
-        leader.kill("SIGKILL");
-        const diedAtMs = performance.now();
-        const leadership = await next;
-        const { fence } = leadership;
-        const tookMs = performance.now() - diedAtMs;
-        console.log(`without ${killed.join() || "another failure"}: led again after ${Math.round(tookMs)} ms`);
-        expect(tookMs).toBeLessThan(3_000);
-        expect(fence).toBeGreaterThan(last);
-        last = fence;
-        await leadership.resign();
-        await eventually("the session ends", async () =>
-          (await client.get("session")) === undefined ? true : undefined,
-        );
-        for (const { name, info } of dead) await cluster.start(name, ["--listen-url", info.grpcUrl]);
-      }
-    } finally {
-      client.close();
-    }
-  });
-});

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withCluster } from "../support/cluster-fixture.ts";
 import { donutMachine, todos, todosMachine } from "./borrowed.ts";
@@ -8,7 +8,7 @@ import { donutMachine, todos, todosMachine } from "./borrowed.ts";
 it("XState machines and Redux reducers run on three nodes, survive kill -9, and fire their delayed transitions", async () => {
   const names = ["n1", "n2", "n3"];
   await withCluster({ names, flags: ["--machines", join(import.meta.dirname, "borrowed.ts")] }, async (cluster) => {
-    const client = connect({ endpoints: cluster.endpoints("n1") });
+    const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: hangMs });
     const made = client.machine(donutMachine, "d1");
     const list = client.machine(todosMachine, "mine");
     await list.execute("dispatch", todos.actions.todoAdded({ id: 1, text: "fry donuts" }));

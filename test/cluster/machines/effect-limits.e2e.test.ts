@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { EffectContext } from "@quorate/machine";
 import { expect, it, onTestFinished } from "vitest";
 import { addAdministrator, withCluster } from "../support/cluster-fixture.ts";
@@ -19,7 +19,7 @@ it("limits hold with TLS, authentication and a standby, while a node and a worke
         tls: cluster.tls,
         discovery: false,
         token,
-        timeoutMs: 30_000,
+        timeoutMs: hangMs,
       });
       onTestFinished(() => client.close());
       return client;

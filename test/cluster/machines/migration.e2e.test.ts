@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "../support/cluster-fixture.ts";
 
@@ -29,7 +30,7 @@ it("R30: a new version of a machine is rolled out node by node without losing st
     const names = ["n1", "n2", "n3"];
     await cluster.form(...names.map((name) => ({ name, flags: ["--machines", files[0] ?? ""] })));
     const urls = new Map(names.map((name) => [name, cluster.node(name).info.grpcUrl]));
-    const client = connect({ endpoints: [...urls.values()] });
+    const client = connect({ endpoints: [...urls.values()], timeoutMs: hangMs });
     const add = (id: string) => client.machine("sum", id).execute("add");
     const idle = await add("idle");
     expect(idle.output).toBe(1);

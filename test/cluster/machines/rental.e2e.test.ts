@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { connect } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { EffectContext } from "@quorate/machine";
 import { expect, it } from "vitest";
 import { withCluster } from "../support/cluster-fixture.ts";
@@ -9,8 +9,8 @@ import { charges, journal, rentalMachine } from "./rental.ts";
 it("a worker runs an XState machine's promises and actions while a node and another worker are lost", async () => {
   const names = ["n1", "n2", "n3"];
   await withCluster({ names, flags: ["--machines", join(import.meta.dirname, "rental.ts")] }, async (cluster) => {
-    const client = connect({ endpoints: cluster.endpoints("n2") });
-    const doomed = connect({ endpoints: cluster.endpoints("n2") });
+    const client = connect({ endpoints: cluster.endpoints("n2"), timeoutMs: hangMs });
+    const doomed = connect({ endpoints: cluster.endpoints("n2"), timeoutMs: hangMs });
     try {
       const rentalOf = (rider: string) => client.machine(rentalMachine, rider);
       const riders = ["ada", "broke", "guest"];

@@ -2,81 +2,88 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type QuorateError, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
-import { withCluster } from "../support/cluster-fixture.ts";
+import { longTimeoutFlags } from "../support/flags.ts";
+import { shareCluster } from "../support/shared-cluster.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const MACHINE = fileURLToPath(new URL("./runaway.ts", import.meta.url));
 /** Starting another runner process can be slow on a busy machine. */
-const FLAGS = ["--machines", MACHINE, "--request-timeout", "60s"];
+const FLAGS = ["--machines", MACHINE, ...longTimeoutFlags];
 /** The transitions that loop forever, exhaust memory, or block before anything is sent. */
 const ENDLESS = ["loop", "buffers", "schemaBlocks"];
 const OTHERS = ["arrays", "promises", "exit", "kill", "timer", "mistake", "schemaLoops"];
 
+const getCluster = shareCluster({ names: NODES, flags: FLAGS });
+
 describe("isolation of state machine code (R30)", () => {
-  it("keeps other requests working when transitions that loop, exhaust memory or block run on all nodes concurrently", async () => {
-    await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
-      const stopBackgroundLoad = startBackgroundLoad(cluster);
-      const responses = await Promise.all(
-        // Send the requests over both HTTP and a client's stream.
-        [execute, executeByClient, execute].flatMap((edge, index) => {
-          const name = NODES[index] ?? "";
-          return ENDLESS.map((transitionName) => edge(cluster, name, `${name}-${transitionName}`, transitionName));
-        }),
-      );
-      expect(responses).toMatchObject(NODES.flatMap(() => ENDLESS.map(transitionFailure)));
-      // A request queued behind an endless transition waits until that transition times out.
-      expect(await stopBackgroundLoad()).toEqual([]);
-      for (const name of NODES) {
-        await eventually(async () =>
-          expect(await loggedTransitions(cluster, name).toSorted()).toEqual(ENDLESS.toSorted()),
-        );
-      }
-      expect(await execute(cluster, "n1", "n2-loop", "add")).toMatchObject({ output: 1, version: 1 });
+  it("passes a transition's rejection code, details and message to the client unchanged", async () => {
+    const cluster = getCluster();
+    const client = connect({ endpoints: [cluster.node("n1").info.grpcUrl], timeoutMs: hangMs });
+    const refusal = { code: "FULL", details: { count: 0 } };
+    await expect(client.machine("runaway", "a").execute("refuse")).rejects.toMatchObject({
+      reason: "REJECTED_BY_TRANSITION",
+      message: "no seat is left",
+      refusal,
     });
+    client.close();
+    const response = await execute(cluster, "n1", "a", "refuse");
+    expect(response).toMatchObject({ status: 422, detail: "no seat is left", refusal });
+    expect(loggedTransitions(cluster, "n1")).toEqual([]);
   });
 
   it("fails a misbehaving transition with an error that names it, and logs it only once", async () => {
-    await withCluster({ names: ["n1"], flags: FLAGS }, async (cluster) => {
-      for (const transitionName of OTHERS) {
-        for (const id of ["a", "a"])
-          expect(await execute(cluster, "n1", id, transitionName)).toMatchObject(transitionFailure(transitionName));
-      }
-      await eventually(() => expect(loggedTransitions(cluster, "n1")).toEqual(OTHERS));
-      expect(await execute(cluster, "n1", "a", "add")).toMatchObject({ output: 1, version: 1 });
-    });
+    const cluster = getCluster();
+    for (const transitionName of OTHERS) {
+      for (const id of ["a", "a"])
+        expect(await execute(cluster, "n1", id, transitionName)).toMatchObject(transitionFailure(transitionName));
+    }
+    await eventually(() => expect(loggedTransitions(cluster, "n1")).toEqual(OTHERS));
+    expect(await execute(cluster, "n1", "a", "add")).toMatchObject({ output: 1, version: 1 });
+  });
+
+  it("keeps other requests working when transitions that loop, exhaust memory or block run on all nodes concurrently", async () => {
+    const cluster = getCluster();
+    const stopBackgroundLoad = startBackgroundLoad(cluster);
+    const responses = await Promise.all(
+      // Send the requests over both HTTP and a client's stream.
+      [execute, executeByClient, execute].flatMap((edge, index) => {
+        const name = NODES[index] ?? "";
+        return ENDLESS.map((transitionName) => edge(cluster, name, `${name}-${transitionName}`, transitionName));
+      }),
+    );
+    expect(responses).toMatchObject(NODES.flatMap(() => ENDLESS.map(transitionFailure)));
+    // A request queued behind an endless transition waits until that transition times out.
+    expect(await stopBackgroundLoad()).toEqual([]);
+    for (const name of NODES) {
+      await eventually(() =>
+        expect(
+          loggedTransitions(cluster, name)
+            .filter((each) => !OTHERS.includes(each))
+            .toSorted(),
+        ).toEqual(ENDLESS.toSorted()),
+      );
+    }
+    expect(await execute(cluster, "n1", "n2-loop", "add")).toMatchObject({ output: 1, version: 1 });
   });
 
   it("lets a node stop during an endless transition, and ends the runner processes of a killed node", async () => {
-    await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
-      const [stopped, killed] = [cluster.node("n1"), cluster.node("n2")];
-      const helpers = [stopped, killed].flatMap(({ pid }) => childPids(pid));
-      expect(helpers).toHaveLength(4);
-      const endless = Promise.allSettled(["n1", "n2"].map((name) => execute(cluster, name, name, "loop")));
-      const [{ code }] = await Promise.all([stopped.stop(), killed.kill()]);
-      expect(code).toBe(0);
-      await eventually("the end of all that they started", () =>
-        helpers.every((pid) => !isRunning(pid)) ? true : undefined,
-      );
-      await endless;
+    const cluster = getCluster();
+    const [stopped, killed] = [cluster.node("n1"), cluster.node("n2")];
+    // A node replaces the runner processes that earlier tests have ended.
+    const helpers = await eventually(() => {
+      const pids = [stopped, killed].flatMap(({ pid }) => childPids(pid));
+      expect(pids).toHaveLength(4);
+      return pids;
     });
-  });
-
-  it("passes a transition's rejection code, details and message to the client unchanged", async () => {
-    await withCluster({ names: ["n1"], flags: FLAGS }, async (cluster) => {
-      const client = connect({ endpoints: [cluster.node("n1").info.grpcUrl] });
-      const refusal = { code: "FULL", details: { count: 0 } };
-      await expect(client.machine("runaway", "a").execute("refuse")).rejects.toMatchObject({
-        reason: "REJECTED_BY_TRANSITION",
-        message: "no seat is left",
-        refusal,
-      });
-      client.close();
-      const response = await execute(cluster, "n1", "a", "refuse");
-      expect(response).toMatchObject({ status: 422, detail: "no seat is left", refusal });
-      expect(loggedTransitions(cluster, "n1")).toEqual([]);
-    });
+    const endless = Promise.allSettled(["n1", "n2"].map((name) => execute(cluster, name, name, "loop")));
+    const [{ code }] = await Promise.all([stopped.stop(), killed.kill()]);
+    expect(code).toBe(0);
+    await eventually("the end of all that they started", () =>
+      helpers.every((pid) => !isRunning(pid)) ? true : undefined,
+    );
+    await endless;
   });
 });
 
@@ -94,7 +101,7 @@ async function execute(cluster: Cluster, name: string, id: string, transition: s
 }
 
 async function executeByClient(cluster: Cluster, name: string, id: string, transition: string): Promise<unknown> {
-  const client = connect({ endpoints: [cluster.node(name).info.grpcUrl], timeoutMs: 60_000 });
+  const client = connect({ endpoints: [cluster.node(name).info.grpcUrl], timeoutMs: hangMs });
   const input = transition.startsWith("schema") ? 1 : undefined;
   const response = await client
     .machine("runaway", id)
@@ -121,7 +128,7 @@ function startBackgroundLoad(cluster: Cluster): () => Promise<readonly string[]>
   let isOver = false;
   const failures: string[] = [];
   const users = NODES.map(async (name) => {
-    const client = connect({ endpoints: [cluster.node(name).info.grpcUrl], timeoutMs: 60_000 });
+    const client = connect({ endpoints: [cluster.node(name).info.grpcUrl], timeoutMs: hangMs });
     const repeat = async (act: () => Promise<unknown>): Promise<void> => {
       while (!isOver) {
         await act().catch((error: unknown) => failures.push(String(error)));

@@ -1,11 +1,10 @@
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { AnyMachine, EffectContext } from "@quorate/machine";
 import { expect, it } from "vitest";
 import * as first from "../../../examples/shop/src/shop.ts";
-import { quorate } from "../support/cli.ts";
 import { withEmptyCluster } from "../support/cluster-fixture.ts";
 import * as second from "./shop-2.ts";
 
@@ -59,7 +58,7 @@ class Shop {
   /** Waits until more orders have been paid and mailed. */
   async waitForProgress(): Promise<void> {
     const goal = this.mailed.size + 10;
-    await eventually("ten more orders", () => this.#errors.length > 0 || this.mailed.size >= goal || undefined);
+    await eventually("ten more orders", () => this.#errors.length > 0 || this.mailed.size >= goal);
     expect(this.#errors, String(this.#errors[0])).toEqual([]);
   }
 
@@ -68,9 +67,9 @@ class Shop {
   }
 
   async waitUntilFinished(): Promise<void> {
-    await eventually("the last purchases", () => this.#running === 0 || undefined);
+    await eventually("the last purchases", () => this.#running === 0);
     expect(this.#errors, String(this.#errors[0])).toEqual([]);
-    await eventually("the last mail", () => this.mailed.size === this.placed.size || undefined);
+    await eventually("the last mail", () => this.mailed.size === this.placed.size);
   }
 
   async #purchase(): Promise<void> {
@@ -79,27 +78,22 @@ class Shop {
     this.placed.set(id, sku);
     const order = this.#client.machine(first.order, id);
     await order.execute("place", { sku, count: 1, email: "buyer@example.com" });
-    await eventually(`order ${id} to open`, async () => (await order.get()).state.status === "open" || undefined);
+    await eventually(`order ${id} to open`, async () => (await order.get()).state.status === "open");
     await order.execute("pay", { card: "4242" });
     // The shop limits its charges, so buyers that never wait would build an unbounded backlog.
-    await eventually("a shorter backlog", () => this.placed.size - this.charges.size < 100 || undefined);
+    await eventually("a shorter backlog", () => this.placed.size - this.charges.size < 100);
   }
 }
 
-it("the shop loses no order while a member is added and a new version is rolled out under load", {
-  timeout: 240_000,
-}, async () => {
+it("the shop loses no order while a member is added and a new version is rolled out under load", async () => {
   const rollOut = async (cluster: Cluster): Promise<void> => {
     await cluster.form(...["n1", "n2", "n3"].map((name) => ({ name, flags: oldCode })));
-    const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 60_000 });
+    const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: hangMs });
     const shop = new Shop(client);
     const upgrade = async (name: string): Promise<void> => {
       const { grpcUrl } = cluster.node(name).info;
       await cluster.node(name).stop();
       await cluster.start(name, [...newCode, "--listen-url", grpcUrl]);
-      // A node listens before it has reconnected and caught up. Stopping the next one then would lose the quorum.
-      const health = ["endpoint", "health", "--endpoints", grpcUrl];
-      await eventually(`${name} to be healthy`, async () => (await quorate(health)).code === 0 || undefined);
     };
     try {
       await client.machine(first.article, "tea").execute("supply", { count: stock, priceCents: 450 });
@@ -112,7 +106,7 @@ it("the shop loses no order while a member is added and a new version is rolled 
       await shop.waitForProgress();
 
       await upgrade("n1");
-      const upgraded = connect({ endpoints: [cluster.node("n1").info.grpcUrl], discovery: false, timeoutMs: 60_000 });
+      const upgraded = connect({ endpoints: [cluster.node("n1").info.grpcUrl], discovery: false, timeoutMs: hangMs });
       const coffee = { count: stock, priceCents: 900, currency: "EUR" };
       await upgraded
         .machine(second.article, "coffee")

@@ -1,6 +1,6 @@
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
 import { type Cluster, type ClusterOptions, createCluster, startCluster } from "@quorate/harness";
-import { withTimeout } from "@quorate/harness/wait";
+import { hangMs, withTimeout } from "@quorate/harness/wait";
 
 /** Runs a test body with a running cluster and closes it afterwards. If the body fails, prints the nodes' logs. */
 export async function withCluster(
@@ -52,7 +52,7 @@ export async function withClient<Result>(
 }
 
 /** Shorter than the test runner's timeout, which would leave the nodes running. */
-const BODY_MS = 110_000;
+const BODY_MS = 8 * hangMs;
 
 async function runAndClose(
   cluster: Cluster,

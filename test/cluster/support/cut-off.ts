@@ -1,8 +1,8 @@
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type NodeProcess, spawnNode } from "@quorate/harness";
+import { type NodeProcess, spawnNode, spawnProcess } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { type RawNode, connectRawNode } from "./raw.ts";
@@ -62,8 +62,7 @@ async function measureTimeToResponse({ node }: TestNode): Promise<number> {
  * prefix that enters it.
  */
 async function createSecondNamespace(): Promise<readonly string[]> {
-  const { pid } = spawn("unshare", ["-n", "sleep", "infinity"], { stdio: "ignore" });
-  others.add(pid ?? 0);
+  const { pid } = spawnProcess("unshare", ["-n", "sleep", "infinity"]);
   const own = execFileSync("readlink", ["/proc/self/ns/net"]).toString();
   await eventually("the other network", () => {
     return execFileSync("readlink", [`/proc/${pid}/ns/net`]).toString() !== own || undefined;
@@ -137,8 +136,6 @@ function startReaders(parties: readonly TestNode[]): () => Promise<unknown> {
   };
 }
 
-const others = new Set<number>();
-
 async function main(cases: readonly string[]): Promise<void> {
   const enter = await createSecondNamespace();
   const [one, two] = [createNode("n1", "10.0.0.1", "10.0.1.1", []), createNode("n2", "10.0.0.2", "10.0.1.2", enter)];
@@ -168,7 +165,6 @@ async function main(cases: readonly string[]): Promise<void> {
     }
   } finally {
     await Promise.all([first.kill(), second?.kill()]);
-    for (const pid of others) process.kill(pid);
     rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
+import { eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
-import type { RawNode } from "./raw.ts";
+import { type RawNode, connectRawNode } from "./raw.ts";
 
 /** The outcome of one write. */
 export type WriteResult =
@@ -205,6 +206,33 @@ export async function readBack(read: Read, ledger: Ledger, keys: Iterable<string
     if (problem !== undefined) problems.push(problem);
   });
   return problems;
+}
+
+/** Reads back every key through each node. It uses plain gRPC, so that no request fails over to another node. */
+export async function readBackThrough(urls: readonly string[], ledger: Ledger): Promise<readonly string[]> {
+  const problems: string[] = [];
+  for (const node of urls.map(connectRawNode)) {
+    problems.push(...(await readBack(createGrpcReader(node), ledger, ledger.keys()).finally(() => node.close())));
+  }
+  return problems;
+}
+
+/** Writes `count` keys, each with its own name as the value. */
+export async function seedKeys(client: Client, count: number): Promise<Ledger> {
+  const ledger = new Ledger();
+  await mapConcurrently(Array(count).keys(), count, async (index) => {
+    const key = `key/${index}`;
+    await client.put(key, key);
+    ledger.acknowledge(key, key);
+  });
+  return ledger;
+}
+
+/** Waits until each writer has completed 30 more writes. */
+export async function waitForWrites(writers: readonly Writer[]): Promise<void> {
+  for (const [writer, enough] of writers.map((each) => [each, each.acknowledged() + 30] as const)) {
+    await eventually("the next writes", () => writer.acknowledged() >= enough);
+  }
 }
 
 const READERS = 256;

@@ -1,4 +1,5 @@
 import { Client, credentials, Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import { hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 
 /** How a plain gRPC call ended. */
@@ -33,7 +34,7 @@ export interface RawNode {
 }
 
 /** Longer than the node's own timeout, so that the node is the one to end an operation. */
-const CALL_MS = 20_000;
+const CALL_MS = 2 * hangMs;
 
 /** Creates a gRPC client with its own connection and no limit on the size of requests. */
 export function createGrpcClient(url: string): Client {

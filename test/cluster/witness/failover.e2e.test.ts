@@ -50,7 +50,7 @@ class Probe {
   /** Resolves once more writes are acknowledged, at least one of which began after this call. */
   async waitForWrites(): Promise<void> {
     const wanted = this.writes + 2;
-    await eventually("a write", () => this.writes >= wanted || undefined);
+    await eventually("a write", () => this.writes >= wanted);
   }
 
   async stop(): Promise<void> {

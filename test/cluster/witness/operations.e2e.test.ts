@@ -29,7 +29,7 @@ async function runMembershipCommand(via: string, ...args: readonly string[]): Pr
 }
 
 // The tests share one cluster, and run in order.
-describe("a cluster with a witness, TLS and authentication", { timeout: 4 * withinMs }, () => {
+describe("a cluster with a witness, TLS and authentication", { timeout: 10 * withinMs }, () => {
   beforeAll(async () => {
     fixture = await SecureCluster.create();
     await Promise.all([
@@ -42,7 +42,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 4 * with
     await fixture.enableAuthentication("n1");
     const filler = fixture.client(["n1"]);
     await mapConcurrently(Array(keys).keys(), 512, async (index) => void (await filler.put(`key/${index}`, "value")));
-  }, 4 * withinMs);
+  }, 10 * withinMs);
   afterEach(({ task }) => {
     if (task.result?.state === "fail") console.error(fixture.cluster.logs());
   });

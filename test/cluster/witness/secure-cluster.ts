@@ -5,14 +5,14 @@ import { machineFiles } from "@quorate/demo";
 import { type Cluster, type NodeProcess, createCluster } from "@quorate/harness";
 import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
-import { withTimeout, eventually } from "@quorate/harness/wait";
+import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { reminderFile } from "../../chaos/load/services.ts";
 import { type Random, readSeed, createSeededRandom } from "../../chaos/random.ts";
 import { addAdministrator } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** The timeout of every wait. It grows with the number of keys, because a returning voter copies all of them. */
-export const withinMs: number = 60_000 + Number(process.env["WITNESS_KEYS"] ?? 0);
+export const withinMs: number = hangMs + Number(process.env["WITNESS_KEYS"] ?? 0);
 
 /** A cluster of real node processes with TLS and authentication. */
 export class SecureCluster {
@@ -136,12 +136,15 @@ export class SecureCluster {
     const wanted = formatRoles(Object.entries(roles));
     for (const name of via) {
       const client = this.client([name], { timeoutMs: 5_000 });
-      await eventually(`the roles ${wanted} at ${name}`, async () => {
-        const { members, joint } = await client.members();
-        const found = formatRoles(members.map((member) => [member.name, member.role]));
-        if (joint || found !== wanted) throw new Error(`it lists ${found}${joint ? ", during a change" : ""}`);
-        return true;
-      });
+      const endMs = performance.now() + withinMs;
+      const wait = (): Promise<unknown> =>
+        eventually(`the roles ${wanted} at ${name}`, async () => {
+          const { members, joint } = await client.members();
+          const found = formatRoles(members.map((member) => [member.name, member.role]));
+          if (joint || found !== wanted) throw new Error(`it lists ${found}${joint ? ", during a change" : ""}`);
+          return true;
+        }).catch((error: unknown) => (performance.now() < endMs - hangMs ? wait() : Promise.reject(error)));
+      await wait();
       client.close();
     }
   }

@@ -2,7 +2,7 @@ import { eventually } from "@quorate/harness/wait";
 import { Bank } from "../../chaos/load/bank.ts";
 import { Load } from "../../chaos/load/load.ts";
 import { ServiceLoad } from "../../chaos/load/services.ts";
-import { type SecureCluster, withinMs } from "./secure-cluster.ts";
+import type { SecureCluster } from "./secure-cluster.ts";
 
 /** Running clients of every service. */
 export interface Workload {

@@ -1,10 +1,10 @@
 import type { Client } from "@quorate/client";
+import { createCluster } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
-import { expect, it } from "vitest";
+import { expect, it, afterAll, onTestFailed } from "vitest";
 import { readSeed, createSeededRandom } from "../../chaos/random.ts";
-import { withEmptyCluster } from "../support/cluster-fixture.ts";
 import { Operator } from "./operator.ts";
-import { type Fault, Site, canMount, faults, withinMs } from "./site.ts";
+import { type Fault, Site, canMount, faults } from "./site.ts";
 
 // Breaks one or two hosts, follows the advice, and expects a healthy cluster with all data.
 // All single faults run, and a sample of the pairs that SEED selects. ADVICE_PAIRS=all runs every pair.
@@ -24,7 +24,7 @@ interface State {
   readonly broken: Readonly<Record<string, Fault>>;
 }
 
-const degraded: Layout = {
+export const degraded: Layout = {
   title: "n2 suspended",
   members: ["n1", "n2", "w1"],
   suspended: "n2",
@@ -36,31 +36,30 @@ const degraded: Layout = {
   ],
 };
 
-const layouts: readonly Layout[] = [
-  {
-    title: "three voters",
-    members: ["n1", "n2", "n3"],
-    singles: ["n1", "s1"],
-    pairs: [
-      ["n1", "n2"],
-      ["n1", "s1"],
-    ],
-  },
-  {
-    title: "two voters and a witness",
-    members: ["n1", "n2", "w1"],
-    singles: ["n1", "w1"],
-    pairs: [
-      ["n1", "n2"],
-      ["n1", "w1"],
-    ],
-  },
-  degraded,
-];
+export const threeVoters: Layout = {
+  title: "three voters",
+  members: ["n1", "n2", "n3"],
+  singles: ["n1", "s1"],
+  pairs: [
+    ["n1", "n2"],
+    ["n1", "s1"],
+  ],
+};
 
+export const withWitness: Layout = {
+  title: "two voters and a witness",
+  members: ["n1", "n2", "w1"],
+  singles: ["n1", "w1"],
+  pairs: [
+    ["n1", "n2"],
+    ["n1", "w1"],
+  ],
+};
+
+const layouts = [threeVoters, withWitness, degraded];
 const sampledPairs = 4;
 
-function createScenario(layout: Layout, broken: State["broken"]): State {
+export function createScenario(layout: Layout, broken: State["broken"]): State {
   const described = Object.entries(broken).map((entry) => entry.join(" "));
   return { title: `${layout.title}: ${described.join(", ")}`, layout, broken };
 }
@@ -81,42 +80,45 @@ const sample = createSeededRandom(readSeed(process.env["SEED"])).shuffled(pairs)
 const mayMount = canMount();
 const states = [...singles, ...(process.env["ADVICE_PAIRS"] === "all" ? pairs : sample)];
 
-it.concurrent.for(states.map((state) => [state.title, state] as const))(
-  "following doctor's advice repairs %s",
-  async ([, state], { skip }) => {
-    skip(!mayMount && Object.values(state.broken).includes("full"), "filling a disk needs the right to mount");
-    await withSite((site) => breakAndRepair(site, state));
-  },
-);
+/** A scenario that passes leaves a healthy cluster, which the next one uses if it needs the same hosts. */
+let shared: Site | undefined;
 
-it.concurrent("the commands that a failed backup prints recover the data of the only remaining voter", async () => {
-  await withSite(async (site) => {
-    await prepareCluster(site, createScenario(degraded, {}));
-    await site.injectFaults({ n2: "dead", w1: "dead" });
-    const { code, stderr } = await site.cli(["backup", "save", site.file("never.backup"), "--timeout", "2s"]);
-    expect([code, stderr]).toEqual([7, expect.stringMatching(/`quorate export FILE`.*`quorate rescue DIR /)]);
-    expect((await site.cli(["export", "--prefix", "late/"])).stdout.trim().split("\n")).toHaveLength(keysEach);
-    const operator = new Operator(site, "");
-    await operator.repair();
-    expect(operator.followed).toEqual([expect.stringContaining("quorate rescue")]);
-    await expectHealthy(site, ["early", "late"]);
-  });
-});
-
-function withSite(body: (site: Site) => Promise<void>): Promise<void> {
-  return withEmptyCluster({ flags: [] }, async (cluster) => {
-    const site = new Site(cluster);
-    try {
-      await body(site);
-    } finally {
-      await site.close();
-    }
-  });
+/** Defines a test for each scenario of a layout. */
+export function defineScenarios(layout: Layout): void {
+  afterAll(closeSite);
+  it.for(states.filter((state) => state.layout === layout).map((state) => [state.title, state] as const))(
+    "following doctor's advice repairs %s",
+    async ([, state], { skip }) => {
+      skip(!mayMount && Object.values(state.broken).includes("full"), "filling a disk needs the right to mount");
+      await breakAndRepair(state);
+    },
+  );
 }
 
-async function breakAndRepair(site: Site, state: State): Promise<void> {
+async function openSite(names: ReadonlySet<string>): Promise<Site> {
+  onTestFailed(async () => {
+    console.error(shared?.logs());
+    await closeSite();
+  });
+  if (shared === undefined || [...shared.hosts.keys()].join() !== [...names].join()) {
+    await closeSite();
+    shared = new Site(await createCluster({ flags: [] }));
+    for (const name of names) await shared.provision(name);
+    await shared.formCluster(["--form"]);
+  }
+  shared.round++;
+  for (const host of shared.hosts.values()) host.fault = undefined;
+  return shared;
+}
+
+async function closeSite(): Promise<void> {
+  await shared?.close();
+  shared = undefined;
+}
+
+async function breakAndRepair(state: State): Promise<void> {
   const { layout, broken } = state;
-  await prepareCluster(site, state);
+  const site = await prepareSite(state);
   await site.injectFaults(broken);
   // Restart the suspended voter if it is intact, because it can return as soon as it is running.
   if (layout.suspended !== undefined && !(layout.suspended in broken)) {
@@ -132,7 +134,7 @@ async function breakAndRepair(site: Site, state: State): Promise<void> {
 }
 
 const backupName = "early.backup";
-const keysEach = 20;
+export const keysEach = 20;
 
 function votersOf({ members, suspended }: Layout): readonly string[] {
   return members.filter((name) => name.startsWith("n") && name !== suspended);
@@ -143,17 +145,14 @@ function keepsData(name: string, { broken }: State): boolean {
 }
 
 /**
- * Forms the cluster and writes two groups of keys. The "early" keys are in every disk snapshot and in the backup. The
+ * Opens a cluster and writes two groups of keys. The "early" keys are in every disk snapshot and in the backup. The
  * "late" keys are only on the current voters.
  */
-async function prepareCluster(site: Site, state: State): Promise<void> {
+export async function prepareSite(state: State): Promise<Site> {
   const { layout, broken } = state;
-  for (const name of new Set([...layout.members, ...Object.keys(broken)])) {
-    await site.provision(name, { isSmall: broken[name] === "full" });
-  }
-  await site.formCluster(["--form"]);
+  const site = await openSite(new Set([...layout.members, ...Object.keys(broken)]));
   await site.withClient(site.urls.slice(0, 1), async (client) => {
-    await write(client, "early");
+    await write(site, client, "early");
     if (!votersOf(layout).some((name) => keepsData(name, state))) {
       expect(await site.cli(["backup", "save", site.file(backupName)])).toMatchObject({ code: 0 });
     }
@@ -162,7 +161,7 @@ async function prepareCluster(site: Site, state: State): Promise<void> {
       if (fault === "rolled back") await site.snapshotDisk(site.host(name));
     }
     if (layout.suspended !== undefined) await site.kill(site.host(layout.suspended));
-    await write(client, "late");
+    await write(site, client, "late");
     await waitUntilSettled(
       site,
       client,
@@ -170,6 +169,7 @@ async function prepareCluster(site: Site, state: State): Promise<void> {
       layout.suspended,
     );
   });
+  return site;
 }
 
 /** Waits until the members agree on the configuration, and every voter stores the same number of registers. */
@@ -189,23 +189,23 @@ async function waitUntilSettled(
   });
 }
 
-function keysOf(group: string): readonly string[] {
-  return Array.from({ length: keysEach }, (_, index) => `${group}/${index}`);
+function keysOf({ round }: Site, group: string): readonly string[] {
+  return Array.from({ length: keysEach }, (_, index) => `${group}/${round}/${index}`);
 }
 
-async function write(client: Client, group: string): Promise<void> {
+async function write(site: Site, client: Client, group: string): Promise<void> {
   // A failover can leave the outcome of a write unknown.
-  await Promise.all(keysOf(group).map((key) => eventually(`a write of ${key}`, () => client.put(key, key))));
+  await Promise.all(keysOf(site, group).map((key) => eventually(`a write of ${key}`, () => client.put(key, key))));
 }
 
-async function expectHealthy(site: Site, groups: readonly string[]): Promise<void> {
+export async function expectHealthy(site: Site, groups: readonly string[]): Promise<void> {
   await site.withClient(site.urls, async (client) => {
-    const keys = groups.flatMap(keysOf);
+    const keys = groups.flatMap((group) => keysOf(site, group));
     const values = await Promise.all(
       keys.map(async (key) => Buffer.from((await client.get(key))?.value ?? []).toString()),
     );
     expect(values).toEqual(keys);
-    await write(client, "after");
+    await write(site, client, "after");
     await eventually("fault tolerance", async () => {
       expect(await client.members()).toMatchObject({ failuresTolerated: 1 });
       return true;

@@ -1,0 +1,3 @@
+import { defineScenarios, threeVoters } from "./scenarios.ts";
+
+defineScenarios(threeVoters);

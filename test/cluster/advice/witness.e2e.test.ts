@@ -1,0 +1,3 @@
+import { defineScenarios, withWitness } from "./scenarios.ts";
+
+defineScenarios(withWitness);
