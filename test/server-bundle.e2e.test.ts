@@ -37,7 +37,7 @@ it("the bundled server shuts down gracefully on SIGTERM", () =>
 it("the bundled server survives an uncaught error in request handling (R28)", () =>
   withEmptyCluster({ flags: [] }, async (cluster) => {
     const node = await throwInNode(cluster, frameIn("createHttpServer"));
-    await eventually(async () => expect(await node.logs().join("\n")).toContain("the node keeps running"));
+    await eventually(() => expect(node.logs().join("\n")).toContain("the node keeps running"));
     expect(await node.stop()).toMatchObject({ code: 0 });
   }));
 
@@ -45,6 +45,6 @@ it("the bundled server exits after an uncaught error with consensus code on the 
   withEmptyCluster({ flags: [] }, async (cluster) => {
     const library = "send (/app/node_modules/@grpc/grpc-js/build/src/server-call.js:1:1)";
     const node = await throwInNode(cluster, library, frameIn("openReplica"));
-    await eventually(async () => expect(await node.logs().join("\n")).toContain("the node is exiting"));
+    await eventually(() => expect(node.logs().join("\n")).toContain("the node is exiting"));
     expect(await node.exited).toMatchObject({ code: 1 });
   }));
