@@ -86,7 +86,7 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   MEMBER_EXISTS: "choose another name, or use `quorate member replace`",
   MEMBER_NOT_FOUND: "run `quorate member list` to see the member names",
   MEMBER_UNREACHABLE:
-    "start the named node and check that the members can reach its URL; a new node needs --standby and an empty --data-dir",
+    "start the named node and check that the members can reach its URL; a new node needs --wait-to-join and an empty --data-dir",
   UNIMPLEMENTED: "this node runs an older release; upgrade it, or use another endpoint",
   MEMBER_OUTDATED: "upgrade the named nodes to the release that the others run, then retry",
   LAST_MEMBER: "a cluster must have at least one member; add another one first",
@@ -102,7 +102,7 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   NOSPACE: "delete keys or free up disk space on the members; writes then resume automatically",
   NOT_A_MEMBER: "use the endpoint of a current member; see `quorate member list`",
   STORE_MISMATCH:
-    "check the name and the URL; start a new member with that name, --standby and an empty --data-dir; " +
+    "check the name and the URL; start a new member with that name, --wait-to-join and an empty --data-dir; " +
     "replace a member that lost its data with `quorate member replace NAME NAME --peer-urls URL`",
   CORRUPT: "replace the corrupt member with `quorate member replace OLD NEW --peer-urls URL`",
 };

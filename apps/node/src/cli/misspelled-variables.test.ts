@@ -39,3 +39,9 @@ it("findMisspelledVariable ignores the variables of a Kubernetes service named q
     findMisspelledVariable({ QUORATE_DISCOVERY_PORT: "tcp://10.0.0.1:1", QUORATE_DISCOVERY_SERVICE_HOST: "10.0.0.1" }),
   ).toBeUndefined();
 });
+
+it("findMisspelledVariable accepts both names of --wait-to-join, and ignores QUORATE_WAIT", () => {
+  expect(
+    findMisspelledVariable({ QUORATE_WAIT_TO_JOIN: "1", QUORATE_STANDBY: "1", QUORATE_WAIT: "5" }),
+  ).toBeUndefined();
+});

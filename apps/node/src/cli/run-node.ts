@@ -79,7 +79,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
     setYoungGenerationGrowth(true);
     // The web UI is available before the node has joined a cluster.
     log.info({ url: `${node.httpUrl}/ui/` }, "serving the web UI");
-    const waitsForOthers = node.options.bootstrapMode.kind === "standby";
+    const waitsForOthers = node.options.bootstrapMode.kind === "wait-to-join";
     if (waitsForOthers) printReady(node, parts);
     // The listeners keep the process alive until the node stops.
     await runLifecycle(node, parts, log, () => {

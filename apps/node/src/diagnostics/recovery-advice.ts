@@ -48,7 +48,7 @@ export function memberRecoveryAdvice(
   }
   const full = condition.members.filter(({ storeId }) => condition.full.has(storeId));
   const first = full.length === 0 ? "" : `free up disk space on ${namesOf(full)}, then `;
-  const flags = role === "witness" ? "--standby --role witness" : "--standby";
+  const flags = role === "witness" ? "--wait-to-join --role witness" : "--wait-to-join";
   const start = `start a node with \`${flags}\` and an empty --data-dir`;
   if (!isEmpty) {
     return `${restart}; if its host or disk is lost, ${first}${start}, and run \`quorate member replace ${name} NEW --peer-urls URL\``;

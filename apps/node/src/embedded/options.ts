@@ -81,7 +81,7 @@ const flagByOption = {
   dir: "data-dir",
   peers: "initial-cluster",
   join: "join",
-  standby: "standby",
+  standby: "wait-to-join",
   role: "role",
   zone: "zone",
   neverPromote: "never-promote",

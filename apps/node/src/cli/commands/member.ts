@@ -73,7 +73,7 @@ function addCommand(shell: Shell): Command {
     "add",
     "add a member: check that it is ready, copy the data to it, then make it a voter; or add a witness",
     [
-      "start --name n4 --data-dir n4 --listen-url http://127.0.0.1:4274 --standby   # on the new host",
+      "start --name n4 --data-dir n4 --listen-url http://127.0.0.1:4274 --wait-to-join   # on the new host",
       "member add n4 --peer-urls http://127.0.0.1:4274",
       "member add n4 --peer-urls http://127.0.0.1:4274 --dry-run",
       "member add w1 --peer-urls http://127.0.0.1:4273 --role witness   # in a cluster of two voters",
@@ -81,7 +81,7 @@ function addCommand(shell: Shell): Command {
   );
   const named = command.argument(
     "<name>",
-    "the --name of the new node, which must be running with --standby or --role standby",
+    "the --name of the new node, which must be running with --wait-to-join or --role standby",
   );
   return addChangeFlags(addNewNodeOptions(named, "voter")).action(async (name: string, flags: PeerUrlFlags) => {
     const change = { subject: `member "${name}" at ${flags.peerUrls}`, done: `member ${name} added` };
@@ -121,7 +121,7 @@ function findStandby(name: string, { members, standbys = [] }: Members): Member 
   throw new CommandError(`standby "${name}" is not registered`, {
     ...details,
     reason: "MEMBER_NOT_FOUND",
-    next: `\`quorate member list\` shows the standbys; add a node that runs with --standby with \`quorate member add ${name} --peer-urls URL\``,
+    next: `\`quorate member list\` shows the standbys; add a node that runs with --wait-to-join with \`quorate member add ${name} --peer-urls URL\``,
   });
 }
 
@@ -146,15 +146,15 @@ function replaceCommand(shell: Shell): Command {
     "replace",
     "replace a member with a new node in one membership change; the new node may reuse the name",
     [
-      "start --name n5 --data-dir n5 --listen-url http://127.0.0.1:4275 --standby   # on the new host",
+      "start --name n5 --data-dir n5 --listen-url http://127.0.0.1:4275 --wait-to-join   # on the new host",
       "member replace n2 n5 --peer-urls http://127.0.0.1:4275",
-      "member replace n2 n2 --peer-urls http://127.0.0.1:4272   # n2 lost its disk and runs with --standby",
+      "member replace n2 n2 --peer-urls http://127.0.0.1:4272   # n2 lost its disk and runs with --wait-to-join",
       "member replace n3 w1 --peer-urls http://127.0.0.1:4274 --role witness   # convert to two voters and a witness",
     ],
   );
   const named = command
     .argument("<old>", "the member to remove; it does not have to be running")
-    .argument("<new>", "the --name of the new node, which must be running with --standby or --role standby");
+    .argument("<new>", "the --name of the new node, which must be running with --wait-to-join or --role standby");
   return addChangeFlags(addNewNodeOptions(named, "the role of the old member")).action(
     async (oldName: string, newName: string, flags: PeerUrlFlags) => {
       const change = {

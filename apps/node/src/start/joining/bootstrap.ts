@@ -37,7 +37,7 @@ export function checkStoreState({ replica, options }: Pick<Bootstrap, "replica" 
     throw new StartRefusal(ExitCode.notHealthy, "NOT_A_MEMBER", message);
   }
   if (stage.kind === "retired" && (kind === "none" || kind === "form")) {
-    const message = `the membership change that was adding ${options.name} was aborted (store ${store}). Start it with --standby or --join to try again.`;
+    const message = `the membership change that was adding ${options.name} was aborted (store ${store}). Start it with --wait-to-join or --join to try again.`;
     throw new StartRefusal(ExitCode.notHealthy, "NOT_A_MEMBER", message);
   }
   if (stage.kind === "blank" || stage.kind === "retired") requireBootstrapMode(options);
@@ -107,7 +107,7 @@ async function runBootstrapMode(bootstrap: Bootstrap): Promise<void> {
   switch (bootstrapMode.kind) {
     case "none":
     case "wrong":
-    case "standby":
+    case "wait-to-join":
     case "registered":
       return;
     case "form":

@@ -52,7 +52,7 @@ describe("the STORE_MISMATCH error for a wiped data directory", () => {
     const error = storeMismatchError({ members: [other, lost], header }, lost, self, options);
     expect(error).toMatchObject({ reason: "STORE_MISMATCH", exitCode: 5 });
     expect(error.message.split("\n").filter((line) => line.startsWith("  "))).toEqual([
-      "  quorate start --standby --name n2 --data-dir '/data/n 2' --listen-url http://127.0.0.1:4271 " +
+      "  quorate start --wait-to-join --name n2 --data-dir '/data/n 2' --listen-url http://127.0.0.1:4271 " +
         "--listen-http-url http://127.0.0.1:4281 --machines /m/icbm.ts --allowed-hosts q.example.com " +
         "--cors https://app.example.com --request-timeout 1500ms --reconfig-timeout 60000ms --max-value-bytes 64KiB " +
         "--log-level warn --log-format console --warning-unary-request-duration 1000ms",

@@ -66,7 +66,7 @@ export function foreignDirectoryError(
 }
 
 function formatStartCommand(self: NodeIdentity, options: StartOptions): string {
-  const args = ["quorate", "start", "--standby", "--name", self.name, "--data-dir", options.dataDirectory];
+  const args = ["quorate", "start", "--wait-to-join", "--name", self.name, "--data-dir", options.dataDirectory];
   args.push("--listen-url", formatUrl(options.listen));
   if (options.listenHttp !== undefined) args.push("--listen-http-url", formatUrl(options.listenHttp));
   if (self.address !== formatUrl(options.listen)) args.push("--advertise-url", self.address);

@@ -38,7 +38,7 @@ export async function recordDamage(directory: string, reason: string, blank?: No
   if (lost === undefined) {
     throw new Irreplaceable(
       "quorate-member.json is missing or unreadable, so the store cannot be replaced automatically. If the cluster has " +
-        "other members, start this node with --standby and an empty --data-dir, then run `quorate member replace`",
+        "other members, start this node with --wait-to-join and an empty --data-dir, then run `quorate member replace`",
     );
   }
   if (!lost.isDispensable) {

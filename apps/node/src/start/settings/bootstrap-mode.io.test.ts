@@ -13,7 +13,7 @@ function parseOptions(commandLine: CommandLine): StartOptions {
 
 const wrong: readonly (readonly [CommandLine, string])[] = [
   [{ "listen-url": "http://0.0.0.0:1", insecure: true, form: true }, "add --advertise-url"],
-  [{ form: true, standby: true }, "--form and --standby cannot be combined"],
+  [{ form: true, "wait-to-join": true }, "--form and --wait-to-join cannot be combined"],
   [{ name: "n3", "initial-cluster": "n1=http://a:1" }, "must include this node, n3"],
   [{ name: "n1", "initial-cluster": "n1=http://a:1,n1=http://b:1" }, "n1 twice"],
   [{ name: "n1", "initial-cluster": "n1=http://a:1,n2=http://a:1" }, "http://a:1 twice"],

@@ -9,7 +9,7 @@ export type BootstrapMode =
   | { readonly kind: "none" }
   | { readonly kind: "form" }
   | { readonly kind: "join"; readonly urls: readonly string[] }
-  | { readonly kind: "standby" }
+  | { readonly kind: "wait-to-join" }
   | { readonly kind: "initial-cluster"; readonly members: readonly Target[]; readonly token: string }
   /** Not set by a flag: the store was damaged, and a new one replaces it (R29). */
   | { readonly kind: "replacement"; readonly lost: Membership }
@@ -27,7 +27,7 @@ export interface BootstrapFlags {
   /** Whether `--restore` was given. */
   readonly restores: boolean;
   readonly join: readonly string[] | undefined;
-  readonly standby: boolean;
+  readonly waitToJoin: boolean;
   readonly role?: StartRole | undefined;
   readonly initialCluster: readonly Target[] | undefined;
   readonly token: string;
@@ -37,11 +37,11 @@ export interface BootstrapFlags {
 }
 
 const standbyHelp = "--role standby requires --join with the URL of a running node of the cluster";
-const witnessHelp = "--role witness requires --join or --standby";
+const witnessHelp = "--role witness requires --join or --wait-to-join";
 
 /** The four bootstrap modes, for error messages. */
 const modesHelp =
-  "--form (create a new cluster), --join URL (join through a running member), --standby (wait for `quorate member add`) " +
+  "--form (create a new cluster), --join URL (join through a running member), --wait-to-join (wait for `quorate member add`) " +
   "or --initial-cluster n1=URL,n2=URL… (create a cluster with other nodes)";
 
 /**
@@ -52,7 +52,7 @@ export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
   const modes: BootstrapMode[] = [];
   if (flags.form) modes.push({ kind: "form" });
   if (flags.join !== undefined) modes.push({ kind: "join", urls: flags.join });
-  if (flags.standby) modes.push({ kind: "standby" });
+  if (flags.waitToJoin) modes.push({ kind: "wait-to-join" });
   if (flags.initialCluster !== undefined) {
     modes.push({ kind: "initial-cluster", members: flags.initialCluster, token: flags.token });
   }
@@ -94,10 +94,10 @@ export function initialClusterUrlOf(bootstrapMode: BootstrapMode, node: NodeId |
 
 function checkRole(role: StartRole | undefined, { kind }: BootstrapMode): void {
   if (role === "standby" && kind !== "join") {
-    const difference = kind === "standby" ? " (a node with --standby serves nothing until it is added)" : "";
+    const difference = kind === "wait-to-join" ? " (a node with --wait-to-join serves nothing until it is added)" : "";
     throw new UsageError(`${standbyHelp}, got --${kind}${difference}`);
   }
-  if (role === "witness" && kind !== "join" && kind !== "standby") {
+  if (role === "witness" && kind !== "join" && kind !== "wait-to-join") {
     throw new UsageError(`${witnessHelp}, got --${kind}; a witness joins a running cluster`);
   }
 }

@@ -12,7 +12,8 @@ const nodeHelp = {
   "advertise-url <url>": "gRPC URL that peers and clients connect to (default: the listen URL)",
   form: "on first start, create a new cluster with this node as its only member",
   "join <urls>": "on first start, join a cluster through these members (URL[,URL])",
-  standby: "on first start, wait to be added by `quorate member add`",
+  "wait-to-join": "on first start, wait to be added by `quorate member add`",
+  standby: "alias of --wait-to-join; not the same as --role standby",
   "role <role>":
     "voter, standby (relays requests, stores no data) or witness (breaks ties of two voters) (default: voter)",
   "zone <name>": "failure domain of this node, such as a rack or an availability zone",

@@ -20,6 +20,26 @@ function writeConfigFile(content: unknown): string {
 
 const withoutTls = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
 
+describe.each([
+  ["wait-to-join", "QUORATE_WAIT_TO_JOIN", "standby"],
+  ["standby", "QUORATE_STANDBY", "wait-to-join"],
+])("--%s", (flag, variable, otherName) => {
+  it("makes the node wait to be added, as a flag, a variable or a configuration key", () => {
+    const modes = [
+      parseOptions({ [flag]: true }, { QUORATE_FORM: "1" }),
+      parseOptions({}, { [variable]: "true" }),
+      parseOptions({ "config-file": writeConfigFile({ [flag]: true }) }),
+      parseOptions({ [flag]: true, [otherName]: true }),
+    ];
+    for (const { bootstrapMode } of modes) expect(bootstrapMode).toEqual({ kind: "wait-to-join" });
+  });
+
+  it("overrides its other name in a source of lower precedence", () => {
+    const file = writeConfigFile({ [otherName]: true });
+    expect(parseOptions({ "config-file": file }, { [variable]: "false" }).bootstrapMode).toEqual({ kind: "none" });
+  });
+});
+
 describe("readOptions", () => {
   it("applies the defaults that --help documents", () => {
     expect(parseOptions({})).toEqual({
@@ -58,7 +78,7 @@ describe("readOptions", () => {
     [{ "listen-url": "http://localhost:0" }, { listen: { host: "localhost", port: 0 } }],
     [{ "advertise-url": "http://N1:1" }, { advertiseUrl: "http://n1:1" }],
     [{ form: true }, { bootstrapMode: { kind: "form" } }],
-    [{ standby: true }, { bootstrapMode: { kind: "standby" } }],
+    [{ "wait-to-join": true }, { bootstrapMode: { kind: "wait-to-join" } }],
     [{ join: "http://a:1, http://b:2" }, { bootstrapMode: { kind: "join", urls: ["http://a:1", "http://b:2"] } }],
     [{ machines: ["/a.ts", "/b.js"] }, { machineFiles: ["/a.ts", "/b.js"] }],
     [{ "request-timeout": "250ms" }, { requestTimeoutMs: 250 }],
@@ -136,9 +156,9 @@ describe("flag sources", () => {
   });
 
   it("QUORATE_CONFIG_FILE selects the config file, and empty variables are ignored", () => {
-    const file = writeConfigFile({ name: "n7", standby: true, machines: ["/a.ts"] });
+    const file = writeConfigFile({ name: "n7", "wait-to-join": true, machines: ["/a.ts"] });
     const options = parseOptions({}, { QUORATE_CONFIG_FILE: file, QUORATE_NAME: "", QUORATE_JOIN: "" });
-    expect(options).toMatchObject({ name: "n7", bootstrapMode: { kind: "standby" }, machineFiles: ["/a.ts"] });
+    expect(options).toMatchObject({ name: "n7", bootstrapMode: { kind: "wait-to-join" }, machineFiles: ["/a.ts"] });
   });
 
   it("a trailing carriage return in an environment variable is ignored", () => {
@@ -213,10 +233,10 @@ describe("flag sources", () => {
   });
 
   it("a config file may give sizes as numbers and switches as booleans", () => {
-    const file = writeConfigFile({ "max-value-bytes": 65_536, standby: true, insecure: false });
+    const file = writeConfigFile({ "max-value-bytes": 65_536, "wait-to-join": true, insecure: false });
     expect(parseOptions({ "config-file": file })).toMatchObject({
       valueBytesMax: 65_536,
-      bootstrapMode: { kind: "standby" },
+      bootstrapMode: { kind: "wait-to-join" },
     });
   });
 
@@ -234,10 +254,12 @@ describe("flag sources", () => {
   it("a bootstrap flag overrides all bootstrap flags of lower-precedence sources, unless it is false", () => {
     const file = writeConfigFile({ join: "http://a:1" });
     const joining = { kind: "join", urls: ["http://a:1"] };
-    expect(parseOptions({ standby: true }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "standby" });
+    expect(parseOptions({ "wait-to-join": true }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({
+      kind: "wait-to-join",
+    });
     expect(parseOptions({ "config-file": file }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "form" });
     expect(parseOptions({ "config-file": file }, { QUORATE_FORM: "0" }).bootstrapMode).toEqual(joining);
-    expect(parseOptions({ form: true, standby: true }).bootstrapMode).toMatchObject({ kind: "wrong" });
+    expect(parseOptions({ form: true, "wait-to-join": true }).bootstrapMode).toMatchObject({ kind: "wrong" });
   });
 
   it("a missing config file is rejected with its path", () => {

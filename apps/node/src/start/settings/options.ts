@@ -102,7 +102,7 @@ const schema = v.partial(
     "advertise-url": schemaFromParser(parsePeerUrl),
     form: booleanFlag,
     join: listOf(schemaFromParser(parsePeerUrl)),
-    standby: booleanFlag,
+    "wait-to-join": booleanFlag,
     role: oneOf(["voter", "standby", "witness"]),
     zone: schemaFromParser(parseZone),
     "leave-on-stop": booleanFlag,
@@ -146,7 +146,7 @@ const schema = v.partial(
     "log-level": oneOf(logLevels),
     "log-format": oneOf(logFormats),
     "warning-unary-request-duration": duration,
-  } satisfies Record<FlagName, v.GenericSchema>),
+  } satisfies Record<Exclude<FlagName, "standby">, v.GenericSchema>),
 );
 
 /** Validates the result of `mergeFlagSources`. Throws a {@link UsageError} that names the flag and its value. */
@@ -173,7 +173,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     form: read.form ?? false,
     restores: read.restore !== undefined,
     join: read.join,
-    standby: read.standby ?? false,
+    waitToJoin: read["wait-to-join"] ?? false,
     role: read.role,
     node,
     initialCluster: read["initial-cluster"],

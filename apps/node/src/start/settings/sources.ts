@@ -31,7 +31,7 @@ export function mergeFlagSources(commandLine: CommandLine, environment: Environm
   const file = configFileOf(commandLine, environment);
   const given = new Map<FlagName, FlagValue>();
   const fromFile = file === undefined ? [] : readConfigFile(file);
-  for (const source of [fromFile, readEnvironment(environment), readCommandLine(commandLine)]) {
+  for (const source of [fromFile, readEnvironment(environment), readCommandLine(commandLine)].map(resolveAlias)) {
     // Bootstrap flags are mutually exclusive, so one overrides all of them from a source of lower precedence.
     if (source.some(([name, { value }]) => bootstrapFlags.has(name) && !isFalseValue(value))) {
       for (const name of bootstrapFlags) given.delete(name);
@@ -41,13 +41,19 @@ export function mergeFlagSources(commandLine: CommandLine, environment: Environm
   return given;
 }
 
-const bootstrapFlags: ReadonlySet<FlagName> = new Set(["form", "join", "standby", "initial-cluster"]);
+const bootstrapFlags: ReadonlySet<FlagName> = new Set(["form", "join", "wait-to-join", "initial-cluster"]);
 
 function isFalseValue(value: unknown): boolean {
   return value === false || value === "false" || value === "0";
 }
 
 type Source = readonly (readonly [FlagName, FlagValue])[];
+
+/** Reads `standby` as `wait-to-join`, unless the source has both. */
+function resolveAlias(source: Source): Source {
+  if (source.some(([name]) => name === "wait-to-join")) return source.filter(([name]) => name !== "standby");
+  return source.map(([name, value]) => [name === "standby" ? "wait-to-join" : name, value]);
+}
 
 function readEnvironment(environment: Environment): Source {
   return flags.flatMap(({ name }) => {
