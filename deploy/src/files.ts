@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { gatewayObjects } from "./kubernetes/gateway.ts";
 import { objects } from "./kubernetes/objects.ts";
 import { encrypted } from "./kubernetes/tls.ts";
 import { buildRuleFile } from "./monitoring/alerts.ts";
@@ -12,14 +13,15 @@ function toYaml(documents: readonly object[]): string {
   return head + texts.join("---\n");
 }
 
-function renderManifests(): string {
-  for (const object of objects) object.validate();
-  return toYaml(objects);
+function renderManifests(models: readonly { validate(): void }[]): string {
+  for (const model of models) model.validate();
+  return toYaml(models);
 }
 
 /** The content of each generated file, by its path relative to `deploy/`. */
 export const files: ReadonlyMap<string, string> = new Map([
-  ["kubernetes/quorate.yaml", renderManifests()],
+  ["kubernetes/quorate.yaml", renderManifests(objects)],
+  ["kubernetes/gateway/quorate-etcd.yaml", renderManifests(gatewayObjects)],
   ["kubernetes/tls/encrypted.yaml", toYaml([encrypted])],
   ["monitoring/alerts.yaml", toYaml([buildRuleFile()])],
   ["monitoring/dashboard.json", `${JSON.stringify(buildDashboard(), null, 2)}\n`],

@@ -17,12 +17,12 @@ const buildCache = { TURBO_CACHE_DIR: join(root, ".turbo/cache") };
 
 afterAll(() => removeInstallations(folder));
 
-/** The block of the installation guide that contains `excerpt`, with this clone in place of GitHub. */
+/** The block of the installation guide that contains `excerpt`, with this clone as the Git URL. */
 function documentedCommands(excerpt: string): string {
   const blocks = readPages().get("docs/getting-started/installation.md");
   const block = blocks?.find(({ code }) => code.includes(excerpt));
   if (block === undefined) throw new Error(`the installation guide has no block with ${excerpt}`);
-  return block.code.replace("https://github.com/quorate/quorate.git", pathToFileURL(root).href);
+  return block.code.replace("file://$PWD", pathToFileURL(root).href);
 }
 
 const counter = `
@@ -51,8 +51,8 @@ until grep -q ready gateway.txt; do kill -0 $!; sleep 0.1; done
 echo "count $(at n4 execute counter visits add)"`;
 
 it.each([
-  ["into a project", documentedCommands("git+https").replace(" --global", ""), "node_modules/.bin", buildCache],
-  ["globally", documentedCommands("git+https"), "global/bin", {}],
+  ["into a project", documentedCommands("git+file").replace(" --global", ""), "node_modules/.bin", buildCache],
+  ["globally", documentedCommands("git+file"), "global/bin", {}],
 ])(
   "the documented commands install %s, and the installed CLI runs a cluster",
   async (name, install, binaries, cache) => {
@@ -74,8 +74,7 @@ it.each([
 );
 
 it("the documented commands build the tarballs in a fresh clone", async () => {
-  // Git names a clone after its source, which need not be called quorate.
-  const script = documentedCommands("git clone").replace(/^git clone .*/, "$& quorate");
+  const script = `git clone "${pathToFileURL(root).href}" quorate\ncd quorate\n${documentedCommands("npm run pack")}`;
   const env = { PATH: systemPath.join(delimiter), ...buildCache };
   const { code, output } = await run("bash", ["-ec", script], { cwd: folder, env, deadlineMs: installMs });
   expect(code, output).toBe(0);

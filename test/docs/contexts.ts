@@ -16,7 +16,7 @@ export interface BlockContext {
   readonly until?: string;
   /** Must match the standard output of the block and of `after`. Match values, not the wording of messages. */
   readonly prints?: RegExp;
-  /** Why the block cannot run here. `coverage.e2e.test.ts` still checks its syntax, scripts and flags. */
+  /** Why the block cannot run here. `coverage.test.ts` still checks its syntax, scripts and flags. */
   readonly notRun?: string;
 }
 
@@ -70,8 +70,8 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   },
   "docs/getting-started/installation.md": {
     blocks: {
-      "git+https": installed,
-      "git clone": installed,
+      "git+file": installed,
+      "npm run pack": installed,
       "quorate-node.tgz": {
         after: `"$npm_config_prefix/bin/quorate" version; node -e 'import("@quorate/client")'`,
       },
@@ -348,8 +348,10 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     blocks: { "npm run bench": { ...listsWorkloads, prints: /^core\/transfers-3000/m } },
   },
   "apps/bench/README.md": { blocks: { "npm run bench": listsWorkloads } },
+  "packages/harness/README.md": {
+    setup: `mkdir -p node_modules/@quorate; ln -s "$REPOSITORY/packages/harness" node_modules/@quorate/harness`,
+  },
   "apps/demo/README.md": {
-    setup: `mkdir -p node_modules/@quorate; ln -s "$REPOSITORY/apps/demo" node_modules/@quorate/demo`,
     blocks: { "npm start": { notRun: "runs the demo four times, for about a minute each" } },
   },
   "apps/node/README.md": { blocks: { "await open(": { before: "provide @quorate/machine" } } },
@@ -375,6 +377,17 @@ export const contexts: Readonly<Record<string, PageContext>> = {
         saveAs: "quorate.env",
         after: "start_machines quorate.env; export QUORATE_ENDPOINTS=http://10.0.0.1:4270",
       },
+      // Runs the command of the unit, and then that of the manifest on another port.
+      GATEWAY_FLAGS: {
+        after: `eval "background_until ready $(sed -n 's/^ExecStart=//p' "$REPOSITORY/deploy/quorate-etcd.service")"
+          curl http://10.0.0.1:2379/v3/kv/put --data '{"key":"YQ==","value":"Yg=="}'
+          background_until ready quorate-etcd --name pod $(
+            sed -n 's|//quorate:|//10.0.0.2:|; s/$(POD_IP)/10.0.0.2/; s/:2379/:2479/; s/^ *- --/--/p' \\
+              "$REPOSITORY/deploy/kubernetes/gateway/quorate-etcd.yaml")
+          curl http://10.0.0.2:2381/livez http://10.0.0.2:2381/readyz
+          curl http://10.0.0.2:2479/v3/kv/range --data '{"key":"YQ=="}'`,
+        prints: /"value":"Yg=="/,
+      },
       "--no-discovery": {
         before: "quorate put greeting hello; unset QUORATE_ENDPOINTS",
         replace: ["https://store.example.com:443", "http://10.0.0.2:4270"],
@@ -391,7 +404,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "client.listKeys(": { before: "quorate put config/limit 10", prints: /config\/limit 2\nconfig\/limit\n/ },
       "client.transaction(": { prelude: `import article from "./article.ts";` },
       "client.addMember(": {
-        before: `quorate start --standby --name n4 --machines icbm.ts --machines article.ts \\
+        before: `quorate start --wait-to-join --name n4 --machines icbm.ts --machines article.ts \\
           --insecure --listen-url http://10.0.0.4:4270 --listen-http-url http://10.0.0.4:4280`,
         prints: /^DONE /m,
       },

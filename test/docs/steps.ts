@@ -9,7 +9,7 @@ export interface Step extends CodeBlock, BlockContext {
    * - `save`: is written to a file, which a later step uses.
    * - `text`: is sample output or a diagram, and says so with the language `text`.
    * - `not-run`: has a reason in its context.
-   * - `unknown`: none of these, which fails `coverage.e2e.test.ts`.
+   * - `unknown`: none of these, which fails `coverage.test.ts`.
    */
   readonly action: "install" | "shell" | "program" | "save" | "text" | "not-run" | "unknown";
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { folders } from "../layout.ts";
 import { findFolderCycles } from "./folder-cycles.ts";
 import { findBrokenLinks } from "./links.ts";
+import { checkRepositoryLinks, findRemoteInstalls } from "./publication.ts";
 import { findRuleProblems, rulesFile } from "./rules.ts";
 import { readManifest, root, type WorkspacePackage, workspacePackages } from "../workspace.ts";
 
@@ -88,6 +89,8 @@ function isPresent(path: string): boolean {
 function findProblems(): readonly string[] {
   const all = workspacePackages();
   const repository = readManifest(".");
+  const repositoryUrl = repository.repository?.url;
+  if (repositoryUrl === undefined) return ["package.json: repository.url is missing"];
   const texts = globSync(
     "{*,{packages,apps,examples,protos,deploy,docs,test,tools}/**/*}.{ts,tsx,css,cjs,md,proto,yaml}",
     {
@@ -108,6 +111,8 @@ function findProblems(): readonly string[] {
       .filter((file) => file.startsWith("docs/"))
       .flatMap((file) => findMissingPaths(file, readText(file) ?? "", isPresent)),
     ...pages.flatMap((file) => findBrokenLinks(file, { exists: isPresent, read: readText })),
+    ...pages.flatMap((file) => findRemoteInstalls(file, readText(file) ?? "", repositoryUrl)),
+    ...all.flatMap((found) => checkRepositoryLinks(found, repositoryUrl)),
     ...findRuleProblems(sources, readText(rulesFile) ?? ""),
     ...findFolderCycles(sources),
     ...[".", ...all.map(({ path }) => path).filter((path) => path !== "test")].flatMap((path) =>

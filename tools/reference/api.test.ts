@@ -6,7 +6,7 @@ import { renderApiPages, renderExportLists } from "./api.ts";
 import { declaredStability, entryPoints } from "./entry-points.ts";
 import { reportFolder } from "./pages.ts";
 
-describe("the public API", { timeout: 300_000 }, () => {
+describe("the public API", () => {
   it("declares the stability of every entry point", () => {
     expect([...declaredStability().keys()].toSorted()).toEqual([...entryPoints().values()].toSorted());
   });

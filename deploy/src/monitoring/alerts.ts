@@ -1,3 +1,5 @@
+import { runbooksUrl } from "./manual.ts";
+
 /** A Prometheus alerting rule. */
 export interface Alert {
   /** The alert's name, which is also the heading of its runbook. */
@@ -216,8 +218,6 @@ export const alerts: readonly Alert[] = [
   },
 ];
 
-const manual = "https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md";
-
 /** Returns the content of the Prometheus rule file. */
 export function buildRuleFile(): object {
   const rules = alerts.map(({ name, severity, expr, for: during, summary }) => ({
@@ -225,7 +225,7 @@ export function buildRuleFile(): object {
     expr,
     for: during,
     labels: { severity },
-    annotations: { summary, runbook_url: `${manual}#${name.toLowerCase()}` },
+    annotations: { summary, runbook_url: `${runbooksUrl}#${name.toLowerCase()}` },
   }));
   return { groups: [{ name: "quorate", rules }] };
 }

@@ -18,3 +18,8 @@ export const metricDescriptions: ReadonlyMap<string, string> = new Map(
 export const headings: readonly string[] = [...readPage("docs/operations/alerts.md").matchAll(/^#+ (.+)$/gm)].map(
   ([, heading = ""]) => heading,
 );
+
+const { repository } = JSON.parse(readPage("package.json")) as { repository: { url: string } };
+
+/** The web address of the alert runbooks. */
+export const runbooksUrl = `${repository.url.replaceAll(/^git\+|\.git$/g, "")}/blob/main/docs/operations/alerts.md`;

@@ -11,9 +11,7 @@ import { expect, it } from "vitest";
 const run = promisify(execFile);
 const quorate = [join(import.meta.dirname, "../../../apps/node/dist/main.js")];
 
-it("the container's liveness and health probes succeed against a server that requires a client certificate", {
-  timeout: 30_000,
-}, async () => {
+it("the container's liveness and health probes succeed against a server that requires a client certificate", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-live-"));
   const [cert, key] = [join(folder, "n1.pem"), join(folder, "n1.key")];
   try {

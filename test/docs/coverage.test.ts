@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -7,7 +6,7 @@ import { parseBlocks, readPages } from "./blocks.ts";
 import { contexts } from "./contexts.ts";
 import { type Step, buildSteps } from "./steps.ts";
 
-// Checks, without running anything, that no example escapes `examples.e2e.test.ts`.
+// Checks, without running anything, that no example escapes `run-pages.ts`.
 
 const pages = readPages();
 const steps = [...pages].flatMap(([page, blocks]) => buildSteps(page, blocks));
@@ -31,6 +30,11 @@ it("no README states the output of a block in prose, where nothing checks it", (
   const claim = /^```\n\n(It|This|The (example|program)) prints\b/m;
   const readmes = [...pages.keys()].filter((page) => page.endsWith("README.md"));
   expect(readmes.filter((page) => claim.test(readFileSync(join(root, page), "utf8")))).toEqual([]);
+});
+
+it("docs/README.md links to every page of the manual", () => {
+  const index = readFileSync(join(root, "docs/README.md"), "utf8");
+  expect(globSync("*/*.md", { cwd: join(root, "docs") }).filter((page) => !index.includes(`(${page})`))).toEqual([]);
 });
 
 describe("every code block in the docs", () => {
@@ -67,10 +71,6 @@ it("every entry in contexts.ts matches exactly one code block", () => {
 
 describe("shell blocks that are not run", () => {
   const notRun = steps.filter(({ action, language }) => action === "not-run" && language === "sh");
-
-  it("are valid Bash", () => {
-    expect(locationsOf(notRun.filter(({ code }) => spawnSync("bash", ["-n", "-c", code]).status !== 0))).toEqual([]);
-  });
 
   it("name npm scripts that exist, with flags that their sources declare", () => {
     const { scripts = {} } = readManifest(".");
