@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type * as Grpc from "@grpc/grpc-js";
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { clients, services } from "./index.ts";
 import type { KVHandlers } from "./gen/messages.ts";
@@ -38,7 +39,7 @@ describe("the gRPC client classes", () => {
     metadata.set("who", "me");
     metadata.set("raw-bin", Buffer.of(0, 255));
     const result = await new Promise((resolve) => {
-      const deadline = Date.now() + 5_000;
+      const deadline = Date.now() + hangMs;
       kv.get({ key: "k" }, metadata, { deadline }, (error, response) => resolve(error ?? response));
     });
     expect(result).toMatchObject({ revision: "me", value: Buffer.of(0, 255) });

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { beforeEach, describe, expect, it } from "vitest";
-import { useEventLoopClock } from "./clock.test-support.ts";
 import { NodeRejection, findUnusedUrl } from "./fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
 import type { Progress } from "./cluster.ts";

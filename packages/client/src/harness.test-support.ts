@@ -1,3 +1,4 @@
+import { hangMs } from "@quorate/harness/wait";
 import { onTestFinished } from "vitest";
 import { connect } from "./client.ts";
 import type { Client, ConnectOptions } from "./client.ts";
@@ -27,7 +28,7 @@ export function connectTo(
   options: Omit<ConnectOptions, "endpoints"> = {},
 ): Client {
   const urls = endpoints.map((endpoint) => (typeof endpoint === "string" ? endpoint : endpoint.url));
-  const client = connect({ timeoutMs: 20_000, ...options, endpoints: urls });
+  const client = connect({ timeoutMs: hangMs, ...options, endpoints: urls });
   onTestFinished(() => client.close());
   return client;
 }

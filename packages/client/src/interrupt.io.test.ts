@@ -1,8 +1,8 @@
 import { getEventListeners } from "node:events";
 import { status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { useEventLoopClock } from "./clock.test-support.ts";
 import { FakeNode, NodeRejection, neverRespond, findUnusedUrl } from "./fake-node.test-support.ts";
 import { connectTo, rejectionOf, startUnresponsiveServer, startFakeNodes } from "./harness.test-support.ts";
 

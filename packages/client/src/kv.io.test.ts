@@ -1,6 +1,9 @@
-import { describe, expect, it } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { beforeEach, describe, expect, it } from "vitest";
 import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
 import type { Client } from "./client.ts";
+
+beforeEach(useEventLoopClock);
 
 const text = new TextDecoder();
 

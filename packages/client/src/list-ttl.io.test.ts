@@ -1,5 +1,8 @@
-import { expect, it } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { beforeEach, expect, it } from "vitest";
 import { connectTo, startFakeNodes } from "./harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 it("a listing with withTtl fails if the node ignores the option, instead of reporting keys as permanent", async () => {
   const client = connectTo([(await startFakeNodes(1))[0]]);

@@ -1,7 +1,10 @@
 import { status } from "@grpc/grpc-js";
-import { describe, expect, it } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { beforeEach, describe, expect, it } from "vitest";
 import { NodeRejection } from "./fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 async function collect<Listed>(list: AsyncIterable<Listed>): Promise<readonly Listed[]> {
   const listed: Listed[] = [];

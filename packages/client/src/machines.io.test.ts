@@ -1,10 +1,13 @@
 import { status } from "@grpc/grpc-js";
 import type { MachineDefinition, StandardSchema } from "@quorate/machine";
-import { describe, expect, expectTypeOf, it } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { beforeEach, describe, expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
 import { NodeRejection } from "./fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
 import type { Client } from "./client.ts";
+
+beforeEach(useEventLoopClock);
 
 interface Door {
   open: boolean;

@@ -1,8 +1,8 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Server, ServerCredentials, status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { useEventLoopClock } from "./clock.test-support.ts";
 import { NodeRejection, findUnusedUrl } from "./fake-node.test-support.ts";
 import { addHealthService } from "./connection/health.test-support.ts";
 import { connectTo, rejectionOf, startUnresponsiveServer, startFakeNodes } from "./harness.test-support.ts";

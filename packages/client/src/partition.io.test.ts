@@ -1,14 +1,17 @@
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { startProxy } from "@quorate/harness/network";
 import { eventually } from "@quorate/harness/wait";
-import { expect, it, onTestFinished } from "vitest";
+import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { connectTo, startFakeNodes } from "./harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 it("a read sent during a network partition completes once the partition heals, even if the old connection stays dead", async () => {
   const [node] = await startFakeNodes(1);
   const proxy = await startProxy(node.url);
   onTestFinished(proxy.close);
   // The fake node advertises no other URL, so all traffic goes through the proxy.
-  const client = connectTo([proxy.url], { timeoutMs: 60_000 });
+  const client = connectTo([proxy.url]);
   await client.put("k", "v");
   proxy.link.freeze();
   proxy.link.set({ kind: "half-open" });

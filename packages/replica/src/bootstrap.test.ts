@@ -2,19 +2,11 @@ import type { NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { memberOf } from "./test-support/acceptor.test-support.ts";
-import {
-  type TestCluster,
-  type TestNode,
-  get,
-  put,
-  deadlineIn,
-  startTestCluster,
-  toTargets,
-  until,
-} from "./test-support/cluster.test-support.ts";
+import { type TestNode, toTargets } from "./test-support/cluster.test-support.ts";
 import type { ControlBody, Frame } from "./api/frame.ts";
 import { configurationKey } from "./encoding/keys.ts";
 import { startScriptedReplica } from "./test-support/scripted.test-support.ts";
+import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
 console.info(`birth tests: SEED=${seed}`);
@@ -110,9 +102,9 @@ describe("a store's reservation for a cluster bootstrap", () => {
 });
 
 describe("bootstrapping from an initial member list", () => {
-  let cluster: TestCluster;
+  let cluster: VirtualCluster;
   beforeEach(async () => {
-    cluster = await startTestCluster([], seed);
+    cluster = await startVirtualCluster([], seed);
   });
   afterEach(() => cluster.close());
 
@@ -149,8 +141,8 @@ describe("bootstrapping from an initial member list", () => {
         configuration: { epoch: 3 },
       });
     }
-    await put(b, "k", "v");
-    expect(await get(c, "k")).toBe("v");
+    await cluster.put(b, "k", "v");
+    expect(await cluster.get(c, "k")).toBe("v");
   });
 
   it("waits for nodes that start later", async () => {
@@ -158,7 +150,7 @@ describe("bootstrapping from an initial member list", () => {
     const forming = a.replica.formWith(initialCluster(names));
     const isReserved = watchReservations();
     await cluster.add("b");
-    await until("b is reserved", isReserved);
+    await cluster.until("b is reserved", isReserved);
     expect(stageOf(a)).toBe("blank");
     await cluster.add("c");
     await forming;
@@ -169,17 +161,17 @@ describe("bootstrapping from an initial member list", () => {
     const [a, b, c] = await startThreeNodes();
     cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
     const first = a.replica.formWith(initialCluster(names)).catch((error: unknown) => error);
-    await until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
-    await expect(put(a, "k", "early")).rejects.toMatchObject(notAppliedError("NOT_READY"));
+    await cluster.until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
+    await expect(cluster.put(a, "k", "early")).rejects.toMatchObject(notAppliedError("NOT_READY"));
     a.crash();
     expect(await first).toMatchObject({ reason: "NOT_READY" });
     await a.restart();
     expect(stageOf(a)).toBe("forming");
-    await expect(put(a, "k", "early")).rejects.toMatchObject(notAppliedError("NOT_READY"));
+    await expect(cluster.put(a, "k", "early")).rejects.toMatchObject(notAppliedError("NOT_READY"));
     cluster.network.filter(undefined);
-    await until("all are members", () => [a, b, c].every((node) => stageOf(node) === "member"));
-    await put(a, "k", "v");
-    expect(await get(b, "k")).toBe("v");
+    await cluster.until("all are members", () => [a, b, c].every((node) => stageOf(node) === "member"));
+    await cluster.put(a, "k", "v");
+    expect(await cluster.get(b, "k")).toBe("v");
     a.crash();
     await a.restart();
     expect(stageOf(a)).toBe("member");
@@ -189,7 +181,7 @@ describe("bootstrapping from an initial member list", () => {
     const [a] = await startThreeNodes();
     cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
     void a.replica.formWith(initialCluster(names)).catch(() => undefined);
-    await until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
+    await cluster.until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
     a.crash();
     await a.restart();
     await expect(a.replica.formWith(initialCluster(["a", "b"]))).rejects.toMatchObject(
@@ -208,7 +200,7 @@ describe("bootstrapping from an initial member list", () => {
     const [a] = await startThreeNodes();
     const isReserved = watchReservations();
     const first = a.replica.formWith(initialCluster(["a", "b", "missing"])).catch((error: unknown) => error);
-    await until("b is reserved", isReserved);
+    await cluster.until("b is reserved", isReserved);
     a.crash();
     expect(await first).toMatchObject(notAppliedError("NOT_READY"));
     const other = cluster.node("c").replica.formWith(initialCluster(["c", "b"]));
@@ -232,11 +224,11 @@ describe("bootstrapping from an initial member list", () => {
     const [a, b] = await startThreeNodes();
     await a.replica.formWith(initialCluster(["a", "b"]));
     const request = { target: toTargets([a]), replace: [], expectedEpoch: undefined, dryRun: false };
-    await a.replica.reconfigure(request, () => {}, deadlineIn());
+    await a.replica.reconfigure(request, () => {}, cluster.now() + 5_000);
     await expect(a.replica.formWith(initialCluster(["a", "b"]))).rejects.toMatchObject(
       notAppliedError("STORE_MISMATCH"),
     );
-    await until("b was removed", () => stageOf(b) === "retired");
+    await cluster.until("b was removed", () => stageOf(b) === "retired");
     expect(a.replica.status().configuration).toMatchObject({ members: [{ node: "a" }] });
   });
 

@@ -66,27 +66,23 @@ const targets = [
 ] as const;
 
 describe.each(targets)(`corrupting the files of %s (seed ${seed})`, (name, kinds) => {
-  it.each(kinds)(
-    "causes an error, but never a wrong result, after any damage to its %s file",
-    { timeout: 20_000 + casesPerKind * 1000 },
-    async (kind) => {
-      const scratch = await scratchDirectory();
-      const fixture = await fixtures[name](`${scratch}/sound`);
-      const random = randomBelow(seed);
-      const files = await filesOf(fixture.directory, kind);
-      expect(files).not.toEqual([]);
-      for (let index = 0; index < casesPerKind; index++) {
-        const file = requireDefined(files[random(files.length)]);
-        const { size } = await stat(join(fixture.directory, file));
-        const damage = randomDamage(random, index, size);
-        const copy = `${scratch}/copy ${index}`;
-        await copyStore(fixture.directory, copy, file);
-        await applyDamage(join(copy, file), damage);
-        await expectNoWrongData(copy, fixture, { seed, file, size, damage });
-        await rm(copy, { recursive: true });
-      }
-    },
-  );
+  it.each(kinds)("causes an error, but never a wrong result, after any damage to its %s file", async (kind) => {
+    const scratch = await scratchDirectory();
+    const fixture = await fixtures[name](`${scratch}/sound`);
+    const random = randomBelow(seed);
+    const files = await filesOf(fixture.directory, kind);
+    expect(files).not.toEqual([]);
+    for (let index = 0; index < casesPerKind; index++) {
+      const file = requireDefined(files[random(files.length)]);
+      const { size } = await stat(join(fixture.directory, file));
+      const damage = randomDamage(random, index, size);
+      const copy = `${scratch}/copy ${index}`;
+      await copyStore(fixture.directory, copy, file);
+      await applyDamage(join(copy, file), damage);
+      await expectNoWrongData(copy, fixture, { seed, file, size, damage });
+      await rm(copy, { recursive: true });
+    }
+  });
 });
 
 async function filesOf(directory: string, kind: "log" | "table" | "manifest" | "current"): Promise<string[]> {

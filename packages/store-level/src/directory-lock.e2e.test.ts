@@ -1,26 +1,15 @@
-import { once } from "node:events";
 import { mkdir, symlink, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { describe, expect, it, vi } from "vitest";
-import {
-  batchOf,
-  type NodeRun,
-  type NodeRunOptions,
-  runNode,
-  scratchDirectory,
-  storeErrorOf,
-  createTestStore,
-} from "./level-store.test-support.ts";
-
-const index = new URL("./index.ts", import.meta.url).href;
+import { describe, expect, it } from "vitest";
+import { batchOf, scratchDirectory, storeErrorOf, createTestStore } from "./level-store.test-support.ts";
+import { type NodeRunOptions, firstLineOf, lastLineOf, runNode } from "./run-node.test-support.ts";
 
 /**
  * Spawns a process that writes batches in a loop and prints each sequence number. An idle one stops after the first.
  */
-function spawnWriter(directory: string, options: NodeRunOptions & { readonly isIdle?: boolean } = {}): NodeRun {
+function spawnWriter(directory: string, options: NodeRunOptions & { readonly isIdle?: boolean } = {}) {
   return runNode(
     `
-    import { openLevelStore } from ${JSON.stringify(index)};
     const store = openLevelStore({ directory: ${JSON.stringify(directory)} });
     await store.open();
     for (;;) {
@@ -31,11 +20,11 @@ function spawnWriter(directory: string, options: NodeRunOptions & { readonly isI
   );
 }
 
-describe("a store that another process has open", { timeout: 30_000 }, () => {
+describe("a store that another process has open", () => {
   it("cannot be opened even if its LOCK file was deleted", async () => {
     const directory = await scratchDirectory();
     const other = spawnWriter(directory, { isIdle: true });
-    expect((await other.lines.next()).value, other.errors()).toBe("1");
+    expect(await firstLineOf(other)).toBe("1");
     await unlink(join(directory, "LOCK"));
     const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.directory]).toEqual(["LOCKED", directory]);
@@ -47,7 +36,7 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
     await mkdir(directory);
     await symlink(directory, link);
     const other = spawnWriter(directory);
-    expect((await other.lines.next()).value, other.errors()).toBe("1");
+    expect(await firstLineOf(other)).toBe("1");
     expect((await storeErrorOf(createTestStore(link).open())).code).toBe("LOCKED");
   });
 
@@ -55,47 +44,26 @@ describe("a store that another process has open", { timeout: 30_000 }, () => {
     const directory = await scratchDirectory();
     const env = { PATH: "" };
     const other = spawnWriter(directory, { env });
-    expect((await other.lines.next()).value, other.errors()).toBe("1");
+    expect(await firstLineOf(other)).toBe("1");
     await unlink(join(directory, "LOCK"));
     const next = runNode(
       `
-      import { openLevelStore } from ${JSON.stringify(index)};
       console.log((await openLevelStore({ directory: ${JSON.stringify(directory)} }).open()).sequence);`,
       { env },
     );
-    let acknowledged = 1;
-    for await (const line of { [Symbol.asyncIterator]: () => other.lines }) acknowledged = Number(line);
-    if (other.child.exitCode === null) await once(other.child, "exit");
-    expect(other.errors()).toContain("DISPLACED");
+    const acknowledged = Number(await lastLineOf(other));
+    expect(other.stderr()).toContain("DISPLACED");
     // The last batch may have been written and not acknowledged.
-    expect(Number((await next.lines.next()).value), next.errors()).toBeGreaterThanOrEqual(acknowledged);
+    expect(Number(await firstLineOf(next))).toBeGreaterThanOrEqual(acknowledged);
   });
 
   it("can be opened once that process has been killed", async () => {
     const directory = await scratchDirectory();
     const other = spawnWriter(directory);
-    expect((await other.lines.next()).value, other.errors()).toBe("1");
-    other.child.kill("SIGKILL");
-    await once(other.child, "exit");
+    expect(await firstLineOf(other)).toBe("1");
+    await other.kill();
     const store = createTestStore(directory);
     await store.open();
     expect(await store.write(batchOf([], 0))).toBeGreaterThan(1);
-  });
-});
-
-describe("a store that this process has open", () => {
-  it("cannot be locked by a second instance of the module, as after a hot reload", async () => {
-    const directory = await scratchDirectory();
-    await mkdir(directory);
-    const { lockDirectory } = await import("./directory-lock.ts");
-    const directoryLock = await lockDirectory(directory, directory);
-    vi.resetModules();
-    const { lockDirectory: lockWithReloadedModule } = await import("./directory-lock.ts");
-    expect(lockWithReloadedModule).not.toBe(lockDirectory);
-    await expect(lockWithReloadedModule(directory, directory)).rejects.toThrow(
-      /^The store is already open in this process\..*\nNext: use the open store, or close it first\.$/s,
-    );
-    directoryLock.release();
-    (await lockWithReloadedModule(directory, directory)).release();
   });
 });

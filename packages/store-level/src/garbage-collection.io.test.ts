@@ -1,18 +1,45 @@
 import { mapConcurrently } from "@quorate/primitives";
-import type { Replica } from "@quorate/replica";
-import { formCluster, startTestCluster, testLimits } from "@quorate/replica/test-support/cluster.test-support";
-import { realClock as clock } from "@quorate/replica/test-support/real-clock.test-support";
+import type { AcceptorStore, Replica } from "@quorate/replica";
+import { formCluster, startTestCluster } from "@quorate/replica/test-support/cluster.test-support";
+import { ManualClock } from "@quorate/replica/test-support/manual-clock.test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "./index.ts";
 import { requireDefined, scratchDirectory, createTestStore } from "./level-store.test-support.ts";
 
 const keysTotal = 10_000;
 const names = ["a", "b", "c"];
+const clock = new ManualClock();
+const diskCalls: Promise<unknown>[] = [];
+
+/** Advances virtual time until the test ends, but only while the disk is idle, so that a slow disk causes no timeout. */
+function startClock(): void {
+  let isOver = false;
+  onTestFinished(() => void (isOver = true));
+  void (async () => {
+    while (!isOver) {
+      await Promise.allSettled(diskCalls.splice(0));
+      await clock.advance(1);
+    }
+  })();
+}
+
+function openTrackedStore(directory: string): AcceptorStore {
+  const store = openLevelStore({ directory });
+  for (const name of ["get", "list", "write"] as const) {
+    const call: (...args: never[]) => Promise<unknown> = store[name].bind(store);
+    const tracked = (...args: never[]) => {
+      const result = call(...args);
+      diskCalls.push(result);
+      return result;
+    };
+    Object.assign(store, { [name]: tracked });
+  }
+  return store;
+}
 
 /** Three members on LevelDB, in this process. */
 async function startCluster(directories: readonly string[]): Promise<readonly Replica[]> {
   const limits = {
-    change: { ...testLimits.change, reachMs: 5_000 },
     pageBytesMax: 1_024 * 1_024,
     pageEntriesMax: 1_000,
     pendingOperationsMax: 2 * keysTotal,
@@ -22,10 +49,11 @@ async function startCluster(directories: readonly string[]): Promise<readonly Re
     settleMs: 1_000,
     watchMs: 1_000,
   };
-  const cluster = await startTestCluster([], Number(process.env["SEED"]), { limits });
+  startClock();
+  const cluster = await startTestCluster([], Number(process.env["SEED"]), { clock, limits });
   onTestFinished(() => cluster.close());
   for (const [index, name] of names.entries()) {
-    await cluster.start(name, { store: openLevelStore({ directory: directories[index] ?? "" }), observe: () => {} });
+    await cluster.start(name, { store: openTrackedStore(directories[index] ?? ""), observe: () => {} });
   }
   await formCluster(cluster);
   return cluster.nodes.map(({ replica }) => replica);
@@ -38,18 +66,14 @@ it("a cluster on LevelDB garbage-collects 10,000 deleted keys, and keeps the pro
   const replicaAt = (index: number) => requireDefined(replicas[index % replicas.length]);
   const keys = Array.from({ length: keysTotal }, (_, index) => `orders/${index}`);
   const payload = Uint8Array.of(1);
-  const startedAt = clock.now();
   await forEachKey((key, index) =>
     replicaAt(index).change(key, () => ({ kind: "write", payload, output: "" }), deadline),
   );
   // The third member may still be writing after a quorum has responded.
-  await waitForRegisterCount((count) => count === keysTotal + 1);
+  await waitForRegisterCount(keysTotal + 1);
   await forEachKey((key, index) => replicaAt(index + 1).change(key, () => ({ kind: "delete", output: "" }), deadline));
-  const deletedAt = clock.now();
-  await waitForRegisterCount((count) => count === 1);
-  const [wroteMs, collectedMs] = [deletedAt - startedAt, clock.now() - deletedAt].map(Math.round);
-  console.info(`${keysTotal} keys: written and deleted in ${wroteMs} ms, collected ${collectedMs} ms later`);
-  expect(await replicaAt(0).read("orders/7", clock.now() + 5_000)).toBeUndefined();
+  await waitForRegisterCount(1);
+  expect(await replicaAt(0).read("orders/7", deadline)).toBeUndefined();
   for (const replica of replicas) await replica.close();
   for (const directory of directories) {
     const { meta } = await createTestStore(directory).open();
@@ -62,11 +86,11 @@ it("a cluster on LevelDB garbage-collects 10,000 deleted keys, and keeps the pro
     await mapConcurrently(keys, 200, task);
   }
 
-  async function waitForRegisterCount(isExpected: (count: number) => boolean): Promise<void> {
-    while (!replicas.every((replica) => isExpected(replica.status().registers))) {
+  async function waitForRegisterCount(expected: number): Promise<void> {
+    while (replicas.some((replica) => replica.status().registers !== expected)) {
       const states = replicas.map((replica) => JSON.stringify(replica.status().collection));
       if (clock.now() > deadline) expect.fail(`in the end there are ${states.join()}`);
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      await clock.sleep(20);
     }
   }
-}, 90_000);
+});

@@ -1,8 +1,6 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { cp, link, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import type { AcceptorStore, Register, StoreBatch } from "@quorate/replica";
 import { Level } from "level";
 import { onTestFinished } from "vitest";
@@ -74,31 +72,4 @@ export async function copyStore(from: string, to: string, changed: string): Prom
     const isShared = name.endsWith(".ldb") && name !== changed;
     await (isShared ? link(join(from, name), join(to, name)) : cp(join(from, name), join(to, name)));
   }
-}
-
-export interface NodeRun {
-  readonly child: ChildProcess;
-  readonly lines: AsyncIterator<string>;
-  readonly errors: () => string;
-}
-
-export interface NodeRunOptions {
-  /** The process's limit on open file descriptors. */
-  readonly descriptorsMax?: number;
-  /** Differences from this process's environment. */
-  readonly env?: NodeJS.ProcessEnv;
-}
-
-/** Runs a module in a Node process of its own, which is killed when the test ends. */
-export function runNode(source: string, { descriptorsMax = 0, env = {} }: NodeRunOptions = {}): NodeRun {
-  const command = [process.execPath, "--conditions=@quorate/source", "--input-type=module", "--eval", source];
-  if (descriptorsMax > 0) command.unshift("/bin/sh", "-c", `ulimit -n ${descriptorsMax}; exec "$0" "$@"`);
-  const [file = "", ...words] = command;
-  const child = spawn(file, words, { stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, ...env } });
-  onTestFinished(() => void child.kill("SIGKILL"));
-  let errors = "";
-  child.stderr.on("data", (chunk) => {
-    errors += chunk;
-  });
-  return { child, lines: createInterface(child.stdout)[Symbol.asyncIterator](), errors: () => errors };
 }

@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { runCommand } from "@quorate/harness";
 import { expect, it } from "vitest";
 
 const imports = `
@@ -7,15 +7,15 @@ const imports = `
   import { testCluster } from ${JSON.stringify(new URL("index.ts", import.meta.url))};
   import { job } from ${JSON.stringify(new URL("job.test-support.ts", import.meta.url))};`;
 
-function runProgram(program: string): string {
+async function runProgram(program: string): Promise<string> {
   const args = ["--conditions=@quorate/source", "--input-type=module", "--eval", imports + program];
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", timeout: 50_000 });
-  expect(status, stdout + stderr).toBe(0);
+  const { code, stdout, stderr } = await runCommand(process.execPath, args);
+  expect(code, stdout + stderr).toBe(0);
   return stdout;
 }
 
-it("a test cluster runs under node:test within a second of CPU time, and leaves no open handles", () => {
-  const output = runProgram(`
+it("a test cluster runs under node:test within a second of CPU time, and leaves no open handles", async () => {
+  const output = await runProgram(`
     test("a job", async () => {
       const began = process.cpuUsage();
       await using cluster = await testCluster({ machines: [job] });
@@ -30,8 +30,8 @@ it("a test cluster runs under node:test within a second of CPU time, and leaves 
   expect(output).toMatch(/pass 1/);
 });
 
-it("a pending watch keeps the process alive, but an unclosed test cluster does not", () => {
-  const output = runProgram(`
+it("a pending watch keeps the process alive, but an unclosed test cluster does not", async () => {
+  const output = await runProgram(`
     const { client } = await testCluster({ machines: [job] });
     await client.put("key", "value", { ttlMs: 1_000 });
     for await (const { type } of client.watch("key")) if (type === "delete") break;

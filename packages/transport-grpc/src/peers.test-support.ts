@@ -5,7 +5,7 @@ import { startProxy } from "@quorate/harness/network";
 import { exchangeMethod, overBytes } from "@quorate/protos/contract";
 import { type Frame, type Message, type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
-import { GrpcTestbed, type GrpcPeer, listen } from "./testbed.test-support.ts";
+import { GrpcTestbed, type GrpcPeer, advanceUntil, listen } from "./testbed.test-support.ts";
 import { type Hello, encodeHandshake } from "./hello.ts";
 
 export const hello: Hello = {
@@ -54,23 +54,10 @@ export function requestFrame(number: number, value: Uint8Array = new Uint8Array(
 /** Collects received frames, and lets a test wait until they satisfy a predicate. */
 export function openInbox() {
   const frames: Frame[] = [];
-  let check = (): void => undefined;
   return {
     frames,
-    receive: (frame: Frame): void => {
-      frames.push(frame);
-      check();
-    },
-    until: (test: (frames: readonly Frame[]) => boolean): Promise<void> =>
-      new Promise((resolve, reject) => {
-        const timer = setTimeout(() => reject(new Error(`only ${frames.length} frames came`)), 5_000);
-        check = () => {
-          if (!test(frames)) return;
-          clearTimeout(timer);
-          resolve();
-        };
-        check();
-      }),
+    receive: (frame: Frame): void => void frames.push(frame),
+    until: (test: (frames: readonly Frame[]) => boolean) => advanceUntil(() => test(frames)),
   };
 }
 
@@ -82,16 +69,6 @@ export function isKind(kind: EventKind): (event: { readonly kind: EventKind }) =
 
 export function waitForPeerUp(peer: GrpcPeer, direction: "incoming" | "outgoing"): Promise<unknown> {
   return peer.waitForEvent((event) => event.kind === "peer-up" && event.direction === direction);
-}
-
-/** Repeats `act` until `done` returns true. Throws after 5 seconds. */
-export async function repeatUntil(act: () => void, done: () => boolean): Promise<void> {
-  const deadline = performance.now() + 5_000;
-  while (!done()) {
-    if (performance.now() > deadline) throw new Error("it did not happen within 5 s");
-    act();
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 /** Starts a server that accepts connections but never sends anything. */
@@ -108,11 +85,7 @@ export async function openSilentServer() {
   return {
     address,
     connections: () => connections,
-    untilClosed: (count: number) =>
-      repeatUntil(
-        () => undefined,
-        () => closed >= count,
-      ),
+    untilClosed: (count: number) => advanceUntil(() => closed >= count),
   };
 }
 

@@ -1,17 +1,20 @@
-import { type AcceptorStore, type Change, addMember, removeMember } from "@quorate/replica";
+import { hangMs } from "@quorate/harness/wait";
+import { addMember, defaultReplicaLimits, removeMember, type AcceptorStore, type Change } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { afterEach, expect, it } from "vitest";
 import { type ServeReplicaOptions, type ServedReplica, serveReplica } from "./serve-replica.ts";
 import { deadlineIn } from "./system.ts";
 
 const running: ServedReplica[] = [];
-const deadline = (): number => deadlineIn(50_000);
+const deadline = (): number => deadlineIn(hangMs);
 const blankStore = (): AcceptorStore => createMemoryStore(createMemoryDisk());
 
 afterEach(() => Promise.all(running.splice(0).map((served) => served.close())));
 
 async function start(node: string, options: Partial<ServeReplicaOptions> = {}): Promise<ServedReplica> {
-  const served = await serveReplica({ node, address: "http://127.0.0.1:0", store: blankStore(), ...options });
+  const change = { ...defaultReplicaLimits.change, probeMs: hangMs, reachMs: hangMs };
+  const limits = { change, settleMs: hangMs, ...options.limits };
+  const served = await serveReplica({ node, address: "http://127.0.0.1:0", store: blankStore(), ...options, limits });
   running.push(served);
   return served;
 }

@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type { Clock, FrameReceiver, ProposerId, StoreId } from "@quorate/replica";
+import { sleep } from "@quorate/primitives";
+import { realClock as clock } from "@quorate/replica/test-support/real-clock.test-support";
 import { type GrpcTransport, type TransportEvent, type TransportLimits, createGrpcTransport } from "./index.ts";
 import { peerServerOptions } from "./options.ts";
-import { systemClock as clock } from "./system.ts";
 
 const limits: TransportLimits = {
   frameBytesMax: 4 * 1024 * 1024,
@@ -21,7 +22,7 @@ export interface GrpcPeer {
   readonly transport: GrpcTransport;
   readonly events: TransportEvent[];
   /** Resolves with the first past or future event that matches the predicate. Rejects after a timeout. */
-  waitForEvent(test: (event: TransportEvent) => boolean): Promise<TransportEvent>;
+  waitForEvent(test: (event: TransportEvent) => boolean): Promise<TransportEvent | undefined>;
   stop(): Promise<void>;
 }
 
@@ -33,7 +34,7 @@ export interface PeerOptions {
   readonly limits?: Partial<TransportLimits>;
 }
 
-/** Starts peers with real sockets on loopback. Call `stop` after the test. */
+/** Starts peers with real sockets on loopback. Requires `useEventLoopClock`. Call `stop` after the test. */
 export class GrpcTestbed {
   readonly clock: Clock = clock;
   readonly #peers: GrpcPeer[] = [];
@@ -52,7 +53,11 @@ export class GrpcTestbed {
 async function startPeer(options: PeerOptions): Promise<GrpcPeer> {
   const { receive, address, node = "n1", process = `process-${node}`, limits: own } = options;
   const all = { ...limits, ...own };
-  const { events, event: waitForEvent, onEvent } = createEventRecorder();
+  const events: TransportEvent[] = [];
+  const waitForEvent: GrpcPeer["waitForEvent"] = async (test) => {
+    await advanceUntil(() => events.some(test));
+    return events.find(test);
+  };
   const transport = createGrpcTransport({
     identity: () => ({
       cluster: "c1",
@@ -63,7 +68,7 @@ async function startPeer(options: PeerOptions): Promise<GrpcPeer> {
     clock,
     random: { uint32: () => randomBytes(4).readUInt32LE() },
     limits: all,
-    onEvent,
+    onEvent: (event) => events.push(event),
   });
   transport.listen(receive ?? (() => undefined));
   const server = new Server(peerServerOptions(all));
@@ -87,26 +92,13 @@ export function listen(server: Server, host: string): Promise<number> {
   });
 }
 
-function createEventRecorder() {
-  const events: TransportEvent[] = [];
-  const waiting = new Set<(event: TransportEvent) => void>();
-  const onEvent = (event: TransportEvent): void => {
-    events.push(event);
-    for (const onNextEvent of waiting) onNextEvent(event);
-  };
-  const waitForEvent = (test: (event: TransportEvent) => boolean): Promise<TransportEvent> => {
-    const known = events.find(test);
-    if (known !== undefined) return Promise.resolve(known);
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error(`no such event among ${JSON.stringify(events)}`)), 5_000);
-      const onNextEvent = (next: TransportEvent): void => {
-        if (!test(next)) return;
-        waiting.delete(onNextEvent);
-        clearTimeout(timer);
-        resolve(next);
-      };
-      waiting.add(onNextEvent);
-    });
-  };
-  return { events, event: waitForEvent, onEvent };
+/**
+ * Lets the event loop clock run until `done` returns true, and repeats `act` meanwhile. The limit is far below the
+ * timeouts that tests set, so that they cannot pass by waiting for one.
+ */
+export async function advanceUntil(done: () => boolean, act?: () => void): Promise<void> {
+  for (const deadline = clock.now() + 5_000; !done(); await sleep(clock, 5)) {
+    if (clock.now() > deadline) throw new Error(`still false after 5 s of virtual time: ${String(done)}`);
+    act?.();
+  }
 }

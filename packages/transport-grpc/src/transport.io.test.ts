@@ -1,17 +1,17 @@
 import { connect } from "node:http2";
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { exchangeMethod } from "@quorate/protos/contract";
 import { type PeerConnection, leastPeerProtocol, peerProtocol } from "@quorate/replica";
 import { frameWith, transportSuite } from "@quorate/replica/testing";
-import { afterEach, describe, expect, it } from "vitest";
-import { GrpcTestbed } from "./testbed.test-support.ts";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { GrpcTestbed, advanceUntil } from "./testbed.test-support.ts";
 import { encodeFrame } from "./codec/encode.ts";
 import { encodeHandshake } from "./hello.ts";
 import {
   cleanUp,
   hello,
-  repeatUntil,
   isKind,
   acceptMessage,
   openTestbed,
@@ -22,6 +22,8 @@ import {
   requestFrame,
   waitForPeerUp,
 } from "./peers.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 transportSuite({ describe, it }, async () => {
   const testbed = new GrpcTestbed();
@@ -116,9 +118,9 @@ describe("the handshake", () => {
       call.on("data", () => frames++);
     });
     const link = a.transport.connect(address);
-    await repeatUntil(
-      () => link.send(requestFrame(1)),
+    await advanceUntil(
       () => streams >= 3,
+      () => link.send(requestFrame(1)),
     );
     expect(frames).toBe(0);
     expect(a.events.filter(isKind("refused"))).toMatchObject([{ direction: "outgoing" }]);

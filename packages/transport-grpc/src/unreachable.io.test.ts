@@ -1,10 +1,10 @@
 import type { ServerDuplexStream } from "@grpc/grpc-js";
-import { afterEach, describe, expect, it } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { decodeFrame } from "./codec/decode.ts";
 import {
   cleanUp,
   hello,
-  repeatUntil,
   isKind,
   openTestbed,
   openFakePeer,
@@ -14,6 +14,9 @@ import {
   requestFrame,
   waitForPeerUp,
 } from "./peers.test-support.ts";
+import { advanceUntil } from "./testbed.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 afterEach(cleanUp);
 
@@ -107,14 +110,14 @@ describe("transport with a slow or unreachable peer", () => {
     link.send(requestFrame(1));
     await inbox.until((frames) => frames.length === 1);
     proxy.hold();
-    await repeatUntil(
-      () => link.send(requestFrame(2)),
+    await advanceUntil(
       () => proxy.held() > 1,
+      () => link.send(requestFrame(2)),
     );
     proxy.release();
-    await repeatUntil(
-      () => link.send(requestFrame(3)),
+    await advanceUntil(
       () => inbox.frames.some(({ durable }) => durable === 3),
+      () => link.send(requestFrame(3)),
     );
   });
 
@@ -128,10 +131,7 @@ describe("transport with a slow or unreachable peer", () => {
     proxy.freeze();
     const again = await testbed.start({ node: "n2", process: "another" });
     again.transport.connect(a.address).send(requestFrame(1));
-    await repeatUntil(
-      () => undefined,
-      () => b.events.filter(isKind("peer-up")).length === 2,
-    );
+    await advanceUntil(() => b.events.filter(isKind("peer-up")).length === 2);
   });
 
   it("keeps the stream of a peer that is slow but responds to health checks", async () => {
@@ -143,9 +143,9 @@ describe("transport with a slow or unreachable peer", () => {
       () => healthChecks++,
     );
     const link = a.transport.connect(address);
-    await repeatUntil(
-      () => link.send(requestFrame(1)),
+    await advanceUntil(
       () => healthChecks === 3,
+      () => link.send(requestFrame(1)),
     );
     expect(ended).toBe(0);
   });
@@ -154,9 +154,9 @@ describe("transport with a slow or unreachable peer", () => {
     const a = await openTestbed().start({ limits: longTimeouts });
     const noop = (): void => undefined;
     const link = a.transport.connect(await openFakePeer(hello, noop, noop, 1_300));
-    await repeatUntil(
-      () => link.send(requestFrame(1)),
+    await advanceUntil(
       () => a.events.some(isKind("peer-up")),
+      () => link.send(requestFrame(1)),
     );
   });
 
@@ -180,15 +180,15 @@ describe("transport with a slow or unreachable peer", () => {
     await a.waitForEvent(isKind("peer-up"));
     await b.stop();
     await a.waitForEvent(isKind("peer-down"));
-    await repeatUntil(
-      () => link.send(requestFrame(2)),
+    await advanceUntil(
       () => a.events.filter(isKind("dropped")).length >= 3,
+      () => link.send(requestFrame(2)),
     );
     const inbox = openInbox();
     await testbed.start({ address: b.address, receive: inbox.receive });
-    await repeatUntil(
-      () => link.send(requestFrame(3)),
+    await advanceUntil(
       () => inbox.frames.length > 0,
+      () => link.send(requestFrame(3)),
     );
     const changes = a.events.map(({ kind }) => kind).filter((kind) => kind !== "dropped");
     expect(changes).toEqual(["peer-up", "peer-down", "peer-up"]);

@@ -152,9 +152,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ settle: fc.nat(9), error: fc.constantFrom("down", new RangeError("too far")) }),
 );
 
-it("randomly generated actor systems behave the same through the adapter as under XState's createActor", {
-  timeout: 300_000,
-}, async () => {
+it("randomly generated actor systems behave the same through the adapter as under XState's createActor", async () => {
   // XState warns about events for actors that have stopped.
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());

@@ -154,7 +154,7 @@ const anyStep: fc.Arbitrary<TestStep> = fc.constantFrom<TestStep>(
   30,
 );
 
-it("random statecharts behave like their XState actors", { timeout: 60_000 }, () => {
+it("random statecharts behave like their XState actors", () => {
   // XState warns when a timer fires after its actor is done.
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());

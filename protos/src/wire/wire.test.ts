@@ -182,7 +182,7 @@ describe("WireWriter and WireReader", () => {
           writer.varint(4, version);
         });
         const message = { header: head, value: Buffer.from(value), revision, version };
-        expect(mine).toEqual(responseSerialize(message));
+        expect(mine.equals(responseSerialize(message))).toBe(true);
         const decoded = responseDeserialize(mine);
         expect(decoded).toMatchObject({ value: message.value, revision, version: String(version) });
         expect(decoded.header).toEqual({ ...head, epoch: String(head.epoch) });

@@ -1,7 +1,7 @@
 import { type Mutant, byLockSimulation, bySimulator, byTest } from "../mutant.ts";
 
 const folder = "packages/replica/src/transactions/";
-const tests = `${folder}group.io.test.ts`;
+const tests = `${folder}group.test.ts`;
 const modelChecked = byTest("packages/simulator/src/explorer/groups.test.ts", "in every state of a small group");
 
 /** Mutants of group commit. */

@@ -1,7 +1,7 @@
 import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const attempt = "packages/replica/src/transactions/proposal-attempt.ts";
-const attemptTests = "packages/replica/src/transactions/proposal-attempt.io.test.ts";
+const attemptTests = "packages/replica/src/transactions/proposal-attempt.test.ts";
 
 /** Mutants of the choice between one accept and locks (M14). */
 export const lockFallback: readonly Mutant[] = [

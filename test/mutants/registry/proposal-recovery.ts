@@ -4,7 +4,7 @@ const attempt = "packages/replica/src/transactions/proposal-attempt.ts";
 const rounds = "packages/replica/src/proposer/multi-key-rounds.ts";
 const recovery = "packages/synod/src/recovery.ts";
 const proposal = "packages/replica/src/transactions/proposal.ts";
-const attemptTests = "packages/replica/src/transactions/proposal-attempt.io.test.ts";
+const attemptTests = "packages/replica/src/transactions/proposal-attempt.test.ts";
 
 /** Mutants of the recovery of unfinished and in-doubt transactions (M5 to M7). */
 export const proposalRecovery: readonly Mutant[] = [

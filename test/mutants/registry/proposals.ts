@@ -5,7 +5,7 @@ const rounds = "packages/replica/src/proposer/multi-key-rounds.ts";
 const vote = "packages/replica/src/acceptor/transaction-vote.ts";
 const table = "packages/replica/src/acceptor/record-table.ts";
 const acceptor = "packages/synod/src/multi-acceptor.ts";
-const attemptTests = "packages/replica/src/transactions/proposal-attempt.io.test.ts";
+const attemptTests = "packages/replica/src/transactions/proposal-attempt.test.ts";
 const voteTests = "packages/replica/src/acceptor/transaction-vote.test.ts";
 
 /** Mutants of the accept and the commit of a transaction (M1 to M4). */

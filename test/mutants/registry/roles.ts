@@ -169,7 +169,7 @@ export const roles: readonly Mutant[] = [
     breaks: "heartbeats that wait behind copies abort every return over a slow link",
     rewrites: [{ file: policy, from: "const copyTimeouts = 5;", to: "const copyTimeouts = 1;" }],
     killer: byTest(
-      "packages/replica/src/membership/slow-return.io.test.ts",
+      "packages/replica/src/membership/slow-return.test.ts",
       "restores a suspended voter even if one value takes longer than the failover timeout to transfer",
     ),
   },

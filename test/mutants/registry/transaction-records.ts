@@ -3,7 +3,7 @@ import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 const requests = "packages/replica/src/acceptor/store-requests.ts";
 const merge = "packages/membership/src/coordinator/merge.ts";
 const rollbacks = "packages/replica/src/backup/rollbacks.ts";
-const attemptTests = "packages/replica/src/transactions/proposal-attempt.io.test.ts";
+const attemptTests = "packages/replica/src/transactions/proposal-attempt.test.ts";
 const voteTests = "packages/replica/src/acceptor/transaction-vote.test.ts";
 const rollbackTests = "packages/replica/src/backup/rollbacks.test.ts";
 const mergeTests = "packages/membership/src/coordinator/merge.test.ts";
@@ -34,7 +34,7 @@ export const transactionRecords: readonly Mutant[] = [
         to: "undefined",
       },
     ],
-    killer: byTest("packages/replica/src/watch/learner.io.test.ts", "skips transactions in every burst"),
+    killer: byTest("packages/replica/src/watch/learner.test.ts", "skips transactions in every burst"),
   },
   {
     name: "list-shows-unchosen-proposal",

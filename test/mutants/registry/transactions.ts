@@ -52,7 +52,7 @@ export const transactions: readonly Mutant[] = [
         to: "if (isPrimary && commitRecord?.transaction === lock.transaction)",
       },
     ],
-    killer: byTest(`${folder}group.io.test.ts`, "does not overwrite the commit record"),
+    killer: byTest(`${folder}group.test.ts`, "does not overwrite the commit record"),
   },
   {
     name: "commit-without-primary-lock",
@@ -109,7 +109,7 @@ export const transactions: readonly Mutant[] = [
         to: "if (status === undefined) throw error;",
       },
     ],
-    killer: byTest(`${folder}group.io.test.ts`, "if another node has finished its commit"),
+    killer: byTest(`${folder}group.test.ts`, "if another node has finished its commit"),
   },
   {
     name: "locked-tombstone-collected",

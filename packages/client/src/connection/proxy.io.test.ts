@@ -1,8 +1,11 @@
-import { describe, expect, it, onTestFinished } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../client.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 import { EndpointPool } from "../operations/pool.ts";
 import { http2Transport } from "./http2-transport.ts";
+
+beforeEach(useEventLoopClock);
 
 function createPool(seeds: readonly string[], discovery = true): EndpointPool {
   const pool = new EndpointPool(seeds, http2Transport(), discovery);

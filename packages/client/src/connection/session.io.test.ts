@@ -1,9 +1,12 @@
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { QuorateError } from "../error.ts";
 import { FakeNode, NodeRejection, neverRespond } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 import { operationsMax } from "../limits.ts";
+
+beforeEach(useEventLoopClock);
 
 afterEach(() => {
   FakeNode.hasSessions = true;
@@ -39,7 +42,8 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     const sizes = [10, 400, 400, 400, 10, 1_500, 10, 10];
     await Promise.all(sizes.map((size, index) => client.put(`k${index}`, new Uint8Array(size * 1024))));
     expect(node.messages.map(({ requests }) => requests)).toEqual([3, 2, 1, 2]);
-    expect(await client.get("k5")).toMatchObject({ value: new Uint8Array(1_500 * 1024) });
+    const found = await client.get("k5");
+    expect(found && Buffer.alloc(1_500 * 1024).equals(found.value)).toBe(true);
   });
 
   it("matches responses to callers in any order", async () => {
@@ -158,7 +162,9 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     const client = connectTo([node]);
     await client.put("k", "v");
     expect(node.sessions.size).toBe(1);
+    const usedAt = performance.now();
     await eventually(() => expect(node.sessions.size).toBe(0));
+    expect(performance.now() - usedAt).toBeLessThan(5_000);
     expect(await client.get("k")).toMatchObject({ revision: "r-k" });
     expect(node.sessions.size).toBe(1);
   });

@@ -1,8 +1,11 @@
 // @isolated: replaces globals
-import { expect, it, onTestFinished, vi } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { FakeNode, neverRespond } from "../fake-node.test-support.ts";
 import { connect } from "../index.ts";
 import { Runner } from "../operations/runner.ts";
+
+beforeEach(useEventLoopClock);
 
 it("a worker whose short polls keep failing reports the error and continues with long polls", async () => {
   const node = await FakeNode.start();

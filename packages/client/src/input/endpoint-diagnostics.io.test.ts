@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, createServer } from "node:net";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { useEventLoopClock } from "../clock.test-support.ts";
 import { ReloadingCredentials } from "../tls/renewal.ts";
 import { diagnoseUrls } from "./endpoint-diagnostics.ts";
 

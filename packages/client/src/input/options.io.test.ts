@@ -1,7 +1,10 @@
 // @isolated: replaces modules
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Client, connect } from "../client.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 /** Casts an argument that the compiler would reject but a JavaScript caller could pass. */
 const unsafeCast = (value: unknown): never => value as never;

@@ -1,8 +1,8 @@
 // @isolated: replaces globals
 import { status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { useEventLoopClock } from "../clock.test-support.ts";
 import { NodeRejection, neverRespond, findUnusedUrl } from "../fake-node.test-support.ts";
 import type { FakeNode } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startUnresponsiveServer, startFakeNodes } from "../harness.test-support.ts";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { useEventLoopClock } from "../clock.test-support.ts";
 import { NodeRejection, neverRespond } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it } from "vitest";
-import { useEventLoopClock } from "../clock.test-support.ts";
 import { NodeRejection, neverRespond, findUnusedUrl } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startUnresponsiveServer, startFakeNodes } from "../harness.test-support.ts";
 

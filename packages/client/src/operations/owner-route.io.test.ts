@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { describe, expect, it, vi } from "vitest";
 import type { Client, ConnectOptions } from "../client.ts";
-import { useEventLoopClock } from "../clock.test-support.ts";
 import { type FakeNode, NodeRejection } from "../fake-node.test-support.ts";
 import { connectTo, startFakeNodes } from "../harness.test-support.ts";
 import { ownerHintTtlMs } from "../limits.ts";

@@ -1,6 +1,9 @@
-import { expect, it } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { beforeEach, expect, it } from "vitest";
 import { neverRespond } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 it("the client does not resend a write if a session stream that has already returned responses is reset with REFUSED_STREAM", async () => {
   const [first, second] = await startFakeNodes(2);

@@ -1,3 +1,4 @@
+// @isolated: runs other test files again with a different fake node
 import { describe, it } from "vitest";
 import { FakeNode } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";

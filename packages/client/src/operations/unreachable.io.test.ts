@@ -1,6 +1,6 @@
 // @isolated: replaces globals
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { useEventLoopClock } from "../clock.test-support.ts";
 import { Endpoint } from "../connection/endpoint.ts";
 import { findUnusedUrl } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf } from "../harness.test-support.ts";

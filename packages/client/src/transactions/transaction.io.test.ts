@@ -1,6 +1,9 @@
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { connectTo, startFakeNodes } from "../harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 interface Request {
   readonly compare: readonly unknown[];

@@ -1,7 +1,10 @@
 import { status } from "@grpc/grpc-js";
-import { afterEach, describe, expect, it } from "vitest";
+import { useEventLoopClock } from "@quorate/harness/clock";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { FakeNode, NodeRejection } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 afterEach(() => {
   FakeNode.hasSessions = true;

@@ -1,14 +1,16 @@
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { connectTo, startFakeNodes } from "../harness.test-support.ts";
 import type { Followed } from "./followed.ts";
 
-const longTimeout = { timeout: 15_000 };
+beforeEach(useEventLoopClock);
+
 const readTestValue = (map: ReadonlyMap<string, { readonly value: Uint8Array }>) =>
   Buffer.from(map.get("a")?.value ?? []).toString();
 const currentMs = ({ currentAt }: Followed<unknown, unknown>): number => currentAt?.getTime() ?? Number.NaN;
 
-describe("client.follow when its endpoint starts serving a different cluster", longTimeout, () => {
+describe("client.follow when its endpoint starts serving a different cluster", () => {
   it("closes with CLUSTER_ID_MISMATCH, and leaves no stream open there", async () => {
     const [node] = await startFakeNodes(1);
     const map = connectTo([node]).follow("a");
@@ -43,10 +45,8 @@ describe("client.follow when its endpoint starts serving a different cluster", l
   });
 });
 
-describe("the currentAt timestamp of a map returned by client.follow", longTimeout, () => {
+describe("the currentAt timestamp of a map returned by client.follow", () => {
   it("advances while no key changes, but not while the node lacks a quorum", async () => {
-    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
-    onTestFinished(() => void vi.useRealTimers());
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     const startedAt = Date.now();
@@ -57,14 +57,15 @@ describe("the currentAt timestamp of a map returned by client.follow", longTimeo
 
     await client.put("b", "not followed");
     const polledAt = Date.now();
-    vi.advanceTimersByTime(1_000);
-    await eventually(() => expect(currentMs(map)).toBeGreaterThanOrEqual(polledAt));
+    // The client polls once a second.
+    await new Promise((resolve) => setTimeout(resolve, 1_500));
+    expect(currentMs(map)).toBeGreaterThanOrEqual(polledAt);
 
     node.watches.hasQuorum = false;
     await client.put("a", "1");
     await eventually(() => expect(readTestValue(map)).toBe("1"));
     const lastKnown = map.currentAt;
-    vi.advanceTimersByTime(2_000);
+    await new Promise((resolve) => setTimeout(resolve, 2_000));
     await client.put("a", "2");
     await eventually(() => expect(readTestValue(map)).toBe("2"));
     expect(map.currentAt).toBe(lastKnown);

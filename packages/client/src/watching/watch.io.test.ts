@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it } from "vitest";
-import { useEventLoopClock } from "../clock.test-support.ts";
 import { NodeRejection, findUnusedUrl } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 import type { KeyEvent, StateEvent } from "./events.ts";
@@ -70,7 +70,9 @@ describe("client.watch", () => {
     await client.put("a", "1");
     expect(await nextEvents(all, 1)).toEqual(["a=1"]);
     there.paused = true;
+    const pausedAt = performance.now();
     await eventually(() => expect(here.watches.created).toHaveLength(2));
+    expect(performance.now() - pausedAt).toBeLessThan(8_000);
     there.paused = false;
     await client.put("a", "2");
     expect(await nextEvents(all, 1)).toEqual(["a=2"]);

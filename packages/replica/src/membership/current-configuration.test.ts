@@ -1,31 +1,22 @@
 import { enterJoint, type ConfigurationId, type Member } from "@quorate/membership";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
-import {
-  type TestCluster,
-  type TestNode,
-  get,
-  put,
-  reconfigure,
-  deadlineIn,
-  startTestCluster,
-  toTargets,
-  until,
-} from "../test-support/cluster.test-support.ts";
+import { type TestNode, reconfigure, toTargets } from "../test-support/cluster.test-support.ts";
 import { startScriptedMember } from "../test-support/scripted.test-support.ts";
+import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
 console.info(`current configuration tests: SEED=${seed}`);
 
-let cluster: TestCluster | undefined;
-afterEach(() => cluster?.close());
+let cluster: VirtualCluster;
 
 /** Starts three nodes, and keeps the last one down until all other members that it knew have been replaced. */
 async function replaceMembersDuringOutage(): Promise<Record<"sleeper" | "e" | "f", TestNode>> {
-  cluster = await startTestCluster(["a", "b", "c"], seed);
+  cluster = await startVirtualCluster(["a", "b", "c"], seed);
+  onTestFinished(() => cluster.close());
   const [a, b, sleeper] = cluster.nodes as [TestNode, TestNode, TestNode];
-  await put(a, "k", "v");
-  await until("the sleeper knows of epoch 3", () => sleeper.replica.status().configuration?.epoch === 3);
+  await cluster.put(a, "k", "v");
+  await cluster.until("the sleeper knows of epoch 3", () => sleeper.replica.status().configuration?.epoch === 3);
   sleeper.crash();
   const d = await cluster.add("d");
   await reconfigure(a, [d, b, sleeper]);
@@ -41,11 +32,11 @@ describe("configuration history on every node (R3)", () => {
   it("lets newer members update a member that was down when they joined", async () => {
     const { sleeper, e, f } = await replaceMembersDuringOutage();
     await sleeper.restart();
-    await until("the sleeper knows of epoch 9", () => sleeper.replica.status().configuration?.epoch === 9);
+    await cluster.until("the sleeper knows of epoch 9", () => sleeper.replica.status().configuration?.epoch === 9);
     // The returning member's vote is now required for a quorum.
     e.crash();
-    expect(await get(f, "k")).toBe("v");
-    await put(sleeper, "k", "w");
+    expect(await cluster.get(f, "k")).toBe("v");
+    await cluster.put(sleeper, "k", "w");
   });
 });
 
@@ -78,15 +69,16 @@ describe("a member whose address is changing", () => {
 
 describe("progress callback of a membership change", () => {
   it("may throw without failing the change or the node", async () => {
-    cluster = await startTestCluster(["a", "b"], seed);
+    cluster = await startVirtualCluster(["a", "b"], seed);
+    onTestFinished(() => cluster.close());
     const [a] = cluster.nodes as [TestNode, TestNode];
     const request = { target: toTargets([a]), replace: [], expectedEpoch: undefined, dryRun: false };
     const onProgress = () => {
       throw new Error("nobody is there");
     };
-    const link = await a.replica.reconfigure(request, onProgress, deadlineIn(20_000));
+    const link = await a.replica.reconfigure(request, onProgress, cluster.now() + 20_000);
     expect(link.configuration).toMatchObject({ kind: "stable", epoch: 5 });
-    await put(a, "k", "v");
+    await cluster.put(a, "k", "v");
     expect(a.events.filter(({ kind }) => kind === "fatal")).toEqual([]);
   });
 });

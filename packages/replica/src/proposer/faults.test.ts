@@ -1,23 +1,13 @@
 import { afterEach, describe, expect, it } from "vitest";
-import {
-  type TestCluster,
-  type TestNode,
-  get,
-  put,
-  reconfigure,
-  seededRandom,
-  deadlineIn,
-  startTestCluster,
-  testLimits,
-  until,
-} from "../test-support/cluster.test-support.ts";
+import { type TestNode, reconfigure, seededRandom, testLimits } from "../test-support/cluster.test-support.ts";
 import type { Change } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
+import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
 console.info(`fault tests: SEED=${seed}`);
 
-let cluster: TestCluster;
+let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
 /** Appends a tag to the text in the register. */
@@ -41,9 +31,11 @@ function startAppending(nodes: () => readonly TestNode[], random: { uint32(): nu
       const node = serving[random.uint32() % serving.length];
       const tag = `t${++last}`;
       if (node === undefined) throw new Error("no node to write through");
-      const result = await node.replica.change("log", append(tag), deadlineIn(1500)).catch((error: unknown) => error);
+      const result = await node.replica
+        .change("log", append(tag), cluster.now() + 1500)
+        .catch((error: unknown) => error);
       outcomes.set(tag, result instanceof OperationError ? result.outcome : "applied");
-      await new Promise((resolve) => setTimeout(resolve, 1));
+      await cluster.pause(1);
     }
   };
   const workers = Promise.all(Array.from({ length: 4 }, runClient));
@@ -69,27 +61,27 @@ function expectOutcomes(text: string, outcomes: ReadonlyMap<string, AppendOutcom
 
 describe("a cluster on a lossy network", () => {
   it("applies every acknowledged operation exactly once and every unknown one at most once", async () => {
-    cluster = await startTestCluster(["a", "b", "c"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const random = seededRandom(seed);
     cluster.network.filter(() => (random.uint32() % 100 < 20 ? "drop" : "deliver"));
     const load = startAppending(() => cluster.nodes, random);
-    await until(
+    await cluster.until(
       "enough operations were applied",
       () => [...load.fates.values()].filter((outcome) => outcome === "applied").length > 60,
       30_000,
     );
     cluster.network.filter(undefined);
     await load.stop();
-    expectOutcomes((await get(cluster.node("a"), "log")) ?? "", load.fates);
+    expectOutcomes((await cluster.get(cluster.node("a"), "log")) ?? "", load.fates);
   });
 
   it("applies operations exactly once despite node crashes and membership changes", async () => {
-    cluster = await startTestCluster(["a", "b", "c", "d", "e"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c", "d", "e"], seed);
     const random = seededRandom(seed);
     const [a, b, c, d, e] = cluster.nodes as [TestNode, TestNode, TestNode, TestNode, TestNode];
     cluster.network.filter(() => (random.uint32() % 100 < 3 ? "drop" : "deliver"));
     const load = startAppending(() => [a, c], random);
-    for (let index = 0; index < 60; index++) await put(a, `k${index}`, `v${index}`);
+    for (let index = 0; index < 60; index++) await cluster.put(a, `k${index}`, `v${index}`);
     b.crash();
     const f = await cluster.add("f");
     await reconfigure(a, [a, c, d, e, f]);
@@ -98,15 +90,15 @@ describe("a cluster on a lossy network", () => {
     await reconfigure(c, [a, c, d]);
     cluster.network.filter(undefined);
     await load.stop();
-    expectOutcomes((await get(d, "log")) ?? "", load.fates);
-    for (let index = 0; index < 60; index++) expect(await get(c, `k${index}`)).toBe(`v${index}`);
+    expectOutcomes((await cluster.get(d, "log")) ?? "", load.fates);
+    for (let index = 0; index < 60; index++) expect(await cluster.get(c, `k${index}`)).toBe(`v${index}`);
   });
 });
 
 describe("R10: a membership change whose new members cannot join", () => {
   it("is aborted automatically within its timeout if they become unreachable, and writes resume", async () => {
     const names: string[] = [];
-    cluster = await startTestCluster(["a", "b", "c"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const late = await cluster.add("late", async (name) => {
       names.push(name);
@@ -119,22 +111,22 @@ describe("R10: a membership change whose new members cannot join", () => {
     cut = true;
     const change = reconfigure(late, [late, d, e, f]).catch((error: unknown) => error);
     const isJoint = () => b.replica.status().configuration?.kind === "joint";
-    await until("the joint configuration is adopted", isJoint);
-    await until(
+    await cluster.until("the joint configuration is adopted", isJoint);
+    await cluster.until(
       "writes resume",
       async () => {
-        const written = await b.replica.change("k", append("after"), deadlineIn(200)).catch(() => undefined);
+        const written = await b.replica.change("k", append("after"), cluster.now() + 200).catch(() => undefined);
         return written !== undefined;
       },
       testLimits.change.reachMs + 1000,
     );
     expect(isJoint()).toBe(false);
-    expect(await get(c, "k")).toContain("after;");
+    expect(await cluster.get(c, "k")).toContain("after;");
     expect(await change).toMatchObject({ reason: "RECONFIG_ABORTED", outcome: "not-applied" });
   });
 
   it("is rejected with CLUSTER_ID_MISMATCH if a new node belongs to another cluster", async () => {
-    cluster = await startTestCluster(["a", "b", "c"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const stranger = await cluster.add("stranger");
     await stranger.replica.form();
@@ -143,7 +135,7 @@ describe("R10: a membership change whose new members cannot join", () => {
   });
 
   it("is rejected without changing the epoch if a new node does not respond", async () => {
-    cluster = await startTestCluster(["a", "b", "c"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const gone = await cluster.add("gone");
     gone.crash();
@@ -157,7 +149,7 @@ describe("R10: a membership change whose new members cannot join", () => {
 
 describe("concurrent membership changes", () => {
   it("rejects a second change while one is running, and reports the running change's target", async () => {
-    cluster = await startTestCluster(["a", "b", "c"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const d = await cluster.add("d");
     const first = reconfigure(a, [a, b, c, d]);
@@ -169,24 +161,24 @@ describe("concurrent membership changes", () => {
   });
 
   it("queues a second change if the first is only waiting for a dead member to adopt its configuration", async () => {
-    cluster = await startTestCluster(["a", "b", "c"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const d = await cluster.add("d");
     c.crash();
     const first = reconfigure(a, [a, b, c, d]);
-    await until("the new node is a member", () => d.replica.status().stage.kind === "member");
+    await cluster.until("the new node is a member", () => d.replica.status().stage.kind === "member");
     await reconfigure(a, [a, b, d]);
     await first;
     expect(a.replica.status().configuration).toMatchObject({ kind: "stable", epoch: 7 });
   });
 
   it("rejects a queued change if the node is closed while it waits", async () => {
-    cluster = await startTestCluster(["a", "b", "c"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const d = await cluster.add("d");
     c.crash();
     const first = reconfigure(a, [a, b, c, d]).catch((error: unknown) => error);
-    await until("the new node is a member", () => d.replica.status().stage.kind === "member");
+    await cluster.until("the new node is a member", () => d.replica.status().stage.kind === "member");
     const second = reconfigure(a, [a, b, d]).catch((error: unknown) => error);
     await a.replica.close();
     expect(await first).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
@@ -194,14 +186,14 @@ describe("concurrent membership changes", () => {
   });
 
   it("aborts a change on request, and can repeat it after the new node is reformatted", async () => {
-    cluster = await startTestCluster(["a", "b", "c"], seed);
+    cluster = await startVirtualCluster(["a", "b", "c"], seed);
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     let hold = true;
     const { promise: held, resolve: reached } = Promise.withResolvers<void>();
     const slow = await cluster.add("slow", async (name) => {
       if (name !== "reconfig-list" || !hold) return;
       reached();
-      await until("released", () => !hold);
+      await cluster.until("released", () => !hold);
     });
     hold = false;
     await reconfigure(a, [a, b, c, slow]);
@@ -209,12 +201,12 @@ describe("concurrent membership changes", () => {
     hold = true;
     const change = reconfigure(slow, [a, b, c, slow, d]).catch((error: unknown) => error);
     await held;
-    const link = a.replica.abort(deadlineIn(20_000));
-    await until("the abort is adopted", () => a.replica.status().configuration?.kind === "stable");
+    const link = a.replica.abort(cluster.now() + 20_000);
+    await cluster.until("the abort is adopted", () => a.replica.status().configuration?.kind === "stable");
     hold = false;
     expect((await link).configuration).toMatchObject({ kind: "stable" });
     expect(await change).toMatchObject({ reason: "RECONFIG_ABORTED" });
-    await until("the new node is retired", () => d.replica.status().stage.kind === "retired");
+    await cluster.until("the new node is retired", () => d.replica.status().stage.kind === "retired");
     expect(d.replica.status().stage).toEqual({ kind: "retired", removed: false });
     await d.replica.reformat();
     await reconfigure(b, [a, b, c, slow, d]);

@@ -1,5 +1,4 @@
 import type { Member, NodeId, Target } from "@quorate/membership";
-import { sleep } from "@quorate/primitives";
 import {
   type MemoryDisk,
   type MemoryNetwork,
@@ -10,7 +9,6 @@ import {
 import { openReplica } from "../open-replica.ts";
 import type { AcceptorStore, Clock, Random, ReplicaEvent, Transport } from "../api/ports.ts";
 import type { ReconfigureRequest, Replica, ReplicaLimits, ReplicaOptions } from "../api/replica.ts";
-import { decodeText, encodeText } from "../encoding/text.ts";
 import { realClock } from "./real-clock.test-support.ts";
 
 /** Returns a small deterministic generator. A test prints its seed. */
@@ -48,8 +46,6 @@ export const testLimits: ReplicaLimits = {
   roundMs: 300,
   backoffMinMs: 1,
   backoffMaxMs: 50,
-  // This exceeds any delay on a busy machine, because an operation that stays in doubt for longer may end with an
-  // unknown outcome.
   settleMs: 2_000,
   watchMs: 100,
 };
@@ -192,38 +188,4 @@ export async function changeMembersTo(
 ): Promise<void> {
   const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, ...options };
   await by.replica.reconfigure(request, () => {}, deadline);
-}
-
-/** Returns a deadline that is long enough for a healthy cluster, and short enough for a test to fail quickly. */
-export function deadlineIn(ms = 5000): number {
-  return realClock.now() + ms;
-}
-
-export async function put(node: TestNode, key: string, value: string): Promise<string | undefined> {
-  const payload = encodeText(value);
-  const { revision } = await node.replica.change(
-    key,
-    () => ({ kind: "write", payload, output: undefined }),
-    deadlineIn(),
-  );
-  return revision;
-}
-
-export async function get(node: TestNode, key: string): Promise<string | undefined> {
-  const current = await node.replica.read(key, deadlineIn());
-  return current && decodeText(current.payload);
-}
-
-/** Resolves when the condition holds. At the deadline, rejects with an error that names `what`. */
-export async function until(
-  what: string,
-  condition: () => boolean | Promise<boolean>,
-  timeoutMs = 10_000,
-  clock: Clock = realClock,
-): Promise<void> {
-  const deadline = clock.now() + timeoutMs;
-  while (!(await condition())) {
-    if (clock.now() > deadline) throw new Error(`still waiting after ${timeoutMs} ms: ${what}`);
-    await sleep(clock, 10);
-  }
 }

@@ -1,10 +1,4 @@
-import {
-  type TestCluster,
-  type TestClusterOptions,
-  type TestNode,
-  startTestCluster,
-  until,
-} from "./cluster.test-support.ts";
+import { type TestCluster, type TestClusterOptions, type TestNode, startTestCluster } from "./cluster.test-support.ts";
 import type { Applied, Change } from "../api/change.ts";
 import { ManualClock } from "./manual-clock.test-support.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
@@ -25,11 +19,11 @@ export interface VirtualCluster extends TestCluster {
   readonly get: (node: TestNode, key: string) => Promise<string | undefined>;
   /** Resolves after `ms` of virtual time. */
   readonly pause: (ms: number) => Promise<void>;
-  /** Resolves when the condition holds. After a minute of virtual time, rejects with an error that names `what`. */
-  readonly until: (what: string, condition: () => boolean | Promise<boolean>) => Promise<void>;
+  /** Resolves when the condition holds. After `timeoutMs` of virtual time, rejects with an error that names `what`. */
+  readonly until: (what: string, condition: () => boolean | Promise<boolean>, timeoutMs?: number) => Promise<void>;
 }
 
-/** The default timeout of an operation, and the timeout of `until`. */
+/** The default timeouts of an operation and of `until`. */
 const operationTimeoutMs = 5_000;
 const awaitedMsMax = 60_000;
 
@@ -61,7 +55,11 @@ export async function startVirtualCluster(
       return current && decodeText(current.payload);
     },
     pause: (ms) => clock.sleep(ms),
-    until: (what, condition) => until(what, condition, awaitedMsMax, clock),
+    until: async (what, condition, timeoutMs = awaitedMsMax) => {
+      for (const deadline = clock.now() + timeoutMs; !(await condition()); await clock.sleep(10)) {
+        if (clock.now() > deadline) throw new Error(`still waiting after ${timeoutMs} ms: ${what}`);
+      }
+    },
     close: async () => {
       await cluster.close();
       isOver = true;

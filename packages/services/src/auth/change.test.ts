@@ -8,6 +8,14 @@ const applyChanges = (...changes: readonly UsersChange[]): Users =>
 const addUser = (user: string): UsersChange => ({ kind: "addUser", user, id: user });
 const errorWithReason = (expected: string) => expect.objectContaining({ reason: expected });
 
+/** CPU time, unlike elapsed time, does not grow with the load on the host. */
+function cpuMsOf(task: () => void): number {
+  const before = process.cpuUsage();
+  task();
+  const { user, system } = process.cpuUsage(before);
+  return (user + system) / 1_000;
+}
+
 describe("validation of user and role names", () => {
   it.each(["__proto__", "constructor", "Zoë Müller", "a/b", "*", "CN=x, O=y", "\u{1f511}"])(
     "accepts the name %s and rejects a duplicate of it",
@@ -72,8 +80,9 @@ describe("a user's set of permissions", () => {
       return { name, id: name, roles: [name === "root" ? "admin" : "tenant"], tokens };
     });
     const before: Users = { isEnabled: true, users, roles: [{ name: "tenant", grants }] };
-    expect(changeUsers(before, addUser("one more"), operator).users).toHaveLength(12);
-  }, 5_000);
+    const spentMs = cpuMsOf(() => expect(changeUsers(before, addUser("one more"), operator).users).toHaveLength(12));
+    expect(spentMs).toBeLessThan(5_000);
+  });
 
   it("a lookup among 10,000 grants matches a linear scan and takes sublinear time", () => {
     const keyAt = (at: number): string => `kv/${String(at).padStart(5, "0")}`;
@@ -96,13 +105,13 @@ describe("a user's set of permissions", () => {
       }
       return rights;
     };
-    // The minimum of several runs is the least affected by other load on the machine.
+    // The minimum of several runs is the least affected by compilation and garbage collection.
     const measureLookups = (rights: Rights): number => {
-      const times = Array.from({ length: 5 }, () => {
-        const began = performance.now();
-        for (let at = 0; at < 20_000; at++) rights.allows("read", keyAt(at));
-        return performance.now() - began;
-      });
+      const times = Array.from({ length: 3 }, () =>
+        cpuMsOf(() => {
+          for (let at = 0; at < 40_000; at++) rights.allows("read", keyAt(at % 20_000));
+        }),
+      );
       return Math.min(...times);
     };
     const [few, many] = [buildAndCheckRights(10), buildAndCheckRights(10_000)];

@@ -72,4 +72,4 @@ it("R16: users who use the same idempotency key have independent retention perio
   // Two retention periods have passed, so even the marker of a collision has been deleted.
   const key = digestOf("never repeated");
   expect(await clock.run(replica.read(`${leasePrefix}~done.${key}`, clock.now() + 5_000))).toBeUndefined();
-}, 180_000);
+});

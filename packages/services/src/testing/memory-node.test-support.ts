@@ -1,4 +1,5 @@
 import type { AnyMachine } from "@quorate/machine";
+import { hangMs } from "@quorate/harness/wait";
 import {
   type Configuration,
   type ConfigurationEntry,
@@ -97,7 +98,7 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
     replica.attention = { prefix: "", stored: onStored };
   }
   const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
-  const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: 2_000 });
+  const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: hangMs });
   if (changes.access === undefined) access.heardOf(undefined, realClock.now());
   const directory = new Directory({ ...services, replica: () => replica, access: () => access, isVoter: () => true });
   services.role.isServing = true;

@@ -1,15 +1,19 @@
-import { eventually } from "@quorate/harness/wait";
 import { readTxnDocument } from "@quorate/protos/calls";
-import { afterAll, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
 import { getKey } from "../kv/kv.ts";
 import { grantLease, revokeLease, readLeaseStatus } from "../leases/lease.ts";
-import { farDeadline as soon, startMemoryCluster } from "../testing/memory-cluster.test-support.ts";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import { runTxn } from "../writes/write.ts";
 
-const { nodes, close } = await startMemoryCluster(1);
-afterAll(close);
-const node = nodes.at(0)!;
+let cluster: VirtualCluster;
+let node: RequestContext;
+beforeEach(async () => {
+  cluster = await VirtualCluster.of(["n1"]);
+  node = cluster.node("n1");
+});
 
+const soon = (): number => cluster.now() + 50_000;
 const run = (document: object, idempotencyKey?: string) =>
   runTxn(node, { txn: readTxnDocument(document, JSON.stringify), idempotencyKey }, soon());
 const put = (key: string, expiry: object = {}) => ({ put: { key, value: "v", ...expiry } });
@@ -29,7 +33,7 @@ describe("a put with an expiry in a transaction", () => {
   it("expires by the last TTL that the transaction gave its key", async () => {
     const [short, long] = [{ ttlMs: 1_000 }, { ttlMs: 600_000 }];
     await run({ then: [put("b1", short), put("b1", long), put("b2", long), put("b2", short)] });
-    await eventually(async () => expect(await exists("b2")).toBe(false));
+    await cluster.waitUntil(async () => !(await exists("b2")));
     expect(await exists("b1")).toBe(true);
   });
 

@@ -1,3 +1,4 @@
+import { hangMs } from "@quorate/harness/wait";
 import { defineMachine, reject } from "@quorate/machine";
 import { type Txn, type TxnStep, readTxnDocument } from "@quorate/protos/codecs";
 import { describe, expect, it, vi } from "vitest";
@@ -21,7 +22,7 @@ const take = { execute: { machine: "stock", id: "mug", transition: "take" } };
 function setUp() {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[stock.name, stock]]) });
-  const deadline = node.clock.now() + 2_000;
+  const deadline = node.clock.now() + hangMs;
   const txn = (document: object): Txn<TxnStep> => readTxnDocument(document, (input) => JSON.stringify(input) ?? "");
   const run = (document: object, preview = false) => transact(node, { ...txn(document), preview }, deadline);
   const put = (key: string, value: string) => putKey(node, key, Buffer.from(value), deadline);

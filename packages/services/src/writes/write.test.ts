@@ -1,9 +1,10 @@
-import { eventually } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
-import { afterAll, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import { getKey } from "../kv/kv.ts";
 import { grantLease, revokeLease, readLeaseStatus } from "../leases/lease.ts";
-import { farDeadline as soon, startMemoryCluster } from "../testing/memory-cluster.test-support.ts";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import { type Put, executeTransition, put, remove, removeState } from "./write.ts";
 
 const counter = defineMachine({
@@ -11,10 +12,17 @@ const counter = defineMachine({
   initial: 0,
   transitions: { add: { apply: (state: number) => ({ state: state + 1, output: state + 1 }) } },
 });
-const { nodes, close } = await startMemoryCluster(3, [counter]);
-afterAll(close);
-const [n1, n2] = [nodes.at(0)!, nodes.at(1)!];
 
+let cluster: VirtualCluster;
+let n1: RequestContext;
+let n2: RequestContext;
+beforeEach(async () => {
+  const optionsOf = () => ({ machines: forwardableMachines([counter]) });
+  cluster = await VirtualCluster.of(["n1", "n2", "n3"], { optionsOf });
+  [n1, n2] = [cluster.node("n1"), cluster.node("n2")];
+});
+
+const soon = (): number => cluster.now() + 50_000;
 let count = 0;
 const uniqueName = (): string => `u${count++}`;
 const [first, second] = [Buffer.from("first"), Buffer.from("second")];
@@ -32,6 +40,7 @@ describe.each(combinations)("a put with expiry $expiry, idempotency key $once", 
 
   it("creates an absent key on exactly one of the nodes that race for it", async () => {
     const key = uniqueName();
+    const nodes = [n1, n2, cluster.node("n3")];
     const racing = nodes.map(async (node) => {
       return await put(
         node,
@@ -81,7 +90,7 @@ describe("a conditional put with an expiry", () => {
   it("expires after its TTL, and the key can then be created again", async () => {
     const request = { key: uniqueName(), value: first, condition: absent, expiry: { ttlMs: 1_000 } };
     await put(n1, { ...request, idempotencyKey: uniqueName() }, soon());
-    await eventually(async () => expect(await read(request.key)).toBeUndefined());
+    await cluster.waitUntil(async () => (await read(request.key)) === undefined);
     expect(await put(n1, { ...request, idempotencyKey: uniqueName() }, soon())).toMatchObject({ created: true });
   });
 

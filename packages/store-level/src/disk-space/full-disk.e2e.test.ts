@@ -3,6 +3,7 @@ import { appendFileSync, statSync, statfsSync, writeFileSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { AcceptorStore } from "@quorate/replica";
+import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "../index.ts";
 import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "../level-store.test-support.ts";
@@ -42,12 +43,7 @@ function fillDisk(directory: string, name: string): void {
   expect(fill).toThrow("ENOSPC");
 }
 
-async function waitUntil(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 50));
-}
-
-// These tests fill disks, which is slow on a busy machine.
-describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_000 }, () => {
+describe.skipIf(!isAllowedToMount())("a store on a small disk", () => {
   it("reports low space before the disk is full, and ample space again after all keys are deleted", async () => {
     const directory = await mountSmallDisk(64);
     const reported: string[] = [];
@@ -61,7 +57,10 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const keys: string[] = [];
     // Space may be low only briefly during a compaction, which is not reported.
     while (reported.at(-1) !== "low") {
-      await waitUntil(() => freeSpace() === "ample" || reported.at(-1) === "low");
+      await eventually(
+        "ample space or a report of low space",
+        () => freeSpace() === "ample" || reported.at(-1) === "low",
+      );
       if (freeSpace() !== "ample") break;
       const key = `key ${keys.length}`;
       await store.write(batchOf([[key, registerAt(keys.length + 1, 60_000)]], keys.length + 1));
@@ -75,7 +74,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     }
     expect(await store.get(keys)).toEqual(keys.map(() => undefined));
     // The space is reclaimed even though there are no further writes.
-    await waitUntil(() => freeSpace() === "ample" && reported.at(-1) === "ample");
+    await eventually("a report of ample space", () => freeSpace() === "ample" && reported.at(-1) === "ample");
   });
 
   it("keeps its space reservation file larger than its data as batches are written", async () => {
@@ -98,7 +97,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     for (const [index, key] of keys.entries()) {
       await store.write(batchOf([[key, registerAt(index + 1, 60_000)]], index + 1));
     }
-    await waitUntil(() => ballastBytes(path) >= 2 * mebibyte);
+    await eventually(() => expect(ballastBytes(path)).toBeGreaterThanOrEqual(2 * mebibyte));
     fillDisk(directory, "others");
     const reads = [store.get(keys), store.list(undefined, keys.length, 2 ** 30)] as const;
     // This write runs out of space, after which LevelDB would reject all writes unless it were reopened.
@@ -126,7 +125,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
       const store = createTestStore(path);
       onTestFinished(() => store.close());
       await store.open();
-      await waitUntil(() => ballastBytes(path) > 0);
+      await eventually(() => expect(ballastBytes(path)).toBeGreaterThan(0));
       const keys: string[] = [];
       while (store.room?.() === "ample") {
         const key = `key ${keys.length}`;
@@ -134,8 +133,8 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
         keys.push(key);
       }
       fillDisk(directory, "others");
-      await waitUntil(() => store.room?.() === "none");
-      await waitUntil(() => store.room?.() === "low");
+      await eventually(() => expect(store.room?.()).toBe("none"));
+      await eventually(() => expect(store.room?.()).toBe("low"));
       for (const [index, key] of keys.entries()) {
         const promised = batchOf([[key, registerAt(index + 1, 200_000)]], keys.length - index);
         for (const batch of [...Array(promises).fill(promised), batchOf([[key, undefined]], keys.length - index - 1)]) {
@@ -152,7 +151,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const directory = await mountSmallDisk(32);
     const reserve = new DiskReserve(directory);
     reserve.growBallast();
-    await waitUntil(() => ballastBytes(directory) >= 2 * mebibyte);
+    await eventually(() => expect(ballastBytes(directory)).toBeGreaterThanOrEqual(2 * mebibyte));
     // Simulate the output of a compaction in progress.
     writeFileSync(join(directory, "000005.ldb"), Buffer.alloc(freeBytes(directory) - 2 * mebibyte, 1));
     for (let checks = 0; checks < 10; checks++) {
@@ -167,13 +166,13 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const path = join(directory, "store");
     const store = createTestStore(path);
     await store.open();
-    await waitUntil(() => ballastBytes(path) >= 3 * mebibyte);
+    await eventually(() => expect(ballastBytes(path)).toBeGreaterThanOrEqual(3 * mebibyte));
     writeFileSync(join(directory, "some"), Buffer.alloc(2 * mebibyte, 1));
     fillDisk(directory, "others");
-    await waitUntil(() => ballastBytes(path) === 0);
+    await eventually(() => expect(ballastBytes(path)).toBe(0));
     // Free enough space for either LevelDB or part of the ballast file, but not for both.
     await rm(join(directory, "some"));
-    await waitUntil(() => ballastBytes(path) > 0);
+    await eventually(() => expect(ballastBytes(path)).toBeGreaterThan(0));
   });
 
   it("serves reads if another program consumes the released reserve space, and resumes writes once space is freed", async () => {
@@ -182,9 +181,9 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const store = createTestStore(path);
     await store.open();
     await store.write(batchOf([["key", registerAt(1, 200_000)]], 1));
-    await waitUntil(() => ballastBytes(path) >= 2 * mebibyte);
+    await eventually(() => expect(ballastBytes(path)).toBeGreaterThanOrEqual(2 * mebibyte));
     fillDisk(directory, "others");
-    await waitUntil(() => ballastBytes(path) === 0);
+    await eventually(() => expect(ballastBytes(path)).toBe(0));
     fillDisk(directory, "more");
     for (let checks = 0; checks < 10; checks++) {
       // An acceptor that submitted a batch now would block, and stop serving reads too.
@@ -193,7 +192,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
     await rm(join(directory, "others"));
-    await waitUntil(() => store.room?.() !== "none");
+    await eventually(() => expect(store.room?.()).not.toBe("none"));
     await store.write(batchOf([["key", undefined]], 0));
     expect(await store.get(["key"])).toEqual([undefined]);
   });
@@ -204,7 +203,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const first = createTestStore(path);
     await first.open();
     await first.write(batchOf([["key", registerAt(1, 100)]], 1));
-    await waitUntil(() => ballastBytes(path) >= 2 * mebibyte);
+    await eventually(() => expect(ballastBytes(path)).toBeGreaterThanOrEqual(2 * mebibyte));
     fillDisk(directory, "others");
     // Write without checking for free space first, which real callers must not do.
     expect((await storeErrorOf(writeUntilFull(first))).code).toBe("NOSPACE");

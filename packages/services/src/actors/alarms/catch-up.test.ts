@@ -1,3 +1,4 @@
+import { hangMs } from "@quorate/harness/wait";
 import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/codecs";
 import { OperationError, type Replica } from "@quorate/replica";
@@ -29,7 +30,7 @@ const order = defineMachine({
   },
 });
 const expired = { reason: "REJECTED_BY_TRANSITION", metadata: { code: "EXPIRED" } };
-const newDeadline = () => performance.now() + 5_000;
+const newDeadline = () => performance.now() + hangMs;
 const paymentStep = (id: string) =>
   ({ kind: "execute", machine: "order", id, transition: "pay", inputJson: "" }) as const;
 const txnOf = (success: readonly TxnStep[], preview = false) =>

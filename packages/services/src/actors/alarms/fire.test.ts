@@ -1,4 +1,4 @@
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
@@ -20,7 +20,7 @@ const bell = defineMachine({
   },
 });
 const register = "machine/bell/a/b";
-const newDeadline = () => performance.now() + 5_000;
+const newDeadline = () => performance.now() + hangMs;
 
 function setUp(machine: AnyMachine = bell) {
   const replica = new MemoryReplica();

@@ -1,5 +1,6 @@
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { MemoryReplica, memoryNode } from "../../testing/memory-node.test-support.ts";
 import { execute, readState } from "./execute.ts";
 
@@ -13,18 +14,18 @@ const noted = defineMachine({
 it("R24: a transition's `now` is the upper bound of the cluster time, so that its alarms never fire early", async () => {
   const clocks = { time: () => day, timeAtMost: () => day + 600_000.5 };
   const node = memoryNode(Object.assign(new MemoryReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
-  const soon = performance.now() + 5_000;
+  const soon = performance.now() + hangMs;
   await execute(node, { machine: "noted", id: "a", transition: "note", input: undefined }, soon);
   expect((await readState(node, "noted", "a", soon)).state).toBe(day + 600_000);
 });
 
 it("R24: a node that has just started delays a transition until it knows the cluster time", async () => {
-  let known: number | undefined;
-  const clocks = { timeAtMost: () => known };
+  const clocks = { timeAtMost: vi.fn<() => number | undefined>() };
   const node = memoryNode(Object.assign(new MemoryReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
-  const soon = performance.now() + 5_000;
+  const soon = performance.now() + hangMs;
   const executed = execute(node, { machine: "noted", id: "a", transition: "note", input: undefined }, soon);
-  setTimeout(() => (known = day), 30);
+  await eventually(() => expect(clocks.timeAtMost.mock.calls.length).toBeGreaterThan(1));
+  clocks.timeAtMost.mockReturnValue(day);
   await executed;
   expect((await readState(node, "noted", "a", soon)).state).toBe(day);
 });
@@ -42,6 +43,6 @@ it("R30: the error of a failed state migration names the instance", async () => 
   const replica = new MemoryReplica();
   await replica.write("machine/noted/x7", Buffer.from("1"));
   const node = memoryNode(replica, { machines: new Map([[broken.name, broken]]) });
-  const read = readState(node, "noted", "x7", performance.now() + 5_000);
+  const read = readState(node, "noted", "x7", performance.now() + hangMs);
   await expect(read).rejects.toMatchObject({ message: expect.stringContaining('"x7"'), metadata: { id: "x7" } });
 });

@@ -1,21 +1,15 @@
 import type { ProposerId } from "@quorate/synod";
+import { useEventLoopClock } from "@quorate/harness/clock";
 import { describe, expect, it } from "vitest";
-import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
+import type { PeerConnection, Transport } from "../api/ports.ts";
 import { peerProtocol } from "../api/protocol.ts";
+import { realClock as clock } from "../test-support/real-clock.test-support.ts";
 import { frameWith } from "../testing/sample-frames.ts";
 import { type TransportBed, transportSuite } from "../testing/transport-suite.ts";
 import { createMemoryNetwork } from "./transport.ts";
 
-const clock: Clock = {
-  now: () => performance.now(),
-  after: (delayMs, task) => {
-    const timer = setTimeout(task, delayMs);
-    return () => clearTimeout(timer);
-  },
-  defer: (task) => setImmediate(task),
-};
-
 transportSuite({ describe, it }, async (): Promise<TransportBed> => {
+  useEventLoopClock();
   const network = createMemoryNetwork({ clock });
   let started = 0;
   return {

@@ -67,7 +67,7 @@ const randomSharedKey = (): string => `k${randomBelow(50)}`;
 const countEvents = (predicate: (event: TestNode["events"][number]) => boolean): number =>
   nodes.reduce((sum, { events }) => sum + events.filter(predicate).length, 0);
 
-describe("the preferred proposer for keys that several nodes write", { timeout: 60_000 }, () => {
+describe("the preferred proposer for keys that several nodes write", () => {
   it("does not delay other nodes' writes if it is reachable but has no quorum", async () => {
     await start(5);
     await runLoad([1, 1, 1, 1, 1], 1_000, randomSharedKey, 4);

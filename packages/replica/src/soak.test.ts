@@ -13,10 +13,10 @@ import { type ManualClock, createManualClock } from "./test-support/manual-clock
 import type { Random } from "./api/ports.ts";
 import { type FaultRates, slowStore, unreliableTransport } from "./test-support/unreliable.test-support.ts";
 
-// The test runs in virtual time, so a seed replays the same run. It tries successive seeds for SOAK_MS.
+// The test runs in virtual time, so a seed replays the same run. It tries SOAK_RUNS successive seeds.
 const firstSeed = Number(process.env["SEED"]);
 console.info(`soak: SEED=${firstSeed}`);
-const soakMs = Number(process.env["SOAK_MS"] ?? 6_000);
+const runs = Number(process.env["SOAK_RUNS"] ?? 4);
 /** The length of the fault phase, and the time after which a run counts as hung. */
 const virtualMs = 20_000;
 const virtualMsMax = 200_000;
@@ -279,22 +279,15 @@ let run: Run | undefined;
 afterEach(() => run?.close());
 
 describe("a cluster under network faults, crashes and membership changes", () => {
-  it(
-    "applies acknowledged operations once, unknown ones at most once and failed ones never, and converges",
-    async () => {
-      const endMs = performance.now() + soakMs;
-      let seed = firstSeed;
-      do {
-        run = new Run(seed);
-        await run.runInVirtualTime().catch((error: unknown) => {
-          throw new Error(`SEED=${seed}: the run failed`, { cause: error });
-        });
-        expect(run.ledger.problems, `SEED=${seed}`).toEqual([]);
-        await run.close();
-        seed++;
-      } while (performance.now() < endMs);
-      console.info(`soak: ${seed - firstSeed} runs, the last one with ${run.summary}`);
-    },
-    soakMs + 60_000,
-  );
+  it("applies acknowledged operations once, unknown ones at most once and failed ones never, and converges", async () => {
+    for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
+      run = new Run(seed);
+      await run.runInVirtualTime().catch((error: unknown) => {
+        throw new Error(`SEED=${seed}: the run failed`, { cause: error });
+      });
+      expect(run.ledger.problems, `SEED=${seed}`).toEqual([]);
+      await run.close();
+      console.info(`soak: SEED=${seed} ended with ${run.summary}`);
+    }
+  });
 });

@@ -40,20 +40,16 @@ async function runLoad({ nodes }: TestCluster, clock: ManualClock, random: Rando
 }
 
 describe("a healthy cluster whose frames are reordered across connections", () => {
-  it.each([1, 2])(
-    "completes every operation exactly once, without unknown outcomes (seed %i)",
-    { timeout: 60_000 },
-    async (seed) => {
-      const [clock, random] = [new ManualClock(), seededRandom(seed)];
-      const cluster = await clock.run(startCluster(clock, random));
-      expect(await clock.run(runLoad(cluster, clock, random))).toEqual([]);
-      expect(clock.now()).toBeLessThan(60_000);
-      const reads = Promise.all(
-        Array.from({ length: keys }, (_, key) => cluster.node("n1").replica.read(`k${key}`, Number.POSITIVE_INFINITY)),
-      );
-      await clock.advance(2_000);
-      const counted = (await reads).map((current) => Number(current && decodeText(current.payload)));
-      expect(counted.reduce((sum, count) => sum + count, 0)).toBe(clients * turns);
-    },
-  );
+  it.each([1, 2])("completes every operation exactly once, without unknown outcomes (seed %i)", async (seed) => {
+    const [clock, random] = [new ManualClock(), seededRandom(seed)];
+    const cluster = await clock.run(startCluster(clock, random));
+    expect(await clock.run(runLoad(cluster, clock, random))).toEqual([]);
+    expect(clock.now()).toBeLessThan(60_000);
+    const reads = Promise.all(
+      Array.from({ length: keys }, (_, key) => cluster.node("n1").replica.read(`k${key}`, Number.POSITIVE_INFINITY)),
+    );
+    await clock.advance(2_000);
+    const counted = (await reads).map((current) => Number(current && decodeText(current.payload)));
+    expect(counted.reduce((sum, count) => sum + count, 0)).toBe(clients * turns);
+  });
 });
