@@ -7,11 +7,13 @@ type ErrorClass = new (...args: never[]) => Error;
 
 const root = join(import.meta.dirname, "..");
 
-/** Every named entry point of the libraries; `@quorate/node` only re-exports the client's error. */
+/** Every named entry point of the published libraries; `@quorate/node` only re-exports the client's error. */
 const entryPoints = globSync(["packages/*/package.json", "protos/package.json"], { cwd: root }).flatMap((file) => {
-  const { exports } = JSON.parse(readFileSync(join(root, file), "utf8")) as {
+  const { exports, private: isPrivate } = JSON.parse(readFileSync(join(root, file), "utf8")) as {
+    private?: true;
     exports: Record<string, { "@quorate/source"?: string }>;
   };
+  if (isPrivate) return [];
   return Object.values(exports).flatMap(({ "@quorate/source": source }) =>
     source === undefined || source.includes("*") ? [] : [join(root, dirname(file), source)],
   );
