@@ -212,9 +212,6 @@ importers:
       '@quorate/client':
         specifier: workspace:*
         version: link:../../packages/client
-      '@quorate/demo':
-        specifier: workspace:*
-        version: link:../demo
       '@quorate/harness':
         specifier: workspace:*
         version: link:../../packages/harness

@@ -244,7 +244,6 @@ const applications: readonly Folder[] = [
     name: "@quorate/bench",
     imports: [
       "@quorate/client",
-      "@quorate/demo",
       "@quorate/harness",
       "@quorate/log",
       "@quorate/machine",

@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import { startGateway } from "@quorate/harness";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { createSeededRandom } from "../chaos/random.ts";
 import { withCluster } from "../cluster/support/cluster-fixture.ts";
@@ -6,12 +8,11 @@ import { Endpoint, type Method } from "./differential/endpoint.ts";
 import { Requests, zeroByte } from "./differential/requests.ts";
 import { WatchRecorder } from "./differential/watch-recorder.ts";
 import { startEtcd } from "./support/etcd.ts";
-import { startGateway } from "./support/gateways.ts";
 
 const seed = Number(process.env["SEED"]);
 /** A full run sets REQUESTS=100000. TMPDIR=/dev/shm makes it faster. */
 const requestCount = Number(process.env["REQUESTS"] ?? 2000);
-const timeout = 120_000 + 50 * requestCount;
+const timeout = 8 * hangMs + 50 * requestCount;
 const allKeys = { key: zeroByte, range_end: zeroByte };
 
 /** Masks the fields that may differ: server IDs, terms, remaining TTLs, and the order of leases and of their keys. */

@@ -1,24 +1,22 @@
 import { join } from "node:path";
 import { type ServiceError, status } from "@grpc/grpc-js";
-import type { Cluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { type Cluster, type GatewayProcess, quorate, startGateway } from "@quorate/harness";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { streamOf } from "@quorate/simulator/services";
 import { expect, it } from "vitest";
 import type { WatchResponse } from "../../apps/etcd/src/wire/messages.ts";
-import { quorate } from "../cluster/support/cli.ts";
 import { sameUrlFlags, withClient, withCluster } from "../cluster/support/cluster-fixture.ts";
 import { CheckedLoad, allKeys } from "./support/checked-load.ts";
 import { connectTo } from "./support/connection.ts";
-import { type GatewayProcess, startGateway, startGateways } from "./support/gateways.ts";
-import { patienceMs } from "./support/server-process.ts";
+import { startGateways } from "./support/gateways.ts";
 
 /** Each round freezes and kills the writing gateway, kills a voter, and replaces another. */
 const rounds = Number(process.env["ETCD_FAULT_ROUNDS"] ?? 1);
-const timeoutMs = (2 + rounds) * patienceMs;
+const timeoutMs = (7 + rounds) * hangMs;
 
 it(
   "histories are linearizable and watches complete under faults, and a restore reuses no revision",
-  { timeout: timeoutMs + patienceMs },
+  { timeout: timeoutMs + hangMs },
   () =>
     withCluster(
       { names: ["n1", "n2", "n3"], flags: [] },
@@ -65,7 +63,7 @@ it(
           await cluster.start(name, ["--form", "--restore", file, ...address]);
           await checkRestored(await startGateway(cluster), load, backedUp);
         }
-        expect(await Promise.all(gateways.map(({ exited }) => exited))).toEqual([1, 1, 1]);
+        expect(await Promise.all(gateways.map(async (one) => (await one.waitForExit()).code))).toEqual([1, 1, 1]);
       },
       timeoutMs,
     ),
@@ -73,7 +71,7 @@ it(
 
 async function waitForWrites({ history }: CheckedLoad): Promise<void> {
   const revision = history.highest + 40;
-  await eventually(`revision ${revision}`, () => history.highest >= revision || undefined);
+  await eventually(`revision ${revision}`, () => history.highest >= revision);
 }
 
 async function findWriter(gateways: readonly GatewayProcess[]): Promise<number> {
@@ -92,10 +90,10 @@ async function injectFaults(
   newNode: string,
 ): Promise<void> {
   await waitForWrites(load);
-  const frozen = gateways.at(await findWriter(gateways))!.pid!;
-  process.kill(frozen, "SIGSTOP");
+  const frozen = gateways.at(await findWriter(gateways))!;
+  frozen.pause();
   await waitForWrites(load);
-  process.kill(frozen, "SIGCONT");
+  frozen.resume();
 
   const [replaced, killed] = [cluster.runningNodes().at(0)!, cluster.runningNodes().at(1)!];
   const writer = await findWriter(gateways);
@@ -104,10 +102,11 @@ async function injectFaults(
   const [gateway, standby] = await Promise.all([
     startGateway(cluster, { url: gateways.at(writer)!.url }),
     cluster.start(newNode, ["--standby"]),
-    cluster.start(killed.name, sameUrlFlags(cluster, killed.name)),
+    // The replacement below overlaps with the catch-up of this node.
+    cluster.start(killed.name, sameUrlFlags(cluster, killed.name), { settle: false }),
   ]);
   gateways[writer] = gateway;
-  await withClient({ endpoints: cluster.endpoints() }, (client) =>
+  await withClient({ endpoints: cluster.endpoints(), timeoutMs: hangMs }, (client) =>
     client.replaceMember(replaced.name, newNode, standby.info.grpcUrl),
   );
   await replaced.kill();

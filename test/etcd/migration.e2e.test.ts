@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { startGateway } from "@quorate/harness";
 import { expect, it, onTestFinished, type TestContext, vi } from "vitest";
 import { Connection } from "../../apps/etcd/src/migration/connection.ts";
 import { Migration } from "../../apps/etcd/src/migration/migration.ts";
@@ -7,7 +8,7 @@ import { Store } from "../../apps/etcd/src/store/store.ts";
 import { methods } from "../../apps/etcd/src/wire/methods.ts";
 import { withCluster } from "../cluster/support/cluster-fixture.ts";
 import { etcdctl, startEtcd } from "./support/etcd.ts";
-import { spawnQuorateEtcd, startGateway } from "./support/gateways.ts";
+import { spawnQuorateEtcd } from "./support/gateways.ts";
 
 it("a watch, a lease and a lock continue on a gateway that replaces etcd at its address", async (context) => {
   await withCluster({ names: ["n1"], flags: [], tls: true }, async (cluster) => {
@@ -35,8 +36,8 @@ it("a watch, a lease and a lock continue on a gateway that replaces etcd at its 
     await migrate(`--from=${cluster.endpoints()[0]}`).waitFor(/--from must be a client URL of etcd/);
     await follower.waitFor(/following/);
     await client.run("put", "key", "during", "--ignore-lease");
-    expect(await migrate("--finish").exited).toBe(0);
-    expect(await follower.exited).toBe(0);
+    expect(await migrate("--finish").waitForExit()).toMatchObject({ code: 0 });
+    expect(await follower.waitForExit()).toMatchObject({ code: 0 });
     await expect(client.run("del", "key")).rejects.toThrow("corrupt cluster");
     const keys = await readKeys();
 
@@ -48,7 +49,7 @@ it("a watch, a lease and a lock continue on a gateway that replaces etcd at its 
     await client.run("lease", "revoke", lease);
     await watch.waitFor(/DELETE/);
     expect(watch.output().match(/^(before|during|DELETE)$/gm)).toEqual(["before", "during", "DELETE"]);
-    expect(await holder.kill("SIGTERM")).toBe(0);
+    expect(await holder.kill("SIGTERM")).toMatchObject({ code: 0 });
     expect(await readKeys()).toBeUndefined();
   });
 });

@@ -1,6 +1,6 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { resolveCliScript } from "@quorate/harness";
+import { resolveCliScript, startGateway } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
@@ -8,8 +8,7 @@ import { captureOutput } from "../../tools/run.ts";
 import { addAdministrator, withCluster, withClient, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { requireProgram } from "../support/programs.ts";
 import { etcdctl } from "./support/etcd.ts";
-import { spawnQuorateEtcd, startGateway } from "./support/gateways.ts";
-import { patienceMs } from "./support/server-process.ts";
+import { spawnQuorateEtcd } from "./support/gateways.ts";
 
 const quorate = (...args: string[]): Promise<string> => captureOutput(process.execPath, [resolveCliScript(), ...args]);
 const clientFlags = (folder: string): string[] => [
@@ -71,7 +70,7 @@ it("requires client certificates, forwards over TLS and reloads certificates, on
 
     const watch = at(second).start("watch", "greeting", "--rev=1");
     await watch.waitFor(/hello/);
-    expect(await second.kill("SIGTERM")).toBe(0);
+    expect(await second.kill("SIGTERM")).toMatchObject({ code: 0 });
     await at(first).run("put", "greeting", "again");
     // These writes wait for checkpoints and trim the log, so the restarted gateway must load segments.
     const large = join(cluster.directory, "large.json");
@@ -104,7 +103,7 @@ it("waits for its cluster, and exits with 1 when another cluster replaces it", a
       );
     for (const each of [gateway, impatient]) await each.waitFor(/loading the namespace/);
     expect(await statuses()).toEqual([200, 503, 404]);
-    expect(await impatient.kill("SIGTERM")).toBe(0);
+    expect(await impatient.kill("SIGTERM")).toMatchObject({ code: 0 });
 
     const node = await cluster.start("n1", ["--form", "--listen-url", nodeUrl]);
     await gateway.waitFor(/is ready/);
@@ -112,7 +111,7 @@ it("waits for its cluster, and exits with 1 when another cluster replaces it", a
 
     await node.kill();
     await cluster.start("other", ["--form", "--listen-url", nodeUrl]);
-    expect(await gateway.exited).toBe(1);
+    expect(await gateway.waitForExit()).toMatchObject({ code: 1 });
     expect(gateway.output()).toMatch(/^error: .*cluster/m);
   });
 });

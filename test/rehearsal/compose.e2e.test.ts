@@ -23,7 +23,7 @@ beforeAll(async () => {
   sandbox = await Sandbox.start(join(import.meta.dirname, "support/docker.sh"), [folder]);
   await eventually("Docker", async () => {
     const { code } = await run("docker", ["version"], { env, deadlineMs: 10_000 });
-    return code === 0 || undefined;
+    return code === 0;
   });
 });
 

@@ -1,11 +1,10 @@
 import { randomBytes } from "node:crypto";
-import type { Cluster } from "@quorate/harness";
+import { type Cluster, startGateway } from "@quorate/harness";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withClient, withCluster } from "../cluster/support/cluster-fixture.ts";
 import { allKeys } from "../etcd/support/checked-load.ts";
 import { connectTo } from "../etcd/support/connection.ts";
-import { startGateway } from "../etcd/support/gateways.ts";
 
 const timeout = 1_800_000;
 const voters = { names: ["n1", "n2", "n3"], flags: [] };

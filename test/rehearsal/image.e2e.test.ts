@@ -66,7 +66,7 @@ describe("the container image", () => {
     const id = await start("kept", [], ["start", "--form", "--name", "n1"]);
     await eventually("the node", async () => {
       const { code } = await run("podman", ["exec", id, "quorate", "endpoint", "health"], { deadlineMs: 20_000 });
-      return code === 0 || undefined;
+      return code === 0;
     });
     await quorate(id, "put", "greeting", "hello");
     const processes = await runOrFail("podman", "top", id, "pid", "user", "args");
@@ -83,7 +83,7 @@ describe("the container image", () => {
     await runOrFail("podman", "start", id);
     await eventually("the node again", async () => {
       const ended = await run("podman", ["exec", id, "quorate", "get", "greeting"], { deadlineMs: 20_000 });
-      return ended.stdout === "greeting\nhello\n" || undefined;
+      return ended.stdout === "greeting\nhello\n";
     });
   });
 
@@ -91,7 +91,7 @@ describe("the container image", () => {
     const id = await start("any", ["--user=1000620000:0"], ["start", "--form", "--name", "n1"]);
     await eventually("the node", async () => {
       const { code } = await run("podman", ["exec", id, "quorate-pod", "live"], { deadlineMs: 20_000 });
-      return code === 0 || undefined;
+      return code === 0;
     });
   });
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { type Credentials, Kubernetes, type LoadResult } from "./support/cluster.ts";
 import { findReadmeBlock, readmeCommands } from "./support/readme.ts";
+import { waitMinutes } from "./support/wait.ts";
 
 // Tests the manifests on a real single-node Kubernetes, with its scheduler, controllers and kubelet, and pods that run
 // the image.
@@ -126,7 +127,7 @@ it("a drain evicts only one pod, and a pod without a quorum is not restarted", a
   await kubernetes.shell(findReadmeBlock("sh", "process.kill").replace("quorate-2", other)).catch(() => undefined);
   await eventually("the end of the second pod", async () => {
     const running = await kubectl("get", "pods", "--field-selector=status.phase=Running", "--output=name");
-    return running.trim() === lone || undefined;
+    return running.trim() === lone;
   });
   // Wait longer than the liveness probe takes to restart a failing pod.
   await sleep(75_000);
@@ -187,8 +188,8 @@ describe("a Kubernetes deployment with TLS and authentication", () => {
       await kubectl("rollout", "restart", "statefulset/quorate");
       // Depending on its version and feature gates, Kubernetes itself holds the rollout back.
       await kubectl("delete", "pod/quorate-2", "--wait=false");
-      await eventually("pod 2 waiting for pod 0", async () => {
-        return (await kubectl("logs", "quorate-2")).includes("the quorum needs quorate-2 until quorate-0") || undefined;
+      await waitMinutes("pod 2 waiting for pod 0", 2, async () => {
+        return (await kubectl("logs", "quorate-2")).includes("the quorum needs quorate-2 until quorate-0");
       });
       await quorateIn("quorate-1", "put", "during", "rollout");
       await kubectl("uncordon", "machine");

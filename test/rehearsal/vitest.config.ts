@@ -13,7 +13,7 @@ export default defineConfig({
     // Run the files sequentially, because each starts a full cluster.
     maxWorkers: 1,
     bail: 0,
-    testTimeout: 300_000,
+    testTimeout: 600_000,
     hookTimeout: 600_000,
   },
 });

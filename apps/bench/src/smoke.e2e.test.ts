@@ -1,3 +1,4 @@
+import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Driver } from "./generators/driver.ts";
 import { withTimestamp } from "./generators/timestamps.ts";
@@ -16,14 +17,13 @@ import type { Cell } from "./workloads/cell.ts";
 import { contendersFor } from "./workloads/contenders.ts";
 import { throughputCell } from "./workloads/throughput.ts";
 
-const DEADLINE_MS = 90_000;
 const tools = findTools();
 let testbed: Testbed;
 
 beforeAll(() => {
   testbed = createTestbed(50, () => undefined);
 });
-afterAll(() => testbed.close(), DEADLINE_MS);
+afterAll(() => testbed.close());
 
 async function measureOnce(cell: Cell): Promise<readonly Sample[]> {
   const samples: Sample[] = [];
@@ -43,7 +43,6 @@ it.each(["put", "get", "modify"] as const)(
       expect(metrics["meanMs"], contender).toBeGreaterThan(0);
     }
   },
-  DEADLINE_MS,
 );
 
 it.each(applications)(
@@ -61,47 +60,38 @@ it.each(applications)(
         expect(metrics[name], `${contender} ${name}`).toBeGreaterThan(0);
     }
   },
-  DEADLINE_MS,
 );
 
-it(
-  "the transfer benchmark preserves the total balance with every driver",
-  async () => {
-    for (const [name, driver] of await createDrivers()) {
-      const accounts = Array.from({ length: 3 }, (_, index) => `${name}/few/${index}`);
-      const readBalances = async (): Promise<readonly Uint8Array[]> =>
-        (await driver.list(`${name}/few/`)).map(({ value }) => value);
-      await Promise.all(accounts.map((account) => driver.put(account, Buffer.alloc(16, 7))));
-      const before = await readBalances();
-      const [first = "", ...others] = accounts;
-      await Promise.all(others.map((other) => driver.transfer([first, other], () => false)));
-      const after = await readBalances();
-      expect(after, name).not.toEqual(before);
-      expect(totalBalance(after), name).toBe(totalBalance(before));
-      driver.close();
-    }
-  },
-  DEADLINE_MS,
-);
+it("the transfer benchmark preserves the total balance with every driver", async () => {
+  for (const [name, driver] of await createDrivers()) {
+    const accounts = Array.from({ length: 3 }, (_, index) => `${name}/few/${index}`);
+    const readBalances = async (): Promise<readonly Uint8Array[]> =>
+      (await driver.list(`${name}/few/`)).map(({ value }) => value);
+    await Promise.all(accounts.map((account) => driver.put(account, Buffer.alloc(16, 7))));
+    const before = await readBalances();
+    const [first = "", ...others] = accounts;
+    await Promise.all(others.map((other) => driver.transfer([first, other], () => false)));
+    const after = await readBalances();
+    expect(after, name).not.toEqual(before);
+    expect(totalBalance(after), name).toBe(totalBalance(before));
+    driver.close();
+  }
+});
 
-it(
-  "the watch benchmark delivers the final values with every driver that supports watches",
-  async () => {
-    for (const [name, driver] of await createDrivers()) {
-      if (driver.watch === undefined) continue;
-      const keys = { prefix: `${name}/watched`, count: 10, digits: 1 };
-      const watchers = await startWatchers(driver, { keys, watchers: 100, withinMs: DEADLINE_MS });
-      const puts = Array.from({ length: 10 }, (_, index) =>
-        driver.put(formatKey(keys, index), withTimestamp(Buffer.alloc(8))),
-      );
-      const { operations, errors } = await watchers.record(0, Promise.all(puts));
-      expect(errors, name).toEqual({});
-      expect(operations, name).toBeLessThanOrEqual(100);
-      watchers.close();
-    }
-  },
-  DEADLINE_MS,
-);
+it("the watch benchmark delivers the final values with every driver that supports watches", async () => {
+  for (const [name, driver] of await createDrivers()) {
+    if (driver.watch === undefined) continue;
+    const keys = { prefix: `${name}/watched`, count: 10, digits: 1 };
+    const watchers = await startWatchers(driver, { keys, watchers: 100, withinMs: hangMs });
+    const puts = Array.from({ length: 10 }, (_, index) =>
+      driver.put(formatKey(keys, index), withTimestamp(Buffer.alloc(8))),
+    );
+    const { operations, errors } = await watchers.record(0, Promise.all(puts));
+    expect(errors, name).toEqual({});
+    expect(operations, name).toBeLessThanOrEqual(100);
+    watchers.close();
+  }
+});
 
 async function createDrivers(): Promise<readonly (readonly [string, Driver])[]> {
   const quorate = endpointsOf(await testbed.cluster("session"));

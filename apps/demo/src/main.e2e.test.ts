@@ -1,5 +1,5 @@
-import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { runCommand } from "@quorate/harness";
 import { expect, it } from "vitest";
 
 const main = fileURLToPath(new URL("main.ts", import.meta.url));
@@ -9,18 +9,9 @@ it.each([
   [["-h"], 0],
   [["--nonsense"], 64],
 ])("given the arguments %j, the demo prints its usage, starts no node and exits with %i", async (argv, expected) => {
-  const { code, stdout, stderr } = await run(argv);
+  const { code, stdout, stderr } = await runCommand(process.execPath, ["--conditions=@quorate/source", main, ...argv]);
   expect(code).toBe(expected);
   const usage = expected === 0 ? stdout : stderr;
   for (const words of ["usage: npm start", "--report FILE", "--keep"]) expect(usage).toContain(words);
   expect(expected === 0 ? stderr : stdout).toBe("");
 });
-
-function run(argv: readonly string[]): Promise<{ code: number | null; stdout: string; stderr: string }> {
-  return new Promise((resolve) => {
-    const args = ["--conditions", "@quorate/source", main, ...argv];
-    const child = execFile(process.execPath, args, { timeout: 20_000 }, (_error, stdout, stderr) =>
-      resolve({ code: child.exitCode, stdout, stderr }),
-    );
-  });
-}

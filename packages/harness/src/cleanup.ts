@@ -6,7 +6,7 @@ const pending = new Set<() => void>();
 
 /** Runs in reverse order, so that a process ends before its directory is removed. */
 function runPending(): void {
-  for (const cleanUp of [...pending].reverse()) cleanUp();
+  for (const cleanUp of [...pending].toReversed()) cleanUp();
 }
 
 /** Runs `cleanUp` when this process exits. Returns a function that cancels it. */

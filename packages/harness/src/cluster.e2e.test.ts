@@ -2,16 +2,12 @@ import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { createCluster } from "./cluster.ts";
-import { DeadlineError, withTimeout } from "./wait.ts";
 import { spawnNode, startNode } from "./node-process.ts";
 
-// The tests start real processes, and the machine may be busy.
-const SLOW = { timeout: 60_000 };
-
 describe("process cluster harness", () => {
-  it("stops every process and removes its directory on close, even if a node is paused", SLOW, async () => {
+  it("stops every process and removes its directory on close, even if a node is paused", async () => {
     const cluster = await createCluster({ flags: [] });
     const node = await cluster.start("n1", ["--form"]);
     expect(cluster.endpoints()).toEqual([node.info.grpcUrl]);
@@ -24,7 +20,7 @@ describe("process cluster harness", () => {
     await expect(cluster.start("n2", ["--form"])).rejects.toThrow("the cluster is closed");
   });
 
-  it("reports the exit status of a killed node and no longer lists it as running", SLOW, async () => {
+  it("reports the exit status of a killed node and no longer lists it as running", async () => {
     const cluster = await createCluster({ flags: [] });
     try {
       const node = await cluster.start("n1", ["--form"]);
@@ -39,25 +35,36 @@ describe("process cluster harness", () => {
     }
   });
 
-  it("includes the node's log in the error if the node fails to start", SLOW, async () => {
+  it("includes the node's log in the error if the node fails to start", async () => {
     const directory = await mkdtemp(join(tmpdir(), "quorate-harness-"));
     try {
       const options = { name: "n1", directory: join(directory, "n1"), flags: [] };
       await expect(startNode(options)).rejects.toThrow(/n1 exited before it was ready \(exit code 64\)[^]*--form/);
       const spawned = spawnNode({ ...options, flags: ["--no-such-flag"] });
-      expect(await withTimeout("the node to end", 30_000, spawned.exited)).toEqual({ code: 64, signal: null });
+      expect(await spawned.waitForExit()).toEqual({ code: 64, signal: null });
       expect(spawned.logs().join("\n")).toContain("--no-such-flag");
     } finally {
       await rm(directory, { recursive: true });
     }
   });
-});
 
-describe("withTimeout", () => {
-  it("rejects with a DeadlineError that names what timed out", async () => {
-    const late = withTimeout("the answer", 5, new Promise<never>(() => undefined));
-    await expect(late).rejects.toThrow(DeadlineError);
-    await expect(late).rejects.toThrow(/0\.005 s .*the answer/);
-    expect(await withTimeout("the answer", 1_000, Promise.resolve(42))).toBe(42);
+  it("returns from a join and a restart when all members are healthy and at one epoch", async () => {
+    const cluster = await createCluster({ flags: [] });
+    onTestFinished(() => cluster.close());
+    const expectSettled = async (): Promise<void> => {
+      const getAll = (path: string) =>
+        Promise.all(cluster.runningNodes().map(async ({ info }) => (await fetch(info.httpUrl + path)).json()));
+      expect(await getAll("/healthz")).toEqual([{ status: "healthy" }, { status: "healthy" }]);
+      const [first, second] = (await getAll("/v1/members")) as { epoch: number }[];
+      expect(second).toMatchObject({ epoch: first?.epoch, joint: false });
+    };
+    await cluster.form({ name: "n1" });
+    const n2 = await cluster.start("n2", ["--join", ...cluster.endpoints()]);
+    await expectSettled();
+    await n2.kill();
+    // Without a quorum there is nothing to wait for.
+    await cluster.settle("n1");
+    await cluster.start("n2", ["--listen-url", n2.info.grpcUrl]);
+    await expectSettled();
   });
 });

@@ -139,7 +139,8 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
     },
     async close() {
       closed = true;
-      await Promise.allSettled(processes.map((one) => one.stop()));
+      // A graceful stop of the other processes would wait for nodes that are gone.
+      await Promise.allSettled(processes.map((one) => ("ready" in one ? one.stop() : one.kill())));
       remove();
     },
     logs: () => processes.map((one) => `${one.name}${formatLastLogLines(one.logs())}`).join("\n"),

@@ -52,10 +52,12 @@ interface EtcdOptions {
 export async function spawnEtcd(options: EtcdOptions): Promise<(ManagedProcess & { readonly url: string })[]> {
   const { directory, program = "etcd", members = 1, flags = [], advertise } = options;
   const scheme = flags.some((flag) => flag.startsWith("--cert-file")) ? "https" : "http";
-  const plans = await Array.fromAsync({ length: members }, async (_, index) => {
-    const [name, url, port] = [`e${index + 1}`, `${scheme}://127.0.0.1:${await freePort()}`, await freePort()];
-    return { name, url, port, peerUrl: (await advertise?.(name, port)) ?? `http://127.0.0.1:${port}` };
-  });
+  const plans = await Promise.all(
+    Array.from({ length: members }, async (_, index) => {
+      const [name, url, port] = [`e${index + 1}`, `${scheme}://127.0.0.1:${await freePort()}`, await freePort()];
+      return { name, url, port, peerUrl: (await advertise?.(name, port)) ?? `http://127.0.0.1:${port}` };
+    }),
+  );
   return plans.map(({ name, url, port, peerUrl }) => {
     const args = [
       `--name=${name}`,

@@ -9,7 +9,7 @@ export interface Exit {
   readonly signal: NodeJS.Signals | null;
 }
 
-export interface ProcessOptions extends Pick<SpawnOptions, "cwd" | "stdio"> {
+export interface ProcessOptions extends Pick<SpawnOptions, "cwd" | "stdio" | "uid" | "gid"> {
   /** The name in error messages. Default: that of the program. */
   readonly name?: string;
   /** Added to the inherited environment, which excludes `QUORATE_*`, `ETCD_*` and `NODE_OPTIONS`. */
@@ -55,10 +55,10 @@ export interface ManagedProcess {
 
 /** Starts a program. If it cannot be started, it counts as exited and the reason is in its `stderr`. */
 export function spawnProcess(program: string, args: readonly string[], options: ProcessOptions = {}): ManagedProcess {
-  const { name = basename(program), input, cwd, detached = false, inheritEnv = true } = options;
+  const { name = basename(program), input, cwd, uid, gid, detached = false, inheritEnv = true } = options;
   const { stdio = [input === undefined ? "ignore" : "pipe", "pipe", "pipe"] } = options;
   const env = { ...(inheritEnv ? inheritedEnv() : {}), ...options.env };
-  const child = spawn(program, args, { cwd, env, stdio, detached });
+  const child = spawn(program, args, { cwd, env, stdio, detached, uid, gid });
   // A program may exit without reading its input.
   if (input !== undefined) child.stdin?.on("error", () => undefined).end(input);
   const { text, match } = recordOutput(child, options.keptCharacters ?? 1_000_000);
@@ -129,12 +129,12 @@ export async function runCommand(
   options: CommandOptions = {},
 ): Promise<CommandResult> {
   const command = spawnProcess(program, args, { input: "", keptCharacters: Infinity, ...options });
-  const { code } = await command.waitForExit(options.timeoutMs).finally(() => command.kill());
+  const { code } = await killOnFailure(command, command.waitForExit(options.timeoutMs));
   if (command.pid === undefined) throw new Error(command.stderr());
   return { code, stdout: command.stdout(), stderr: command.stderr() };
 }
 
-/** Awaits a step of a process's startup, and kills the process if the step fails. */
+/** Awaits a step of a process, and kills the process if the step fails. */
 export async function killOnFailure<Value>(started: ManagedProcess, step: Promise<Value>): Promise<Value> {
   try {
     return await step;

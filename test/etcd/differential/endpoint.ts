@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createRequire } from "node:module";
 import { Client, type ClientDuplexStream, type ServiceDefinition, type ServiceError, credentials } from "@grpc/grpc-js";
+import { hangMs } from "@quorate/harness/wait";
 import { onTestFinished } from "vitest";
-import { patienceMs } from "../support/server-process.ts";
 
 // The definitions and the loader are etcd3's, so they are independent of the gateway's schema and codecs.
 const fromEtcd3 = createRequire(createRequire(import.meta.url).resolve("etcd3"));
@@ -52,19 +52,19 @@ export class Endpoint {
   async grpc(method: Method, request: object): Promise<Reply> {
     const { path, requestSerialize, responseDeserialize, requestStream } = definitions.get(method)!;
     if (requestStream) {
-      return (await once(this.stream(method).end(request), "data", { signal: AbortSignal.timeout(patienceMs) }))[0];
+      return (await once(this.stream(method).end(request), "data", { signal: AbortSignal.timeout(hangMs) }))[0];
     }
     return new Promise((resolve) => {
       const done = (error: ServiceError | null, reply?: Reply) =>
         resolve(error ? { code: error.code, message: error.details } : reply!);
-      const deadline = Date.now() + patienceMs;
+      const deadline = Date.now() + hangMs;
       this.#client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, { deadline }, done);
     });
   }
 
   /** For a watch, resolves with the response that follows its creation. */
   async json(method: Method, request: object): Promise<Reply> {
-    const options = { method: "POST", body: JSON.stringify(request), signal: AbortSignal.timeout(patienceMs) };
+    const options = { method: "POST", body: JSON.stringify(request), signal: AbortSignal.timeout(hangMs) };
     const { status, body } = await fetch(`${this.#url}/v3/${jsonPaths[method]}`, options);
     let text = "";
     for await (const chunk of body!) {

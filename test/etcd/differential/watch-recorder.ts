@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
-import { patienceMs } from "../support/server-process.ts";
+import { hangMs } from "@quorate/harness/wait";
 import type { Endpoint, Reply } from "./endpoint.ts";
 
 /** Records what each watch of a stream receives. How events are grouped into responses depends on timing. */
@@ -60,7 +60,7 @@ export class WatchRecorder {
   }
 
   async #until(condition: () => boolean): Promise<void> {
-    const signal = AbortSignal.timeout(patienceMs);
+    const signal = AbortSignal.timeout(hangMs);
     try {
       while (!condition()) await once(this.#stream, "data", { signal });
     } catch (cause) {

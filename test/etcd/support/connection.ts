@@ -1,8 +1,8 @@
 import { Client, credentials } from "@grpc/grpc-js";
+import { hangMs } from "@quorate/harness/wait";
 import { onTestFinished } from "vitest";
 import { type Method, methods } from "../../../apps/etcd/src/wire/methods.ts";
 import type { Connection } from "./checked-load.ts";
-import { patienceMs } from "./server-process.ts";
 
 /** Connects to a gateway over gRPC until the test ends. It reconnects, but never repeats a call. */
 export function connectTo(url: string): Connection {
@@ -20,7 +20,7 @@ export function connectTo(url: string): Connection {
   return {
     call: (name, request) =>
       new Promise((resolve, reject) => {
-        const deadline = Date.now() + patienceMs;
+        const deadline = Date.now() + hangMs;
         client.makeUnaryRequest(...describe(name), request as object, { deadline }, (error, response) =>
           error ? reject(error) : resolve(response),
         );

@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Cluster } from "@quorate/harness";
+import type { Cluster, GatewayProcess } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { sameUrlFlags, withEmptyCluster } from "../../cluster/support/cluster-fixture.ts";
-import { type GatewayProcess, startGateways } from "./gateways.ts";
-import { patienceMs } from "./server-process.ts";
+import { startGateways } from "./gateways.ts";
 
 /** A running program that uses etcd. */
 export interface Application {
@@ -29,7 +28,6 @@ export interface Impact extends Failure {
   readonly errors: readonly string[];
 }
 
-export const scenarioMs = 280_000;
 const stepIntervalMs = 100;
 
 /** Runs applications on two voters and a witness, each with a gateway, and kills and restarts one host at a time. */
@@ -59,7 +57,7 @@ export async function runWithHostFailures(
     }
     await Promise.all(probes.map(({ application, succeeded }) => application.verify(succeeded)));
   };
-  await withEmptyCluster({ flags: [] }, scenario, scenarioMs);
+  await withEmptyCluster({ flags: [] }, scenario);
   return impacts;
 }
 
@@ -71,19 +69,12 @@ async function failHost(
 ): Promise<void> {
   const gateway = withGateway ? gateways[hosts.indexOf(host)] : undefined;
   // An overloaded machine can cause a failover at any time, and a degraded cluster tolerates no failure.
-  await waitUntilHealthy(cluster);
+  await cluster.settle(host);
   await Promise.all([cluster.node(host).kill(), gateway?.kill()]);
   await whileDown();
-  await cluster.start(host, sameUrlFlags(cluster, host));
+  await cluster.start(host, sameUrlFlags(cluster, host), { settle: false });
   if (gateway !== undefined) gateways[hosts.indexOf(host)] = await gateway.restart();
-  await waitUntilHealthy(cluster);
-}
-
-async function waitUntilHealthy(cluster: Cluster): Promise<void> {
-  await eventually("a healthy cluster", async () => {
-    const responses = await Promise.all(cluster.runningNodes().map(({ info }) => fetch(`${info.httpUrl}/healthz`)));
-    return responses.every(({ ok }) => ok) || undefined;
-  });
+  await cluster.settle(host);
 }
 
 /** Runs the steps of an application in sequence. */

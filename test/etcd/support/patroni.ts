@@ -1,6 +1,6 @@
-import { spawnSync } from "node:child_process";
 import { chownSync, globSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { runCommand } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { eventually } from "@quorate/harness/wait";
 import { expect, onTestFinished, type TestContext } from "vitest";
@@ -8,7 +8,7 @@ import { captureOutput } from "../../../tools/run.ts";
 import { requireProgram } from "../../support/programs.ts";
 import { fetchJson } from "./fetch-json.ts";
 import type { Application } from "./host-failures.ts";
-import { patienceMs, startProcess, temporaryDirectory } from "./server-process.ts";
+import { startProcess, temporaryDirectory } from "./server-process.ts";
 
 const nobody = 65_534;
 
@@ -37,7 +37,7 @@ export async function startPatroni(
       await callKv(urls, "put", "config", { ...timeoutsOf(ttlSeconds), step: number });
       await eventually("the primary to publish its WAL position", async () => {
         const { kvs } = await callKv(urls, "range", "status");
-        return (JSON.parse(atob(kvs[0].value)) as { optime: number }).optime >= position || undefined;
+        return (JSON.parse(atob(kvs[0].value)) as { optime: number }).optime >= position;
       });
     },
     async verify(succeeded) {
@@ -46,7 +46,7 @@ export async function startPatroni(
       await eventually("a change of the configuration", () => fetchJson("PATCH", `${primary.url}/config`, { step: 0 }));
       const watchedStep = async () => (await fetchJson<{ step: number }>("GET", `${replica.url}/config`)).step;
       await eventually(async () => expect(await watchedStep()).toBe(0));
-      process.kill(primary.pid as number, "SIGTERM");
+      primary.child.kill("SIGTERM");
       await replica.waitForRole("primary");
       expect(await replica.sql("select number from steps order by 1")).toBe(`${succeeded.join("\n")}\n`);
     },
@@ -92,12 +92,12 @@ async function startMember(context: TestContext, name: string, urls: readonly st
   // PostgreSQL refuses to run as root.
   const user = process.getuid?.() === 0 ? { uid: nobody, gid: nobody } : undefined;
   if (user !== undefined) chownSync(cwd, nobody, nobody);
-  const options = { ...user, cwd, env: { PATH: "/usr/bin:/bin", HOME: cwd } };
+  const options = { ...user, cwd, env: { PATH: "/usr/bin:/bin", HOME: cwd }, inheritEnv: false };
   const patroni = startProcess(requireProgram(context, "patroni"), ["patroni.yml"], options);
   // Patroni can hang after SIGTERM, and SIGKILL leaves PostgreSQL running. pg_ctl fails if it has already stopped.
   onTestFinished(async () => {
     const exited = patroni.kill();
-    spawnSync(join(programs, "pg_ctl"), ["stop", "--pgdata=data", "--mode=immediate"], options);
+    await runCommand(join(programs, "pg_ctl"), ["stop", "--pgdata=data", "--mode=immediate"], options);
     await exited;
   });
   const url = `http://${api}`;

@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "@quorate/harness/wait";
 import { parse, stringify } from "yaml";
 import { type RunResult, run } from "../../../tools/run.ts";
 import { root } from "../../../tools/workspace.ts";
@@ -9,6 +8,7 @@ import { Sandbox } from "./sandbox.ts";
 import { prepareBuildContext } from "./image.ts";
 import { ensureCondaPrograms, ensureDebianPrograms } from "./programs.ts";
 import { findReadmeBlock } from "./readme.ts";
+import { waitMinutes } from "./wait.ts";
 
 const tag = "localhost/quorate:rehearsal";
 /** Holds a pod's network namespace, in place of Kubernetes' pause image. */
@@ -72,9 +72,9 @@ export class Kubernetes {
     const machine = await Sandbox.start(join(import.meta.dirname, "kubernetes.sh"), [folder, programs]);
     const cluster = new Kubernetes(machine, folder, programs);
     try {
-      await eventually("Kubernetes' only machine", async () => {
+      await waitMinutes("Kubernetes' only machine", 7, async () => {
         const { stdout } = await cluster.#runKubectl("get", "nodes");
-        return stdout.includes(" Ready ") || undefined;
+        return stdout.includes(" Ready ");
       });
     } catch (error) {
       await machine.stop();

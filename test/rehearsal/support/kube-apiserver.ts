@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json, text } from "node:stream/consumers";
 import { freePort } from "@quorate/harness/ports";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect } from "vitest";
 import type { Application } from "../../etcd/support/host-failures.ts";
-import { patienceMs, startProcess, temporaryDirectory } from "../../etcd/support/server-process.ts";
+import { startProcess, temporaryDirectory } from "../../etcd/support/server-process.ts";
 
 interface ConfigMap {
   readonly metadata: { readonly name: string };
@@ -32,7 +32,7 @@ export async function startKubeApiserver(program: string, urls: readonly string[
     name: "kube-apiserver",
     async step(number) {
       await text(await send(configMaps, { metadata: { name: String(number) } }));
-      await eventually("the watch event", () => watched.includes(number) || undefined);
+      await eventually("the watch event", () => watched.includes(number));
     },
     async verify(succeeded) {
       expect(watched.filter((number) => succeeded.includes(number))).toEqual(succeeded);
@@ -66,7 +66,7 @@ async function startServer(program: string, urls: readonly string[]) {
   const options = { host: "127.0.0.1", port, headers, ca: readFileSync(join(cwd, "apiserver.crt")) };
   return async (path: string, body?: object): Promise<IncomingMessage> => {
     const sent = request({ ...options, path, method: body === undefined ? "GET" : "POST" }).end(JSON.stringify(body));
-    const [response] = (await once(sent, "response", { signal: AbortSignal.timeout(patienceMs) })) as [IncomingMessage];
+    const [response] = (await once(sent, "response", { signal: AbortSignal.timeout(hangMs) })) as [IncomingMessage];
     if ((response.statusCode ?? 0) >= 300) throw new Error(`${path}: ${await text(response)}`);
     return response;
   };

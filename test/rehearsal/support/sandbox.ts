@@ -1,9 +1,7 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
-import { eventually } from "@quorate/harness/wait";
+import { type ManagedProcess, spawnProcess } from "@quorate/harness";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { type RunResult, run } from "../../../tools/run.ts";
-
-const startMs = 10_000;
 
 /** Lists the cgroups of containers. They belong to the host, and outlive the sandbox. */
 function listContainerCgroups(): ReadonlySet<string> {
@@ -12,40 +10,31 @@ function listContainerCgroups(): ReadonlySet<string> {
 
 /** A sandbox with its own network, mount, PID and UTS namespaces. All of its processes end together. */
 export class Sandbox {
-  readonly #outer: ChildProcess;
+  readonly #outer: ManagedProcess;
   readonly #inner: number;
-  readonly #logs: readonly string[];
   readonly #groupsBefore: ReadonlySet<string>;
 
-  private constructor(outer: ChildProcess, inner: number, logs: readonly string[], before: ReadonlySet<string>) {
+  private constructor(outer: ManagedProcess, inner: number, before: ReadonlySet<string>) {
     this.#groupsBefore = before;
     this.#outer = outer;
     this.#inner = inner;
-    this.#logs = logs;
   }
 
   /** Starts the sandbox with a Bash script, which must keep running for as long as the sandbox is needed. */
   static async start(script: string, args: readonly string[]): Promise<Sandbox> {
     const before = listContainerCgroups();
     const own = ["--net", "--mount", "--pid", "--uts", "--fork", "--kill-child", "--mount-proc"];
-    const outer = spawn("unshare", [...own, "bash", script, ...args], { stdio: ["ignore", "pipe", "pipe"] });
-    const logs: string[] = [];
-    for (const stream of [outer.stdout, outer.stderr]) {
-      stream.setEncoding("utf8").on("data", (text: string) => {
-        logs.push(text);
-        if (logs.length > 200) logs.shift();
-      });
-    }
+    const outer = spawnProcess("unshare", [...own, "bash", script, ...args], { keptCharacters: 20_000 });
     const inner = await eventually("the machine", () => {
       const children = readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8").trim();
       return children === "" ? undefined : Number(children.split(" ")[0]);
     });
-    return new Sandbox(outer, inner, logs, before);
+    return new Sandbox(outer, inner, before);
   }
 
   /** The script's most recent output. */
   get log(): string {
-    return this.#logs.join("");
+    return this.#outer.output();
   }
 
   /** Runs a command in the sandbox. */
@@ -55,14 +44,13 @@ export class Sandbox {
   }
 
   async stop(): Promise<void> {
-    const ended = new Promise((resolve) => this.#outer.once("close", resolve));
     try {
       process.kill(this.#inner, "SIGKILL");
     } catch {
       // The sandbox process has already exited.
     }
-    await ended;
+    await this.#outer.exited;
     const left = [...listContainerCgroups()].filter((group) => !this.#groupsBefore.has(group));
-    if (left.length > 0) await run("find", [...left, "-depth", "-type", "d", "-delete"], { deadlineMs: startMs });
+    if (left.length > 0) await run("find", [...left, "-depth", "-type", "d", "-delete"], { deadlineMs: hangMs });
   }
 }

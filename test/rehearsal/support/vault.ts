@@ -5,7 +5,7 @@ import { eventually } from "@quorate/harness/wait";
 import { expect } from "vitest";
 import { fetchJson } from "../../etcd/support/fetch-json.ts";
 import type { Application } from "../../etcd/support/host-failures.ts";
-import { patienceMs, startProcess, temporaryDirectory } from "../../etcd/support/server-process.ts";
+import { startProcess, temporaryDirectory } from "../../etcd/support/server-process.ts";
 
 /** An active Vault server and a standby, without caches. Each step stores a secret. */
 export async function startVault(program: string, urls: readonly string[]): Promise<Application> {
@@ -46,7 +46,11 @@ async function startServer(program: string, urls: readonly string[]) {
     disable_cache: true,
   };
   writeFileSync(join(cwd, "vault.json"), JSON.stringify(configuration));
-  const server = startProcess(program, ["server", "-config=vault.json"], { cwd, env: { HOME: cwd } });
+  const server = startProcess(program, ["server", "-config=vault.json"], {
+    cwd,
+    env: { HOME: cwd },
+    inheritEnv: false,
+  });
   await server.waitFor(/server started/);
   const api = `http://${address}/v1`;
   const waitUntilActive = () => eventually("an active Vault", () => fetchJson("GET", `${api}/sys/health`));

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { createTempDirectory, formatExit, formatLastLogLines, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { createTempDir, killAndWait, removeTempDir, spawnChild } from "../clusters/cleanup.ts";
 import type { OnClose } from "./system.ts";
 
 /** A Restate cluster that is starting. The URLs are those of its first node. */
@@ -15,12 +15,10 @@ export interface RestateNodes {
 
 type Addresses = Readonly<Record<"peer" | "admin" | "ingress", string>>;
 
-const LOG_LENGTH_MAX = 1_000;
-
 /** Spawns three nodes on loopback, with telemetry disabled. */
 export async function spawnRestateNodes(server: string, onClose: OnClose): Promise<RestateNodes> {
-  const cwd = await createTempDir("restate");
-  onClose(() => removeTempDir(cwd));
+  const { path: cwd, remove } = createTempDirectory("restate");
+  onClose(async () => remove());
   const first = await allocateAddresses();
   const all = [first, await allocateAddresses(), await allocateAddresses()];
   const exit = new AbortController();
@@ -28,13 +26,11 @@ export async function spawnRestateNodes(server: string, onClose: OnClose): Promi
     const file = join(cwd, `r${index + 1}.toml`);
     writeFileSync(file, formatConfiguration(index + 1, addresses, all));
     // The environment is not inherited, because RESTATE_* variables would override the file.
-    const child = spawnChild(server, ["--config-file", file], { cwd, env: { DO_NOT_TRACK: "1" } });
-    onClose(() => killAndWait(child));
-    let log = "";
-    for (const stream of [child.stdout, child.stderr]) {
-      stream?.setEncoding("utf8").on("data", (text: string) => (log = (log + text).slice(-LOG_LENGTH_MAX)));
-    }
-    child.once("close", (code, signal) => exit.abort(new Error(`Restate exited with ${code ?? signal}:\n${log}`)));
+    const child = spawnProcess(server, ["--config-file", file], { cwd, env: { DO_NOT_TRACK: "1" }, inheritEnv: false });
+    onClose(async () => void (await child.kill()));
+    void child.exited.then((status) =>
+      exit.abort(new Error(`Restate exited (${formatExit(status)})${formatLastLogLines(child.logs())}`)),
+    );
     return child.pid ?? 0;
   });
   return { pids, adminUrl: `http://${first.admin}`, ingressUrl: `http://${first.ingress}`, exited: exit.signal };

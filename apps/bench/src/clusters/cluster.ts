@@ -1,3 +1,4 @@
+import type { ManagedProcess } from "@quorate/harness";
 import type { Network } from "@quorate/harness/network";
 
 /** The systems that are compared. */
@@ -10,8 +11,7 @@ export interface ClusterOptions {
 }
 
 /** One node process of a cluster under test. */
-export interface StoreNode {
-  readonly name: string;
+export interface StoreNode extends Pick<ManagedProcess, "name" | "pause" | "resume"> {
   /** The client URL, `http://127.0.0.1:port`. */
   readonly endpoint: string;
   /** The URL of its Prometheus metrics. */
@@ -19,10 +19,6 @@ export interface StoreNode {
   readonly pid: number;
   /** Sends SIGKILL and waits for the process to exit. */
   kill(): Promise<void>;
-  /** Sends SIGSTOP. */
-  pause(): void;
-  /** Sends SIGCONT. */
-  resume(): void;
 }
 
 /** A cluster under test: real processes with real disks on this machine. */
@@ -35,6 +31,12 @@ export interface StoreCluster extends AsyncDisposable {
   leader(): Promise<StoreNode>;
   /** Stops the nodes and removes their data. */
   close(): Promise<void>;
+}
+
+/** Describes a started process as a node that serves clients at `endpoint`. */
+export function toStoreNode(node: ManagedProcess, endpoint: string, httpUrl: string): StoreNode {
+  const kill = async (): Promise<void> => void (await node.kill());
+  return { ...node, pid: node.pid ?? 0, endpoint, metricsUrl: `${httpUrl}/metrics`, kill };
 }
 
 /** Throws if no node has this name. */

@@ -1,9 +1,8 @@
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createCluster, type NodeProcess } from "@quorate/harness";
+import { type Cluster, createCluster, waitUntilReady } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { withTimeout } from "@quorate/harness/wait";
-import { type StoreCluster, type StoreNode, type ClusterOptions, getNodeByName } from "./cluster.ts";
+import { type StoreCluster, type StoreNode, type ClusterOptions, getNodeByName, toStoreNode } from "./cluster.ts";
 
 export interface QuorateOptions extends ClusterOptions {
   /** Whether the last member is a witness. */
@@ -17,13 +16,13 @@ export interface QuorateOptions extends ClusterOptions {
 }
 
 export interface QuorateCluster extends StoreCluster {
+  readonly adopt: Cluster["adopt"];
   /** Starts one more node that waits to be added. */
   startStandby(name: string): Promise<StoreNode>;
   /** Restarts a killed member on its old port. Unless `isRepaired` is set, its catch-up is delayed by ten minutes. */
   restart(node: StoreNode, isRepaired: boolean): Promise<StoreNode>;
 }
 
-const READY_WITHIN_MS = 60_000;
 const DELAY_REPAIR_ENV = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "repair-begin=sleep:600000" };
 
 /** Starts node processes n1, n2, … with default settings. Resolves when all are members. */
@@ -45,7 +44,8 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
     const urlFlags = ["--listen-url", url, "--advertise-url", advertised];
     const node = cluster.spawn(name, [...bootstrapFlags, ...urlFlags], { env, script });
     if (node.pid !== undefined) proxies?.registerProcess(name, node.pid);
-    return await waitUntilReady(node, url);
+    // Benchmark clients connect to the listen address, bypassing the proxy at the advertised address.
+    return toStoreNode(node, url, (await waitUntilReady(node)).info.httpUrl);
   };
   try {
     for (let index = 0; index < members; index++) {
@@ -61,27 +61,11 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
     system: "quorate",
     nodes,
     leader: async () => getNodeByName({ system: "quorate", nodes }, "n1"),
+    adopt: (started) => cluster.adopt(started),
     startStandby: (name) => start(name, ["--standby"]),
     restart: ({ name, endpoint }, isRepaired) =>
       start(name, [], Number(new URL(endpoint).port), isRepaired ? {} : DELAY_REPAIR_ENV),
     close: () => cluster.close(),
     [Symbol.asyncDispose]: () => cluster.close(),
-  };
-}
-
-/** Benchmark clients connect to the listen address, bypassing the proxy at the advertised address. */
-async function waitUntilReady(node: NodeProcess, endpoint: string): Promise<StoreNode> {
-  const { httpUrl } = await withTimeout(`${node.name} to become ready`, READY_WITHIN_MS, node.ready);
-  if (node.pid === undefined) throw new Error(`${node.name} has no process`);
-  return {
-    name: node.name,
-    endpoint,
-    metricsUrl: `${httpUrl}/metrics`,
-    pid: node.pid,
-    async kill() {
-      await node.kill();
-    },
-    pause: () => node.pause(),
-    resume: () => node.resume(),
   };
 }

@@ -1,7 +1,7 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { runCommand } from "@quorate/harness";
 import { expect, it, onTestFinished } from "vitest";
 import { RECORD_TTL_MS } from "./workloads.ts";
 
@@ -13,24 +13,24 @@ function runWithHook(declaration: string, path = "idempotency/record.js") {
   mkdirSync(dirname(file));
   writeFileSync(file, `${declaration}\nprocess.stdout.write(String(recordTtlMs));`);
   const hook = join(import.meta.dirname, "short-record-ttl.ts");
-  return spawnSync(process.execPath, ["--import", hook, file], { encoding: "utf8", timeout: 10_000 });
+  return runCommand(process.execPath, ["--import", hook, file]);
 }
 
-it("the hook shortens the TTL as the services package declares it", () => {
+it("the hook shortens the TTL as the services package declares it", async () => {
   const source = readFileSync(
     new URL("../../../../packages/services/src/idempotency/record.ts", import.meta.url),
     "utf8",
   );
   const declaration = source.split("\n").find((line) => line.includes("const recordTtlMs")) ?? "";
-  expect(runWithHook(declaration).stdout).toBe(String(RECORD_TTL_MS));
+  expect((await runWithHook(declaration)).stdout).toBe(String(RECORD_TTL_MS));
 });
 
-it("the hook shortens the TTL as the server's bundle declares it", () => {
+it("the hook shortens the TTL as the server's bundle declares it", async () => {
   const source = readFileSync(new URL("../../../node/dist/cli/server.cjs", import.meta.url), "utf8");
   const declaration = source.split("\n").find((line) => line.includes(" recordTtlMs = ")) ?? "";
-  expect(runWithHook(declaration, "cli/server.cjs").stdout).toBe(String(RECORD_TTL_MS));
+  expect((await runWithHook(declaration, "cli/server.cjs")).stdout).toBe(String(RECORD_TTL_MS));
 });
 
-it("the hook stops a node whose record module declares its TTL differently", () => {
-  expect(runWithHook("let recordTtlMs = 1;").stderr).toContain("cannot shorten the record TTL");
+it("the hook stops a node whose record module declares its TTL differently", async () => {
+  expect((await runWithHook("let recordTtlMs = 1;")).stderr).toContain("cannot shorten the record TTL");
 });

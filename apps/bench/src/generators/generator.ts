@@ -1,8 +1,5 @@
-import { type ChildProcess, fork } from "node:child_process";
-import { extname } from "node:path";
-import { fileURLToPath } from "node:url";
-import { withTimeout } from "@quorate/harness/wait";
-import { killAndWait, killOnExit } from "../clusters/cleanup.ts";
+import { hangMs, withTimeout } from "@quorate/harness/wait";
+import { forkModule, nextMessage } from "../fork.ts";
 import { type DriverOptions, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
 
@@ -20,24 +17,23 @@ export interface Generator extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-const worker = fileURLToPath(new URL(`./worker${extname(import.meta.url)}`, import.meta.url));
-const OPEN_WITHIN_MS = 10_000;
 const SLACK_MS = OPERATION_TIMEOUT_MS + 20_000;
 
 /** Starts a generator process with these drivers. */
 export async function startGenerator(drivers: readonly DriverOptions[]): Promise<Generator> {
-  const child = killOnExit(fork(worker, [], { stdio: ["ignore", "ignore", "inherit", "ipc"] }));
+  const worker = forkModule("generators/worker");
+  const close = async (): Promise<void> => void (await worker.kill());
   const sendRequest = async (what: string, withinMs: number, request: Request): Promise<readonly LoadReport[]> => {
-    const pendingResponse = nextResponse(child);
-    child.send(request);
+    const pendingResponse = nextMessage(worker) as Promise<Response>;
+    worker.child.send(request);
     const response = await withTimeout(what, withinMs, pendingResponse);
     if (response.kind === "failed") throw new Error(`${what}: ${response.message}`);
     return response.kind === "done" ? response.reports : [];
   };
   try {
-    await sendRequest("a load generator to start", OPEN_WITHIN_MS, { kind: "open", drivers });
+    await sendRequest("a load generator to start", hangMs, { kind: "open", drivers });
   } catch (error) {
-    await killAndWait(child);
+    await close();
     throw error;
   }
   return {
@@ -56,23 +52,9 @@ export async function startGenerator(drivers: readonly DriverOptions[]): Promise
     async watch(watching) {
       await sendRequest("the watchers", watching.withinMs + SLACK_MS, { kind: "watch", watching });
     },
-    startInterval: () => void child.send({ kind: "mark" } satisfies Request),
-    stop: () => void child.send({ kind: "stop" } satisfies Request),
-    close: () => killAndWait(child),
-    [Symbol.asyncDispose]: () => killAndWait(child),
+    startInterval: () => void worker.child.send({ kind: "mark" } satisfies Request),
+    stop: () => void worker.child.send({ kind: "stop" } satisfies Request),
+    close,
+    [Symbol.asyncDispose]: close,
   };
-}
-
-function nextResponse(child: ChildProcess): Promise<Response> {
-  return new Promise((resolve, reject) => {
-    const detachAndSettle = (act: () => void): void => {
-      child.off("message", onMessage);
-      child.off("close", onClose);
-      act();
-    };
-    const onMessage = (message: unknown): void => detachAndSettle(() => resolve(message as Response));
-    const onClose = (): void => detachAndSettle(() => reject(new Error("the load generator exited unexpectedly")));
-    child.on("message", onMessage);
-    child.on("close", onClose);
-  });
 }

@@ -1,8 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { once } from "node:events";
-import { withTimeout } from "@quorate/harness/wait";
-import { createTempDir, removeTempDir, spawnChild } from "../clusters/cleanup.ts";
+import { createTempDirectory, runCommand } from "@quorate/harness";
 import { type H2loadReport, parseH2load, mergeReports } from "./h2load-output.ts";
 
 /** A unary gRPC request that h2load sends repeatedly. */
@@ -27,7 +25,7 @@ const SLACK_MS = 20_000;
 
 /** Runs one h2load process per call concurrently, and combines their reports. */
 export async function runH2load(load: H2loadOptions): Promise<H2loadReport> {
-  const folder = await createTempDir("h2load");
+  const { path: folder, remove } = createTempDirectory("h2load");
   try {
     const shares = splitConcurrency(load.inFlight, load.calls.length);
     const runs = load.calls.slice(0, shares.length).map(async (call, index) => {
@@ -37,7 +35,7 @@ export async function runH2load(load: H2loadOptions): Promise<H2loadReport> {
     });
     return mergeReports(await Promise.all(runs));
   } finally {
-    await removeTempDir(folder);
+    remove();
   }
 }
 
@@ -64,17 +62,7 @@ async function runProcess(
   const args = ["-c", "1", "-t", "1", "-m", String(inFlight), "-d", body];
   const time = ["-D", `${measureMs}ms`, "--warm-up-time", `${warmUpMs}ms`];
   const headers = ["-H", "content-type: application/grpc", "-H", "te: trailers"];
-  const child = spawnChild("h2load", [...args, ...time, ...headers, url], { stdio: ["ignore", "pipe", "pipe"] });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    stream?.setEncoding("utf8").on("data", (text: string) => {
-      output += text;
-    });
-  }
-  try {
-    await withTimeout("h2load", warmUpMs + measureMs + SLACK_MS, once(child, "close"));
-  } finally {
-    child.kill("SIGKILL");
-  }
-  return parseH2load(output);
+  const timeoutMs = warmUpMs + measureMs + SLACK_MS;
+  const { stdout, stderr } = await runCommand("h2load", [...args, ...time, ...headers, url], { timeoutMs });
+  return parseH2load(stdout + stderr);
 }

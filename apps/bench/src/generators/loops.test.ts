@@ -1,10 +1,20 @@
+// @isolated: mocks node:timers/promises
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, it } from "vitest";
+import { hangMs } from "@quorate/harness/wait";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import type { Driver } from "./driver.ts";
 import type { Load } from "./load.ts";
 import { preloadKeys, formatKey, runLoad } from "./loops.ts";
 import { getSingleReport } from "./recorder.test-support.ts";
 import { decodeLatencies } from "./recorder.ts";
+
+// Fake timers replace only the global functions.
+vi.mock("node:timers/promises", () => ({ setTimeout: (ms: number) => new Promise((done) => setTimeout(done, ms)) }));
+
+beforeEach(() => {
+  vi.useFakeTimers().setTimerTickMode("nextTimerAsync");
+  return () => vi.useRealTimers();
+});
 
 const noop = async (): Promise<void> => undefined;
 const idle: Driver = {
@@ -67,7 +77,6 @@ describe("closed-loop load", () => {
       const responses = Promise.withResolvers<typeof entries>();
       const lists = { ...load, operation: "all", warmUpMs: 0, measureMs: 5, ...extra } as const;
       const { done } = runLoad([{ ...idle, list: () => responses.promise }], lists);
-      // These timers start after those of the load, so they also fire after them on a busy machine.
       await sleep(lists.warmUpMs);
       const startedAt = performance.now();
       await sleep(10 * lists.measureMs);
@@ -76,9 +85,9 @@ describe("closed-loop load", () => {
       return { report: getSingleReport(await done), heldSeconds };
     };
     expect((await runWithLateResponses({})).report.operations).toBe(0);
-    const { report, heldSeconds } = await runWithLateResponses({ lastMs: 5_000 });
+    const { report, heldSeconds } = await runWithLateResponses({ lastMs: hangMs });
     expect(report).toMatchObject({ operations: 4, errors: {} });
-    expect(report.seconds).toBeGreaterThan(heldSeconds);
+    expect(report.seconds).toBeGreaterThanOrEqual(heldSeconds);
   });
 
   it("counts a list response with missing keys as a failure", async () => {
@@ -115,8 +124,7 @@ describe("open-loop load", () => {
     let begun = 0;
     // The 20th put blocks the event loop, during which sixty more become due.
     const put: Driver["put"] = async () => {
-      const until = performance.now() + (++begun === 20 ? 60 : 0);
-      while (performance.now() < until);
+      if (++begun === 20) vi.advanceTimersByTime(60);
     };
     const paced = { ...load, pace: { kind: "paced", perSecond: 1_000 }, warmUpMs: 0 } as const;
     const { maxMs, p90Ms } = decodeLatencies(getSingleReport(await runLoad([{ ...idle, put }], paced).done));
@@ -146,7 +154,7 @@ describe("key preload", () => {
       written.add(key);
     };
     const preload = { what: "prepare", keys: { prefix: "k", count: 20 }, valueBytes: 1, inFlight: 3 } as const;
-    const report = await preloadKeys([{ ...idle, prepare }], { ...preload, withinMs: 5_000 });
+    const report = await preloadKeys([{ ...idle, prepare }], { ...preload, withinMs: hangMs });
     expect(written.size).toBe(20);
     expect(report).toMatchObject({ operations: 20, errors: { lost: 1 } });
   });

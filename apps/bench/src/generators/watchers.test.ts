@@ -1,3 +1,4 @@
+import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { withTimestamp } from "./timestamps.ts";
 import type { Driver, OnChange, WatchTarget } from "./driver.ts";
@@ -21,7 +22,7 @@ describe("assignWatchRanges", () => {
 describe("startWatchers", () => {
   it("counts the events of each watcher and measures their delivery latency", async () => {
     const { driver, put, onChange } = fakeStore();
-    const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: 1_000 });
+    const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: hangMs });
     const load = sleepBriefly().then(async () => {
       put("k/007");
       await sleepBriefly();
@@ -34,7 +35,7 @@ describe("startWatchers", () => {
 
   it("waits for the final value of each key, but not for older values", async () => {
     const { driver, put, onChange } = fakeStore();
-    const watchers = await startWatchers(driver, { keys, watchers: 1, withinMs: 1_000 });
+    const watchers = await startWatchers(driver, { keys, watchers: 1, withinMs: hangMs });
     put("k/007");
     onChange();
     put("k/007");
@@ -46,7 +47,7 @@ describe("startWatchers", () => {
 
   it("counts each final value that a watcher never received as a failure", async () => {
     const { driver, put } = fakeStore();
-    const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: 1_000 }, 20);
+    const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: hangMs }, 20);
     put("k/007");
     put("k/008");
     const report = await watchers.record(0, Promise.resolve());

@@ -1,7 +1,7 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
+import { createTempDirectory } from "@quorate/harness";
 import { Level } from "level";
-import { createTempDir, removeTempDir } from "../clusters/cleanup.ts";
 
 /** The batch sizes to measure. */
 export const BATCHES: readonly number[] = [64, 256, 1024];
@@ -10,7 +10,7 @@ const KEYS = 1_000_000;
 
 /** Measures sequential synced writes per second. */
 export async function measureSyncRate(valueBytes: number, measureMs: number): Promise<number> {
-  const folder = await createTempDir("sync");
+  const { path: folder, remove } = createTempDirectory("sync");
   const file = openSync(join(folder, "file"), "a");
   try {
     const bytes = Buffer.alloc(valueBytes, 1);
@@ -24,13 +24,13 @@ export async function measureSyncRate(valueBytes: number, measureMs: number): Pr
     return (count * 1_000) / (performance.now() - startedAt);
   } finally {
     closeSync(file);
-    await removeTempDir(folder);
+    remove();
   }
 }
 
 /** Measures LevelDB puts per second in sequential synced batches of `size`. */
 export async function measureBatchRate(size: number, valueBytes: number, measureMs: number): Promise<number> {
-  const folder = await createTempDir("level");
+  const { path: folder, remove } = createTempDirectory("level");
   const level = new Level<string, Buffer>(join(folder, "level"), { valueEncoding: "buffer" });
   try {
     await level.open();
@@ -49,6 +49,6 @@ export async function measureBatchRate(size: number, valueBytes: number, measure
     return (count * 1_000) / (performance.now() - startedAt);
   } finally {
     await level.close();
-    await removeTempDir(folder);
+    remove();
   }
 }

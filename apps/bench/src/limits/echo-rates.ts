@@ -1,14 +1,9 @@
-import { type ChildProcess, fork } from "node:child_process";
-import { extname } from "node:path";
-import { fileURLToPath } from "node:url";
 import { Client, credentials } from "@grpc/grpc-js";
-import { withTimeout } from "@quorate/harness/wait";
-import { killAndWait, killOnExit } from "../clusters/cleanup.ts";
+import { hangMs, withTimeout } from "@quorate/harness/wait";
+import { forkModule, nextMessage } from "../fork.ts";
 import { runH2load } from "../generators/h2load.ts";
 import { echo } from "./echo.ts";
 
-const server = fileURLToPath(new URL(`./echo-server${extname(import.meta.url)}`, import.meta.url));
-const START_WITHIN_MS = 10_000;
 const END_WITHIN_MS = 10_000;
 const UNARY_IN_FLIGHT = 256;
 /** The items per stream message, and the messages in flight. */
@@ -24,9 +19,9 @@ export interface EchoRates {
 
 /** Measures the throughput of grpc-js with an echo handler, one client process and one server process. */
 export async function measureEchoRates(valueBytes: number, measureMs: number, hasH2load: boolean): Promise<EchoRates> {
-  const child = killOnExit(fork(server, [], { stdio: ["ignore", "ignore", "inherit", "ipc"] }));
+  const child = forkModule("limits/echo-server");
   try {
-    const port = await withTimeout("the echo server to start", START_WITHIN_MS, receivePort(child));
+    const port = Number(await withTimeout("the echo server to start", hangMs, nextMessage(child)));
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), { "grpc.enable_channelz": 0 });
     try {
       const limitMs = 2 * measureMs + END_WITHIN_MS;
@@ -43,15 +38,8 @@ export async function measureEchoRates(valueBytes: number, measureMs: number, ha
       client.close();
     }
   } finally {
-    await killAndWait(child);
+    await child.kill();
   }
-}
-
-function receivePort(child: ChildProcess): Promise<number> {
-  return new Promise((resolve, reject) => {
-    child.once("message", (port) => resolve(Number(port)));
-    child.once("close", () => reject(new Error("the echo server exited unexpectedly")));
-  });
 }
 
 async function measureUnaryRate(client: Client, bytes: Buffer, measureMs: number): Promise<number> {

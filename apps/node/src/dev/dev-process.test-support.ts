@@ -1,22 +1,20 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@quorate/client";
+import { createTempDirectory, type ManagedProcess, resolveCliScript, spawnProcess } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { expect, onTestFinished } from "vitest";
 
-const main = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 const freePorts = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
 
 /** A temporary directory with a user's files. It is deleted after the test. */
 export class Project {
-  readonly directory: string = realpathSync(mkdtempSync(join(tmpdir(), "quorate-project-")));
+  readonly directory: string;
 
   constructor(files: Readonly<Record<string, string>>) {
-    onTestFinished(() => rmSync(this.directory, { recursive: true, force: true }));
+    const { path, remove } = createTempDirectory("project");
+    this.directory = path;
+    onTestFinished(remove);
     for (const [name, content] of Object.entries(files)) this.write(name, content);
   }
 
@@ -37,27 +35,26 @@ export class Project {
   }
 }
 
-/** A `quorate` process that runs from source. It is stopped after the test. */
+/** A `quorate` process. It is stopped after the test. */
 export class DevProcess {
-  /** Both stdout and stderr. */
-  output = "";
   readonly exitCode: Promise<unknown>;
-  readonly #child: ChildProcess;
+  readonly #process: ManagedProcess;
   #consumed = 0;
   #client: Client | undefined;
 
   constructor(cwd: string, args: readonly string[]) {
     // Run it in its own process group, as a terminal does.
-    this.#child = spawn(process.execPath, [main, ...args], { cwd, detached: true });
-    for (const stream of [this.#child.stdout, this.#child.stderr]) {
-      stream?.setEncoding("utf8").on("data", (text: string) => (this.output += text));
-    }
-    this.exitCode = once(this.#child, "close").then(([code]: unknown[]) => code);
+    this.#process = spawnProcess(process.execPath, [resolveCliScript(), ...args], { cwd, detached: true });
+    this.exitCode = this.#process.exited.then(({ code }) => code);
     onTestFinished(async () => {
       this.#client?.close();
-      this.#child.kill("SIGTERM");
-      await this.exitCode;
+      await this.#process.stop();
     });
+  }
+
+  /** Both stdout and stderr. */
+  get output(): string {
+    return this.#process.output();
   }
 
   get client(): Client {
@@ -90,13 +87,12 @@ export class DevProcess {
 
   /** The process IDs of the machine processes. */
   childPids(): readonly number[] {
-    const { pid } = this.#child;
+    const { pid } = this.#process;
     return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean).map(Number);
   }
 
   /** Signals the process group, as Ctrl-C does, and resolves with the exit code. */
   interrupt(): Promise<unknown> {
-    process.kill(-Number(this.#child.pid), "SIGINT");
-    return this.exitCode;
+    return this.#process.kill("SIGINT").then(({ code }) => code);
   }
 }
