@@ -91,7 +91,7 @@ describe("quorate start", () => {
       flags[3] = `http://0.0.0.0:${port}`;
       const node = await cluster.start("n1", [...flags, `http://127.0.0.1:${port}`]);
       const isWarning = (line: string) => line.includes("--insecure") && line.includes('"level":40');
-      await eventually(async () => expect(await node.logs().some(isWarning)).toBe(true));
+      await eventually(() => expect(node.logs().some(isWarning)).toBe(true));
       const status = await quorate(["endpoint", "status", "-w", "json", "--endpoints", node.info.grpcUrl]);
       expect(JSON.parse(status.stdout)).toMatchObject([{ member: "n1", insecure: true }]);
     });

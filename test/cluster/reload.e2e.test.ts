@@ -151,9 +151,7 @@ it("with TLS and authentication, an administrator reloads voters and standbys th
     await client.machines.reload();
     expect(await versionsOf(ann)).toEqual([2, 2, undefined]);
     await client.machine("added", "1").execute("run");
-    await eventually(async () =>
-      expect(await cluster.node("b").logs().join("\n")).toMatch(/"user":"root".*Deployment\/Activate/),
-    );
+    await eventually(() => expect(cluster.node("b").logs().join("\n")).toMatch(/"user":"root".*Deployment\/Activate/));
     await client.autopilot.set({ voters: 1 });
     const lacking = async () => (await client.autopilot.status()).nodes.filter(({ note }) => note?.includes("added"));
     await eventually(async () => expect(await lacking()).toMatchObject([{ name: "gateway" }]));
@@ -194,7 +192,7 @@ it("the CLI and SIGHUP reload a node, whose sandbox keeps the active code when t
     await eventually(async () => expect(await versionsOf(client)).toEqual([3]));
     writeMachine(cluster, "a", 4, "const = ;");
     process.kill(node.pid!, "SIGHUP");
-    await eventually(async () => expect(await node.logs().join()).toContain("the previous code keeps running"));
+    await eventually(() => expect(node.logs().join()).toContain("the previous code keeps running"));
     await eventually(() => expect(sandboxPids(cluster, "a").length).toBeLessThanOrEqual(2));
     for (const pid of sandboxPids(cluster, "a")) process.kill(pid, "SIGKILL");
     await eventually(async () => expect(await start()).toMatchObject({ output: 3 }));

@@ -143,7 +143,7 @@ export class SecureCluster {
           const found = formatRoles(members.map((member) => [member.name, member.role]));
           if (joint || found !== wanted) throw new Error(`it lists ${found}${joint ? ", during a change" : ""}`);
           return true;
-        }).catch((error: unknown) => (performance.now() < endMs - hangMs ? wait() : Promise.reject(error)));
+        }).catch((error: Error) => (performance.now() < endMs - hangMs ? wait() : Promise.reject(error)));
       await wait();
       client.close();
     }
