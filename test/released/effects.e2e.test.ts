@@ -1,8 +1,10 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { hangMs } from "@quorate/harness/wait";
+import { expect, it } from "vitest";
 import { restartNode, withClient, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
-import { createProject } from "./support/release.ts";
+import { install } from "./support/fixture.ts";
+import { timeoutFlags } from "./support/release.ts";
 
 const source = `import { defineMachine } from "@quorate/machine";
 const start = (options) => ({ apply: () => ({ state: "started", effects: { x: { type: "mail", onDone: "sent", ...options } } }) });
@@ -13,17 +15,16 @@ export default defineMachine({
 });`;
 
 it("a current worker and waitFor work with release 0.3.0, and limits wait for the upgrade", async () => {
-  const project = await createProject("0.3.0");
-  onTestFinished(() => rmSync(project, { recursive: true, force: true }));
-  await withEmptyCluster({ flags: ["--machines", join(project, "job.mjs")] }, async (cluster) => {
+  const { project, script } = await install("0.3.0");
+  await withEmptyCluster({ flags: [...timeoutFlags, "--machines", join(project, "job.mjs")] }, async (cluster) => {
     writeFileSync(join(project, "job.mjs"), source);
-    await cluster.form({ name: "a", script: join(project, "node_modules/@quorate/node/dist/main.js") });
-    await withClient({ endpoints: cluster.endpoints("a"), timeoutMs: 30_000 }, async (client) => {
+    await cluster.form({ name: "a", script });
+    await withClient({ endpoints: cluster.endpoints("a"), timeoutMs: hangMs }, async (client) => {
       client.work("job", { mail: () => {} }, { onError: () => {} });
       const run = async (transition: string): Promise<unknown> => {
         const instance = client.machine("job", transition);
         await instance.execute(transition);
-        return (await instance.waitFor((state) => state !== "started", { timeoutMs: 20_000 })).state;
+        return (await instance.waitFor((state) => state !== "started", { timeoutMs: hangMs })).state;
       };
       expect(await run("plain")).toBe("sent");
       await restartNode(cluster, "a");

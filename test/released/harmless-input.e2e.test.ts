@@ -1,14 +1,13 @@
 import { execFile } from "node:child_process";
-import { copyFileSync, rmSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, it, onTestFinished } from "vitest";
-import { createProject } from "./support/release.ts";
+import { expect, it } from "vitest";
+import { install } from "./support/fixture.ts";
 
 /** Runs a program of `support` with the packages of a release, or with the current ones. */
 async function run(program: string, release?: string): Promise<{ stdout: string; stderr: string }> {
-  const cwd = await createProject(release);
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const { project: cwd } = await install(release);
   copyFileSync(join(import.meta.dirname, "support", program), join(cwd, program));
   return await promisify(execFile)(process.execPath, [program], { cwd, timeout: 100_000 });
 }

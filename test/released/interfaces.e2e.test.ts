@@ -1,7 +1,7 @@
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { join } from "node:path";
-import { resolveCliScript } from "@quorate/harness";
+import { resolveCliScript, resolveGatewayScript } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Example, parseExamples, runExample } from "../../tools/checks/examples.ts";
@@ -83,7 +83,16 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
       "SessionResponse__Output",
     ],
   },
+  // Unchanged, but the compiler cannot compare two copies of a brand or a conditional type.
+  "0.4.0": {
+    "@quorate/synod": ["Brand"],
+    "@quorate/membership": ["Voters", "Deciders"],
+    "@quorate/client": ["ExecuteArguments"],
+  },
 };
+
+/** The examples that have passed. Most are the same in several releases, and all run with the current packages. */
+const passedExamples = new Set<string>();
 
 const loopbackPort = /(?<=127\.0\.0\.1:)[1-9]\d*/g;
 
@@ -97,9 +106,7 @@ describe.each(releases)("code written for release %s", (release) => {
     droppingServer = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => droppingServer.listen(0, "127.0.0.1", resolve));
     for (const file of globSync("node_modules/@quorate/*/README.md", { cwd: old }).toSorted()) {
-      for (const example of parseExamples(readFileSync(join(old, file), "utf8"), file)) {
-        examples.push({ ...example, code: await remapPorts(example.code) });
-      }
+      examples.push(...parseExamples(readFileSync(join(old, file), "utf8"), file));
     }
   });
   afterAll(() => {
@@ -136,11 +143,17 @@ describe.each(releases)("code written for release %s", (release) => {
 
   it("still runs (the examples in that release's READMEs)", async () => {
     const binaries = mkdtempSync(join(current, "binaries-"));
-    const quorate = `#!/bin/sh\nexec "${process.execPath}" "${resolveCliScript()}" "$@"\n`;
-    writeFileSync(join(binaries, "quorate"), quorate, { mode: 0o755 });
-    for (const example of examples) {
-      const ended = await runExample(example, { cwd: current, binaries, nodeArguments: [] });
+    for (const [name, script] of Object.entries({
+      quorate: resolveCliScript(),
+      "quorate-etcd": resolveGatewayScript(),
+    })) {
+      writeFileSync(join(binaries, name), `#!/bin/sh\nexec "${process.execPath}" "${script}" "$@"\n`, { mode: 0o755 });
+    }
+    for (const example of examples.filter(({ code }) => !passedExamples.has(code))) {
+      const code = await remapPorts(example.code);
+      const ended = await runExample({ ...example, code }, { cwd: current, binaries, nodeArguments: [] });
       expect(ended.code, `${example.place}\n${ended.output}`).toBe(0);
+      passedExamples.add(example.code);
     }
   });
 

@@ -9,13 +9,17 @@ import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { pack, packPackages } from "./support/archive.ts";
 import { readContents, type Stored } from "./support/contents.ts";
 import { saveBackup, writeFeatureData } from "./support/features.ts";
+import { writeGatewayData } from "./support/gateway-log.ts";
+import { crashDuringTransactions, writeLevel5Data } from "./support/level-5.ts";
 import { writePendingWork } from "./support/pending-work.ts";
 import { dataArchivePath, packagesArchivePath } from "./support/release.ts";
 
 // Archives the packages of the current version and the data that its nodes store, for the tests in this directory:
 // `npm run keep`.
 
-const machines = ["tally.ts", "order.ts", "pending-work-machine.ts"].map((file) => join(import.meta.dirname, "support", file));
+const machines = ["tally.ts", "order.ts", "pending-work-machine.ts", "level-5-machine.ts"].map((file) =>
+  join(import.meta.dirname, "support", file),
+);
 const [registers, visits, width] = [300, 25, 16];
 
 /** Writes, updates and deletes keys, and replaces a member. Returns every key that was written. */
@@ -60,9 +64,11 @@ async function archiveData(archive: string): Promise<void> {
       // Use the features only after reading the keys, because this enables authentication.
       features: await writeFeatureData(target),
       pendingWork: await writePendingWork(target),
+      level5: await writeLevel5Data(target),
+      gateway: await writeGatewayData(cluster),
     };
     await saveBackup(target);
-    for (const node of cluster.runningNodes()) await node.stop();
+    await crashDuringTransactions(cluster);
     rmSync(join(cluster.directory, "n2"), { recursive: true });
     for (const file of machines) copyFileSync(file, join(cluster.directory, basename(file)));
     writeFileSync(join(cluster.directory, "expected.json"), JSON.stringify(stored));
@@ -84,7 +90,7 @@ async function archiveRelease(version: string): Promise<void> {
 
 const { version } = readManifest("apps/node");
 if (existsSync(dataArchivePath(version))) {
-  console.error(`test/released/${version} is there, and what was released does not change`);
+  console.error(`test/released/${version} already exists, and a release must not change`);
   process.exitCode = 1;
 } else {
   await archiveRelease(version);

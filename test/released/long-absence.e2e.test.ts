@@ -1,11 +1,10 @@
-import { rmSync } from "node:fs";
-import { join } from "node:path";
-import { type Client, connect } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
-import { createProject } from "./support/release.ts";
+import { install, openClient } from "./support/fixture.ts";
+import { currentLevel, timeoutFlags } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
 
@@ -14,7 +13,7 @@ const backups = 300;
 
 describe("a member that was down for 300 backups", () => {
   it("forms a majority with a member that joined during its absence", async () => {
-    await withEmptyCluster({ flags: [] }, async (cluster) => {
+    await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
       await cluster.form(...names.map((name) => ({ name })));
       await cluster.node("n3").kill();
       await backUp(cluster, backups);
@@ -23,10 +22,8 @@ describe("a member that was down for 300 backups", () => {
   });
 
   it("forms a majority with a new member before the format upgrade from release 0.2.0, and restarts successfully after it", async () => {
-    const project = await createProject("0.2.0");
-    onTestFinished(() => rmSync(project, { recursive: true, force: true }));
-    const script = join(project, "node_modules/@quorate/node/dist/main.js");
-    await withEmptyCluster({ flags: [] }, async (cluster) => {
+    const { script } = await install("0.2.0");
+    await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
       await cluster.form(...names.map((name) => ({ name, script })));
       await cluster.node("n3").kill();
       await backUp(cluster, backups);
@@ -37,16 +34,14 @@ describe("a member that was down for 300 backups", () => {
       const client = clientOf(cluster, "n4");
       await client.upgrade();
       await Promise.all(["n1", "n3", "n4"].map((name) => restartNode(cluster, name)));
-      expect((await client.status(cluster.node("n3").info.grpcUrl)).level).toBe(5);
+      expect((await client.status(cluster.node("n3").info.grpcUrl)).level).toBe(currentLevel);
       expect(await read(client)).toBe("written by n3");
     });
   });
 });
 
 function clientOf(cluster: Cluster, name: string): Client {
-  const client = connect({ endpoints: [cluster.node(name).info.grpcUrl] });
-  onTestFinished(() => client.close());
-  return client;
+  return openClient({ endpoints: [cluster.node(name).info.grpcUrl] });
 }
 
 async function backUp(cluster: Cluster, times: number): Promise<void> {

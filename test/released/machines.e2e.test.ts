@@ -1,23 +1,21 @@
-import { copyFileSync, rmSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Client, connect } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import parcel from "./support/parcel.ts";
-import { createProject } from "./support/release.ts";
+import { install, openClient } from "./support/fixture.ts";
+import { timeoutFlags } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
 const scansEach = 20;
-const options = { timeoutMs: 30_000 };
 
 it("state machines run on nodes of release 0.2.0 and current nodes together, and send messages after the upgrade", async () => {
-  const project = await createProject("0.2.0");
-  onTestFinished(() => rmSync(project, { recursive: true }));
-  const script = join(project, "node_modules/@quorate/node/dist/main.js");
+  const { project, script } = await install("0.2.0");
   const [file, oldFile] = [join(import.meta.dirname, "support/parcel.ts"), join(project, "parcel.ts")];
   copyFileSync(file, oldFile);
-  await withEmptyCluster({ flags: [] }, async (cluster) => {
+  await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
     await cluster.form(...names.map((name) => ({ name, script, flags: ["--machines", oldFile] })));
     const upgradeNode = async (name: string): Promise<void> => {
       const { grpcUrl } = cluster.node(name).info;
@@ -25,21 +23,19 @@ it("state machines run on nodes of release 0.2.0 and current nodes together, and
       await cluster.start(name, ["--listen-url", grpcUrl, "--machines", file]);
     };
     await upgradeNode("n3");
-    const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name), discovery: false }));
-    onTestFinished(() => clients.forEach((client) => client.close()));
+    const clients = names.map((name) => openClient({ endpoints: cluster.endpoints(name), discovery: false }));
     const [old, , current] = clients as [Client, Client, Client];
     const waitForState = (id: string, expected: object) =>
-      eventually(`the state of ${id}`, async () => {
+      eventually(async () => {
         expect(await current.machine(parcel, id).get()).toMatchObject({ state: expected });
-        return true;
       });
 
     // Contention makes the nodes forward transitions and deletions to each other.
     const runContendedCalls = async (client: Client): Promise<void> => {
       for (let scan = 0; scan < scansEach; scan++) {
-        await client.machine(parcel, "shared").execute("scan", undefined, options);
-        await client.machine(parcel, "deleted").execute("scan", undefined, options);
-        await client.machine(parcel, "deleted").delete(options);
+        await client.machine(parcel, "shared").execute("scan");
+        await client.machine(parcel, "deleted").execute("scan");
+        await client.machine(parcel, "deleted").delete();
       }
     };
     await Promise.all(clients.map(runContendedCalls));

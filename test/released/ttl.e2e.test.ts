@@ -1,30 +1,29 @@
-import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "@quorate/client";
 import { resolveCliScript } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
-import { expect, it, onTestFinished } from "vitest";
+import { eventually, hangMs } from "@quorate/harness/wait";
+import { expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
-import { createProject } from "./support/release.ts";
+import { install, openClient } from "./support/fixture.ts";
+import { currentLevel, timeoutFlags } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
 
 /** Runs a command that must succeed, and resolves with its output. */
 async function cli(script: string, ...args: readonly string[]): Promise<string> {
-  const { code, output } = await run(process.execPath, [script, ...args], { deadlineMs: 30_000 });
+  const { code, output } = await run(process.execPath, [script, ...args], {
+    deadlineMs: hangMs,
+    env: { QUORATE_TIMEOUT: `${hangMs}ms` },
+  });
   expect(code, output).toBe(0);
   return output;
 }
 
 it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects a backup of the upgraded cluster", async () => {
-  const project = await createProject("0.2.0");
-  onTestFinished(() => rmSync(project, { recursive: true }));
-  const script = join(project, "node_modules/@quorate/node/dist/main.js");
-  await withEmptyCluster({ flags: [] }, async (cluster) => {
+  const { project, script } = await install("0.2.0");
+  await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
     await cluster.form(...names.map((name) => ({ name, script })));
-    const client = connect({ endpoints: cluster.endpoints() });
-    onTestFinished(() => client.close());
+    const client = openClient({ endpoints: cluster.endpoints() });
     const endpoints = (): readonly string[] => ["--endpoints", cluster.endpoints().join()];
     const readTtls = async (): Promise<Readonly<Record<string, number | undefined>>> => {
       const found: Record<string, number | undefined> = {};
@@ -42,15 +41,15 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     const [before, after] = [join(project, "level-3.backup"), join(project, "level-5.backup")];
     await cli(resolveCliScript(), "backup", "save", before, ...endpoints());
     await client.upgrade();
-    await eventually("level 5 on every member", async () => {
+    await eventually("the new level on every member", async () => {
       const levels = await Promise.all(cluster.endpoints().map(async (url) => (await client.status(url)).level));
-      return levels.every((level) => level === 5) || undefined;
+      return levels.every((level) => level === currentLevel);
     });
 
     await cli(script, "put", "new", "v", "--ttl", "10m", ...endpoints());
     await client.put("made permanent", "v");
     await client.put("shortened", "v", { ttlMs: 1_000 });
-    await eventually("the expiry", async () => Object.keys(await readTtls()).length === 3 || undefined);
+    await eventually("the expiry", async () => Object.keys(await readTtls()).length === 3);
     expect(await readTtls()).toStrictEqual({
       "made permanent": undefined,
       new: expect.any(Number),

@@ -1,11 +1,11 @@
-import { rmSync } from "node:fs";
-import { join } from "node:path";
-import { type Client, connect } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { type Cluster, resolveCliScript } from "@quorate/harness";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { eventually, hangMs } from "@quorate/harness/wait";
+import { describe, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
-import { createProject, releases } from "./support/release.ts";
+import { install, openClient } from "./support/fixture.ts";
+import { currentLevel, releases, timeoutFlags } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
 
@@ -17,31 +17,29 @@ const levelsBefore: Readonly<Record<string, readonly number[]>> = {
   "0.1.0": [0, 1, 1],
   "0.2.0": [3, 3, 3],
   "0.3.0": [4, 4, 4],
+  "0.4.0": [5, 5, 5],
 };
 
-describe.each(releases)("a cluster of release %s with the current release rolled out", (release) => {
-  let project = "";
-  beforeAll(async () => {
-    project = await createProject(release);
-  });
-  afterAll(() => rmSync(project, { recursive: true, force: true }));
+/** A release at the current format level has no format upgrade. */
+const outdatedReleases = releases.filter((release) => levelsBefore[release]?.[0] !== currentLevel);
 
+describe.each(outdatedReleases)("a cluster of release %s with the current release rolled out", (release) => {
   it("can roll back until its format is upgraded, then serves and changes members while the old release rejects its data", async () => {
-    const script = join(project, "node_modules/@quorate/node/dist/main.js");
-    await withEmptyCluster({ flags: [] }, async (cluster) => {
+    const { script } = await install(release);
+    await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
       await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? undefined : script })));
       await rollingRestart(cluster, ["n1", "n2"], undefined);
       await rollingRestart(cluster, ["n1"], script);
-      const client = connect({ endpoints: cluster.endpoints("n2") });
+      const client = openClient({ endpoints: cluster.endpoints("n2") });
       await client.put("k", "before");
       const rejection = { reason: "MEMBER_OUTDATED", message: expect.stringContaining("n1 at") };
       await expect(client.upgrade()).rejects.toMatchObject(rejection);
       expect(await fetchLevels(client, cluster)).toEqual(levelsBefore[release]);
 
       await rollingRestart(cluster, ["n1"], undefined);
-      expect(await upgrade(cluster)).toContain("now uses format level 5");
-      expect(await upgrade(cluster)).toContain("already uses the latest format level, 5");
-      expect(await fetchLevels(client, cluster)).toEqual([5, 5, 5]);
+      expect(await upgrade(cluster)).toContain(`now uses format level ${currentLevel}`);
+      expect(await upgrade(cluster)).toContain(`already uses the latest format level, ${currentLevel}`);
+      await eventually(async () => expect(await fetchLevels(client, cluster)).toEqual(names.map(() => currentLevel)));
       expect((await client.get("k"))?.version).toBe(1);
 
       const [current, old] = [
@@ -61,7 +59,6 @@ describe.each(releases)("a cluster of release %s with the current release rolled
       expect(logs).toMatch(/(start the version that wrote it|run the release that wrote this store), or a later one/);
       await cluster.start("n1", []);
       expect((await client.get("k"))?.version).toBe(2);
-      client.close();
     });
   });
 });
@@ -75,7 +72,7 @@ async function rollingRestart(cluster: Cluster, which: readonly string[], script
 
 async function upgrade(cluster: Cluster): Promise<string> {
   const verb = [resolveCliScript(), "upgrade", "--endpoints", cluster.endpoints().join()];
-  const { code, output } = await run(process.execPath, verb, { deadlineMs: 30_000 });
+  const { code, output } = await run(process.execPath, verb, { deadlineMs: hangMs });
   expect(code, output).toBe(0);
   return output;
 }

@@ -1,10 +1,9 @@
-import { rmSync } from "node:fs";
-import { join } from "node:path";
-import { type Client, connect } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
-import { createProject } from "./support/release.ts";
+import { install, openClient } from "./support/fixture.ts";
+import { timeoutFlags } from "./support/release.ts";
 
 const ttlMs = 600_000;
 
@@ -25,39 +24,32 @@ const newWrites: Readonly<Record<string, (client: Client, key: string, lease: st
 };
 
 it("a node of release 0.2.0 rejects write options that it does not support, but expires keys that a current node wrote with them", async () => {
-  const project = await createProject("0.2.0");
-  const script = join(project, "node_modules/@quorate/node/dist/main.js");
-  const clients: Client[] = [];
-  try {
-    await withEmptyCluster({ flags: [] }, async (cluster) => {
-      await cluster.form(...["n1", "n2", "n3"].map((name) => ({ name, script })));
-      await restartNode(cluster, "n3");
-      clients.push(...["n1", "n3"].map((name) => connect({ endpoints: cluster.endpoints(name), discovery: false })));
-      const [old, current] = clients as [Client, Client];
-      const { id: lease } = await old.leases.grant(ttlMs);
-      for (const [key, write] of Object.entries(newWrites)) {
-        await expect(write(old, key, lease), key).rejects.toMatchObject({
-          reason: "UNIMPLEMENTED",
-          outcome: "not-applied",
-        });
-        expect(await old.get(key), key).toBeUndefined();
-        await write(current, key, lease);
-        expect(await old.get(key), key).toMatchObject({ version: 1 });
-      }
-      // The option combinations that release 0.2.0 supports still work.
-      await old.put("plain", "v", { ifAbsent: true, idempotencyKey: "plain" });
-      await old.put("ttl", "v", { ttlMs });
+  const { script } = await install("0.2.0");
+  await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
+    await cluster.form(...["n1", "n2", "n3"].map((name) => ({ name, script })));
+    await restartNode(cluster, "n3");
+    const clients = ["n1", "n3"].map((name) => openClient({ endpoints: cluster.endpoints(name), discovery: false }));
+    const [old, current] = clients as [Client, Client];
+    const { id: lease } = await old.leases.grant(ttlMs);
+    for (const [key, write] of Object.entries(newWrites)) {
+      await expect(write(old, key, lease), key).rejects.toMatchObject({
+        reason: "UNIMPLEMENTED",
+        outcome: "not-applied",
+      });
+      expect(await old.get(key), key).toBeUndefined();
+      await write(current, key, lease);
+      expect(await old.get(key), key).toMatchObject({ version: 1 });
+    }
+    // The option combinations that release 0.2.0 supports still work.
+    await old.put("plain", "v", { ifAbsent: true, idempotencyKey: "plain" });
+    await old.put("ttl", "v", { ttlMs });
 
-      await current.put("short", "v", { ifAbsent: true, ttlMs: 1_000, idempotencyKey: "short" });
-      await cluster.node("n3").stop();
-      await eventually("the expiry", async () => (await old.get("short")) === undefined || undefined);
-      await old.leases.revoke(lease);
-      const keys: string[] = [];
-      for await (const key of old.listKeys()) keys.push(key);
-      expect(keys).toEqual(["conditionAndTtl", "plain", "ttl", "txnOnce"]);
-    });
-  } finally {
-    for (const client of clients) client.close();
-    rmSync(project, { recursive: true });
-  }
+    await current.put("short", "v", { ifAbsent: true, ttlMs: 1_000, idempotencyKey: "short" });
+    await cluster.node("n3").stop();
+    await eventually("the expiry", async () => (await old.get("short")) === undefined);
+    await old.leases.revoke(lease);
+    const keys: string[] = [];
+    for await (const key of old.listKeys()) keys.push(key);
+    expect(keys).toEqual(["conditionAndTtl", "plain", "ttl", "txnOnce"]);
+  });
 });

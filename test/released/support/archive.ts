@@ -1,11 +1,10 @@
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { hangMs } from "@quorate/harness/wait";
 import { transformSync } from "esbuild";
 import { run } from "../../../tools/run.ts";
 import type { Manifest } from "../../../tools/workspace.ts";
-
-const tarMs = 60_000;
 
 /** Unpacks an archive into a folder. */
 export async function unpack(archive: string, folder: string, flags: readonly string[] = []): Promise<void> {
@@ -19,7 +18,7 @@ export async function pack(folder: string, archive: string): Promise<void> {
 
 /**
  * Packs the published packages in the layout of `node_modules`: the type declarations of all, and the JavaScript that a
- * node needs. Files that are needed neither to run nor to check types are omitted.
+ * node or gateway needs. Files that are needed neither to run nor to check types are omitted.
  */
 export async function packPackages(tarballs: readonly string[], archive: string): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), "quorate-keep-"));
@@ -30,8 +29,8 @@ export async function packPackages(tarballs: readonly string[], archive: string)
       await unpack(tarball, folder, ["--strip-components=1"]);
       folders.set(readPackage(folder).name, folder);
     }
-    // The node and its transitive dependencies: iterating over a set also visits what is added meanwhile.
-    const running = new Set(["@quorate/node"]);
+    // The programs and their transitive dependencies: iterating over a set also visits what is added meanwhile.
+    const running = new Set(["@quorate/node", "@quorate/etcd"]);
     for (const name of running) {
       const needed = Object.keys(readPackage(folders.get(name) ?? "").dependencies ?? {});
       for (const dependency of needed) if (folders.has(dependency)) running.add(dependency);
@@ -66,6 +65,6 @@ function minifyFile(file: string, text: string): string {
 }
 
 async function tar(...args: readonly string[]): Promise<void> {
-  const { code, output } = await run("tar", args, { deadlineMs: tarMs });
+  const { code, output } = await run("tar", args, { deadlineMs: hangMs });
   if (code !== 0) throw new Error(`tar ${args.join(" ")} ended with ${code}:\n${output}`);
 }

@@ -1,5 +1,6 @@
 import { mapConcurrently } from "@quorate/primitives";
 import type { StoredFeatures } from "./features.ts";
+import type { GatewayData } from "./gateway-log.ts";
 import type { PendingWork } from "./pending-work.ts";
 
 /** The responses of a cluster's nodes for all of their data. */
@@ -18,6 +19,10 @@ export interface Stored extends Contents {
   readonly features?: StoredFeatures;
   /** Absent before release 0.3.0. */
   readonly pendingWork?: PendingWork;
+  /** Absent before release 0.4.0. Where it is present, the nodes were killed during transactions. */
+  readonly level5?: object;
+  /** Absent before release 0.4.0. */
+  readonly gateway?: GatewayData;
 }
 
 const readers = 16;

@@ -15,7 +15,7 @@ const toText = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? [
 const rejectedWith = (reason: string) => (error: unknown) =>
   error instanceof QuorateError && error.reason === reason && error.outcome === "not-applied";
 
-const client = connect({ endpoints: [first], timeoutMs: 20_000 });
+const client = connect({ endpoints: [first], timeoutMs: 60_000 });
 
 assert.equal(await client.get("k"), undefined);
 const written = await client.put("k", "one");
@@ -23,7 +23,7 @@ assert.deepEqual([written.created, written.version], [true, 1]);
 const changed = await client.compareAndSet("k", { revision: written.revision }, Buffer.from("two"));
 await assert.rejects(client.compareAndSet("k", { revision: written.revision }, ""), rejectedWith("REVISION_MISMATCH"));
 await assert.rejects(client.compareAndSet("k", { absent: true }, ""), rejectedWith("KEY_EXISTS"));
-const entry = await client.get("k", { signal: AbortSignal.timeout(20_000) });
+const entry = await client.get("k", { signal: AbortSignal.timeout(60_000) });
 assert.deepEqual([toText(entry?.value), entry?.revision, entry?.version], ["two", changed.revision, 2]);
 await assert.rejects(client.delete("k", { ifRevision: written.revision }), rejectedWith("REVISION_MISMATCH"));
 assert.deepEqual([await client.delete("k"), await client.delete("k")], [{ deleted: 1 }, { deleted: 0 }]);

@@ -34,13 +34,25 @@ export async function readPendingWork(target: Target): Promise<PendingWork> {
 /** Lets the pending work finish. Resolves with the states of the receiver and the sender. */
 export async function finishPendingWork(target: Target): Promise<readonly unknown[]> {
   await post(target, "machines/desk/full/execute", { transition: "empty" });
-  const [effect] = itemsOf((await post(target, "effects/desk/poll", { types: ["mail"], waitMs: 20_000 }))["effects"]);
-  await post(target, "effects/desk/complete", { id: effect?.["id"], effectId: effect?.["effectId"], output: "sent" });
-  await eventually("the delivery", async () => (await readPendingWork(target)).messages.length === 0 || undefined);
+  await completeEffect(target, "desk", "mail", "sent");
+  await eventually("the delivery", async () => {
+    const { messages, effects } = await readPendingWork(target);
+    return messages.length + effects.length === 0;
+  });
   const stateOf = async (id: string) => (await callRest(target, "GET", `machines/desk/${id}`)).body["state"];
   return [await stateOf("full"), await stateOf("sender")];
 }
 
-function itemsOf(list: unknown): readonly Readonly<Record<string, unknown>>[] {
+/** Claims the next effect of a type, and reports its output. */
+export async function completeEffect(target: Target, machine: string, type: string, output?: string): Promise<void> {
+  const poll = () => post(target, `effects/${machine}/poll`, { types: [type], waitMs: 20_000 });
+  const { id, effectId, claim } = await eventually(
+    `a ${type} effect`,
+    async () => itemsOf((await poll())["effects"])[0],
+  );
+  await post(target, `effects/${machine}/complete`, { id, effectId, claim, output });
+}
+
+export function itemsOf(list: unknown): readonly Readonly<Record<string, unknown>>[] {
   return Array.isArray(list) ? list : [];
 }

@@ -1,6 +1,7 @@
 import { existsSync, globSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { hangMs } from "@quorate/harness/wait";
 import { publishedPackages, root, workspacePackages } from "../../../tools/workspace.ts";
 import { readPackage, unpack } from "./archive.ts";
 
@@ -10,6 +11,12 @@ const here = join(import.meta.dirname, "..");
 export const releases: readonly string[] = globSync("*/data.tar.gz", { cwd: here })
   .map((file) => dirname(file))
   .toSorted();
+
+/** The format level to which the current code upgrades a cluster. */
+export const currentLevel = 5;
+
+/** Flags that keep a node of any release from timing out on a slow host. */
+export const timeoutFlags: readonly string[] = [`--request-timeout=${hangMs}ms`, `--reconfig-timeout=${hangMs}ms`];
 
 /** The archive of a release's data directories and the responses that its nodes gave. */
 export function dataArchivePath(release: string): string {

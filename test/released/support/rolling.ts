@@ -1,0 +1,83 @@
+import type { Client, ListOptions } from "@quorate/client";
+import { eventually } from "@quorate/harness/wait";
+import { expect, onTestFinished } from "vitest";
+import { withEmptyCluster } from "../../cluster/support/cluster-fixture.ts";
+import {
+  createClientWriter,
+  Ledger,
+  withDelay,
+  createGrpcReader,
+  readBack,
+  startWriter,
+  type Writer,
+} from "../../cluster/support/load.ts";
+import { connectRawNode } from "../../cluster/support/raw.ts";
+import { install, openClient } from "./fixture.ts";
+import { timeoutFlags } from "./release.ts";
+
+/** The nodes are upgraded in this order, and rolled back in reverse order. */
+const names = ["n3", "n2", "n1"];
+const writesEach = 20;
+
+async function waitForWrites(writers: readonly Writer[]): Promise<void> {
+  const enough = writers.map((writer) => writer.acknowledged() + writesEach);
+  const haveEnoughWrites = () => writers.every((writer, index) => writer.acknowledged() >= (enough[index] ?? 0));
+  await eventually("the next writes", haveEnoughWrites);
+}
+
+/** Upgrades a cluster of a release node by node and rolls it back, and expects every write to succeed. */
+export async function expectRollingUpgrade(release: string): Promise<void> {
+  const { script } = await install(release);
+  await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
+    await cluster.form(...names.map((name) => ({ name, script })));
+    for (const next of [undefined, script]) {
+      const isRollback = next !== undefined;
+      const ledger = new Ledger();
+      const clients = names.map((name) => openClient({ endpoints: cluster.endpoints(name) }));
+      const writers = clients.map((client, index) =>
+        startWriter(`w${index}`, (turn) => `w${index}/${turn % 20}`, ledger, withDelay(createClientWriter(client))),
+      );
+      onTestFinished(async () => void (await Promise.allSettled(writers.map((writer) => writer.stop()))));
+      for (const name of isRollback ? names.toReversed() : names) {
+        const { grpcUrl } = cluster.node(name).info;
+        await cluster.node(name).stop();
+        // Both remaining nodes are needed for a quorum. Halfway through, they run different releases.
+        await waitForWrites(writers);
+        const { info } = await cluster.start(name, ["--listen-url", grpcUrl], { script: next, settle: false });
+        // A rollout waits only for this endpoint, whichever releases the other two nodes run.
+        const probe = `${info.httpUrl}${isRollback ? "/readyz" : "/healthz"}`;
+        await eventually(probe, async () => (await fetch(probe)).ok);
+        // The first node runs the current release, which supports lists, until the last step.
+        if (isRollback && name === names[0]) continue;
+        const lister = openClient({ endpoints: [cluster.node(names[0] ?? "").info.grpcUrl] });
+        await expectAllKeysListed(lister, new Set(ledger.keys()));
+        lister.close();
+      }
+      for (const writer of writers) expect(await writer.stop()).toMatchObject({ notApplied: [], unknown: [] });
+      for (const client of clients) client.close();
+      for (const { info } of cluster.runningNodes()) {
+        const node = connectRawNode(info.grpcUrl);
+        expect(await readBack(createGrpcReader(node), ledger, ledger.keys())).toEqual([]);
+        node.close();
+      }
+    }
+  });
+}
+
+/**
+ * Lists keys in both directions and reads a snapshot. Members of an older release list only in ascending order, and do
+ * not support comparisons.
+ */
+async function expectAllKeysListed(client: Client, keys: ReadonlySet<string>): Promise<void> {
+  const listKeys = async (options: ListOptions): Promise<readonly string[]> => {
+    const all: string[] = [];
+    for await (const key of client.listKeys(options)) all.push(key);
+    return all;
+  };
+  const inOrder = await listKeys({});
+  expect(new Set(inOrder)).toEqual(keys);
+  expect(await listKeys({ reverse: true })).toEqual(inOrder.toReversed());
+  // The writers of these keys are still running.
+  const [first = "", second = ""] = inOrder;
+  expect(await client.snapshot([first, second])).toMatchObject([{ version: expect.any(Number) }, {}]);
+}
