@@ -1,7 +1,6 @@
 import { connect } from "node:net";
 import { eventually } from "@quorate/harness/wait";
 import { OperationError, type Watch } from "@quorate/replica";
-import { ManualClock } from "@quorate/services/base/manual-clock.test-support";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
@@ -12,8 +11,14 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
+/** Shortens the wait for heartbeats, which are also how the server notices that a client has disconnected. */
+const fastClock: typeof realClock = {
+  ...realClock,
+  after: (ms, task) => realClock.after(ms === 3_000 ? 30 : ms, task),
+};
+
 /** Serves the node on a real port, because injected requests cannot read an endless response. */
-async function listenOnFreePort(served = createRestFixture()) {
+async function listenOnFreePort(served = createRestFixture({ clock: fastClock })) {
   const server = createHttpServer(served.node, served.options);
   const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
   cleanups.push(() => server.stop(0));
@@ -95,14 +100,13 @@ describe("GET /v1/watch", () => {
   });
 
   it("sends heartbeat comments while idle, and forwards progress events", async () => {
-    const timers = new ManualClock();
-    const served = createRestFixture({ clock: { ...realClock, after: timers.after } });
+    const after = vi.fn<typeof fastClock.after>(fastClock.after);
+    const served = createRestFixture({ clock: { ...realClock, after } });
     const watch = vi.spyOn(served.replica, "watch");
     const { read } = await listenOnFreePort(served);
     const stream = await read("/v1/watch?prefix=");
-    await eventually(() => expect(stream.text).toContain("synced"));
-    await timers.advance(3_000);
     await eventually(() => expect(stream.text).toContain("\n:\n\n"));
+    expect(after).toHaveBeenCalledWith(3_000, expect.any(Function));
     (watch.mock.results[0]?.value as Watch | undefined)?.progress();
     await eventually(() => expect(parseEvents(stream.text).at(-1)?.kind).toBe("progress"));
   });

@@ -18,7 +18,7 @@ async function startThreeNodes(): Promise<
 }
 
 async function expectKeylessStreamOutcome(outcome: string, ...urls: readonly string[]): Promise<void> {
-  for (const url of urls) await eventually(() => expect(openPeerStream(url).outcome).toBe(outcome));
+  for (const url of urls) await eventually(async () => expect(await openPeerStream(url).outcome).toBe(outcome));
 }
 
 it("enabling authentication requires the peer key on new and open peer streams, without failing any write", async () => {
