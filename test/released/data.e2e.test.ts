@@ -70,7 +70,7 @@ async function startStoredMembers(cluster: Cluster, { members, level5 }: Stored)
     await eventually(`${name} to be healthy`, async () => (await fetch(`${info.httpUrl}/healthz`)).ok);
   };
   if (level5 !== undefined) {
-    // Without n4, the transaction that only n1 accepted may have been chosen, so it must be completed.
+    // With one member down, the transaction that only n1 accepted may have been chosen, so it must be completed.
     await Promise.all(nodes.splice(0, 2).map(start));
     expect(await readTransactions({ directory, ...cluster.node("n1").info })).toEqual({
       undecided: ["new", "new"],

@@ -83,11 +83,15 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
       "SessionResponse__Output",
     ],
   },
-  // Unchanged, but the compiler cannot compare two copies of a brand or a conditional type.
+  // Unchanged, but the compiler cannot compare two copies of a brand, a conditional type or a class with private members.
   "0.4.0": {
     "@quorate/synod": ["Brand"],
     "@quorate/membership": ["Voters", "Deciders"],
     "@quorate/client": ["ExecuteArguments"],
+    "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
+    "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
+    "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner"],
+    "@quorate/protos": ["WireReader", "WireWriter"],
   },
 };
 
