@@ -196,7 +196,7 @@ export const configurations: readonly Mutant[] = [
         to: ": majorityOfVoters(votersIn(configuration.old));",
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(6),
   },
   {
     name: "joint-data-by-new-set",
@@ -294,7 +294,7 @@ export const configurations: readonly Mutant[] = [
         to: '      const kept = await store.list(undefined, 1e6, 1e9);\n      await store.erase();\n      await store.write({ registers: kept.entries.filter(([key]) => !key.startsWith("\\0")), meta: [], counter: 0, registersTotal: kept.entries.length });\n',
       },
     ],
-    killer: bySimulator(13),
+    killer: bySimulator(12),
   },
   {
     name: "aborted-change-retires",

@@ -97,7 +97,7 @@ export const outcomes: readonly Mutant[] = [
         to: "  queue.operations = [...queue.operations.filter(({ doubt }) => doubt === undefined), ...inDoubt];",
       },
     ],
-    killer: bySimulator(24),
+    killer: bySimulator(12),
   },
   {
     name: "birth-not-kept",

@@ -111,7 +111,7 @@ export const repair: readonly Mutant[] = [
         to: "const pass = this.#urgent;\n    if (pass === undefined) return rate.everyMs;",
       },
     ],
-    killer: bySimulator(15),
+    killer: bySimulator(8),
   },
   {
     name: "digest-of-keys-alone",

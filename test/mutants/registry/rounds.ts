@@ -13,7 +13,7 @@ export const rounds: readonly Mutant[] = [
         to: "if (order > 0 && selected === noReport) selected = report;",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(4),
   },
   {
     name: "lowest-promise-wins",
@@ -39,7 +39,7 @@ export const rounds: readonly Mutant[] = [
         to: '    if (verdict.kind === "late") {\n      const configuration = quorumContext.context.configuration as ConfigurationId;\n      promises.put(key, { configuration, ballot: base.ballot, value: proposal.value }, true);\n      for (const operation of round.operations) operation.doubt = undefined;\n    }\n',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(2),
   },
   {
     name: "failed-round-remembered",
