@@ -1,9 +1,8 @@
 import { fileURLToPath } from "node:url";
 import { connect, type QuorateError } from "@quorate/client";
-import { type Cluster, startCluster } from "@quorate/harness";
+import { type Cluster, quorate, startCluster } from "@quorate/harness";
 import { services } from "@quorate/protos";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { quorate } from "./support/cli.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
 import { type RawResult, type RawNode, connectRawNode, fetchView } from "./support/raw.ts";
 

@@ -3,11 +3,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { machineFiles } from "@quorate/demo";
-import { type Cluster, resolveCliScript, startCluster } from "@quorate/harness";
+import {
+  type Cluster,
+  type CommandOptions,
+  quorate,
+  resolveCliScript,
+  runCommand,
+  startCluster,
+} from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import manifest from "@quorate/node/package.json" with { type: "json" };
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { type CommandOptions, runCommand, quorate } from "./support/cli.ts";
 
 const repository = fileURLToPath(new URL("../../", import.meta.url));
 

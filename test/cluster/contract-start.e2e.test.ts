@@ -2,12 +2,11 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { type Socket, connect as dial } from "node:net";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
-import type { Cluster } from "@quorate/harness";
+import { type Cluster, quorate } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
-import { quorate } from "./support/cli.ts";
 import { fetchView } from "./support/raw.ts";
 import { openShell } from "./support/shell.ts";
 

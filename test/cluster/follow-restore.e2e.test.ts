@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { connect } from "@quorate/client";
+import { quorate } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
-import { quorate } from "./support/cli.ts";
 
 it("a map from client.follow is marked stale during an outage, and closes after a restore at the same address", async () => {
   await withCluster({ names: ["n1", "n2"], flags: [] }, async (cluster) => {

@@ -2,12 +2,11 @@ import { execFileSync } from "node:child_process";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { QuorateError, connect } from "@quorate/client";
-import type { Cluster } from "@quorate/harness";
+import { type Cluster, quorate } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
-import { quorate } from "./support/cli.ts";
 import { canMount } from "./advice/site.ts";
 
 const DISK_MEBIBYTES = 32;

@@ -1,9 +1,8 @@
 import { type Client, connect, type NodeStatus } from "@quorate/client";
-import type { Cluster } from "@quorate/harness";
+import { type Cluster, quorate } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
-import { quorate } from "./support/cli.ts";
 import { longTimeoutFlags } from "./support/flags.ts";
 import { shareCluster } from "./support/shared-cluster.ts";
 

@@ -1,7 +1,7 @@
 import { connect } from "@quorate/client";
+import { quorate } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
-import { quorate } from "./support/cli.ts";
 import { sameUrlFlags, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { blockAt } from "./support/failpoints.ts";
 import { seedKeys } from "./support/load.ts";

@@ -1,12 +1,11 @@
 import { readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, type ReadyNode, resolveCliScript } from "@quorate/harness";
+import { type Cluster, quorate, type ReadyNode, resolveCliScript } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { createProject } from "../released/support/release.ts";
 import { withCluster, withEmptyCluster, addAdministrator } from "./support/cluster-fixture.ts";
-import { quorate } from "./support/cli.ts";
 import { blockAt } from "./support/failpoints.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
 

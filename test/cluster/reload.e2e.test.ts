@@ -1,8 +1,7 @@
 import { type Client, connect } from "@quorate/client";
-import type { Cluster } from "@quorate/harness";
+import { type Cluster, quorate } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
-import { quorate } from "./support/cli.ts";
 import { addAdministrator, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { longTimeoutFlags } from "./support/flags.ts";
 import { type Tally, sandboxPids, writeMachine } from "./support/reloaded-machine.ts";

@@ -1,10 +1,9 @@
 import { type Client, connect } from "@quorate/client";
-import type { Cluster, ReadyNode } from "@quorate/harness";
+import { type Cluster, quorate, type ReadyNode } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { sameUrlFlags, withCluster } from "./support/cluster-fixture.ts";
-import { quorate } from "./support/cli.ts";
 
 // Tests repair (R29) with real processes, disks and sockets. @quorate/replica tests more cases in virtual time.
 

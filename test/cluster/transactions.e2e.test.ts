@@ -1,9 +1,8 @@
 import { type Client, QuorateError, connect } from "@quorate/client";
 import { machineFiles } from "@quorate/demo";
-import type { Cluster } from "@quorate/harness";
+import { type Cluster, quorate } from "@quorate/harness";
 import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
-import { quorate } from "./support/cli.ts";
 import { shareCluster } from "./support/shared-cluster.ts";
 
 const NODES = ["n1", "n2", "n3"];

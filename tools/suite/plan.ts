@@ -26,16 +26,17 @@ const smokeFiles = [
   "test/{features,server-bundle}.e2e.test.ts",
   "test/released/{data,rolling}.e2e.test.ts",
   "test/cluster/crash.e2e.test.ts",
-  "test/docs/coverage.e2e.test.ts",
   "tools/lint.e2e.test.ts",
-  // These kill mutants.
-  "apps/node/src/{sandbox/runner,start/joining/restore}.e2e.test.ts",
-  "packages/store-level/src/{directory-monitor,records/page}.e2e.test.ts",
 ];
 
 /** A file belongs to the first rule that matches it. The last rule matches every file, so none is left out. */
 const rules: readonly Rule[] = [
   shard("timing", ["**/*.timing.*"], 1),
+  // These need no processes, but wait for real failovers and delays, or are too slow for the gate.
+  shard("embedded", [
+    "test/conformance/{cluster,delay,retry,standby}.*",
+    "apps/node/src/embedded/{recovery,standby}.*",
+  ]),
   { name: "simulation", suite: "gate", workers: "100%", matches: anyOf(["test/simulation/gate/**"]) },
   { name: "memory", suite: "gate", workers: "100%", matches: inTier("memory") },
   { name: "io", suite: "gate", workers: "100%", matches: inTier("io") },

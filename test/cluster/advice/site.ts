@@ -4,11 +4,10 @@ import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { createConnection } from "node:net";
 import { join } from "node:path";
 import type { Client } from "@quorate/client";
-import type { Cluster, NodeProcess } from "@quorate/harness";
+import { type Cluster, type CommandResult, type NodeProcess, quorate } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { withClient } from "../support/cluster-fixture.ts";
-import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** What can happen to a host. `dead` is permanent. A `reimaged` host restarts its node on an empty directory. */
 export const faults = ["dead", "full", "rolled back", "reimaged"] as const;

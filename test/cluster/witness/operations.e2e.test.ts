@@ -1,9 +1,9 @@
 import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { quorate } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { quorate } from "../support/cli.ts";
 import { SecureCluster, withinMs } from "./secure-cluster.ts";
 import { startWorkload } from "./workload.ts";
 import { collect } from "../../support/collect.ts";

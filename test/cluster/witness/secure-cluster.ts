@@ -2,14 +2,13 @@ import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
 import { machineFiles } from "@quorate/demo";
-import { type Cluster, type NodeProcess, createCluster } from "@quorate/harness";
+import { type Cluster, type CommandResult, createCluster, type NodeProcess, quorate } from "@quorate/harness";
 import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { reminderFile } from "../../chaos/load/services.ts";
 import { type Random, readSeed, createSeededRandom } from "../../chaos/random.ts";
 import { addAdministrator } from "../support/cluster-fixture.ts";
-import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** The timeout of every wait. It grows with the number of keys, because a returning voter copies all of them. */
 export const withinMs: number = hangMs + Number(process.env["WITNESS_KEYS"] ?? 0);

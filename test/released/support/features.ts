@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { quorate } from "../../cluster/support/cli.ts";
+import { quorate } from "@quorate/harness";
 
 // The stored formats added after release 0.1.0: leases, TTL keys, locks, alarms, idempotency records, users and
 // backups.

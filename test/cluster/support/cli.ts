@@ -1,1 +1,0 @@
-export { type CommandOptions, type CommandResult, quorate, runCommand } from "@quorate/harness";
