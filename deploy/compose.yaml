@@ -3,6 +3,7 @@ name: quorate
 
 x-node: &node
   image: quorate
+  pull_policy: never
   environment:
     QUORATE_INSECURE: "true"
     QUORATE_INITIAL_CLUSTER: n1=http://n1:4270,n2=http://n2:4270,n3=http://n3:4270

@@ -150,7 +150,7 @@ it("a write that is repeated with the same idempotency key is applied once", asy
 
 it("a key is deleted when its TTL expires or its lease is revoked", async () => {
   await client.put("expiring", "x", { ttlMs: 1_000 });
-  const { id } = await client.leases.grant(60_000);
+  const { id } = await client.leases.grant(20 * hangMs);
   await client.put("leased", "x", { lease: id });
   expect(await getText("leased")).toBe("x");
   await client.leases.revoke(id);
@@ -161,14 +161,15 @@ it("a key is deleted when its TTL expires or its lease is revoked", async () => 
 
 it("a lock and a leadership pass to the next holder with a higher fencing token", async () => {
   const other = clientAt("n2");
-  const first = await client.lock("job");
+  const lease = { ttlMs: 20 * hangMs };
+  const first = await client.lock("job", lease);
   await expect(other.lock("job", { timeoutMs: 0 })).rejects.toMatchObject({ reason: "LOCKED" });
-  const waiting = other.lock("job");
+  const waiting = other.lock("job", lease);
   await first.release();
   expect((await waiting).fence).toBeGreaterThan(first.fence);
 
-  const leader = await client.election("scheduler").campaign("a");
-  const campaigning = other.election("scheduler").campaign("b");
+  const leader = await client.election("scheduler").campaign("a", lease);
+  const campaigning = other.election("scheduler").campaign("b", lease);
   await leader.resign();
   expect((await campaigning).fence).toBeGreaterThan(leader.fence);
 });

@@ -1,9 +1,8 @@
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 // Imported from source, because this script runs before the build.
 import { mapConcurrently } from "../packages/primitives/src/semaphore.ts";
 import { shareTarballs } from "./pack/pack.ts";
-import { type RunResult, killAllOnSignal, run, runPnpm } from "./run.ts";
+import { type RunResult, killAllOnExit, run, runPnpm } from "./run.ts";
 import { chooseSeed } from "./seed.ts";
 import { planSuite } from "./suite/plan.ts";
 import { type Count, deadlineMs, reportTotal, runGroup } from "./suite/run-group.ts";
@@ -28,7 +27,7 @@ const checks: Readonly<Record<string, () => Promise<RunResult>>> = {
 
 /** The steps of a stage run two at a time. A group of tests is a stage of its own, so nothing runs beside it. */
 const firstStages = [["build"], ["lint", "types", "format", "tidy"], ["memory"]];
-const remainingStages = [["packages", "unused", "generated"], ["io"], ["simulation"], ["smoke"]];
+const remainingStages = [["packages", "unused", "generated"], ["scenarios"], ["io"], ["simulation"], ["smoke"]];
 
 async function runCheck(name: string, body: () => Promise<RunResult>): Promise<Count> {
   const startedAtMs = performance.now();
@@ -39,11 +38,13 @@ async function runCheck(name: string, body: () => Promise<RunResult>): Promise<C
 }
 
 function selectStages(): readonly (readonly string[])[] {
-  const { values, positionals } = parseArgs({ allowPositionals: true, options: { rest: { type: "boolean" } } });
-  if (positionals.length === 0) return values.rest === true ? remainingStages : firstStages;
+  const names = process.argv.slice(2);
+  if (names.length === 0) return firstStages;
+  if (names.join() === "--rest") return remainingStages;
   const all = [...firstStages, ...remainingStages];
-  const unknown = positionals.find((name) => !all.flat().includes(name));
-  if (unknown === undefined) return all.map((stage) => stage.filter((name) => positionals.includes(name)));
+  const unknown = names.find((name) => !all.flat().includes(name));
+  if (unknown === undefined) return all.map((stage) => stage.filter((name) => names.includes(name)));
+  console.error("usage: npm test [-- --rest | STEP...]");
   console.error(`step must be one of ${all.flat().join(", ")}, got "${unknown}"`);
   return process.exit(64);
 }
@@ -54,7 +55,7 @@ const steps = [
   ...planSuite("gate").map((group) => ({ name: group.name, run: () => runGroup(group, seed) })),
 ];
 
-killAllOnSignal();
+killAllOnExit();
 shareTarballs();
 const counts: Count[] = [];
 for (const stage of selectStages()) {

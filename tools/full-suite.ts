@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "@quorate/primitives";
 import { shareTarballs } from "./pack/pack.ts";
-import { killAllOnSignal } from "./run.ts";
+import { killAllOnExit } from "./run.ts";
 import { chooseSeed } from "./seed.ts";
 import { appendHistory, findPassedRun, identifySource, readHistory, type ShardRun } from "./suite/history.ts";
 import { type Group, planSuite, selectShards } from "./suite/plan.ts";
@@ -26,12 +26,11 @@ function readArguments() {
 }
 
 async function runShards(shards: readonly Group[], seed: number, history: readonly ShardRun[]): Promise<void> {
-  killAllOnSignal();
+  killAllOnExit();
   shareTarballs();
-  const source = await identifySource();
   const runs: ShardRun[] = [];
   for (const shard of shards) {
-    const identity = { name: shard.name, source, seed };
+    const identity = { name: shard.name, source: await identifySource(), seed };
     const earlier = findPassedRun(history, identity);
     const run = earlier ?? { ...identity, ...(await runGroup(shard, seed)) };
     if (earlier === undefined) appendHistory(run);

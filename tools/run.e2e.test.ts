@@ -17,7 +17,7 @@ describe("running a command", () => {
   });
 
   it("kills it and its descendants at the deadline, and returns 124", async () => {
-    const ended = await run("sh", ["-c", "sleep 60 & echo $!; wait"], { deadlineMs: 300 });
+    const ended = await run("sh", ["-c", "sleep 600 & echo $!; wait"], { deadlineMs: 300 });
     expect([ended.code, ended.output]).toEqual([124, expect.stringContaining("killed after 300 ms")]);
     // The descendant is killed immediately, but exists until its new parent has reaped it.
     await eventually(() => expect(isAlive(Number(ended.stdout))).toBe(false));

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { constants } from "node:os";
 import { root, readManifest } from "./workspace.ts";
 
 /** The result of a command: its exit code (124 on timeout), and its interleaved stdout and stderr. */
@@ -78,13 +79,13 @@ export function runPnpm(args: readonly string[], options: RunOptions): Promise<R
   return run("npx", ["--prefer-offline", "--yes", pnpm, ...args], options);
 }
 
-/** Makes an interrupt end the running commands too. They have their own process groups, so they do not receive it. */
-export function killAllOnSignal(): void {
-  for (const signal of ["SIGINT", "SIGTERM"] as const) {
-    process.on(signal, () => {
-      for (const child of running) killGroup(child);
-      process.exit(signal === "SIGINT" ? 130 : 143);
-    });
+/** Ends the running commands when this process ends. They have their own process groups, so they miss its signals. */
+export function killAllOnExit(): void {
+  process.on("exit", () => {
+    for (const child of running) killGroup(child);
+  });
+  for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) {
+    process.on(signal, () => process.exit(128 + constants.signals[signal]));
   }
 }
 

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
-import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, lstatSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { captureOutput } from "../run.ts";
+import { root } from "../workspace.ts";
 import { type GroupResult, reportsFolder } from "./run-group.ts";
 
 /** One run of a shard. */
@@ -36,8 +37,9 @@ export function findPassedRun(
 /** The commit, followed by a hash of the uncommitted changes if there are any. */
 export async function identifySource(): Promise<string> {
   const git = (...args: readonly string[]): Promise<string> => captureOutput("git", args);
+  const isFile = (path: string): boolean => lstatSync(join(root, path)).isFile();
   const commit = (await git("rev-parse", "--short=12", "HEAD")).trim();
-  const untracked = (await git("ls-files", "-z", "--others", "--exclude-standard")).split("\0").slice(0, -1);
+  const untracked = (await git("ls-files", "-z", "--others", "--exclude-standard")).split("\0").filter(isFile);
   const changes = (await git("diff", "HEAD")) + untracked.join() + (await git("hash-object", "--", ...untracked));
   return changes === "" ? commit : `${commit}+${createHash("sha256").update(changes).digest("hex").slice(0, 12)}`;
 }

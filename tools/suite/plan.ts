@@ -22,6 +22,28 @@ function shard(name: string, patterns: readonly string[], workers = 2): Rule {
   return { name, suite: "full", workers, matches: anyOf(patterns) };
 }
 
+/** In-memory searches that take too long for the gate. None kills a mutant. */
+const slowModelFiles = [
+  "packages/simulator/src/{run-seed,explorer/engine,explorer/**/scopes}.test.ts",
+  "packages/linearizability/src/{exhaustive,generated}.test.ts",
+  "packages/testing/src/simulate-seeds.test.ts",
+  "packages/xstate/src/oldest.test.ts",
+  "apps/visualizer/src/search/explore.test.ts",
+  "tools/reference/api.test.ts",
+];
+
+/** In-memory tests that take too long for `npm test`. */
+const slowScenarioFiles = [
+  "packages/services/src/{leases/faults,locks/lock-faults,idempotency/retention,actors/messages/load}.test.ts",
+  "packages/services/src/txn/{router,slow-coordinator}.test.ts",
+  "packages/replica/src/{soak,forwarding/preferred-proposer,watch/atomic-transactions,proposer/faults}.test.ts",
+  "packages/replica/src/membership/{long-absence,newcomer-lost,slow-return}.test.ts",
+  "packages/membership/src/coordinator/coordinator.random.test.ts",
+  "packages/xstate/src/differential*.test.ts",
+  "apps/node/src/backup/format/format.test.ts",
+  "test/simulation/{contention,simulation}.test.ts",
+];
+
 const smokeFiles = [
   "test/{features,server-bundle}.e2e.test.ts",
   "test/released/{data,rolling}.e2e.test.ts",
@@ -38,6 +60,8 @@ const rules: readonly Rule[] = [
     "apps/node/src/embedded/{recovery,standby}.*",
   ]),
   { name: "simulation", suite: "gate", workers: "100%", matches: anyOf(["test/simulation/gate/**"]) },
+  shard("models", slowModelFiles),
+  { name: "scenarios", suite: "gate", workers: "100%", matches: anyOf(slowScenarioFiles) },
   { name: "memory", suite: "gate", workers: "100%", matches: inTier("memory") },
   { name: "io", suite: "gate", workers: "100%", matches: inTier("io") },
   { name: "smoke", suite: "gate", workers: 1, matches: anyOf(smokeFiles) },
@@ -54,7 +78,7 @@ const rules: readonly Rule[] = [
   shard("etcd", ["{apps,test}/etcd/**"]),
   shard("released", ["test/released/**"]),
   shard("browser", ["test/browser/**", "apps/visualizer/**"]),
-  shard("docs", ["test/docs/**", "tools/reference/**"]),
+  shard("docs", ["test/docs/**"]),
   shard("install", ["test/consume/**"]),
   // Each search uses all cores.
   shard("seeds-replica", ["tools/simulate-seeds.*"], 1),

@@ -51,7 +51,10 @@ export async function runGroup({ name, workers, files }: Group, seed: number): P
   const seconds = Math.round((performance.now() - startedAtMs) / 1_000);
 
   const report = existsSync(reportFile) ? readFileSync(reportFile, "utf8") : undefined;
-  const { passed, failed, skipped, failures } = countTests(report, code, process.env["CI"] === "true");
+  const { passed, skipped, ...count } = countTests(report, code, process.env["CI"] === "true");
+  const missing = files.filter((file) => report?.includes(JSON.stringify(join(root, file))) === false);
+  const failed = count.failed + missing.length;
+  const failures = [...count.failures, ...missing.map((file) => `${file} (did not run)`)];
   if (report !== undefined && passed > 0) console.log(`slowest files:\n${formatSlowestFiles(report, slowestShown)}`);
   const summary = `${name} (SEED=${seed}, ${passed} passed, ${failed} failed, ${skipped} skipped, ${seconds} s)`;
   if (failed === 0) {

@@ -1,4 +1,5 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import fc from "fast-check";
 import { afterAll, expect } from "vitest";
 import { tierOf } from "./tiers.ts";
@@ -17,5 +18,13 @@ if (tierOf(expect.getState().testPath ?? "") === "memory") {
   afterAll(() => {
     for (const channel of channels) unsubscribe(channel, record);
     if (used.size > 0) throw new Error(`a memory test used ${[...used].join(", ")}; name its file *.io.test.ts`);
+  });
+  // Virtual clocks take one turn of the event loop per timer, so a leaked loop slows every later file many times over.
+  afterAll(async () => {
+    for (let turns = 0; turns < 1_000; turns++) {
+      if (!process.getActiveResourcesInfo().includes("Immediate")) return;
+      await nextTurn();
+    }
+    throw new Error("this file, or an earlier one in its process, left a setImmediate loop running");
   });
 }

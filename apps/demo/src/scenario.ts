@@ -96,7 +96,7 @@ async function runPhases(
   const { cluster } = context;
   const phase = createPhaseRunner(context, statistics);
   const startStandby = async (name: string): Promise<string> => {
-    const node = await cluster.start(name, ["--standby"]);
+    const node = await cluster.start(name, ["--wait-to-join"]);
     exitMonitor.add(node);
     return node.info.grpcUrl;
   };

@@ -128,7 +128,8 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
     async start(name, flags, settings) {
       const node = await launch(name, flags, settings);
       nodes.push(node);
-      if (settings?.settle ?? !flags.includes("--standby")) await waitUntilSettled(node, nodes);
+      if (settings?.settle ?? !flags.some((flag) => /^--(standby|wait-to-join)$/.test(flag)))
+        await waitUntilSettled(node, nodes);
       return node;
     },
     settle: (name, token) => waitUntilSettled(cluster.node(name), nodes, token),

@@ -56,3 +56,12 @@ export async function eventually(subject: string | (() => unknown), find?: () =>
   }
   throw find === undefined ? timeout.cause : timeout;
 }
+
+/** Waits until a counter stops changing, as under backpressure. A stalled host can only end the wait early. */
+export function settledValue(read: () => number): Promise<number> {
+  return eventually("a counter to stop changing", async () => {
+    const before = read();
+    await new Promise((resolve) => setTimeout(resolve, pollMaxMs));
+    return read() === before && before;
+  });
+}

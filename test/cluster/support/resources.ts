@@ -1,5 +1,5 @@
 import type { Cluster } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, withTimeout } from "@quorate/harness/wait";
 import { expect } from "vitest";
 
 /** The gauges of the resources that a call can hold on a node. All are 0 on a node without clients. */
@@ -25,6 +25,9 @@ export async function readGauges(
   });
 }
 
+/** A long poll ends by itself after 30 s, which would hide an ignored cancellation. Only timing files may rely on this. */
+export const releaseMs = 8_000;
+
 /** Expects the nodes to be running and to release all per-call resources sooner than an idle timeout would. */
 export async function expectIdle(cluster: Cluster, names: readonly string[]): Promise<void> {
   expect(names.filter((name) => !cluster.node(name).running())).toEqual([]);
@@ -32,5 +35,6 @@ export async function expectIdle(cluster: Cluster, names: readonly string[]): Pr
     (await readGauges(cluster, name, resourceGauges)).flatMap((value, at) =>
       value === 0 ? [] : `${name} ${resourceGauges[at]} ${value}`,
     );
-  await eventually(async () => expect((await Promise.all(names.map(nonZeroGauges))).flat()).toEqual([]));
+  const idle = eventually(async () => expect((await Promise.all(names.map(nonZeroGauges))).flat()).toEqual([]));
+  await withTimeout("the nodes to become idle", releaseMs, idle);
 }

@@ -1,5 +1,5 @@
 import { type Client } from "@quorate/client";
-import { eventually, hangMs } from "@quorate/harness/wait";
+import { eventually, hangMs, settledValue } from "@quorate/harness/wait";
 import {
   type BackupSnapshot,
   type BackupSnapshotEntry,
@@ -97,10 +97,8 @@ it("a backup stream applies backpressure, and releases the snapshot when the cli
   replica.cut = async () => snapshot;
   const backup = await client.backup();
   await backup.entries.next();
-  const counts: number[] = [];
   // The node keeps sending until all buffers between it and the client are full.
-  await eventually(() => expect(counts.push(sent) > 3 && counts.at(-1) === counts.at(-4)).toBe(true));
-  expect(sent).toBeLessThan(200);
+  expect(await settledValue(() => sent)).toBeLessThan(200);
   await backup.entries.return?.();
   await eventually(() => expect(closed()).toBe(1));
 });

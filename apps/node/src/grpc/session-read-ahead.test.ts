@@ -32,6 +32,7 @@ it("a session stops reading requests while a large value waits for memory", asyn
   addMethods({ addService }, server);
   for (let turns = 0; turns < 100; turns++) await turn();
   server.close();
+  call.destroy();
   expect(taken).toBeGreaterThan(0);
   expect(taken).toBeLessThanOrEqual(3);
 });

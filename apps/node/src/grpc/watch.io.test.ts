@@ -1,5 +1,5 @@
 import { type ClientDuplexStream, Server, credentials, status } from "@grpc/grpc-js";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, settledValue } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { type WatchCreate, type WatchRequest, type WatchResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
@@ -182,12 +182,7 @@ describe("a gRPC watch stream", () => {
     caller.watch({ id: 1, prefix: "" });
     await eventually(() => expect(taken).toBeGreaterThan(4));
     // Wait until the node stops pulling events.
-    let before = -1;
-    await eventually(() => {
-      const isStill = before === taken;
-      before = taken;
-      expect(isStill).toBe(true);
-    });
+    const before = await settledValue(() => taken);
     expect(taken).toBeLessThan(60);
     caller.stream.resume();
     await eventually(() => expect(taken).toBeGreaterThan(before + 10));

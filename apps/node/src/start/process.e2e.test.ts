@@ -36,7 +36,7 @@ function startNamedNode(
   return process;
 }
 
-async function stop(process: NodeProcess | undefined, signal: NodeJS.Signals = "SIGTERM"): Promise<number | string> {
+async function stop(process: NodeProcess | undefined, signal: NodeJS.Signals = "SIGTERM") {
   if (process === undefined) throw new Error("no such process");
   process.child.kill(signal);
   return process.ended();

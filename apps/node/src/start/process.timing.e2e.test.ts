@@ -20,7 +20,7 @@ function startNamedNode(name: string, flags: readonly string[]): NodeProcess {
   return node;
 }
 
-function stop(node: NodeProcess, signal: NodeJS.Signals = "SIGTERM"): Promise<number | string> {
+function stop(node: NodeProcess, signal: NodeJS.Signals = "SIGTERM") {
   node.child.kill(signal);
   return node.ended();
 }

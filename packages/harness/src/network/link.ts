@@ -22,7 +22,7 @@ export class Link {
     return this.#fault;
   }
 
-  /** Replaces the current fault, for both existing and new connections. */
+  /** Heals the current fault and then applies this one, to both existing and new connections. */
   set(fault: Fault): void {
     this.heal();
     this.#fault = fault;
@@ -72,7 +72,7 @@ class Connection {
     this.#random = random;
     this.#onEnd = onEnd;
     inbound.on("error", () => undefined);
-    inbound.on("close", () => this.#propagateClose(this.#outbound));
+    inbound.on("close", () => this.#onClose(inbound, this.#outbound));
   }
 
   /** Connects to the node. */
@@ -82,7 +82,7 @@ class Connection {
     outbound.on("error", () => {
       if (!this.#isFrozen) resetSocket(this.#inbound);
     });
-    outbound.on("close", () => this.#propagateClose(this.#inbound));
+    outbound.on("close", () => this.#onClose(outbound, this.#inbound));
     this.#there = new Pipe(this.#inbound, outbound, this.#random);
     this.#back = new Pipe(outbound, this.#inbound, this.#random);
     if (this.#fault !== undefined) this.applyFault(this.#fault);
@@ -135,6 +135,12 @@ class Connection {
   #impair(there: Impairment, back: Impairment): void {
     this.#there?.impair(there);
     this.#back?.impair(back);
+  }
+
+  /** After an orderly close, the pipe ends the other side once it has forwarded the delayed bytes. */
+  #onClose(closed: Socket, other: Socket | undefined): void {
+    const isOrderly = closed.readableEnded && closed.writableFinished;
+    if (!isOrderly || other?.destroyed !== false) this.#propagateClose(other);
   }
 
   /** Propagates a close to the other side. If the fault drops the close too, the other side stays half-open. */

@@ -307,3 +307,13 @@ describe("connection owner lookup", () => {
     expect(findSocketInode(table, 8_080, 50_001)).toBeUndefined();
   });
 });
+
+it("a delayed response arrives although the server has closed the connection", async () => {
+  link().set(impair(noImpairment, { kind: "delay", delayMs: 100 }));
+  const client = dial();
+  client.socket.end();
+  const { socket } = await eventually("the end of the request", () => accepted.find(({ ended }) => ended));
+  socket.end("response");
+  await eventually("the connection to close", () => client.socket.closed && link().connections === 0);
+  expect([client.text(), client.error]).toEqual(["response", undefined]);
+});

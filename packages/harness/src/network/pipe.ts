@@ -26,7 +26,6 @@ export class Pipe {
   readonly #waiting: Chunk[] = [];
   #impairment: Impairment = noImpairment;
   #waitingBytes = 0;
-  #lastDueAt = 0;
   #timer: Disposable | undefined;
   #resetAfter: { bytes: number; readonly reset: () => void } | undefined;
   #lossy = false;
@@ -84,12 +83,15 @@ export class Pipe {
       return;
     }
     const dueAt = Math.max(this.#lastDueAt, performance.now() + this.#delayMs(bytes));
-    this.#lastDueAt = dueAt;
     this.#waiting.push({ bytes, dueAt });
     this.#waitingBytes += bytes?.length ?? 0;
     if (this.#isFull()) this.#from.pause();
     // Otherwise an earlier chunk is waiting for its timer, for `drain`, or for the end of a hold.
     if (this.#waiting.length === 1) this.#forwardQueued();
+  }
+
+  get #lastDueAt(): number {
+    return this.#waiting.at(-1)?.dueAt ?? 0;
   }
 
   #isFull(): boolean {

@@ -4,11 +4,11 @@ import { type AddressInfo, type Socket, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, resolveCliScript, startCluster, spawnProcess } from "@quorate/harness";
-import { eventually, hangMs } from "@quorate/harness/wait";
+import { eventually, hangMs, withTimeout } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { type Random, readSeed, createSeededRandom } from "../chaos/random.ts";
-import { expectIdle, readGauges } from "./support/resources.ts";
+import { expectIdle, readGauges, releaseMs } from "./support/resources.ts";
 
 const seed = readSeed(process.env["SEED"] ?? "1");
 const names = ["n1", "n2", "n3"];
@@ -90,7 +90,8 @@ async function expectNoLeaks(): Promise<void> {
   // Allow a few extra descriptors for LevelDB's tables and this test's metrics connections.
   const countExtraFiles = async () =>
     Math.max(...(await countOpenFiles()).map((count, at) => count - (baseline[at] ?? 0)));
-  await eventually(async () => expect(await countExtraFiles()).toBeLessThanOrEqual(3));
+  const closed = eventually(async () => expect(await countExtraFiles()).toBeLessThanOrEqual(3));
+  await withTimeout("the nodes to close their files", releaseMs, closed);
   for (const client of clients.values()) await client.put("alive", "");
 }
 
@@ -156,7 +157,10 @@ async function cancelLockWaiters(lock: string, wait: (call: Call) => Promise<unk
   await cancelRepeatedly({ withinMs: 400 }, wait);
   const url = `${cluster.node("n2").info.httpUrl}/v1/locks/${lock}`;
   const fetchLockState = async (): Promise<unknown> => await (await fetch(url)).json();
-  await eventually(async () => expect(await fetchLockState()).toMatchObject({ fence: holder.fence, waiting: 0 }));
+  const left = eventually(async () =>
+    expect(await fetchLockState()).toMatchObject({ fence: holder.fence, waiting: 0 }),
+  );
+  await withTimeout("the waiters to leave the queue", releaseMs, left);
   await holder.release();
   await (await clientOf("n3").lock(lock, { timeoutMs: hangMs })).release();
   await expectNoLeaks();
