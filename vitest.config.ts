@@ -45,13 +45,13 @@ export default defineConfig({
     setupFiles: ["tools/suite/setup.ts"],
     env: { SEED: process.env["SEED"] },
     // Longer than any wait inside a test, so that a failure names the condition.
-    testTimeout: 10 * hangMs,
+    testTimeout: 4 * hangMs,
     hookTimeout: 10 * hangMs,
     projects: [
       ...inProcessProjects("memory"),
       ...inProcessProjects("io"),
       // Concurrent tests would each start a cluster.
-      { extends: true, test: { name: "e2e", include: filesOf("e2e"), maxConcurrency: 1 } },
+      { extends: true, test: { name: "e2e", include: filesOf("e2e"), maxConcurrency: 1, testTimeout: 10 * hangMs } },
     ],
   },
 });

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it, vi, beforeAll } from "vitest";
+import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { type CliRunOptions, createClientError, runCli } from "../fake-cluster.test-support.ts";
 
@@ -19,7 +19,7 @@ vi.mock("node:dns/promises", async (original) => {
 });
 
 // The doctor measures disk latency and clock skew, which a busy host would turn into findings.
-beforeAll(() => void vi.useFakeTimers({ toFake: ["Date", "performance"] }));
+beforeEach(() => void vi.useFakeTimers({ toFake: ["Date", "performance"] }));
 
 const members = [{ name: "n1", storeId: "s1", peerUrl: "http://n1:1" }];
 const identity = { clusterId: "c", member: "n1", epoch: 1, storeId: "s1", stage: "member", joint: false };
@@ -170,6 +170,7 @@ describe("quorate doctor before a node's first start", () => {
   });
 
   it("gives up on a DNS lookup after --timeout", async () => {
+    vi.useRealTimers();
     const silent = [
       "--insecure",
       "--advertise-url",
