@@ -55,9 +55,11 @@ const smokeFiles = [
 const rules: readonly Rule[] = [
   shard("timing", ["**/*.timing.*"], 1),
   // These need no processes, but wait for real failovers and delays, or are too slow for the gate.
-  shard("embedded", [
+  shard("slow-io", [
     "test/conformance/{cluster,delay,retry,standby}.*",
     "apps/node/src/embedded/{recovery,standby}.*",
+    "packages/store-level/src/{damage,garbage-collection,files/files}.io.test.ts",
+    "packages/client/src/connection/session.io.test.ts",
   ]),
   { name: "simulation", suite: "gate", workers: "100%", matches: anyOf(["test/simulation/gate/**"]) },
   shard("models", slowModelFiles),

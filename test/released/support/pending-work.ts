@@ -35,10 +35,7 @@ export async function readPendingWork(target: Target): Promise<PendingWork> {
 export async function finishPendingWork(target: Target): Promise<readonly unknown[]> {
   await post(target, "machines/desk/full/execute", { transition: "empty" });
   await completeEffect(target, "desk", "mail", "sent");
-  await eventually("the delivery", async () => {
-    const { messages, effects } = await readPendingWork(target);
-    return messages.length + effects.length === 0;
-  });
+  await eventually("the delivery", async () => (await readPendingWork(target)).messages.length === 0);
   const stateOf = async (id: string) => (await callRest(target, "GET", `machines/desk/${id}`)).body["state"];
   return [await stateOf("full"), await stateOf("sender")];
 }

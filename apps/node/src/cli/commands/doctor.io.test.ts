@@ -18,6 +18,9 @@ vi.mock("node:dns/promises", async (original) => {
   return { ...dns, lookup };
 });
 
+// The system clock captures the real time when it loads, which the DNS timeout needs.
+await import("@quorate/transport-grpc/system");
+
 // The doctor measures disk latency and clock skew, which a busy host would turn into findings.
 beforeEach(() => void vi.useFakeTimers({ toFake: ["Date", "performance"] }));
 
@@ -170,7 +173,6 @@ describe("quorate doctor before a node's first start", () => {
   });
 
   it("gives up on a DNS lookup after --timeout", async () => {
-    vi.useRealTimers();
     const silent = [
       "--insecure",
       "--advertise-url",
