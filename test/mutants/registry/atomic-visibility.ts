@@ -1,4 +1,4 @@
-import { type Killer, type Mutant, byClientSimulation, byTest } from "../mutant.ts";
+import { type Killer, type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/replica/src/watch";
 const staging = `${folder}/staging.ts`;
@@ -20,7 +20,7 @@ export const atomicVisibility: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/operations/operation.ts", from: "...stampOf(envelope, write) }", to: "}" },
     ],
-    killer: byClientSimulation(7),
+    killer: byTest("packages/replica/src/operations/operation.test.ts", "stamps a transaction's write"),
   },
   {
     name: "published-before-barrier",

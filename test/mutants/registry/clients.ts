@@ -1,8 +1,6 @@
-import { type Mutant, byClientSimulation } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
-/** Any seed up to this one may find a mutant, so a change to the workload or the product needs no new seed here. */
-
-/** Defects that callers could observe. The general workload must find each without a scripted scenario. */
+/** Defects that callers could observe. */
 export const clients: readonly Mutant[] = [
   {
     name: "acknowledged-write-overwritten",
@@ -16,7 +14,10 @@ export const clients: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byClientSimulation(682),
+    killer: byTest(
+      "packages/replica/src/transactions/single-key.test.ts",
+      "is computed again for an input that differs",
+    ),
   },
   {
     name: "trimmed-append-repeated",
@@ -29,7 +30,7 @@ export const clients: readonly Mutant[] = [
         to: 'const trimmedId = inDoubtError === undefined ? "" : undefined;',
       },
     ],
-    killer: byClientSimulation(27),
+    killer: byTest("packages/log/src/log.test.ts", "are read and trimmed before it is confirmed"),
   },
   {
     name: "rejected-request-applied-later",
@@ -42,7 +43,7 @@ export const clients: readonly Mutant[] = [
         to: "writes: new Map()",
       },
     ],
-    killer: byClientSimulation(30),
+    killer: byTest("packages/services/src/idempotency/idempotency.test.ts", "is rejected with a recorded result"),
   },
   {
     name: "sent-write-called-unreachable",
@@ -60,7 +61,7 @@ export const clients: readonly Mutant[] = [
         to: 'error.metadata["recorded"] === "true" || error.reason === "UNREACHABLE"',
       },
     ],
-    killer: byClientSimulation(28),
+    killer: byTest("packages/client/src/operations/idempotency.io.test.ts", "is unknown if one node is down"),
   },
   {
     name: "stale-rejection-thrown",
@@ -73,7 +74,7 @@ export const clients: readonly Mutant[] = [
         to: "if (compare.length <= 1 ||",
       },
     ],
-    killer: byClientSimulation(5),
+    killer: byTest("packages/client/src/transactions/transaction.io.test.ts", "throws after a single read"),
   },
   {
     name: "dead-waiter-releases-lock",
@@ -86,6 +87,6 @@ export const clients: readonly Mutant[] = [
         to: "await releaseLock(node, claim).catch(() => undefined);",
       },
     ],
-    killer: byClientSimulation(356),
+    killer: byTest("apps/node/src/integration/lock-waiters.io.test.ts", "if it arrives after the retry"),
   },
 ];

@@ -62,7 +62,7 @@ export const collection: readonly Mutant[] = [
         to: "if (isReserved(key)) return",
       },
     ],
-    killer: bySimulator(378),
+    killer: byTest("packages/replica/src/gc/collector.test.ts", "skips a key that was recreated"),
   },
   {
     name: "floor-not-raised",

@@ -59,7 +59,7 @@ export const configurations: readonly Mutant[] = [
         to: '    if (body.kind === "list" && header.epoch > (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
-    killer: bySimulator(67),
+    killer: byTest("packages/replica/src/acceptor/fence.test.ts", "from a newer epoch"),
   },
   {
     name: "listing-of-one-store",
@@ -140,7 +140,7 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(4),
+    killer: byTest("packages/replica/src/membership/register.test.ts", "unless a quorum accepted it"),
   },
   {
     name: "configuration-register-not-written",

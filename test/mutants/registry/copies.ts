@@ -73,7 +73,7 @@ export const copies: readonly Mutant[] = [
         to: "    value ??= page.values?.[at];",
       },
     ],
-    killer: bySimulator(55),
+    killer: byTest("packages/membership/src/coordinator/merge.test.ts", "appears only in a page without values"),
   },
   {
     name: "tombstone-not-shown",
@@ -91,7 +91,7 @@ export const copies: readonly Mutant[] = [
         to: 'import { isTombstone } from "./envelope.ts";\nimport type { StorePage } from "../api/ports.ts";',
       },
     ],
-    killer: bySimulator(21),
+    killer: byTest("packages/replica/src/acceptor/acceptor-catch-up.test.ts", "returns accepted values and tombstones"),
   },
   {
     name: "scan-not-fenced",
@@ -130,7 +130,7 @@ export const copies: readonly Mutant[] = [
         to: "compareByCodePoint(end, bound) > 0)) bound = end;",
       },
     ],
-    killer: bySimulator(1_081),
+    killer: byTest("packages/membership/src/coordinator/merge.test.ts", "is the lowest end key of the scan pages"),
   },
   {
     name: "batch-not-awaited",

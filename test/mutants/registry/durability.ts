@@ -52,7 +52,7 @@ export const durability: readonly Mutant[] = [
         to: "    this.#durable = await store.write(batch).catch(() => this.#durable);",
       },
     ],
-    killer: bySimulator(12),
+    killer: byTest("packages/replica/src/acceptor/acceptor-host.test.ts", "responds to no request of the failed batch"),
   },
   {
     name: "older-disk-votes",

@@ -116,7 +116,7 @@ export const failover: readonly Mutant[] = [
         to: "this.#checkEpoch(state, { ...header, isDataRequest: isDataRequest(body) }) ??",
       },
     ],
-    killer: bySimulator(64),
+    killer: byTest("packages/replica/src/acceptor/fence-roles.test.ts", "the epoch before the failover"),
   },
   {
     name: "failover-resets-since",

@@ -156,7 +156,7 @@ export const learning: readonly Mutant[] = [
     rule: "R22",
     breaks: "a resumed watch immediately receives its node's state, which may be older than that of the previous node",
     rewrites: [{ file: watcher, from: "    if (!this.#isOpen) return [];\n", to: "    this.#isOpen = true;\n" }],
-    killer: bySimulator(44),
+    killer: byTest("packages/replica/src/watch/watcher.test.ts", "delivers nothing until the view has caught up"),
   },
   {
     name: "created-again-meanwhile",
@@ -175,7 +175,7 @@ export const learning: readonly Mutant[] = [
     rule: "R22, R2",
     breaks: "a member keeps sending notifications for a configuration that it has left",
     rewrites: [{ file: "packages/replica/src/core.ts", from: "      publisher.dropSubscriptions();\n", to: "" }],
-    killer: bySimulator(56),
+    killer: byTest("packages/replica/src/watch/accept-publisher.test.ts", "stops notifying a subscriber"),
   },
   {
     name: "hold-shown-to-watchers",

@@ -1,4 +1,4 @@
-import { type Mutant, byClientSimulation, byTest } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/services/src/locks";
 const queueTest = `${folder}/lock-queue.test.ts`;
@@ -25,7 +25,7 @@ export const locks: readonly Mutant[] = [
     rule: "R24",
     breaks: "a free lock is deleted without raising the token floor",
     rewrites: [{ file: `${folder}/lock-maintenance.ts`, from: "if (fence > this.#floor) {", to: "if (fence < 0) {" }],
-    killer: byClientSimulation(83),
+    killer: byTest("packages/services/src/locks/lock-queue.test.ts", "its fencing tokens keep increasing"),
   },
   lockQueueMutant(
     "stale-token-floor",

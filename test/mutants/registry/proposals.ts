@@ -123,7 +123,7 @@ export const proposals: readonly Mutant[] = [
     rule: "M3",
     breaks: "a store acknowledges a commit that it has marked only in memory",
     rewrites: [{ file: table, from: "    this.#changes.set(id, entry.record);\n", to: "" }],
-    killer: bySimulator(4),
+    killer: byTest(voteTests, "is still marked as committed after a restart"),
   },
   {
     name: "keys-reused-before-finished",

@@ -99,7 +99,10 @@ export const rounds: readonly Mutant[] = [
         to: "    promises.drop(queue.key);\n    const ballot = ballots.draw(epoch, countersToSkip(queue.losses));\n",
       },
     ],
-    killer: bySimulator(50),
+    killer: byTest(
+      "packages/replica/src/proposer/promise-recovery.test.ts",
+      "the set of unrecoverable keys overflowed",
+    ),
   },
   {
     name: "recall-forgets-the-epoch",

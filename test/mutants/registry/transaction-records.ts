@@ -90,7 +90,7 @@ export const transactionRecords: readonly Mutant[] = [
     rule: "M10, M12",
     breaks: "the scan for a new or returning voter does not flag the keys that have a record",
     rewrites: [{ file: requests, from: "page.keys.filter(hadRecord)", to: "[]" }],
-    killer: bySimulator(4),
+    killer: byTest(voteTests, "is flagged in a page of a scan"),
   },
   {
     name: "scan-misses-deleted-record",

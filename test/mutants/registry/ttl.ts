@@ -29,7 +29,7 @@ export const ttl: readonly Mutant[] = [
         to: "{ renewal: current.revision, ttlMs: ttlMs / 2, isBatchable }",
       },
     ],
-    killer: byClientSimulation(72),
+    killer: byTest("packages/services/src/leases/key-ttl.test.ts", "needs no lease and expires on time"),
   },
   {
     name: "ttl-lost-in-forwarding",

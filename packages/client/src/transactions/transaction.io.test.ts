@@ -29,4 +29,20 @@ describe("a transaction function", () => {
     expect(reserving?.retry?.id).toEqual(expect.any(String));
     expect(releasing).toMatchObject({ retry: { id: reserving?.retry?.id }, success: [], failure: [] });
   });
+
+  it("runs again if it throws after a single read that has become stale (R23)", async () => {
+    const [node] = await startFakeNodes(1);
+    node.on["Txn"] = ({ compare }: Request) => {
+      const version = Math.min(node.callCount("Txn"), 2);
+      const entry = { kind: "get", value: Buffer.from("v"), revision: `r${version}`, version };
+      return { succeeded: compare.length === 0, results: [entry] };
+    };
+    let runs = 0;
+    const result = connectTo([node]).transaction(async (transaction) => {
+      await transaction.get("a");
+      if (++runs === 1) throw new Error("rejected on a stale value");
+      return runs;
+    });
+    await expect(result).resolves.toBe(2);
+  });
 });

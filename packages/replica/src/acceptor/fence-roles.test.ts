@@ -53,7 +53,7 @@ const membership: readonly FencedBody[] = [
   { kind: "meet" },
 ];
 
-function admittedRequests(store: StoreId, configuration: Configuration): readonly FencedBody[] {
+function admittedRequests(store: StoreId, configuration: Configuration, sentIn = configuration): readonly FencedBody[] {
   const state: DurableState = {
     identity: { store, cluster, forming: undefined, reservation: undefined },
     history: [{ configuration, ballot }],
@@ -65,7 +65,7 @@ function admittedRequests(store: StoreId, configuration: Configuration): readonl
     () => state,
     () => true,
   );
-  const header = { cluster, to: store, epoch: configuration.epoch, configuration: configuration.id };
+  const header = { cluster, to: store, epoch: sentIn.epoch, configuration: sentIn.id };
   return [...data, ...membership].filter((body) => fence.check(header, body) === undefined);
 }
 
@@ -81,5 +81,10 @@ describe("request admission by member role", () => {
 
   it("on a suspended voter that is being restored, admits data requests", () => {
     expect(admittedRequests(b.store, returning)).toEqual([...data, ...membership]);
+  });
+
+  it("on the remaining voter, rejects all requests of the epoch before the failover (W4)", () => {
+    expect(admittedRequests(a.store, degraded)).toEqual([...data, ...membership]);
+    expect(admittedRequests(a.store, degraded, pair)).toEqual([]);
   });
 });

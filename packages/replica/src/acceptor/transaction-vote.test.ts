@@ -103,6 +103,13 @@ describe("a transaction record", () => {
     expect(await send(prepare("x", 9))).not.toHaveProperty("record");
   });
 
+  it("is still marked as committed after a restart (M3)", async () => {
+    const { send, restart } = await start();
+    for (const body of [proposal, commit]) await send(body);
+    await restart();
+    expect(await send(prepare("x", 8))).toMatchObject({ record: { isCommitted: true } });
+  });
+
   it("counts after a forget notice until the next synced batch deletes it (M4)", async () => {
     const { member, send, recordWrites } = await start();
     for (const body of [proposal, commit, forget]) await send(body);

@@ -17,7 +17,10 @@ function jointConfigWith(node: string, id: string): Configuration {
  * Creates a register whose quorum promises and returns this configuration. `written` collects the values sent in
  * accepts.
  */
-function createRegisterWith(found: Configuration): {
+function createRegisterWith(
+  found: Configuration,
+  { isAccepted = true } = {},
+): {
   readonly register: ConfigurationRegister;
   readonly written: Configuration[];
 } {
@@ -36,7 +39,7 @@ function createRegisterWith(found: Configuration): {
         }),
       accept: (_electorate, _key, { value }) => {
         written.push(decodeConfiguration(value));
-        return Promise.resolve({ kind: "won", nextPromised: false });
+        return Promise.resolve(isAccepted ? { kind: "won", nextPromised: false } : { kind: "late" });
       },
       read: () => Promise.resolve({ kind: "late" }),
     },
@@ -50,6 +53,13 @@ describe("configuration register (R9)", () => {
     const { register, written } = createRegisterWith(stable);
     const mine = jointConfigWith("b", "mine");
     expect(await register.decide(stable.id, mine)).toMatchObject({ kind: "chosen", link: { configuration: mine } });
+    expect(written).toEqual([mine]);
+  });
+
+  it("does not report a configuration as chosen unless a quorum accepted it (R3)", async () => {
+    const { register, written } = createRegisterWith(stable, { isAccepted: false });
+    const mine = jointConfigWith("b", "mine");
+    expect(await register.decide(stable.id, mine)).toMatchObject({ kind: "undecided" });
     expect(written).toEqual([mine]);
   });
 

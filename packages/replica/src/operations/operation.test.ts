@@ -44,6 +44,20 @@ describe("applyOperations", () => {
     expect(inDoubtStateOf(steps[0])).toBeUndefined();
   });
 
+  it("stamps a transaction's write with the transaction and the revision that it replaces (R32)", () => {
+    const locked: Envelope = {
+      ...applyAtBallot([newAppend("a")], undefined, 4).envelope,
+      transactionState: { lock: { transaction: "t", primaryKey: "k", attempt: 0 }, commitRecord: undefined },
+    };
+    const write = { payload: Uint8Array.of(1), assigned: { ballot: ballot(5), index: 0, version: 2 } };
+    const commit: QueuedOperation = {
+      ...newAppend(""),
+      transactionStep: () => ({ kind: "mark", transactionState: undefined, write, output: undefined }),
+    };
+    const { envelope } = applyAtBallot([commit], locked, 6, 1);
+    expect(envelope.stamp).toEqual({ transaction: "t", previous: { ballot: ballot(4), index: 0 } });
+  });
+
   it("restarts the version at 1 after a delete", () => {
     const remove: QueuedOperation = { change: () => ({ kind: "delete", output: undefined }), doubt: undefined };
     const { envelope, steps } = applyAtBallot([newAppend("a"), remove, newAppend("b")], undefined, 4);

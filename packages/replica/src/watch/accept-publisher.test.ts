@@ -1,6 +1,9 @@
-import { describe, expect, it } from "vitest";
+import type { ConfigurationEntry } from "@quorate/membership";
+import { describe, expect, it, onTestFinished } from "vitest";
 import type { ResponseBody, FencedBody, AcceptNotification } from "../api/frame.ts";
-import { ballotOf, startMember } from "../test-support/acceptor.test-support.ts";
+import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
+import { ballotOf, buildChangeEntries, startMember } from "../test-support/acceptor.test-support.ts";
+import { startScriptedMember } from "../test-support/scripted.test-support.ts";
 
 const subscribeRequest = (number: number, from = "", end?: string): FencedBody => ({
   kind: "follow",
@@ -45,5 +48,25 @@ describe("AcceptPublisher", () => {
     test.request(acceptRequest("x", 5), test.first);
     await test.clock.settle();
     expect(notificationsIn(late).flatMap(({ keys }) => keys)).toEqual(["x"]);
+  });
+
+  it("stops notifying a subscriber once the replica adopts another configuration (R2)", async () => {
+    const { replica, clock, request, self, b, last } = await startScriptedMember();
+    onTestFinished(() => replica.close());
+    const write = async (key: string, entry: ConfigurationEntry): Promise<void> => {
+      const ballot = ballotOf(5, entry.configuration.epoch);
+      const value = encodeEnvelope({ ...emptyEnvelope, ballot, version: 1, payload: Uint8Array.of(1) });
+      const responses = request(b, entry, { kind: "accept", key, ballot, value, next: undefined });
+      await clock.settle();
+      expect(responses).toMatchObject([{ kind: "accepted" }]);
+    };
+    const subscription = request(b, last, subscribeRequest(1));
+    await clock.settle();
+    await write("before", last);
+    const { joint } = buildChangeEntries(last, [self, b]);
+    request(b, joint, { kind: "adopt", links: [last, joint] });
+    await clock.settle();
+    await write("after", joint);
+    expect(notificationsIn(subscription).flatMap(({ keys }) => keys)).toEqual(["before"]);
   });
 });

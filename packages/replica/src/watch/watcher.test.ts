@@ -28,7 +28,7 @@ function createWatchedView(payload: () => Uint8Array, payloads = new PayloadCach
     view.learn(key, { accepted: ballot, content: { ballot, index: 0, version: 1, payload: payload() } }, position);
     payloads.add(view.get(key) as KeyState);
   };
-  return { watch, change };
+  return { view, watch, change };
 }
 
 it("a watcher delivers about one mebibyte of payloads per batch", async () => {
@@ -68,6 +68,25 @@ it("a watcher retains no delivered payloads beyond the payload cache's limit", a
   for (let received = 0; received < 41; )
     received += (await late.next())?.filter(({ kind }) => kind === "put").length ?? 0;
   await eventually(() => expect(bytesUsed() - before).toBeLessThan(6 * mebibyte));
+});
+
+it("a watcher that resumes from another node delivers nothing until the view has caught up (R22)", async () => {
+  const { view, watch, change } = createWatchedView(() => new Uint8Array(1));
+  const grants: (() => void)[] = [];
+  change("k", 1);
+  const watcher = watch({
+    after: undefined,
+    rangeLearner: { view, requestProgress: (grant) => void grants.push(grant) },
+  });
+  const first = watcher.next();
+  await new Promise(setImmediate);
+  change("k", 2);
+  for (const grant of grants) grant();
+  expect(await first).toMatchObject([
+    { kind: "reset" },
+    { kind: "put", current: { revision: "1.2.p.0" } },
+    { kind: "synced" },
+  ]);
 });
 
 it("a watcher resolves next() calls in call order, including one made from another call's continuation", async () => {
