@@ -257,10 +257,6 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
-    devDependencies:
-      '@quorate/node':
-        specifier: workspace:*
-        version: link:../node
 
   apps/etcd:
     dependencies:
@@ -498,9 +494,6 @@ importers:
       '@quorate/client':
         specifier: workspace:*
         version: link:../client
-      '@quorate/primitives':
-        specifier: workspace:*
-        version: link:../primitives
 
   packages/linearizability: {}
 

@@ -145,7 +145,7 @@ describe("a charge", () => {
 });
 
 // A simulation runs many seeds, which can exceed the default timeout of 5 seconds.
-describe("the shop under simulated faults", () => {
+describe("the shop under simulated faults", { timeout: 120_000 }, () => {
   const ids = ["1", "2", "3"];
 
   /** Three orders compete for the stock. Some of the successful ones are paid, and the others expire. */

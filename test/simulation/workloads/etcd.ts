@@ -11,7 +11,7 @@ import type { EtcdBackup } from "./etcd-restore.ts";
 import type { Workload } from "./workload.ts";
 
 /** The million seeds from this one run only the gateways. */
-export const firstEtcdSeed = 8_000_000;
+const firstEtcdSeed = 8_000_000;
 
 export function hasOnlyEtcdWorkload(seed: number): boolean {
   return seed >= firstEtcdSeed && seed < firstEtcdSeed + 1_000_000;
