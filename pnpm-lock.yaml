@@ -81,6 +81,9 @@ catalogs:
     '@types/node':
       specifier: ^24.0.0
       version: 24.19.2
+    '@types/pngjs':
+      specifier: 6.0.5
+      version: 6.0.5
     '@valibot/to-json-schema':
       specifier: 1.8.0
       version: 1.8.0
@@ -141,6 +144,9 @@ catalogs:
     playwright-core:
       specifier: 1.65.1
       version: 1.65.1
+    pngjs:
+      specifier: 7.0.0
+      version: 7.0.0
     preact:
       specifier: 11.2.0
       version: 11.2.0
@@ -738,6 +744,9 @@ importers:
       '@reduxjs/toolkit':
         specifier: 'catalog:'
         version: 2.16.0
+      '@types/pngjs':
+        specifier: 'catalog:'
+        version: 6.0.5
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
@@ -750,6 +759,9 @@ importers:
       playwright-core:
         specifier: 'catalog:'
         version: 1.65.1
+      pngjs:
+        specifier: 'catalog:'
+        version: 7.0.0
       xstate:
         specifier: 'catalog:'
         version: 5.33.4
@@ -2131,6 +2143,9 @@ packages:
   '@types/node@26.6.6':
     resolution: {integrity: sha512-MzQj+8Kx3XI40OmUAE6Qoh58ZMNstNNMwn2nfd3qWsfe7nDNSqJNzes4njhz6AHwrSHOffSLwXU6yb474Q4aog==}
 
+  '@types/pngjs@6.0.5':
+    resolution: {integrity: sha512-0k5eKfrA83JOZPppLtS2C7OUtyNAl2wKNxfyYl9Q5g9lPkgBl/9hNyAu6HuEH2J4XmIv2znEpkDd0SaZVxW6iQ==}
+
   '@types/unist@3.0.3':
     resolution: {integrity: sha512-ko/gIFJRv177XgZsZcBwnqJN5x/Gien8qNOn0D5bQU/zAzVf9Zt3BlcUiLqhV9y4ARk0GbT3tnUiPNgnTXzc/Q==}
 
@@ -2980,6 +2995,10 @@ packages:
     resolution: {integrity: sha512-hqPpz7blSMPxWVdoeE1yiBSzXsKiVOd2k+kjCvmUywD2GPO2Dd9HfcWnq9NN0GHbNZDFgZ9JfBFr+X5/BLo0qw==}
     engines: {node: '>=20'}
     hasBin: true
+
+  pngjs@7.0.0:
+    resolution: {integrity: sha512-LKWqWJRhstyYo9pGvgor/ivk2w94eSjE3RGVuzLGlr3NmD8bf7RcYGze1mNdEHRP6TRP6rMuDHk5t44hnTRyow==}
+    engines: {node: '>=14.19.0'}
 
   postcss@8.5.33:
     resolution: {integrity: sha512-RVHEU9/Pp1Fnjr/MpAJsZoADukCKhfIi15OunEYiGktIkYLkPVvC1sioWolGDS7XByMTx9m/IGbro0Js13zhnQ==}
@@ -4503,6 +4522,10 @@ snapshots:
     dependencies:
       undici-types: 8.9.0
 
+  '@types/pngjs@6.0.5':
+    dependencies:
+      '@types/node': 26.6.6
+
   '@types/unist@3.0.3': {}
 
   '@typescript/typescript-aix-ppc64@7.0.2':
@@ -5316,6 +5339,8 @@ snapshots:
       thread-stream: 4.2.1
 
   playwright-core@1.65.1: {}
+
+  pngjs@7.0.0: {}
 
   postcss@8.5.33:
     dependencies:

@@ -60,6 +60,7 @@ catalog:
   "@seriousme/openapi-schema-validator": 2.11.0
   "@sveltejs/acorn-typescript": 1.0.13
   "@types/node": ^24.0.0
+  "@types/pngjs": 6.0.5
   "@valibot/to-json-schema": 1.8.0
   "@vitest/coverage-v8": 5.1.1
   acorn: 8.19.0
@@ -81,6 +82,7 @@ catalog:
   oxlint: 1.94.0
   pino: 10.4.0
   playwright-core: 1.65.1
+  pngjs: 7.0.0
   preact: 11.2.0
   prom-client: 15.1.3
   protobufjs: 7.6.6

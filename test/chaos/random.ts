@@ -1,3 +1,5 @@
+import { finalizeHash } from "@quorate/primitives";
+
 /** A seeded random number generator. */
 export interface Random {
   /** A number in [0, 1). */
@@ -21,10 +23,7 @@ export function createSeededRandom(seed: number): Random {
   let state = seed >>> 0;
   const nextFloat = (): number => {
     state = (state + 0x9e3779b9) >>> 0;
-    let mixed = state;
-    mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
-    mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-    return ((mixed ^ (mixed >>> 16)) >>> 0) / 2 ** 32;
+    return finalizeHash(state) / 2 ** 32;
   };
   const below = (limit: number): number => Math.floor(nextFloat() * limit);
   return {

@@ -22,14 +22,14 @@ describe("quorate start", () => {
       const { clusterId, storeId, grpcUrl, httpUrl, ...rest } = JSON.parse(node.stdout()) as Record<string, string>;
       expect(rest).toEqual({ ready: true, name: "n1" });
       for (const url of [grpcUrl, httpUrl]) expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
-      expect(await node.stop()).toBe(0);
+      expect((await node.stop()).code).toBe(0);
       for (const log of node.stderr().trim().split("\n")) expect(JSON.parse(log)).toMatchObject({ node: "n1" });
       // On a member's directory the bootstrap flag is ignored, so no second cluster is formed.
       const again = shell.type(line);
       await eventually("the ready line", () => again.stdout().includes("\n"));
       expect(JSON.parse(again.stdout())).toMatchObject({ clusterId, storeId });
       expect(again.stdout().trim().split("\n")).toHaveLength(1);
-      expect(await again.stop()).toBe(0);
+      expect((await again.stop()).code).toBe(0);
     });
   });
 
@@ -173,7 +173,7 @@ describe("a node with a limit of 128 open files and 200 unfinished requests", ()
       for (const socket of sockets) socket.destroy();
       await eventually("an answer", async () => (await read()).status === 200);
       client.close();
-      expect(await node.stop()).toBe(0);
+      expect((await node.stop()).code).toBe(0);
     });
   });
 });

@@ -41,7 +41,7 @@ it("a node with a wiped directory is rejected under its old name, and prints com
     try {
       await eventually("the node to stand by", () => standby.stdout().includes('"ready":true'));
       const replacement = shell.type(replace);
-      expect(await withTimeout("the replacement", hangMs, replacement.ended), replacement.stderr()).toBe(0);
+      expect((await replacement.waitForExit()).code, replacement.stderr()).toBe(0);
       const { members } = await client.members();
       const storeOf = (name: string) => members.find((member) => member.name === name)?.storeId;
       expect(members.map(({ name }) => name).toSorted()).toEqual(["n1", "n2", "n3"]);
@@ -51,7 +51,7 @@ it("a node with a wiped directory is rejected under its old name, and prints com
       // With n1 down, every quorum must include n2, so this shows that n2 has all the data.
       await cluster.node("n1").kill();
       expect(await readBackThrough([before.grpcUrl], ledger)).toEqual([]);
-      expect(await standby.stop(), standby.stderr()).toBe(0);
+      expect((await standby.stop()).code, standby.stderr()).toBe(0);
     } finally {
       await standby.stop();
       client.close();

@@ -7,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { type Credentials, Kubernetes, type LoadResult } from "./support/cluster.ts";
 import { findReadmeBlock, readmeCommands } from "./support/readme.ts";
-import { waitMinutes } from "./support/wait.ts";
 
 // Tests the manifests on a real single-node Kubernetes, with its scheduler, controllers and kubelet, and pods that run
 // the image.
@@ -188,9 +187,10 @@ describe("a Kubernetes deployment with TLS and authentication", () => {
       await kubectl("rollout", "restart", "statefulset/quorate");
       // Depending on its version and feature gates, Kubernetes itself holds the rollout back.
       await kubectl("delete", "pod/quorate-2", "--wait=false");
-      await waitMinutes("pod 2 waiting for pod 0", 2, async () => {
+      const isWaiting = async () => {
         return (await kubectl("logs", "quorate-2")).includes("the quorum needs quorate-2 until quorate-0");
-      });
+      };
+      await eventually("pod 2 waiting for pod 0", isWaiting, 2 * 60_000);
       await quorateIn("quorate-1", "put", "during", "rollout");
       await kubectl("uncordon", "machine");
       await waitForRollout();

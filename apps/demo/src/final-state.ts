@@ -1,10 +1,6 @@
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import type { IncomingMessage } from "node:http";
-import { get } from "node:https";
-import { text } from "node:stream/consumers";
 import type { Client } from "@quorate/client";
-import type { Cluster, ReadyNode } from "@quorate/harness";
+import { type Cluster, httpRequest, type ReadyNode } from "@quorate/harness";
 import { mapConcurrently } from "@quorate/primitives";
 import type { Counters, Launch } from "./checks.ts";
 import icbm from "./machines/icbm.ts";
@@ -41,19 +37,8 @@ export async function readLaunches(clients: readonly Client[], ids: readonly str
 
 async function readCounter(httpUrl: string, id: string, tls: Cluster["tls"]): Promise<CounterState> {
   const url = `${httpUrl}/v1/machines/counter/${encodeURIComponent(id)}`;
-  const { status, body } = await httpGet(url, tls);
+  const [ca, cert, key] = tls === undefined ? [] : [tls.ca, tls.cert, tls.key].map((file) => readFileSync(file));
+  const { status, body } = await httpRequest(url, { ca, cert, key, signal: AbortSignal.timeout(READ_WITHIN_MS) });
   if (status !== 200) throw new Error(`GET ${url} returned ${status}: ${body.slice(0, 500)}`);
   return (JSON.parse(body) as { readonly state: CounterState }).state;
-}
-
-async function httpGet(url: string, tls: Cluster["tls"]): Promise<{ readonly status?: number; readonly body: string }> {
-  const signal = AbortSignal.timeout(READ_WITHIN_MS);
-  if (tls === undefined) {
-    const response = await fetch(url, { signal });
-    return { status: response.status, body: await response.text() };
-  }
-  // `fetch` has no option for client certificates.
-  const [ca, cert, key] = [tls.ca, tls.cert, tls.key].map((file) => readFileSync(file)) as [Buffer, Buffer, Buffer];
-  const [response] = (await once(get(url, { ca, cert, key, signal }), "response")) as [IncomingMessage];
-  return { status: response.statusCode ?? 0, body: await text(response) };
 }

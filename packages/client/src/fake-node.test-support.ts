@@ -2,6 +2,7 @@ import { constants } from "node:http2";
 import type { ServerHttp2Stream } from "node:http2";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
+import { promisify } from "node:util";
 import { Metadata, Server, ServerCredentials, status } from "@grpc/grpc-js";
 import type {
   ServerDuplexStream,
@@ -129,9 +130,7 @@ export class FakeNode {
   /** Shuts down gracefully: completes the calls in flight, rejects new ones, and frees the port. */
   stop(): Promise<void> {
     this.announceDraining();
-    return new Promise((resolve, reject) => {
-      this.server.tryShutdown((error) => (error === undefined ? resolve() : reject(error)));
-    });
+    return promisify(this.server.tryShutdown.bind(this.server))();
   }
 
   /** Restarts the server on the same port. */
@@ -141,7 +140,7 @@ export class FakeNode {
     await this.listen();
   }
 
-  private listen(): Promise<void> {
+  private async listen(): Promise<void> {
     const { KV, Machine, Cluster, Maintenance } = services;
     for (const service of [KV, Machine, Cluster, Maintenance]) {
       const handlers = Object.entries(service).map(([method, { responseStream }]) => [
@@ -160,13 +159,8 @@ export class FakeNode {
     if (FakeNode.hasSessions) {
       this.server.addService({ Operate: operateMethod }, { Operate: (call: SessionStream) => this.serveSession(call) });
     }
-    return new Promise((resolve, reject) => {
-      this.server.bindAsync(`127.0.0.1:${this.port}`, ServerCredentials.createInsecure(), (error, port) => {
-        this.port = port;
-        if (error === null) resolve();
-        else reject(error);
-      });
-    });
+    const bind = promisify(this.server.bindAsync.bind(this.server));
+    this.port = await bind(`127.0.0.1:${this.port}`, ServerCredentials.createInsecure());
   }
 
   private createUnaryHandler(method: string) {

@@ -1,7 +1,5 @@
 import { readFileSync } from "node:fs";
-import http from "node:http";
-import https from "node:https";
-import { text } from "node:stream/consumers";
+import { httpRequest } from "./http.ts";
 import type { ReadyNode } from "./node-process.ts";
 import { eventually } from "./wait.ts";
 
@@ -56,8 +54,5 @@ async function get({ info, options: { flags } }: ReadyNode, path: string, token?
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   // Without an agent no idle connection remains, which tests of limits and shutdown would notice.
   const options = { ca, cert, key, headers, agent: false, signal: AbortSignal.timeout(probeMs) };
-  const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-    (info.httpUrl.startsWith("https:") ? https : http).get(info.httpUrl + path, options, resolve).on("error", reject);
-  });
-  return { status: response.statusCode, body: await text(response) };
+  return await httpRequest(info.httpUrl + path, options);
 }

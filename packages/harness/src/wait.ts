@@ -36,13 +36,21 @@ type Pending = undefined | false;
 
 /** Repeats `assert` until it does not throw, and resolves with its result. Rejects with its last error after {@link hangMs}. */
 export function eventually<Result>(assert: () => Result | Promise<Result>): Promise<Result>;
-/** Repeats `find` until it neither throws nor returns `undefined` or `false`. Rejects after {@link hangMs}. */
-export function eventually<Found>(what: string, find: () => Found | Pending | Promise<Found | Pending>): Promise<Found>;
-export async function eventually(subject: string | (() => unknown), find?: () => unknown): Promise<unknown> {
+/** Repeats `find` until it neither throws nor returns `undefined` or `false`. `withinMs` defaults to {@link hangMs}. */
+export function eventually<Found>(
+  what: string,
+  find: () => Found | Pending | Promise<Found | Pending>,
+  withinMs?: number,
+): Promise<Found>;
+export async function eventually(
+  subject: string | (() => unknown),
+  find?: () => unknown,
+  withinMs: number = hangMs,
+): Promise<unknown> {
   const [what, check] = typeof subject === "string" ? [subject, find] : ["an assertion to pass", subject];
   // Created here, so that its stack names the caller.
-  const timeout = new DeadlineError(what, hangMs);
-  const deadline = now() + hangMs;
+  const timeout = new DeadlineError(what, withinMs);
+  const deadline = now() + withinMs;
   // Back off, because polling takes CPU time from the work being waited for.
   for (let pollMs = pollMinMs; now() < deadline; pollMs = Math.min(1.5 * pollMs, pollMaxMs)) {
     try {

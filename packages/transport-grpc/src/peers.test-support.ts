@@ -1,4 +1,5 @@
-import { type AddressInfo, type Socket, type Server as TcpServer, createServer } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, type Socket, createServer } from "node:net";
 import { Client, type Metadata, Server, credentials } from "@grpc/grpc-js";
 import type { ClientDuplexStream, ServerDuplexStream, sendUnaryData } from "@grpc/grpc-js";
 import { startProxy } from "@quorate/harness/network";
@@ -73,18 +74,22 @@ export function waitForPeerUp(peer: GrpcPeer, direction: "incoming" | "outgoing"
 
 /** Starts a server that accepts connections but never sends anything. */
 export async function openSilentServer() {
-  let connections = 0;
+  const sockets: Socket[] = [];
   let closed = 0;
   const server = createServer((socket) => {
-    connections++;
+    sockets.push(socket);
     socket.on("error", () => undefined);
     socket.on("close", () => closed++);
     socket.resume();
   });
-  const address = await listenTcp(server, new Set());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  cleanups.push(() => {
+    for (const socket of sockets) socket.destroy();
+    server.close();
+  });
   return {
-    address,
-    connections: () => connections,
+    address: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    connections: () => sockets.length,
     untilClosed: (count: number) => advanceUntil(() => closed >= count),
   };
 }
@@ -112,18 +117,6 @@ export async function openTcpProxy(target: string) {
       link.heal();
     },
   };
-}
-
-async function listenTcp(server: TcpServer, sockets: Set<Socket>): Promise<string> {
-  server.on("connection", (socket) => sockets.add(socket));
-  await new Promise<void>((resolve) => {
-    server.listen(0, "127.0.0.1", resolve);
-  });
-  cleanups.push(() => {
-    for (const socket of sockets) socket.destroy();
-    server.close();
-  });
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { promisify } from "node:util";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type { Clock, FrameReceiver, ProposerId, StoreId } from "@quorate/replica";
 import { sleep } from "@quorate/primitives";
@@ -84,12 +85,7 @@ async function startPeer(options: PeerOptions): Promise<GrpcPeer> {
 }
 
 export function listen(server: Server, host: string): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.bindAsync(host, ServerCredentials.createInsecure(), (error, port) => {
-      if (error === null) resolve(port);
-      else reject(error);
-    });
-  });
+  return promisify(server.bindAsync.bind(server))(host, ServerCredentials.createInsecure());
 }
 
 /**

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { hangMs } from "@quorate/harness/wait";
+import { eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
 import { type RawMethod, type RawNode, connectRawNode } from "../../cluster/support/raw.ts";
@@ -54,19 +53,16 @@ async function describePeers(node: RawNode): Promise<string> {
   return [`it is a ${stage}`, ...standings.map(({ name, state }) => `${name} is ${state}`)].join(", ");
 }
 
-/** Retries until the request succeeds, since all faults have ended. Rejects after 30 seconds. */
+/** Retries until the request succeeds, since all faults have ended. */
 async function callWithRetry<Request, Response>(
   what: string,
   node: RawNode,
   method: RawMethod<Request, Response>,
   request: Request,
 ): Promise<Response> {
-  const until = performance.now() + hangMs;
-  for (;;) {
+  return await eventually(async () => {
     const response = await node.call(method, request);
     if (response.kind === "answered") return response.response;
-    if (performance.now() > until)
-      throw new Error(`${what}: ${JSON.stringify(response)}; ${await describePeers(node)}`);
-    await sleep(20);
-  }
+    throw new Error(`${what}: ${JSON.stringify(response)}; ${await describePeers(node)}`);
+  });
 }

@@ -1,8 +1,7 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readlinkSync } from "node:fs";
 import { join } from "node:path";
-import { type NodeProcess, spawnNode, spawnProcess } from "@quorate/harness";
+import { createTempDirectory, type NodeProcess, spawnNode, spawnProcess } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { type RawNode, connectRawNode } from "./raw.ts";
@@ -31,7 +30,7 @@ interface TestNode {
 const port = 22_000;
 const readEveryMs = 20;
 const keys = 100;
-const folder = mkdtempSync(join(tmpdir(), "quorate-cut-off-"));
+const folder = createTempDirectory("cut-off").path;
 
 function run(...commands: readonly string[]): void {
   for (const command of commands) execFileSync("/bin/sh", ["-c", command], { stdio: ["ignore", "ignore", "inherit"] });
@@ -50,10 +49,7 @@ function createNode(name: string, peerHost: string, ownHost: string, by: readonl
 
 async function measureTimeToResponse({ node }: TestNode): Promise<number> {
   const startedAt = performance.now();
-  await eventually("an answer", async () => {
-    const { kind } = await node.call(services.KV.Get, { key: "k" });
-    return kind === "answered" || undefined;
-  });
+  await eventually("an answer", async () => (await node.call(services.KV.Get, { key: "k" })).kind === "answered");
   return Math.round(performance.now() - startedAt);
 }
 
@@ -63,10 +59,8 @@ async function measureTimeToResponse({ node }: TestNode): Promise<number> {
  */
 async function createSecondNamespace(): Promise<readonly string[]> {
   const { pid } = spawnProcess("unshare", ["-n", "sleep", "infinity"]);
-  const own = execFileSync("readlink", ["/proc/self/ns/net"]).toString();
-  await eventually("the other network", () => {
-    return execFileSync("readlink", [`/proc/${pid}/ns/net`]).toString() !== own || undefined;
-  });
+  const own = readlinkSync("/proc/self/ns/net");
+  await eventually("the other network", () => readlinkSync(`/proc/${pid}/ns/net`) !== own);
   const enter = ["nsenter", "-t", String(pid), "-n"];
   run("ip link set lo up", `${enter.join(" ")} ip link set lo up`);
   for (const [index, way] of ["peers", "asked"].entries()) {
@@ -165,7 +159,6 @@ async function main(cases: readonly string[]): Promise<void> {
     }
   } finally {
     await Promise.all([first.kill(), second?.kill()]);
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 

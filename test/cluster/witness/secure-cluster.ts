@@ -135,15 +135,13 @@ export class SecureCluster {
     const wanted = formatRoles(Object.entries(roles));
     for (const name of via) {
       const client = this.client([name], { timeoutMs: 5_000 });
-      const endMs = performance.now() + withinMs;
-      const wait = (): Promise<unknown> =>
-        eventually(`the roles ${wanted} at ${name}`, async () => {
-          const { members, joint } = await client.members();
-          const found = formatRoles(members.map((member) => [member.name, member.role]));
-          if (joint || found !== wanted) throw new Error(`it lists ${found}${joint ? ", during a change" : ""}`);
-          return true;
-        }).catch((error: Error) => (performance.now() < endMs - hangMs ? wait() : Promise.reject(error)));
-      await wait();
+      const hasRoles = async (): Promise<boolean> => {
+        const { members, joint } = await client.members();
+        const found = formatRoles(members.map((member) => [member.name, member.role]));
+        if (joint || found !== wanted) throw new Error(`it lists ${found}${joint ? ", during a change" : ""}`);
+        return true;
+      };
+      await eventually(`the roles ${wanted} at ${name}`, hasRoles, withinMs);
       client.close();
     }
   }

@@ -1,6 +1,6 @@
 import * as http from "node:http";
 import * as https from "node:https";
-import { text } from "node:stream/consumers";
+import { httpRequest } from "@quorate/harness";
 import {
   type Call,
   type Calls,
@@ -55,20 +55,11 @@ async function sendRequest({ httpUrl, token, agent }: Connection, route: string,
   );
   const url = new URL(path, httpUrl);
   url.search = new URLSearchParams(definedEntries(query)).toString();
-  const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-    const request = (url.protocol === "https:" ? https : http).request(url, { method, headers, agent }, resolve);
-    request.on("error", reject).end(typeof body === "object" ? JSON.stringify(body) : body);
-  });
-  const received = await text(response);
-  const json = JSON.parse(
-    response.headers["content-type"]?.includes("json") === true ? received : "{}",
-  ) as Response["json"];
-  return {
-    status: response.statusCode ?? 0,
-    body: received,
-    json,
-    revision: response.headers.etag?.slice(1, -1) ?? "",
-  };
+  const payload = typeof body === "object" ? JSON.stringify(body) : body;
+  const response = await httpRequest(url.href, { method, headers, agent }, payload);
+  const isJson = response.headers["content-type"]?.includes("json") === true;
+  const json = JSON.parse(isJson ? response.body : "{}") as Response["json"];
+  return { ...response, json, revision: response.headers.etag?.slice(1, -1) ?? "" };
 }
 
 const parseFailure = ({ json: { reason, outcome } }: Response): Result => ({ reason, outcome });

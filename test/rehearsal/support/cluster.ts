@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
+import { eventually } from "@quorate/harness/wait";
 import { type RunResult, run } from "../../../tools/run.ts";
 import { root } from "../../../tools/workspace.ts";
 import type { WriterReport } from "../../cluster/support/load.ts";
@@ -8,7 +9,6 @@ import { Sandbox } from "./sandbox.ts";
 import { prepareBuildContext } from "./image.ts";
 import { ensureCondaPrograms, ensureDebianPrograms } from "./programs.ts";
 import { findReadmeBlock } from "./readme.ts";
-import { waitMinutes } from "./wait.ts";
 
 const tag = "localhost/quorate:rehearsal";
 /** Holds a pod's network namespace, in place of Kubernetes' pause image. */
@@ -72,10 +72,11 @@ export class Kubernetes {
     const machine = await Sandbox.start(join(import.meta.dirname, "kubernetes.sh"), [folder, programs]);
     const cluster = new Kubernetes(machine, folder, programs);
     try {
-      await waitMinutes("Kubernetes' only machine", 7, async () => {
+      const isMachineReady = async () => {
         const { stdout } = await cluster.#runKubectl("get", "nodes");
         return stdout.includes(" Ready ");
-      });
+      };
+      await eventually("Kubernetes' only machine", isMachineReady, 7 * 60_000);
     } catch (error) {
       await machine.stop();
       throw new Error(machine.log, { cause: error });

@@ -1,5 +1,6 @@
 import { connect } from "@quorate/client";
 import { existsSync } from "node:fs";
+import { eventually } from "@quorate/harness/wait";
 import {
   createClientReader,
   createClientWriter,
@@ -8,7 +9,6 @@ import {
   readBack,
   startWriter,
 } from "../../cluster/support/load.ts";
-import { waitMinutes } from "./wait.ts";
 
 // Writes to a cluster until FILE exists, then prints the results as JSON. Usage: load.ts FILE URL,URL,… OPTIONS
 
@@ -21,7 +21,7 @@ const clients = endpoints.map((_, first) =>
 const writers = clients.map((client, index) =>
   startWriter(`w${index}`, (turn) => `w${index}/${turn % 50}`, ledger, withDelay(createClientWriter(client))),
 );
-await waitMinutes("the end of the load", 15, () => existsSync(file));
+await eventually("the end of the load", () => existsSync(file), 15 * 60_000);
 const reports = await Promise.all(writers.map((writer) => writer.stop()));
 const [reader = connect({ endpoints })] = clients;
 const wrong = await readBack(createClientReader(reader), ledger, ledger.keys());

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client } from "@quorate/client";
+import { createTempDirectory } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { hangMs } from "@quorate/harness/wait";
 import { onTestFinished, vi } from "vitest";
@@ -30,7 +29,7 @@ export interface TestNodes {
 
 /** Returns a factory for real nodes in this process, which are closed and removed after the test. */
 export function createTestNodes(): TestNodes {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-nodes-"));
+  const { path: folder, remove } = createTempDirectory("nodes");
   const urls = new Map<string, string>();
   const logs = new Map<string, string>();
   const opening: Promise<OpenNode>[] = [];
@@ -38,7 +37,7 @@ export function createTestNodes(): TestNodes {
   onTestFinished(async () => {
     finished.abort();
     await Promise.allSettled(opening.map(async (node) => (await node).close()));
-    rmSync(folder, { recursive: true });
+    remove();
   });
   const directoryOf = (name: string): string => join(folder, name);
   const logOf = (name: string): string => logs.get(name) ?? "";

@@ -1,11 +1,9 @@
 import { type ManagedProcess, type ReadyInfo, readReadyLine, resolveCliScript, spawnProcess } from "@quorate/harness";
 
-export type ReadyLine = ReadyInfo;
-
 /** A real process of `quorate start`. */
 export interface NodeProcess extends ManagedProcess {
   /** Resolves with the ready line. Rejects if the process exits or times out. */
-  ready(): Promise<ReadyLine>;
+  ready(): Promise<ReadyInfo>;
   /** The exit code, or the signal that ended it. */
   ended(): Promise<number | string | null>;
 }

@@ -4,10 +4,11 @@ import { join } from "node:path";
 import { createTraceState, trace } from "@opentelemetry/api";
 import { InMemorySpanExporter, SamplingDecision, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { connect } from "@quorate/client";
+import type { ReadyInfo } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { pino } from "pino";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { type NodeProcess, type ReadyLine, startNode } from "../start/process.test-support.ts";
+import { type NodeProcess, startNode } from "../start/process.test-support.ts";
 import { OtlpReceiver } from "./receiver.test-support.ts";
 import { openTracing } from "./tracing.ts";
 
@@ -15,7 +16,7 @@ const folder = mkdtempSync(join(tmpdir(), "quorate-traces-"));
 const receiver = new OtlpReceiver();
 const own = new InMemorySpanExporter();
 let node: NodeProcess;
-let ready: ReadyLine;
+let ready: ReadyInfo;
 
 const relay = `import { defineMachine } from "@quorate/machine";
 export default defineMachine({

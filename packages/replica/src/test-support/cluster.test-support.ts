@@ -1,4 +1,5 @@
 import type { Member, NodeId, Target } from "@quorate/membership";
+import { mixBits } from "@quorate/primitives";
 import {
   type MemoryDisk,
   type MemoryNetwork,
@@ -17,10 +18,7 @@ export function seededRandom(seed: number): Random {
   return {
     uint32: () => {
       state = (state + 0x9e3779b9) >>> 0;
-      let mixed = state;
-      mixed = Math.imul(mixed ^ (mixed >>> 16), 0x21f0aaad);
-      mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);
-      return (mixed ^ (mixed >>> 15)) >>> 0;
+      return mixBits(state);
     },
   };
 }
