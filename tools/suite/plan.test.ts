@@ -14,8 +14,8 @@ it("every test file belongs to exactly one group, and no group is empty", () => 
 it.each([
   ["packages/new/src/a.test.ts", "gate memory"],
   ["test/cluster/a.io.test.ts", "gate io"],
-  ["packages/new/src/a.timing.io.test.ts", "full timing"],
-  ["test/cluster/a.timing.e2e.test.ts", "full timing"],
+  ["packages/new/src/a.timing.io.test.ts", "full timing-node"],
+  ["test/cluster/a.timing.e2e.test.ts", "full timing-cluster"],
   ["test/new/a.e2e.test.ts", "full packages"],
 ])("a new file %s runs in: %s", (file, expected) => {
   const group = groupsOf([file]).find(({ files }) => files.length > 0);

@@ -53,7 +53,8 @@ const smokeFiles = [
 
 /** A file belongs to the first rule that matches it. The last rule matches every file, so none is left out. */
 const rules: readonly Rule[] = [
-  shard("timing", ["**/*.timing.*"], 1),
+  shard("timing-cluster", ["test/cluster/**/*.timing.*"], 1),
+  shard("timing-node", ["**/*.timing.*"], 1),
   // These need no processes, but wait for real failovers and delays, or are too slow for the gate.
   shard("slow-io", [
     "test/conformance/{cluster,delay,retry,standby}.*",
@@ -68,12 +69,14 @@ const rules: readonly Rule[] = [
   { name: "io", suite: "gate", workers: "100%", matches: inTier("io") },
   { name: "smoke", suite: "gate", workers: 1, matches: anyOf(smokeFiles) },
   shard("node", ["apps/node/**"]),
-  shard("cluster-operations", ["test/cluster/{advice,witness}/**", "test/cluster/{autopilot,standby,pod}*"]),
+  shard("cluster-advice", ["test/cluster/advice/**"]),
+  shard("cluster-operations", ["test/cluster/witness/**", "test/cluster/{autopilot,standby,pod}*"]),
   shard("cluster-services", [
     "test/cluster/{leases,machines}/**",
     "test/cluster/{reload,transaction,watch,follow}*",
     "test/{effects,log}/**",
   ]),
+  shard("cluster-interfaces", ["test/cluster/{access,bad-input,contract,import-export,prometheus,proxy}*"]),
   shard("cluster-core", ["test/cluster/**"]),
   shard("conformance", ["test/conformance/**"]),
   shard("chaos", ["test/chaos/**"]),

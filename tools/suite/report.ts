@@ -77,8 +77,8 @@ function failedOutsideTests({ status, assertionResults }: FileReport): boolean {
 }
 
 function failuresOf(file: FileReport): readonly string[] {
-  const { name, message = "did not load", assertionResults } = file;
-  if (failedOutsideTests(file)) return [`${name} (${message})`];
+  const { name, message, assertionResults } = file;
+  if (failedOutsideTests(file)) return [`${name} (${message || "did not load"})`];
   return assertionResults.filter((test) => test.status === "failed").map((test) => `${name}: ${formatFailure(test)}`);
 }
 
