@@ -56,7 +56,8 @@ class Service {
   async waitForWrite(name: string): Promise<void> {
     const { length } = this.written;
     const hasWritten = () => this.written.slice(length).some((key) => key.startsWith(`written/${name}/`)) || undefined;
-    await eventually(`a write of ${name}`, hasWritten);
+    // Nine processes start at once.
+    await eventually(`a write of ${name}`, hasWritten, 3 * hangMs);
   }
 }
 

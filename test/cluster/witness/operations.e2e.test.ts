@@ -41,7 +41,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 10 * wit
     await client.reconfigure(["n1", "n2", "n3"].map((name) => ({ name, peerUrl: fixture.url(name) })));
     await fixture.enableAuthentication("n1");
     const filler = fixture.client(["n1"]);
-    await mapConcurrently(Array(keys).keys(), 512, async (index) => void (await filler.put(`key/${index}`, "value")));
+    await mapConcurrently(Array(keys).keys(), 32, async (index) => void (await filler.put(`key/${index}`, "value")));
   }, 10 * withinMs);
   afterEach(({ task }) => {
     if (task.result?.state === "fail") console.error(fixture.cluster.logs());
