@@ -84,7 +84,8 @@ const rules: readonly Rule[] = [
   shard("released", ["test/released/**"]),
   shard("browser", ["test/browser/**", "apps/visualizer/**"]),
   shard("docs", ["test/docs/**"]),
-  shard("install", ["test/consume/**"]),
+  shard("install-git", ["test/consume/git-url.*"]),
+  shard("install-tarballs", ["test/consume/**"]),
   // Each search uses all cores.
   shard("seeds-replica", ["tools/simulate-seeds.*"], 1),
   shard("seeds-clients", ["test/simulation/**"], 1),
