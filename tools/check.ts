@@ -1,8 +1,9 @@
 import { join } from "node:path";
 // Imported from source, because this script runs before the build.
+import { cleanUpOnSignals } from "../packages/harness/src/cleanup.ts";
 import { mapConcurrently } from "../packages/primitives/src/semaphore.ts";
 import { shareTarballs } from "./pack/pack.ts";
-import { type RunResult, killAllOnExit, run, runPnpm } from "./run.ts";
+import { type RunResult, run, runPnpm } from "./run.ts";
 import { chooseSeed } from "./seed.ts";
 import { planSuite } from "./suite/plan.ts";
 import { type Count, deadlineMs, reportTotal, runGroup } from "./suite/run-group.ts";
@@ -55,7 +56,7 @@ const steps = [
   ...planSuite("gate").map((group) => ({ name: group.name, run: () => runGroup(group, seed) })),
 ];
 
-killAllOnExit();
+cleanUpOnSignals();
 shareTarballs();
 const counts: Count[] = [];
 for (const stage of selectStages()) {

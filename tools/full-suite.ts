@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
+import { cleanUpOnSignals } from "@quorate/harness";
 import { messageOf } from "@quorate/primitives";
 import { shareTarballs } from "./pack/pack.ts";
-import { killAllOnExit } from "./run.ts";
 import { chooseSeed } from "./seed.ts";
 import { appendHistory, findPassedRun, identifySource, readHistory, type ShardRun } from "./suite/history.ts";
 import { type Group, planSuite, selectShards } from "./suite/plan.ts";
@@ -26,7 +26,7 @@ function readArguments() {
 }
 
 async function runShards(shards: readonly Group[], seed: number, history: readonly ShardRun[]): Promise<void> {
-  killAllOnExit();
+  cleanUpOnSignals();
   shareTarballs();
   const runs: ShardRun[] = [];
   for (const shard of shards) {

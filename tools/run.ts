@@ -1,5 +1,5 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { constants } from "node:os";
+// Imported from source, because the tools run before the build.
+import { spawnProcess } from "../packages/harness/src/process.ts";
 import { root, readManifest } from "./workspace.ts";
 
 /** The result of a command: its exit code (124 on timeout), and its interleaved stdout and stderr. */
@@ -13,57 +13,28 @@ export interface RunResult {
 export interface RunOptions {
   readonly deadlineMs: number;
   readonly cwd?: string;
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<NodeJS.ProcessEnv>;
   readonly input?: string;
   /** Receives stdout and stderr as they are written. */
   readonly onOutput?: (text: string) => void;
 }
 
-const running = new Set<ChildProcess>();
-
 /** Runs a command in a new process group and waits for it. Any process left in the group is then killed. */
-export function run(command: string, args: readonly string[], options: RunOptions): Promise<RunResult> {
-  return new Promise((resolve) => {
-    const child = spawn(command, args, {
-      cwd: options.cwd ?? root,
-      env: { ...process.env, NO_COLOR: "1", ...options.env },
-      stdio: "pipe",
-      detached: true,
-    });
-    running.add(child);
-    let output = "";
-    let stdout = "";
-    let late = false;
-    const timer = setTimeout(() => {
-      late = true;
-      killGroup(child);
-    }, options.deadlineMs);
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding("utf8").on("data", (text: string) => {
-        output += text;
-        if (stream === child.stdout) stdout += text;
-        options.onOutput?.(text);
-      });
-    }
-    child.stdin.on("error", () => {}).end(options.input ?? "");
-    const end = (code: number, note: string): void => {
-      clearTimeout(timer);
-      running.delete(child);
-      resolve({ code, output: output + note, stdout });
-    };
-    child.on("error", (error) => end(127, `${command}: ${error.message}\n`));
-    // A process that outlives the command would keep the pipes open indefinitely.
-    child.on("exit", () => {
-      killGroup(child);
-      setTimeout(() => {
-        child.stdout.destroy();
-        child.stderr.destroy();
-      }, 1_000).unref();
-    });
-    child.on("close", (code) => {
-      end(late ? 124 : (code ?? 1), late ? `${command}: killed after ${options.deadlineMs} ms\n` : "");
-    });
+export async function run(command: string, args: readonly string[], options: RunOptions): Promise<RunResult> {
+  const { cwd = root, input = "", deadlineMs, onOutput = () => {} } = options;
+  const env = { ...process.env, NO_COLOR: "1", ...options.env };
+  const settings = { cwd, input, env, inheritEnv: false, detached: true, keptCharacters: Infinity };
+  const started = spawnProcess(command, args, settings);
+  const pipes = [started.child.stdout, started.child.stderr].map((pipe) => pipe?.on("data", onOutput));
+  // A process that outlives the command would keep the pipes open indefinitely.
+  started.child.on("exit", () => {
+    void started.kill();
+    setTimeout(() => pipes.forEach((pipe) => pipe?.destroy()), 1_000).unref();
   });
+  const exit = await started.waitForExit(deadlineMs).catch(async () => void (await started.kill()));
+  const [output, stdout] = [started.output(), started.stdout()];
+  if (exit === undefined) return { code: 124, output: `${output}${command}: killed after ${deadlineMs} ms\n`, stdout };
+  return { code: started.pid === undefined ? 127 : (exit.code ?? 1), output, stdout };
 }
 
 /** Runs a short command and returns its stdout. Throws if it fails. */
@@ -77,23 +48,4 @@ export async function captureOutput(command: string, args: readonly string[]): P
 export function runPnpm(args: readonly string[], options: RunOptions): Promise<RunResult> {
   const pnpm = readManifest(".").packageManager ?? "pnpm";
   return run("npx", ["--prefer-offline", "--yes", pnpm, ...args], options);
-}
-
-/** Ends the running commands when this process ends. They have their own process groups, so they miss its signals. */
-export function killAllOnExit(): void {
-  process.on("exit", () => {
-    for (const child of running) killGroup(child);
-  });
-  for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) {
-    process.on(signal, () => process.exit(128 + constants.signals[signal]));
-  }
-}
-
-function killGroup(child: ChildProcess): void {
-  if (child.pid === undefined) return;
-  try {
-    process.kill(-child.pid, "SIGKILL");
-  } catch {
-    // The group has already exited.
-  }
 }

@@ -1,7 +1,13 @@
-import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { isDeepStrictEqual } from "node:util";
-import { type Check, type Finding, processTimeoutMs, runChecks, seedRange } from "../simulation/checks.ts";
+import { type RunResult, run } from "../../tools/run.ts";
+import {
+  type Check,
+  type Finding,
+  processTimeoutMs as deadlineMs,
+  runChecks,
+  seedRange,
+} from "../simulation/checks.ts";
 import type { Mutant, TestKiller } from "./mutant.ts";
 import { mutantVariable } from "./rewriting.ts";
 
@@ -15,15 +21,10 @@ const seedsPerProcess = 200;
 /** The client simulation selects special workloads, such as etcd gateways, by ranges of this many seeds. */
 const seedsPerWorkload = 1_000_000;
 
-interface ProcessResult {
-  readonly succeeded: boolean;
-  readonly output: string;
-}
-
 /** Runs the killers of a set of mutants. A killer runs once on the unmodified source, however many mutants share it. */
 export class MutantRunner {
   readonly #checks: readonly Check[];
-  readonly #testBaselines = new Map<string, Promise<ProcessResult>>();
+  readonly #testBaselines = new Map<string, Promise<RunResult>>();
   #checkBaseline: Promise<Finding[]> | undefined;
 
   constructor(mutants: readonly Mutant[]) {
@@ -49,15 +50,15 @@ export class MutantRunner {
   async #killByTest(mutant: Mutant, { file, test }: TestKiller): Promise<string | undefined> {
     const args = ["run", file, `--testNamePattern=${test}`, "--reporter=dot", "--bail=1"];
     const key = `${file} ${test}`;
-    const pending = this.#testBaselines.get(key) ?? runProcess(vitest, args, process.env);
+    const pending = this.#testBaselines.get(key) ?? run(vitest, args, { deadlineMs });
     this.#testBaselines.set(key, pending);
     const baseline = await pending;
-    if (!baseline.succeeded || !/Tests\s+\d+ passed/.test(baseline.output)) {
+    if (baseline.code !== 0 || !/Tests\s+\d+ passed/.test(baseline.output)) {
       throw new Error(`its tests do not pass without it:\n${baseline.output}`);
     }
     await checkMutantLoads(mutant);
-    const { succeeded, output } = await runProcess(vitest, args, environmentOf(mutant));
-    return !succeeded && /Tests\s+\d+ failed/.test(output) ? test : undefined;
+    const { code, output } = await run(vitest, args, { deadlineMs, env: environmentOf(mutant) });
+    return code !== 0 && /Tests\s+\d+ failed/.test(output) ? test : undefined;
   }
 }
 
@@ -83,20 +84,11 @@ function requireNoViolation([finding]: readonly Finding[]): void {
 async function checkMutantLoads(mutant: Mutant): Promise<void> {
   const script = mutant.rewrites.map(({ file }) => `await import(${JSON.stringify(root + file)});`).join("\n");
   const args = ["--conditions=@quorate/source", "--input-type=module", "--eval", script];
-  const { succeeded, output } = await runProcess(process.execPath, args, environmentOf(mutant));
-  if (!succeeded) throw new Error(`it does not load:\n${output}`);
+  const { code, output } = await run(process.execPath, args, { deadlineMs, env: environmentOf(mutant) });
+  if (code !== 0) throw new Error(`it does not load:\n${output}`);
 }
 
 /** Uses NODE_OPTIONS, because the child processes of a test must load the mutant too. */
 function environmentOf(mutant: Mutant): NodeJS.ProcessEnv {
   return { ...process.env, NODE_OPTIONS: `--import=${preload}`, [mutantVariable]: mutant.name };
-}
-
-function runProcess(command: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<ProcessResult> {
-  const options = { cwd: root, env: { ...env, NO_COLOR: "1" }, timeout: processTimeoutMs, maxBuffer: Infinity };
-  return new Promise((resolve) => {
-    execFile(command, args, options, (error, stdout, stderr) => {
-      resolve({ succeeded: error === null, output: stdout + (error?.message ?? stderr) });
-    });
-  });
 }

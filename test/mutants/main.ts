@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import { messageOf } from "@quorate/primitives";
+import { cleanUpOnSignals } from "@quorate/harness";
+import { mapConcurrently, messageOf } from "@quorate/primitives";
 import { runCommand } from "../../tools/arguments.ts";
 import { readArguments, usage } from "./arguments.ts";
 import { MutantRunner, searchSeed } from "./kill.ts";
@@ -38,23 +39,20 @@ function writeReport(summary: string, results: ReadonlyMap<Mutant, Result>): voi
   writeFileSync(new URL("mutants.md", reports), `# ${summary}\n\n${lines.map((line) => `| ${line} |\n`).join("")}`);
 }
 
+cleanUpOnSignals();
 await runCommand("mutants", usage, async (args) => {
   const { chosen, seed, search, jobs } = readArguments(args, process.env["SEED"]);
   // A test must use the same seed with and without the mutant, even for SEED=random.
   process.env["SEED"] = String(seed);
   const runner = new MutantRunner(chosen);
   const results = new Map<Mutant, Result>();
-  const queue = chosen.values();
-  const runWorker = async (): Promise<void> => {
-    for (const mutant of queue) {
-      const startedAtMs = performance.now();
-      const [verdict, detail] = await runMutant(runner, mutant, search);
-      const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
-      console.log(`${verdict.padEnd(8)} ${mutant.name} (${describeKiller(mutant.killer)}, ${seconds} s) ${detail}`);
-      results.set(mutant, [verdict, detail]);
-    }
-  };
-  await Promise.all(Array.from({ length: jobs }, runWorker));
+  await mapConcurrently(chosen, jobs, async (mutant) => {
+    const startedAtMs = performance.now();
+    const [verdict, detail] = await runMutant(runner, mutant, search);
+    const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
+    console.log(`${verdict.padEnd(8)} ${mutant.name} (${describeKiller(mutant.killer)}, ${seconds} s) ${detail}`);
+    results.set(mutant, [verdict, detail]);
+  });
   const killed = [...results.values()].filter(([verdict]) => verdict === "killed").length;
   const summary = `${killed} of ${chosen.length} mutants killed (SEED=${seed})`;
   console.log(summary);

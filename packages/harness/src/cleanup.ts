@@ -1,5 +1,5 @@
 import { mkdtempSync, realpathSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 
 const pending = new Set<() => void>();
@@ -14,6 +14,13 @@ export function atExit(cleanUp: () => void): () => void {
   process.off("exit", runPending).on("exit", runPending);
   pending.add(cleanUp);
   return () => void pending.delete(cleanUp);
+}
+
+/** Turns the signals that end this process into an exit, so that the cleanup runs. */
+export function cleanUpOnSignals(): void {
+  for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) {
+    process.on(signal, () => process.exit(128 + constants.signals[signal]));
+  }
 }
 
 /** Creates a temporary directory, which is removed at the latest when this process exits. */

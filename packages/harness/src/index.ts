@@ -1,4 +1,4 @@
-export { atExit, createTempDirectory } from "./cleanup.ts";
+export { atExit, cleanUpOnSignals, createTempDirectory } from "./cleanup.ts";
 export {
   type Cluster,
   type ClusterOptions,

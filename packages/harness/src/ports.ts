@@ -21,8 +21,7 @@ export async function freePort(): Promise<number> {
 
 /**
  * Reserves a TCP port by binding a UDP port as a lock, which the system releases however the process ends. The UDP port
- * has a different number, because some servers listen on both TCP and UDP. apps/node/src/net/ports.test-support.ts
- * takes the same locks.
+ * has a different number, because some servers listen on both TCP and UDP.
  */
 async function tryReservePort(port: number): Promise<boolean> {
   const socket = createSocket("udp4").unref();
