@@ -1,7 +1,7 @@
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Client, connect } from "@quorate/client";
+import { createTempDirectory } from "@quorate/harness";
 import { mapConcurrently } from "@quorate/primitives";
 import { packAll } from "../../tools/pack/pack.ts";
 import { readManifest } from "../../tools/workspace.ts";
@@ -76,22 +76,13 @@ async function archiveData(archive: string): Promise<void> {
   });
 }
 
-async function archiveRelease(version: string): Promise<void> {
-  const work = mkdtempSync(join(tmpdir(), "quorate-pack-"));
-  try {
-    mkdirSync(join(import.meta.dirname, version), { recursive: true });
-    await packPackages(await packAll(work), packagesArchivePath(version));
-    await archiveData(dataArchivePath(version));
-    console.log(`kept release ${version} in test/released/${version}`);
-  } finally {
-    rmSync(work, { recursive: true });
-  }
-}
-
 const { version } = readManifest("apps/node");
 if (existsSync(dataArchivePath(version))) {
   console.error(`test/released/${version} already exists, and a release must not change`);
   process.exitCode = 1;
 } else {
-  await archiveRelease(version);
+  mkdirSync(join(import.meta.dirname, version), { recursive: true });
+  await packPackages(await packAll(createTempDirectory("pack").path), packagesArchivePath(version));
+  await archiveData(dataArchivePath(version));
+  console.log(`kept release ${version} in test/released/${version}`);
 }

@@ -1,19 +1,18 @@
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { hangMs } from "@quorate/harness/wait";
+import { createTempDirectory } from "@quorate/harness";
 import { transformSync } from "esbuild";
-import { run } from "../../../tools/run.ts";
+import { captureOutput } from "../../../tools/run.ts";
 import type { Manifest } from "../../../tools/workspace.ts";
 
 /** Unpacks an archive into a folder. */
 export async function unpack(archive: string, folder: string, flags: readonly string[] = []): Promise<void> {
-  await tar("-xzf", archive, "-C", folder, ...flags);
+  await captureOutput("tar", ["-xzf", archive, "-C", folder, ...flags]);
 }
 
 /** Packs the contents of a directory into an archive. */
 export async function pack(folder: string, archive: string): Promise<void> {
-  await tar("-czf", archive, "-C", folder, ".");
+  await captureOutput("tar", ["-czf", archive, "-C", folder, "."]);
 }
 
 /**
@@ -21,32 +20,28 @@ export async function pack(folder: string, archive: string): Promise<void> {
  * node or gateway needs. Files that are needed neither to run nor to check types are omitted.
  */
 export async function packPackages(tarballs: readonly string[], archive: string): Promise<void> {
-  const work = mkdtempSync(join(tmpdir(), "quorate-keep-"));
-  try {
-    const folders = new Map<string, string>();
-    for (const tarball of tarballs) {
-      const folder = mkdtempSync(join(work, "whole-"));
-      await unpack(tarball, folder, ["--strip-components=1"]);
-      folders.set(readPackage(folder).name, folder);
-    }
-    // The programs and their transitive dependencies: iterating over a set also visits what is added meanwhile.
-    const running = new Set(["@quorate/node", "@quorate/etcd"]);
-    for (const name of running) {
-      const needed = Object.keys(readPackage(folders.get(name) ?? "").dependencies ?? {});
-      for (const dependency of needed) if (folders.has(dependency)) running.add(dependency);
-    }
-    for (const [name, folder] of folders) {
-      const files = ["package.json", "README.md", "dist/**/*.d.ts", ...(running.has(name) ? programs : [])];
-      for (const file of globSync(files, { cwd: folder, exclude: ["dist/web/**"] })) {
-        const target = join(work, "slim", name, file);
-        mkdirSync(dirname(target), { recursive: true });
-        writeFileSync(target, minifyFile(file, readFileSync(join(folder, file), "utf8")));
-      }
-    }
-    await pack(join(work, "slim"), archive);
-  } finally {
-    rmSync(work, { recursive: true });
+  const work = createTempDirectory("keep").path;
+  const folders = new Map<string, string>();
+  for (const tarball of tarballs) {
+    const folder = mkdtempSync(join(work, "whole-"));
+    await unpack(tarball, folder, ["--strip-components=1"]);
+    folders.set(readPackage(folder).name, folder);
   }
+  // The programs and their transitive dependencies: iterating over a set also visits what is added meanwhile.
+  const running = new Set(["@quorate/node", "@quorate/etcd"]);
+  for (const name of running) {
+    const needed = Object.keys(readPackage(folders.get(name) ?? "").dependencies ?? {});
+    for (const dependency of needed) if (folders.has(dependency)) running.add(dependency);
+  }
+  for (const [name, folder] of folders) {
+    const files = ["package.json", "README.md", "dist/**/*.d.ts", ...(running.has(name) ? programs : [])];
+    for (const file of globSync(files, { cwd: folder, exclude: ["dist/web/**"] })) {
+      const target = join(work, "slim", name, file);
+      mkdirSync(dirname(target), { recursive: true });
+      writeFileSync(target, minifyFile(file, readFileSync(join(folder, file), "utf8")));
+    }
+  }
+  await pack(join(work, "slim"), archive);
 }
 
 /** Reads the manifest of a package outside the workspace. */
@@ -62,9 +57,4 @@ function minifyFile(file: string, text: string): string {
   if (file.endsWith(".js")) return transformSync(text, { minifyWhitespace: true, minifySyntax: true }).code;
   // The archive has no TypeScript sources, so remove their export condition.
   return file === "package.json" ? text.replace(/^ *"@quorate\/source":.*\n/gm, "") : text;
-}
-
-async function tar(...args: readonly string[]): Promise<void> {
-  const { code, output } = await run("tar", args, { deadlineMs: hangMs });
-  if (code !== 0) throw new Error(`tar ${args.join(" ")} ended with ${code}:\n${output}`);
 }

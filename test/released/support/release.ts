@@ -1,6 +1,6 @@
-import { existsSync, globSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, globSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { createTempDirectory } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
 import { publishedPackages, root, workspacePackages } from "../../../tools/workspace.ts";
 import { readPackage, unpack } from "./archive.ts";
@@ -30,7 +30,7 @@ export function packagesArchivePath(release: string): string {
 
 /** Creates a project with the packages of a release, or with those of this workspace, and returns its directory. */
 export async function createProject(release?: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-released-"));
+  const folder = createTempDirectory("released").path;
   const modules = join(folder, "node_modules");
   mkdirSync(modules);
   writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "old", private: true, type: "module" }));

@@ -6,24 +6,15 @@ import {
   createClientWriter,
   Ledger,
   withDelay,
-  createGrpcReader,
-  readBack,
+  readBackThrough,
   startWriter,
-  type Writer,
+  waitForWrites,
 } from "../../cluster/support/load.ts";
-import { connectRawNode } from "../../cluster/support/raw.ts";
 import { install, openClient } from "./fixture.ts";
 import { timeoutFlags } from "./release.ts";
 
 /** The nodes are upgraded in this order, and rolled back in reverse order. */
 const names = ["n3", "n2", "n1"];
-const writesEach = 20;
-
-async function waitForWrites(writers: readonly Writer[]): Promise<void> {
-  const enough = writers.map((writer) => writer.acknowledged() + writesEach);
-  const haveEnoughWrites = () => writers.every((writer, index) => writer.acknowledged() >= (enough[index] ?? 0));
-  await eventually("the next writes", haveEnoughWrites);
-}
 
 /** Upgrades a cluster of a release node by node and rolls it back, and expects every write to succeed. */
 export async function expectRollingUpgrade(release: string): Promise<void> {
@@ -55,11 +46,7 @@ export async function expectRollingUpgrade(release: string): Promise<void> {
       }
       for (const writer of writers) expect(await writer.stop()).toMatchObject({ notApplied: [], unknown: [] });
       for (const client of clients) client.close();
-      for (const { info } of cluster.runningNodes()) {
-        const node = connectRawNode(info.grpcUrl);
-        expect(await readBack(createGrpcReader(node), ledger, ledger.keys())).toEqual([]);
-        node.close();
-      }
+      expect(await readBackThrough(cluster.endpoints(), ledger)).toEqual([]);
     }
   });
 }
