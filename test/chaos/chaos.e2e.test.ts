@@ -1,11 +1,10 @@
 import { expect, it } from "vitest";
 import { saveEvidence } from "./evidence.ts";
 import { isNetworkFault } from "./faults/network.ts";
-import { readSeed } from "./random.ts";
 import { formatReport } from "./report.ts";
 import { runChaos } from "./run.ts";
 
-const seed = readSeed(process.env["SEED"]);
+const seed = Number(process.env["SEED"]);
 const DURATION_MS = 14_000;
 
 // A short run. `npm run chaos -- --minutes 10` runs the full test.

@@ -1,9 +1,9 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, connect, type NodeStatus, QuorateError } from "@quorate/client";
+import { type Client, connect, type NodeStatus } from "@quorate/client";
 import { type Cluster, startCluster } from "@quorate/harness";
-import { withTimeout } from "@quorate/harness/wait";
+import { eventually } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { sameUrlFlags } from "../cluster/support/cluster-fixture.ts";
 import { sleepUnlessStopped } from "./faults/processes.ts";
@@ -23,9 +23,6 @@ const REPORT_EVERY_MS = 10_000;
 const GC_MIN_MS = 60_000;
 const GC_PER_KEY_MS = 2;
 const SAMPLE = 200;
-const START_MS = 30_000;
-/** Far longer than any node's downtime. */
-const RETRY_TIMEOUT_MS = 120_000;
 
 /**
  * Creates and deletes `keys` keys while nodes are killed, then waits until no store has any trace of them. Resolves
@@ -67,7 +64,7 @@ async function killNodesInTurn(cluster: Cluster, stop: AbortSignal, echo: (line:
     echo(`${name} is killed and started again`);
     await cluster.node(name).kill();
     await sleep(DOWN_MS);
-    await withTimeout(`${name} to be back`, START_MS, cluster.start(name, sameUrlFlags(cluster, name)));
+    await cluster.start(name, sameUrlFlags(cluster, name));
   }
 }
 
@@ -77,29 +74,15 @@ async function createAndDelete(
   onProgress: (done: number) => void,
 ): Promise<void> {
   let [done, reportedAt] = [0, performance.now()];
-  await mapConcurrently(range(keys), WIDTH, async (index) => {
-    const client = clients.at(index % clients.length);
-    if (client === undefined) throw new RangeError("there is no client");
-    await retryUntilAcknowledged(() => client.put(keyAt(index), `value of ${index}`));
-    await retryUntilAcknowledged(() => client.delete(keyAt(index)));
+  await mapConcurrently(Array(keys).keys(), WIDTH, async (index) => {
+    const client = clients.at(index % clients.length)!;
+    await eventually(() => client.put(keyAt(index), `value of ${index}`));
+    await eventually(() => client.delete(keyAt(index)));
     done++;
     if (performance.now() - reportedAt < REPORT_EVERY_MS) return;
     reportedAt = performance.now();
     onProgress(done);
   });
-}
-
-/** Retries an idempotent operation after any outcome, until it is acknowledged or the time limit expires. */
-async function retryUntilAcknowledged<Result>(act: () => Promise<Result>): Promise<Result> {
-  const until = performance.now() + RETRY_TIMEOUT_MS;
-  for (;;) {
-    try {
-      return await act();
-    } catch (error) {
-      if (!(error instanceof QuorateError) || performance.now() > until) throw error;
-      await sleep(50);
-    }
-  }
 }
 
 async function waitForGarbageCollection(
@@ -128,9 +111,9 @@ async function waitForGarbageCollection(
 async function checkKeysCanBeRecreated(client: Client, keys: number): Promise<readonly string[]> {
   const problems: string[] = [];
   const step = Math.max(1, Math.floor(keys / SAMPLE));
-  await mapConcurrently(range(Math.floor(keys / step)), 16, async (index) => {
+  await mapConcurrently(Array(Math.floor(keys / step)).keys(), 16, async (index) => {
     const key = keyAt(index * step);
-    if ((await retryUntilAcknowledged(() => client.get(key))) !== undefined) problems.push(`${key} is back`);
+    if ((await eventually(() => client.get(key))) !== undefined) problems.push(`${key} is back`);
     const { revision } = await client.compareAndSet(key, { absent: true }, "again");
     const found = await client.get(key);
     if (found?.revision !== revision) problems.push(`${key} was created again and is gone`);
@@ -139,9 +122,7 @@ async function checkKeysCanBeRecreated(client: Client, keys: number): Promise<re
 }
 
 async function fetchStatuses(cluster: Cluster, client: Client): Promise<readonly NodeStatus[]> {
-  return await Promise.all(
-    cluster.runningNodes().map(({ info }) => retryUntilAcknowledged(() => client.status(info.grpcUrl))),
-  );
+  return await Promise.all(cluster.runningNodes().map(({ info }) => eventually(() => client.status(info.grpcUrl))));
 }
 
 async function formatDiskUsage(cluster: Cluster): Promise<string> {
@@ -159,10 +140,6 @@ async function formatDiskUsage(cluster: Cluster): Promise<string> {
 function formatStatus({ member, registers, collection }: NodeStatus): string {
   const blocked = collection.blockedBy.length === 0 ? "" : `, blocked by ${collection.blockedBy.join()}`;
   return `${member} has ${registers} registers, ${collection.waiting} wait${blocked}`;
-}
-
-function* range(count: number): Iterable<number> {
-  for (let index = 0; index < count; index++) yield index;
 }
 
 function keyAt(index: number): string {

@@ -4,9 +4,9 @@ import { testDamagedNodes } from "./images/node.ts";
 import { Results } from "./images/results.ts";
 import { testDamagedStores } from "./images/store.ts";
 import { truncateLogTail } from "./images/tail.ts";
-import { readSeed, createSeededRandom } from "./random.ts";
+import { createSeededRandom } from "./random.ts";
 
-const seed = readSeed(process.env["SEED"]);
+const seed = Number(process.env["SEED"]);
 const random = createSeededRandom(seed);
 const CASES_OF_KIND = 4;
 const NODES = 8;

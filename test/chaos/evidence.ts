@@ -1,8 +1,8 @@
 import { cp, mkdir, mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Operation, renderTimeline } from "@quorate/linearizability";
-import { counterModel, keyModel } from "./load/models.ts";
+import { counterModel, type Operation, renderTimeline } from "@quorate/linearizability";
+import { keyModel } from "./load/models.ts";
 import type { Evidence } from "./run.ts";
 
 /** Saves all evidence of a failed run, including the nodes' data, and resolves with its directory. */
@@ -23,7 +23,7 @@ export async function saveEvidence(evidence: Evidence): Promise<string> {
       : load.keys.history(key);
     await writeFile(`${file}.json`, JSON.stringify({ verdict, operations }, undefined, 1));
     if (verdict.kind !== "violation") continue;
-    const model = key.startsWith("count/") ? counterModel : keyModel;
+    const model = key.startsWith("count/") ? counterModel() : keyModel;
     await writeFile(`${file}.html`, renderTimeline(model as never, verdict as never));
   }
   for (const { node, end, logs } of fleet.unexpectedExits) {

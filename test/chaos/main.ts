@@ -1,19 +1,18 @@
+import { cleanUpOnSignals } from "@quorate/harness";
+import { runCommand } from "../../tools/arguments.ts";
 import { runDeletedKeysTest } from "./deleted-keys.ts";
 import { runCorruptionTest } from "./disk-images.ts";
 import { saveEvidence } from "./evidence.ts";
-import { readOptions, usage, UsageError } from "./options.ts";
+import { readOptions, usage } from "./options.ts";
 import { runOrdersTest } from "./orders.ts";
 import { formatReport } from "./report.ts";
 import { runChaos } from "./run.ts";
 
 /** Runs what the command line asks for; resolves with the exit code. */
-async function main(): Promise<number> {
-  const { what, seed, quiet } = readOptions(process.argv.slice(2));
+async function main(args: readonly string[]): Promise<number> {
+  const { what, seed, quiet } = readOptions(args);
   const echo = quiet ? (): void => undefined : (line: string): void => console.log(line);
   switch (what.kind) {
-    case "help":
-      console.log(usage);
-      return 0;
     case "chaos": {
       console.log(`seed ${seed}, ${what.minutes} minutes`);
       const report = await runChaos({ ...what, seed, durationMs: what.minutes * 60_000, echo }, saveEvidence);
@@ -46,11 +45,6 @@ async function main(): Promise<number> {
   }
 }
 
-for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => process.exit(130));
-try {
-  process.exit(await main());
-} catch (error) {
-  if (!(error instanceof UsageError)) throw error;
-  console.error(`${error.message}\n${usage}`);
-  process.exit(64);
-}
+cleanUpOnSignals();
+await runCommand("chaos", usage, main);
+process.exit();

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { readOptions, UsageError } from "./options.ts";
+import { UsageError } from "../../tools/arguments.ts";
+import { readOptions } from "./options.ts";
 
 describe("chaos command line", () => {
   it("defaults to a five-minute run and parses the flags of each kind of run", () => {

@@ -1,8 +1,7 @@
 import { expect, it } from "vitest";
 import { runOrdersTest } from "./orders.ts";
-import { readSeed } from "./random.ts";
 
-const seed = readSeed(process.env["SEED"]);
+const seed = Number(process.env["SEED"]);
 
 // A short run. `npm run chaos -- --orders 10000` runs the full test.
 it.each([

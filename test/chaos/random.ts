@@ -43,11 +43,3 @@ export function createSeededRandom(seed: number): Random {
     fork: () => createSeededRandom(below(2 ** 32)),
   };
 }
-
-/** Parses a seed, or generates one if none is given. Throws a RangeError if it is invalid. */
-export function readSeed(text: string | undefined): number {
-  if (text === undefined || text === "") return Math.floor(Math.random() * 2 ** 32);
-  const seed = Number(text);
-  if (Number.isInteger(seed) && seed >= 0 && seed < 2 ** 32) return seed;
-  throw new RangeError(`a seed is a whole number from 0 to ${2 ** 32 - 1}, not ${JSON.stringify(text)}`);
-}

@@ -8,12 +8,12 @@ import { freePort } from "@quorate/harness/ports";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import type { OpenOptions } from "@quorate/node";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
-import { readSeed, createSeededRandom } from "../chaos/random.ts";
+import { createSeededRandom } from "../chaos/random.ts";
 import { addAdministrator } from "./support/cluster-fixture.ts";
 import { collect } from "../support/collect.ts";
 
 const script = fileURLToPath(new URL("autopilot-service.ts", import.meta.url));
-const seed = readSeed(process.env["SEED"]);
+const seed = Number(process.env["SEED"]);
 
 /** The processes of a service, each with an embedded node. */
 class Service {

@@ -127,7 +127,7 @@ it("autopilot replaces all three original voters under load, without losing a wr
   expect(history.filter(({ outcome }) => outcome === "done").map(({ action }) => action)).toEqual(
     voters.map((remove, round) => ({ cause: "dead", remove, add: standbys[round] })),
   );
-  await workload.waitUntilApplied(["put", "get", "increment", "transfer"]);
+  await workload.waitUntilApplied(["put", "get", "add", "transfer"]);
   expect(await workload.check()).toEqual([]);
   expect(await collect(client.listKeys({ prefix: "written/" }))).toEqual(acknowledged.toSorted());
   expect(await collect(client.listKeys({ prefix: "filled/" }))).toHaveLength(keys);

@@ -7,10 +7,10 @@ import { type Cluster, resolveCliScript, startCluster, spawnProcess } from "@quo
 import { eventually, hangMs, withTimeout } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
-import { type Random, readSeed, createSeededRandom } from "../chaos/random.ts";
+import { type Random, createSeededRandom } from "../chaos/random.ts";
 import { expectIdle, readGauges, releaseMs } from "./support/resources.ts";
 
-const seed = readSeed(process.env["SEED"] ?? "1");
+const seed = Number(process.env["SEED"]);
 const names = ["n1", "n2", "n3"];
 const keys = 5_000;
 const times = 100;

@@ -69,8 +69,8 @@ const rules: readonly Rule[] = [
   { name: "io", suite: "gate", workers: "100%", matches: inTier("io") },
   { name: "smoke", suite: "gate", workers: 1, matches: anyOf(smokeFiles) },
   shard("node", ["apps/node/**"]),
-  shard("cluster-advice", ["test/cluster/advice/**"]),
-  shard("cluster-operations", ["test/cluster/witness/**", "test/cluster/{autopilot,standby,pod}*"]),
+  shard("cluster-recovery", ["test/cluster/{advice,witness}/**"]),
+  shard("cluster-operations", ["test/cluster/{autopilot,standby,pod}*"]),
   shard("cluster-services", [
     "test/cluster/{leases,machines}/**",
     "test/cluster/{reload,transaction,watch,follow}*",

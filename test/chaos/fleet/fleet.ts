@@ -1,4 +1,3 @@
-import { mkdir } from "node:fs/promises";
 import { getPriority, setPriority } from "node:os";
 import { join } from "node:path";
 import { machineFiles } from "@quorate/demo";
@@ -25,27 +24,21 @@ const PRECEDENCE = 10;
 
 /** The node processes of a run, each behind a proxy. A node that is marked `enlisted` is restarted when it exits. */
 export class Fleet {
-  readonly directory: string;
   readonly network: Network;
-  readonly slots: readonly Slot[];
+  readonly slots: Slot[] = [];
   /** Processes that exited unexpectedly. */
-  readonly unexpectedExits: UnexpectedExit[];
+  readonly unexpectedExits: UnexpectedExit[] = [];
   readonly #note: (what: string) => void;
-  readonly #cleanUp: () => void;
+  readonly #directory = createTempDirectory("chaos");
+  readonly #priority = getPriority();
   #closed = false;
   #isRestarting = false;
 
-  private constructor(
-    parts: Pick<Fleet, "directory" | "network" | "slots" | "unexpectedExits">,
-    note: (what: string) => void,
-    cleanUp: () => void,
-  ) {
-    this.directory = parts.directory;
-    this.network = parts.network;
-    this.slots = parts.slots;
-    this.unexpectedExits = parts.unexpectedExits;
+  private constructor(random: Random, note: FleetOptions["note"]) {
+    const namesByPid = (): ReadonlyMap<number, string> =>
+      new Map(this.slots.flatMap(({ pid, name }) => (pid === undefined ? [] : [[pid, name] as const])));
+    this.network = new Network({ random: () => random.nextFloat(), namesByPid });
     this.#note = note;
-    this.#cleanUp = cleanUp;
   }
 
   /**
@@ -53,27 +46,19 @@ export class Fleet {
    * nodes get their own small file system.
    */
   static async create({ slots: count, random, note, machines = [] }: FleetOptions): Promise<Fleet> {
-    const { path: directory, remove } = createTempDirectory("chaos");
-    const slots: Slot[] = [];
-    const namesByPid = (): ReadonlyMap<number, string> =>
-      new Map(slots.flatMap(({ pid, name }) => (pid === undefined ? [] : [[pid, name] as const])));
-    const network = new Network({ random: () => random.nextFloat(), namesByPid });
-    const unexpectedExits: UnexpectedExit[] = [];
+    const fleet = new Fleet(random, note);
+    const { network, slots, unexpectedExits } = fleet;
     const flags = [...NODE_FLAGS, ...[...machineFiles, ...machines].flatMap((file) => ["--machines", file])];
     const onEnd = (slot: Slot, exit: Exit): void => classifyExit(slot, exit, unexpectedExits, note);
-    const priority = getPriority();
-    const by = raisePriority(priority);
+    const by = raisePriority(fleet.#priority);
     for (let index = 0; index < count; index++) {
       const name = `n${index + 1}`;
       const port = await freePort();
-      const disk = await createDisk(join(directory, name), index % 2 === 1);
+      const disk = await createDisk(join(fleet.#directory.path, name), index % 2 === 1);
       const url = await network.openProxy(name, port);
       slots.push(new Slot({ name, port, url, disk, flags, by, onEnd }));
     }
-    return new Fleet({ directory, network, slots, unexpectedExits }, note, () => {
-      remove();
-      setPriority(priority);
-    });
+    return fleet;
   }
 
   slot(name: string): Slot {
@@ -149,7 +134,8 @@ export class Fleet {
     await Promise.allSettled(this.slots.map((slot) => slot.kill()));
     await this.network.close();
     for (const { disk } of this.slots) disk.close();
-    this.#cleanUp();
+    this.#directory.remove();
+    setPriority(this.#priority);
   }
 }
 
@@ -167,7 +153,6 @@ function raisePriority(priority: number): readonly string[] {
 }
 
 async function createDisk(path: string, small: boolean): Promise<Disk> {
-  await mkdir(path);
   return (small ? await mountSmallDisk(path) : undefined) ?? (await createSizeLimitedDisk(path));
 }
 
@@ -176,18 +161,9 @@ function classifyExit(slot: Slot, exit: Exit, unexpectedExits: UnexpectedExit[],
   if (slot.wasKilled || !slot.enlisted) return;
   const end = formatExit(exit);
   note(`${slot.name} ended with ${end}`);
-  const wasRemoved =
-    exit.code === 0 ||
-    (exit.code === 5 &&
-      slot
-        .logs()
-        .slice(-LOGS_KEPT)
-        .some((line) => line.includes("NOT_A_MEMBER")));
-  if (wasRemoved) {
-    slot.enlisted = false;
-    return;
-  }
   if (exit.code === 1 && slot.diskIsFull) return;
   slot.enlisted = false;
-  unexpectedExits.push({ node: slot.name, end, logs: slot.logs().slice(-LOGS_KEPT) });
+  const logs = slot.logs().slice(-LOGS_KEPT);
+  const wasRemoved = exit.code === 0 || (exit.code === 5 && logs.some((line) => line.includes("NOT_A_MEMBER")));
+  if (!wasRemoved) unexpectedExits.push({ node: slot.name, end, logs });
 }

@@ -1,13 +1,12 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeProcess, ReadyInfo } from "@quorate/harness";
 import { eventually, hangMs, withTimeout } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
 import { connectRawNode } from "../../cluster/support/raw.ts";
 import type { Random } from "../random.ts";
-import { applyDamage, damageKinds, randomDamage } from "./damage.ts";
+import { damageFile, damageKinds } from "./damage.ts";
 import { copyDataDirectory, type Images, fileKind } from "./image.ts";
 import type { Results } from "./results.ts";
 
@@ -39,8 +38,7 @@ export async function testDamagedNodes(
     const directory = await copyDataDirectory(images, "n1", `case-${index}-n1`);
     const files = (await readdir(directory)).filter((name) => fileKind(name) === kind);
     const file = random.pick(files);
-    const damage = await randomDamage(way, join(directory, file), random);
-    await applyDamage(damage, join(directory, file));
+    const damage = await damageFile(way, join(directory, file), random);
     const behaviour = await runOnDamagedDirectory(images, directory, `case-${index}-n2`);
     const outcome =
       behaviour.kind === "refused" ? `refused as ${behaviour.reason ?? "WRONG: no reason"}` : "answered right";
@@ -72,19 +70,15 @@ async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehav
   const wrong: string[] = [];
   const client = connectRawNode(info.grpcUrl);
   try {
-    const until = performance.now() + hangMs;
     await mapConcurrently(images.acknowledged, READERS, async ([key, value]) => {
-      for (;;) {
-        const response = await client.call(services.KV.Get, { key });
-        if (response.kind === "answered") {
-          const found = response.response.value?.toString();
-          if (found !== value) wrong.push(`${key} is ${found?.slice(0, 20)}, not ${value.slice(0, 20)}`);
-          return;
-        }
+      const read = async (): Promise<void> => {
         if (!node.running()) return;
-        if (performance.now() > until) return void wrong.push(`${key} was not answered: ${JSON.stringify(response)}`);
-        await sleep(20);
-      }
+        const response = await client.call(services.KV.Get, { key });
+        if (response.kind !== "answered") throw new Error(JSON.stringify(response));
+        const found = response.response.value?.toString();
+        if (found !== value) wrong.push(`${key} is ${found?.slice(0, 20)}, not ${value.slice(0, 20)}`);
+      };
+      await eventually(read).catch((error: unknown) => wrong.push(`${key} was not answered: ${String(error)}`));
     });
   } finally {
     client.close();

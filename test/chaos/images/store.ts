@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Register } from "@quorate/replica";
 import { openLevelStore, StoreError } from "@quorate/store-level";
 import type { Random } from "../random.ts";
-import { applyDamage, damageKinds, randomDamage } from "./damage.ts";
+import { damageFile, damageKinds } from "./damage.ts";
 import { copyDataDirectory, type Images, fileKind, newestLog } from "./image.ts";
 import type { Results } from "./results.ts";
 
@@ -37,9 +37,8 @@ export async function testDamagedStores(
       for (let turn = 0; turn < (kind === "delete" ? files.length : each); turn++) {
         const file = files[turn % files.length] ?? "";
         const copy = await copyDataDirectory(images, name, `${name}-damaged`);
-        const damage = await randomDamage(kind, join(copy, file), random);
         const isTail = file === (await newestLog(copy));
-        await applyDamage(damage, join(copy, file));
+        const damage = await damageFile(kind, join(copy, file), random);
         const found = await readStoreContent(copy);
         const verdict = checkContent(found, intact.content, isTail);
         results.record(`${fileKind(file)}, ${kind}`, verdict.outcome);

@@ -1,8 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, Transaction } from "@quorate/client";
 import type { Random } from "../random.ts";
 import { withClient } from "../../cluster/support/cluster-fixture.ts";
-import { type ClientOptions, randomNodeOptions, countOutcome } from "./clients.ts";
+import { type ClientOptions, ClientLoops, countOutcome } from "./clients.ts";
 
 type BankOptions = ClientOptions & { readonly workers: number };
 
@@ -19,63 +18,44 @@ export function checkBankTotal(amounts: readonly number[], reader: string): stri
   return found === total ? undefined : `the bank has ${found} instead of ${total}, as ${reader} saw: ${amounts.join()}`;
 }
 
-const clientMs = 3_000;
 const pauseMs = 20;
 
 /**
  * Clients that transfer money between accounts in transactions (R23) and read all accounts. The total must stay
  * constant whatever the outcome of a transaction, known or unknown.
  */
-export class Bank {
+export class Bank extends ClientLoops {
   /** Counts by operation, outcome and reason. */
   readonly outcomes: Map<string, number> = new Map();
   readonly problems: string[] = [];
-  readonly #options: BankOptions;
-  readonly #working: Promise<void>[] = [];
-  #isStopped = false;
 
   constructor(options: BankOptions) {
-    this.#options = options;
+    super(options);
     const open = this.#openAccounts();
     for (let worker = 0; worker < options.workers; worker++) {
-      const random = options.random.fork();
-      this.#working.push(open.then(() => this.#runClient(random)));
+      this.repeat(pauseMs, async (client, random) => {
+        await open;
+        if (random.chance(0.3)) await countOutcome(this.outcomes, "sum", this.#checkTotal(client, "a client"));
+        else await countOutcome(this.outcomes, "transfer", transfer(client, random));
+      });
     }
-  }
-
-  /** Stops after the transactions in progress. Rejects if a client failed. */
-  async stop(): Promise<void> {
-    this.#isStopped = true;
-    await Promise.all(this.#working);
   }
 
   /** Reads all accounts through one node, retrying until it responds. */
   async audit(endpoint: string): Promise<void> {
-    const options = { ...this.#options.credentials, endpoints: [endpoint], timeoutMs: 30_000 };
+    const options = { ...this.options.credentials, endpoints: [endpoint], timeoutMs: 30_000 };
     await withClient(options, (client) => this.#checkTotal(client, endpoint));
   }
 
   /** Creates all accounts atomically, so that no reader sees only some. Repeating this does not change the total. */
   async #openAccounts(): Promise<void> {
-    const { credentials, endpoints } = this.#options;
+    const { credentials, endpoints } = this.options;
     const putAll = async (tx: Transaction): Promise<void> => {
       for (const account of accounts) await tx.put(account, String(initialBalance));
     };
     await withClient({ ...credentials, endpoints: endpoints(), timeoutMs: 30_000 }, async (client) => {
       while (!(await countOutcome(this.outcomes, "open", client.transaction(putAll))));
     });
-  }
-
-  async #runClient(random: Random): Promise<void> {
-    while (!this.#isStopped) {
-      await withClient(randomNodeOptions(this.#options, random), async (client) => {
-        for (const until = performance.now() + clientMs; !this.#isStopped && performance.now() < until; ) {
-          if (random.chance(0.3)) await countOutcome(this.outcomes, "sum", this.#checkTotal(client, "a client"));
-          else await countOutcome(this.outcomes, "transfer", transfer(client, random));
-          await sleep(random.below(2 * pauseMs));
-        }
-      });
-    }
   }
 
   async #checkTotal(client: Client, by: string): Promise<void> {

@@ -31,7 +31,7 @@ export async function readFinalState(load: Load, members: readonly Slot[]): Prom
       });
     });
     await mapConcurrently(readsOf(load.counters.keys()), READERS, async ({ key, at }) => {
-      const returned = load.counters.recordCall(`reader via ${at.name}`, key, { kind: "look" });
+      const returned = load.counters.recordCall(`reader via ${at.name}`, key, { kind: "read" });
       const what = `reading ${key} through ${at.name}`;
       const { stateJson } = await callWithRetry(what, at.node, services.Machine.Get, { machine: "counter", id: key });
       const state = JSON.parse(stateJson) as CounterState;

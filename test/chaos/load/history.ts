@@ -1,8 +1,13 @@
-import { checkHistory, type Model, type Operation, type Verdict } from "@quorate/linearizability";
-import { type CounterInput, counterModel, type KeyInput, keyModel, type KeyOutput } from "./models.ts";
-
-/** Operation counts, keyed by `op outcome reason`. */
-export type Outcomes = ReadonlyMap<string, number>;
+import {
+  checkHistory,
+  type CounterInput,
+  counterModel,
+  type Model,
+  type Operation,
+  type Verdict,
+} from "@quorate/linearizability";
+import { getOrInsert } from "@quorate/primitives";
+import { type KeyInput, keyModel, type KeyOutput } from "./models.ts";
 
 /** The operation history of one key or counter, with its counts of pending and unknown outcomes. */
 interface ObjectHistory<Input, Output> {
@@ -32,15 +37,12 @@ const STATES_MAX = 5_000_000;
 export class Histories<State, Input extends { readonly kind: string }, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #objectHistories = new Map<string, ObjectHistory<Input, Output>>();
-  readonly #outcomes = new Map<string, number>();
+  /** Counts by operation, outcome and reason. */
+  readonly outcomes = new Map<string, number>();
   #total = 0;
 
   constructor(model: Model<State, Input, Output>) {
     this.#model = model;
-  }
-
-  get outcomes(): Outcomes {
-    return this.#outcomes;
   }
 
   /** The number of operations in the retained histories. */
@@ -58,14 +60,14 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
 
   /** Records the call of an operation, and returns a function that records its end. */
   recordCall(client: string, key: string, input: Input): RecordResult<Output> {
-    const objectHistory = this.#objectHistory(key);
+    const objectHistory = getOrInsert(this.#objectHistories, key, () => ({ operations: [], pending: 0, unknown: 0 }));
     const calledAt = performance.now();
     objectHistory.pending++;
     return (end) => {
       objectHistory.pending--;
       const reason = end.outcome === "applied" ? "" : ` ${end.reason}`;
       const counted = `${input.kind} ${end.outcome}${reason}`;
-      this.#outcomes.set(counted, (this.#outcomes.get(counted) ?? 0) + 1);
+      this.outcomes.set(counted, (this.outcomes.get(counted) ?? 0) + 1);
       if (end.outcome === "not-applied") return;
       this.#total++;
       const common = { client, key, input, call: calledAt } as const;
@@ -106,25 +108,17 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
     this.#total -= this.operationCount(key);
     this.#objectHistories.delete(key);
   }
-
-  #objectHistory(key: string): ObjectHistory<Input, Output> {
-    const known = this.#objectHistories.get(key);
-    if (known !== undefined) return known;
-    const made: ObjectHistory<Input, Output> = { operations: [], pending: 0, unknown: 0 };
-    this.#objectHistories.set(key, made);
-    return made;
-  }
 }
 
 /** The histories of keys. */
 export type KeyHistories = Histories<string | null, KeyInput, KeyOutput>;
 /** The histories of counters. */
-export type CounterHistories = Histories<number, CounterInput, number>;
+export type CounterHistories = Histories<number, CounterInput, number | null>;
 
 export function createKeyHistories(): KeyHistories {
   return new Histories(keyModel);
 }
 
 export function createCounterHistories(): CounterHistories {
-  return new Histories(counterModel);
+  return new Histories(counterModel());
 }

@@ -4,8 +4,7 @@ import type { Random } from "../random.ts";
 import { type Finding, type OperationResult, createCounterHistories, createKeyHistories } from "./history.ts";
 import { ObjectPool } from "./keys.ts";
 import { CounterClient, KeyClient, Revisions, paddedValue } from "./operations.ts";
-import { withClient } from "../../cluster/support/cluster-fixture.ts";
-import { type ClientOptions, randomNodeOptions } from "./clients.ts";
+import { type ClientOptions, ClientLoops } from "./clients.ts";
 
 /** The options of a {@link Load}. */
 type LoadOptions = ClientOptions & { readonly workers: number };
@@ -14,9 +13,6 @@ type LoadOptions = ClientOptions & { readonly workers: number };
 const CONTENDED_KEYS = 6;
 const CONTENDED_COUNTERS = 2;
 const MANY_KEYS = 2_000;
-/** How long a client is used before it is replaced by one on another endpoint. */
-const CLIENT_LEAST_MS = 1_000;
-const CLIENT_MOST_MS = 5_000;
 /** The maximum number of operations kept in histories, which take about half a gigabyte. */
 const OPERATIONS_KEPT_MAX = 1_000_000;
 const CHECK_BATCH_SIZE = 4;
@@ -30,7 +26,7 @@ export interface Stall {
 }
 
 /** Clients that get, put, compare-and-set, delete, recreate and increment until stopped. */
-export class Load {
+export class Load extends ClientLoops {
   readonly keys = createKeyHistories();
   readonly counters = createCounterHistories();
   readonly revisions: Revisions = new Revisions();
@@ -41,20 +37,12 @@ export class Load {
   /** Histories that passed the check, oldest first. */
   readonly #checked: { readonly histories: Load["keys" | "counters"]; readonly key: string }[] = [];
   #complete: { readonly histories: Load["keys" | "counters"]; readonly key: string }[] = [];
-  readonly #options: LoadOptions;
-  readonly #working: Promise<void>[] = [];
   readonly #stalls: Stall[] = [];
-  #stopped = false;
   #lastAt = performance.now();
 
   constructor(options: LoadOptions) {
-    this.#options = options;
-    for (let index = 0; index < options.workers; index++) {
-      const working = this.#runClient(`c${index}`, options.random.fork());
-      // Avoid an unhandled rejection if the caller never stops the load.
-      working.catch(() => undefined);
-      this.#working.push(working);
-    }
+    super(options);
+    for (let index = 0; index < options.workers; index++) this.#startClient(`c${index}`);
   }
 
   /** The periods of at least one second without an acknowledgement. */
@@ -104,30 +92,22 @@ export class Load {
     return findings;
   }
 
-  /** Stops after the operations in progress. Rejects if a client failed. */
-  async stop(): Promise<void> {
-    this.#stopped = true;
-    await Promise.all(this.#working);
+  override async stop(): Promise<void> {
+    await super.stop();
     this.#endStall();
   }
 
-  async #runClient(name: string, random: Random): Promise<void> {
+  #startClient(name: string): void {
     const keys = new KeyClient(name, this.keys, this.revisions);
     const counters = new CounterClient(name, this.counters);
     this.counterClients.push(counters);
     let written = 0;
     const next = (): string => `${name}.${++written}`;
-    while (!this.#stopped) {
-      await withClient(randomNodeOptions(this.#options, random), async (client) => {
-        const until = performance.now() + random.between(CLIENT_LEAST_MS, CLIENT_MOST_MS);
-        while (!this.#stopped && performance.now() < until) {
-          const end = await this.#runRandomOperation({ keys, counters, client, random, next });
-          if (end.outcome === "applied") this.#endStall();
-          const pauseMs = end.outcome === "applied" ? THINKING_MS : AFTER_FAILURE_MS;
-          await sleep(random.below(2 * pauseMs));
-        }
-      });
-    }
+    this.repeat(THINKING_MS, async (client, random) => {
+      const end = await this.#runRandomOperation({ keys, counters, client, random, next });
+      if (end.outcome === "applied") this.#endStall();
+      else await sleep(random.below(2 * AFTER_FAILURE_MS));
+    });
   }
 
   async #runRandomOperation({ keys, counters, client, random, next }: Turn): Promise<OperationResult<unknown>> {

@@ -62,22 +62,6 @@ export const keyModel: Model<string | null, KeyInput, KeyOutput> = {
   describeState: (state) => state ?? "none",
 };
 
-/** An operation on a counter. Its result is the value afterwards. */
-export type CounterInput = { readonly kind: "increment" } | { readonly kind: "look" };
-
-/** A counter that begins at 0. */
-export const counterModel: Model<number, CounterInput, number> = {
-  name: "counter",
-  initial: 0,
-  step(state, input, output) {
-    const after = input.kind === "look" ? state : state + 1;
-    return output === undefined || output === after ? [after] : [];
-  },
-  stateKey: (state) => state,
-  isReadOnly: (input) => input.kind === "look",
-  describeOperation: (input, output) => `${input.kind} → ${output ?? "?"}`,
-};
-
 function formatOutput(output: Exclude<KeyOutput, { readonly kind: "found" }>): string {
   switch (output.kind) {
     case "put":

@@ -142,7 +142,7 @@ export class CounterClient {
     const sent = this.#sent.get(key) ?? { applied: [], unknown: [], next: 1 };
     this.#sent.set(key, sent);
     const sequence = sent.next++;
-    const returned = this.#histories.recordCall(this.#name, key, { kind: "increment" });
+    const returned = this.#histories.recordCall(this.#name, key, { kind: "add", amount: 1 });
     const end = await classifyResult(async () => {
       const input = { client: this.#name, sequence };
       const { output } = await client.machine("counter", key).execute("increment", input, { timeoutMs: OPERATION_MS });
@@ -154,7 +154,7 @@ export class CounterClient {
   }
 
   async get(client: Client, key: string, timeoutMs: number = OPERATION_MS): Promise<OperationResult<number>> {
-    const returned = this.#histories.recordCall(this.#name, key, { kind: "look" });
+    const returned = this.#histories.recordCall(this.#name, key, { kind: "read" });
     const end = await classifyResult(async () => {
       const { state } = await client.machine("counter", key).get({ timeoutMs });
       return (state as unknown as CounterState).value;

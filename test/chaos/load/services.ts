@@ -4,9 +4,8 @@ import { eventually } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { withClient } from "../../cluster/support/cluster-fixture.ts";
 import { sleepUnlessStopped } from "../faults/processes.ts";
-import type { Random } from "../random.ts";
 import { bankPrefix, checkBankTotal } from "./bank.ts";
-import { type ClientOptions, randomNodeOptions, countOutcome } from "./clients.ts";
+import { type ClientOptions, ClientLoops, countOutcome } from "./clients.ts";
 import { collect } from "../../support/collect.ts";
 
 /** The `--machines` file that the alarms need. */
@@ -14,19 +13,16 @@ export const reminderFile: string = fileURLToPath(new URL("../../cluster/leases/
 
 const ttlMs = 1_000;
 const timeoutMs = 3_000;
-const clientMs = 5_000;
+const watchMs = 5_000;
 
 /**
  * Clients of the services besides keys and transactions: locks, TTLs, alarms, watches, snapshots and backups. The last
  * three check the total of a running `Bank`.
  */
-export class ServiceLoad {
+export class ServiceLoad extends ClientLoops {
   /** Counts by operation, outcome and reason. */
   readonly outcomes: Map<string, number> = new Map();
   readonly problems: string[] = [];
-  readonly #options: ClientOptions;
-  readonly #stop = new AbortController();
-  readonly #working: Promise<unknown>;
   readonly #tokens = new Set<number>();
   #highestToken = 0;
   #expiring = 0;
@@ -35,29 +31,21 @@ export class ServiceLoad {
   #remindersSent = 0;
 
   constructor(options: ClientOptions) {
-    this.#options = options;
-    this.#working = Promise.all([
-      this.#repeat("lock", 100, (client) => this.#checkLockTokens(client)),
-      this.#repeat("lock", 100, (client) => this.#checkLockTokens(client)),
-      this.#repeat("ttl", 200, (client) => this.#putWithTtl(client)),
-      this.#repeat("alarm", 200, (client) => this.#setAlarm(client)),
-      this.#repeat("watch", 100, (client) => this.#checkWatch(client)),
-      this.#repeat("snapshot", 1_000, (client) => this.#checkSnapshot(client)),
-      this.#repeat("backup", 6_000, (client) => this.#checkBackup(client)),
-    ]);
-    // Avoid an unhandled rejection. `stop` reports the failure.
-    this.#working.catch(() => undefined);
-  }
-
-  /** Stops after the operations in progress. Rejects if a client failed. */
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    await this.#working;
+    super({ ...options, credentials: { ...options.credentials, timeoutMs } });
+    const repeat = (name: string, pauseMs: number, operation: (client: Client) => Promise<void>): void =>
+      this.repeat(pauseMs, (client) => countOutcome(this.outcomes, name, operation(client)));
+    repeat("lock", 100, (client) => this.#checkLockTokens(client));
+    repeat("lock", 100, (client) => this.#checkLockTokens(client));
+    repeat("ttl", 200, (client) => this.#putWithTtl(client));
+    repeat("alarm", 200, (client) => this.#setAlarm(client));
+    repeat("watch", 100, (client) => this.#checkWatch(client));
+    repeat("snapshot", 1_000, (client) => this.#checkSnapshot(client));
+    repeat("backup", 6_000, (client) => this.#checkBackup(client));
   }
 
   /** Waits until every TTL has expired and every alarm has fired. Rejects if that does not happen. */
   async audit(): Promise<void> {
-    await this.#withClient(this.#options.random, async (client) => {
+    await withClient({ ...this.options.credentials, endpoints: this.options.endpoints() }, async (client) => {
       await eventually("the expiry of all TTLs", async () => {
         const keys = await collect(client.listKeys({ prefix: "ttl/" }));
         if (keys.length > 0) throw new Error(`${keys.join()} remain`);
@@ -87,7 +75,7 @@ export class ServiceLoad {
   async #putWithTtl(client: Client): Promise<void> {
     const [key, sentAt] = [`ttl/${this.#expiring++}`, performance.now()];
     await client.put(key, "value", { ttlMs });
-    await sleepUnlessStopped(ttlMs / 2, this.#stop.signal);
+    await sleepUnlessStopped(ttlMs / 2, this.signal);
     if ((await client.get(key)) === undefined && performance.now() - sentAt < ttlMs) {
       this.problems.push(`${key} expired early`);
     }
@@ -103,7 +91,7 @@ export class ServiceLoad {
     const accounts = client.follow({ prefix: bankPrefix });
     const values = (): Uint8Array[] => [...accounts.values()].map(({ value }) => value);
     accounts.on("change", () => this.#checkBank("a watch", values()));
-    await sleepUnlessStopped(clientMs, this.#stop.signal);
+    await sleepUnlessStopped(watchMs, this.signal);
     accounts.close();
     await accounts.ready;
   }
@@ -115,7 +103,7 @@ export class ServiceLoad {
 
   async #checkBackup(client: Client): Promise<void> {
     const values: Uint8Array[] = [];
-    for await (const entries of (await client.backup({ signal: this.#stop.signal })).entries) {
+    for await (const entries of (await client.backup({ signal: this.signal })).entries) {
       for (const { key, value } of entries) if (key.startsWith(`kv/${bankPrefix}`)) values.push(value);
     }
     this.#checkBank("a backup", values);
@@ -126,23 +114,5 @@ export class ServiceLoad {
     const amounts = values.map((value) => Number(Buffer.from(value).toString()));
     const problem = amounts.length === 0 ? undefined : checkBankTotal(amounts, reader);
     if (problem !== undefined) this.problems.push(problem);
-  }
-
-  /** Repeats an operation until stopped, moving to another endpoint every few seconds. */
-  async #repeat(operation: string, pauseMs: number, act: (client: Client) => Promise<void>): Promise<void> {
-    const random = this.#options.random.fork();
-    const { signal } = this.#stop;
-    while (!signal.aborted) {
-      await this.#withClient(random, async (client) => {
-        for (const until = performance.now() + clientMs; !signal.aborted && performance.now() < until; ) {
-          await countOutcome(this.outcomes, operation, act(client));
-          await sleepUnlessStopped(random.below(2 * pauseMs), signal);
-        }
-      });
-    }
-  }
-
-  #withClient(random: Random, use: (client: Client) => Promise<void>): Promise<void> {
-    return withClient({ ...randomNodeOptions(this.#options, random), timeoutMs }, use);
   }
 }

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readlinkSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createTempDirectory, type NodeProcess, spawnNode, spawnProcess } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
@@ -93,16 +94,15 @@ async function injectFault(
   other: TestNode,
   running: NodeProcess,
 ): Promise<NodeProcess> {
-  const sleep = () => new Promise((resolve) => setTimeout(resolve, seconds * 1_000));
   if (fault === "stop") {
     running.pause();
-    await sleep();
+    await sleep(seconds * 1_000);
     running.resume();
     return running;
   }
   if (fault === "kill") {
     await running.kill();
-    await sleep();
+    await sleep(seconds * 1_000);
     const again = other.start([]);
     await again.ready;
     other.node.close();
@@ -110,7 +110,7 @@ async function injectFault(
     return again;
   }
   run(...(drops[fault] ?? []));
-  await sleep();
+  await sleep(seconds * 1_000);
   run("nft flush chain inet cut in", "nft flush chain inet cut out");
   return running;
 }
@@ -121,7 +121,7 @@ function startReaders(parties: readonly TestNode[]): () => Promise<unknown> {
   const readers = parties.map(async (party) => {
     for (let turn = 0; !isOver; turn++) {
       void party.node.call(services.KV.Get, { key: `k${turn % keys}` });
-      await new Promise((resolve) => setTimeout(resolve, readEveryMs));
+      await sleep(readEveryMs);
     }
   });
   return () => {
@@ -134,31 +134,26 @@ async function main(cases: readonly string[]): Promise<void> {
   const enter = await createSecondNamespace();
   const [one, two] = [createNode("n1", "10.0.0.1", "10.0.1.1", []), createNode("n2", "10.0.0.2", "10.0.1.2", enter)];
   const first = one.start(["--form"]);
-  let second: NodeProcess | undefined;
-  try {
-    await first.ready;
-    second = two.start(["--join", `http://10.0.0.1:${port}`]);
-    await second.ready;
-    for (const key of ["k", ...Array.from({ length: keys }, (_, index) => `k${index}`)]) {
-      await one.node.call(services.KV.Put, { key, value: Buffer.from("v") });
+  await first.ready;
+  let second = two.start(["--join", `http://10.0.0.1:${port}`]);
+  await second.ready;
+  for (const key of ["k", ...Array.from({ length: keys }, (_, index) => `k${index}`)]) {
+    await one.node.call(services.KV.Put, { key, value: Buffer.from("v") });
+  }
+  for (const given of cases) {
+    const [fault = "", seconds = "", tries = ""] = given.split(",");
+    const [stayed, cutOff]: [number[], number[]] = [[], []];
+    for (let turn = 0; turn < Number(tries); turn++) {
+      await Promise.all([measureTimeToResponse(one), measureTimeToResponse(two)]);
+      const stop = startReaders([one, two]);
+      second = await injectFault(fault, Number(seconds), two, second);
+      const [here, there] = await Promise.all([measureTimeToResponse(one), measureTimeToResponse(two)]);
+      stayed.push(here);
+      cutOff.push(there);
+      await stop();
     }
-    for (const given of cases) {
-      const [fault = "", seconds = "", tries = ""] = given.split(",");
-      const [stayed, cutOff]: [number[], number[]] = [[], []];
-      for (let turn = 0; turn < Number(tries); turn++) {
-        await Promise.all([measureTimeToResponse(one), measureTimeToResponse(two)]);
-        const stop = startReaders([one, two]);
-        second = await injectFault(fault, Number(seconds), two, second);
-        const [here, there] = await Promise.all([measureTimeToResponse(one), measureTimeToResponse(two)]);
-        stayed.push(here);
-        cutOff.push(there);
-        await stop();
-      }
-      const result: CutOff = { fault, seconds: Number(seconds), stayed, cutOff };
-      console.log(JSON.stringify(result));
-    }
-  } finally {
-    await Promise.all([first.kill(), second?.kill()]);
+    const result: CutOff = { fault, seconds: Number(seconds), stayed, cutOff };
+    console.log(JSON.stringify(result));
   }
 }
 

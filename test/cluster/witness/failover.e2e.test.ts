@@ -129,7 +129,7 @@ it(`two voters and a witness with ${keys} keys survive ${faults} kills and isola
   }
 
   console.log(`write pauses with ${keys} keys: ${pauses.map(({ fault, ms }) => `${fault} ${ms} ms`).join(", ")}`);
-  await workload.waitUntilApplied(["put", "get", "increment", "transfer"]);
+  await workload.waitUntilApplied(["put", "get", "add", "transfer"]);
   expect(await workload.check()).toEqual([]);
   expect(pauses.filter(({ ms }) => ms > pauseMsMax)).toEqual([]);
   let found = 0;

@@ -83,7 +83,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 10 * wit
     names = Object.keys(layout);
     await fixture.waitForRoles(layout);
 
-    const services = ["put", "increment", "transfer", "lock", "ttl", "alarm", "watch", "snapshot", "backup"];
+    const services = ["put", "add", "transfer", "lock", "ttl", "alarm", "watch", "snapshot", "backup"];
     await workload.waitUntilApplied(services);
     expect(await workload.check()).toEqual([]);
     expect(await collect(fixture.client(["w1"]).listKeys({ prefix: "key/" }))).toHaveLength(keys);

@@ -7,7 +7,7 @@ import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import { withTimeout, eventually, hangMs } from "@quorate/harness/wait";
 import { reminderFile } from "../../chaos/load/services.ts";
-import { type Random, readSeed, createSeededRandom } from "../../chaos/random.ts";
+import { type Random, createSeededRandom } from "../../chaos/random.ts";
 import { addAdministrator } from "../support/cluster-fixture.ts";
 
 /** The timeout of every wait. It grows with the number of keys, because a returning voter copies all of them. */
@@ -15,7 +15,7 @@ export const withinMs: number = hangMs + Number(process.env["WITNESS_KEYS"] ?? 0
 
 /** A cluster of real node processes with TLS and authentication. */
 export class SecureCluster {
-  readonly random: Random = createSeededRandom(readSeed(process.env["SEED"]));
+  readonly random: Random = createSeededRandom(Number(process.env["SEED"]));
   readonly cluster: Cluster;
   readonly network: Network;
   readonly #processes = new Map<string, NodeProcess>();

@@ -2,7 +2,7 @@ import type { Client } from "@quorate/client";
 import { createCluster } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { expect, it, afterAll, onTestFailed } from "vitest";
-import { readSeed, createSeededRandom } from "../../chaos/random.ts";
+import { createSeededRandom } from "../../chaos/random.ts";
 import { Operator } from "./operator.ts";
 import { type Fault, Site, canMount, faults } from "./site.ts";
 
@@ -24,7 +24,7 @@ interface State {
   readonly broken: Readonly<Record<string, Fault>>;
 }
 
-export const degraded: Layout = {
+const degraded: Layout = {
   title: "n2 suspended",
   members: ["n1", "n2", "w1"],
   suspended: "n2",
@@ -36,7 +36,7 @@ export const degraded: Layout = {
   ],
 };
 
-export const threeVoters: Layout = {
+const threeVoters: Layout = {
   title: "three voters",
   members: ["n1", "n2", "n3"],
   singles: ["n1", "s1"],
@@ -46,7 +46,7 @@ export const threeVoters: Layout = {
   ],
 };
 
-export const withWitness: Layout = {
+const withWitness: Layout = {
   title: "two voters and a witness",
   members: ["n1", "n2", "w1"],
   singles: ["n1", "w1"],
@@ -59,7 +59,7 @@ export const withWitness: Layout = {
 const layouts = [threeVoters, withWitness, degraded];
 const sampledPairs = 4;
 
-export function createScenario(layout: Layout, broken: State["broken"]): State {
+function createScenario(layout: Layout, broken: State["broken"]): State {
   const described = Object.entries(broken).map((entry) => entry.join(" "));
   return { title: `${layout.title}: ${described.join(", ")}`, layout, broken };
 }
@@ -75,25 +75,38 @@ const pairs = layouts.flatMap((layout) =>
     );
   }),
 );
-const sample = createSeededRandom(readSeed(process.env["SEED"])).shuffled(pairs).slice(0, sampledPairs);
+const sample = createSeededRandom(Number(process.env["SEED"])).shuffled(pairs).slice(0, sampledPairs);
 
 const mayMount = canMount();
-const states = [...singles, ...(process.env["ADVICE_PAIRS"] === "all" ? pairs : sample)];
+const chosen = [...singles, ...(process.env["ADVICE_PAIRS"] === "all" ? pairs : sample)];
+const states = layouts.flatMap((layout) => chosen.filter((state) => state.layout === layout));
 
 /** A scenario that passes leaves a healthy cluster, which the next one uses if it needs the same hosts. */
 let shared: Site | undefined;
 
-/** Defines a test for each scenario of a layout. */
-export function defineScenarios(layout: Layout): void {
-  afterAll(closeSite);
-  it.for(states.filter((state) => state.layout === layout).map((state) => [state.title, state] as const))(
-    "following doctor's advice repairs %s",
-    async ([, state], { skip }) => {
-      skip(!mayMount && Object.values(state.broken).includes("full"), "filling a disk needs the right to mount");
-      await breakAndRepair(state);
-    },
+afterAll(closeSite);
+
+it.for(states.map((state) => [state.title, state] as const))(
+  "following doctor's advice repairs %s",
+  async ([, state], { skip }) => {
+    skip(!mayMount && Object.values(state.broken).includes("full"), "filling a disk needs the right to mount");
+    await breakAndRepair(state);
+  },
+);
+
+it("the commands that a failed backup prints recover the data of the only remaining voter", async () => {
+  const site = await prepareSite(createScenario(degraded, {}));
+  await site.injectFaults({ n2: "dead", w1: "dead" });
+  const { code, stderr } = await site.cli(["backup", "save", site.file("never.backup"), "--timeout", "2s"]);
+  expect([code, stderr]).toEqual([7, expect.stringMatching(/`quorate export FILE`.*`quorate rescue DIR /)]);
+  expect((await site.cli(["export", "--prefix", `late/${site.round}/`])).stdout.trim().split("\n")).toHaveLength(
+    keysEach,
   );
-}
+  const operator = new Operator(site, "");
+  await operator.repair();
+  expect(operator.followed).toEqual([expect.stringContaining("quorate rescue")]);
+  await expectHealthy(site, ["early", "late"]);
+});
 
 async function openSite(names: ReadonlySet<string>): Promise<Site> {
   onTestFailed(async () => {
@@ -134,7 +147,7 @@ async function breakAndRepair(state: State): Promise<void> {
 }
 
 const backupName = "early.backup";
-export const keysEach = 20;
+const keysEach = 20;
 
 function votersOf({ members, suspended }: Layout): readonly string[] {
   return members.filter((name) => name.startsWith("n") && name !== suspended);
@@ -148,7 +161,7 @@ function keepsData(name: string, { broken }: State): boolean {
  * Opens a cluster and writes two groups of keys. The "early" keys are in every disk snapshot and in the backup. The
  * "late" keys are only on the current voters.
  */
-export async function prepareSite(state: State): Promise<Site> {
+async function prepareSite(state: State): Promise<Site> {
   const { layout, broken } = state;
   const site = await openSite(new Set([...layout.members, ...Object.keys(broken)]));
   await site.withClient(site.urls.slice(0, 1), async (client) => {
@@ -198,7 +211,7 @@ async function write(site: Site, client: Client, group: string): Promise<void> {
   await Promise.all(keysOf(site, group).map((key) => eventually(`a write of ${key}`, () => client.put(key, key))));
 }
 
-export async function expectHealthy(site: Site, groups: readonly string[]): Promise<void> {
+async function expectHealthy(site: Site, groups: readonly string[]): Promise<void> {
   await site.withClient(site.urls, async (client) => {
     const keys = groups.flatMap((group) => keysOf(site, group));
     const values = await Promise.all(

@@ -1,3 +1,0 @@
-import { defineScenarios, threeVoters } from "./scenarios.ts";
-
-defineScenarios(threeVoters);

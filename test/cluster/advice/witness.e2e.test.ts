@@ -1,3 +1,0 @@
-import { defineScenarios, withWitness } from "./scenarios.ts";
-
-defineScenarios(withWitness);
