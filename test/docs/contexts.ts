@@ -55,7 +55,7 @@ function saveMachine(name: string, initial: object, transition: string): string 
 export const contexts: Readonly<Record<string, PageContext>> = {
   "README.md": {
     blocks: {
-      "npm start": { notRun: "runs the demo and the whole quick suite, for minutes" },
+      "npm start": { notRun: "runs the demo and `npm test`, for minutes" },
       "quorate put greeting": { prints: /^hello$[^]*^holding the lock$[^]*hello/m },
       "--join": {
         before: `stop_all

@@ -1,6 +1,6 @@
 import type { WorkspacePackage } from "../workspace.ts";
 
-// The project is not published. Whoever owns its name on a registry or a Git host would supply the code that a
+// The project is not published. The owner of its name on a registry or a Git host would supply the code that a
 // documented command installs from there. The repository's address is defined in the root package.json.
 
 const installCommand =

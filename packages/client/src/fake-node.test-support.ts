@@ -1,7 +1,5 @@
 import { constants } from "node:http2";
 import type { ServerHttp2Stream } from "node:http2";
-import { createServer } from "node:net";
-import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { Metadata, Server, ServerCredentials, status } from "@grpc/grpc-js";
 import type {
@@ -11,6 +9,7 @@ import type {
   UntypedServiceImplementation,
   sendUnaryData,
 } from "@grpc/grpc-js";
+import { freePort } from "@quorate/harness/ports";
 import { hasWriteOptions } from "@quorate/protos/calls";
 import {
   WireWriter,
@@ -374,23 +373,5 @@ function toSessionFailure(error: Error): SessionFailure {
 
 /** Returns a URL at which no server listens. */
 export async function findUnusedUrl(): Promise<string> {
-  const { url, close } = await startSilentServer();
-  await close();
-  return url;
-}
-
-/** Starts a server that accepts connections and sends nothing, not even the HTTP/2 preface. */
-export async function startSilentServer(): Promise<{ readonly url: string; readonly close: () => Promise<void> }> {
-  const sockets = new Set<{ destroy(): void }>();
-  const server = createServer((socket) => {
-    socket.on("error", () => {});
-    sockets.add(socket);
-  });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  const close = async (): Promise<void> => {
-    for (const socket of sockets) socket.destroy();
-    await new Promise((resolve) => server.close(resolve));
-  };
-  return { url: `http://127.0.0.1:${port}`, close };
+  return `http://127.0.0.1:${await freePort()}`;
 }

@@ -1,9 +1,10 @@
+import { startProxy } from "@quorate/harness/network";
 import { hangMs } from "@quorate/harness/wait";
 import { onTestFinished } from "vitest";
 import { connect } from "./client.ts";
 import type { Client, ConnectOptions } from "./client.ts";
 import { QuorateError } from "./error.ts";
-import { FakeNode, startSilentServer } from "./fake-node.test-support.ts";
+import { FakeNode, findUnusedUrl } from "./fake-node.test-support.ts";
 
 interface Nodes {
   readonly 1: readonly [FakeNode];
@@ -37,7 +38,8 @@ export function connectTo(
  * Starts a server that accepts connections and never responds, and returns its URL. It is closed when the test ends.
  */
 export async function startUnresponsiveServer(): Promise<string> {
-  const { url, close } = await startSilentServer();
+  const { url, link, close } = await startProxy(await findUnusedUrl());
+  link.set({ kind: "half-open" });
   onTestFinished(close);
   return url;
 }

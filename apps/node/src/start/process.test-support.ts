@@ -9,14 +9,8 @@ export interface NodeProcess extends ManagedProcess {
 }
 
 /** Starts a node on free ports, with `environment` added to the test's own environment. */
-export function startNode(
-  flags: readonly string[],
-  environment: Readonly<Record<string, string>> = {},
-  log: "pipe" | number = "pipe",
-): NodeProcess {
-  const ports = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
-  return startWithFlags([...ports, ...flags], environment, log);
-}
+export const startNode: typeof startWithFlags = (flags, ...rest) =>
+  startWithFlags(["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0", ...flags], ...rest);
 
 /** Starts `quorate start` with exactly these flags. `log` can redirect its stderr to a file descriptor. */
 export function startWithFlags(

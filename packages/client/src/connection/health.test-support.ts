@@ -1,18 +1,9 @@
 import type { Server, ServerUnaryCall, sendUnaryData } from "@grpc/grpc-js";
-
-const identity = (bytes: Buffer): Buffer => bytes;
+import { overBytes } from "@quorate/protos/contract";
 
 /** Adds a `grpc.health.v1` service that responds with the bytes that `respond` returns. */
 export function addHealthService(server: Server, respond: (request: Buffer) => Buffer): void {
-  const check = {
-    path: "/grpc.health.v1.Health/Check",
-    requestStream: false,
-    responseStream: false,
-    requestSerialize: identity,
-    requestDeserialize: identity,
-    responseSerialize: identity,
-    responseDeserialize: identity,
-  };
+  const check = overBytes("/grpc.health.v1.Health/Check", { requestStream: false, responseStream: false });
   const handle = ({ request }: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffer>): void => {
     done(null, respond(request));
   };
