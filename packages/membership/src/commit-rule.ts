@@ -13,7 +13,7 @@ export interface HeartbeatResponses {
 /** Returns the members that a change adds, whose stores start out empty, and a suspended voter that it restores (R31). */
 export function joiningMembersOf({ old, new: members }: MemberSets): readonly Member[] {
   const present = new Set(storesIn(old.filter(({ role }) => role !== "suspended")));
-  return membersNotIn(members, present);
+  return membersNotIn(members, present).filter(({ role }) => role !== "suspended");
 }
 
 /**

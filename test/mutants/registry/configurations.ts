@@ -258,6 +258,19 @@ export const configurations: readonly Mutant[] = [
     ),
   },
   {
+    name: "repeated-upgrade-reported-early",
+    rule: "R11",
+    breaks: "a repeated upgrade reports a failover's configuration before a majority has adopted it",
+    rewrites: [
+      {
+        file: "packages/membership/src/coordinator/coordinator.ts",
+        from: "  if ((isUnchanged && request.dryRun) ||",
+        to: '  if ((onlyUpgrades && plan.kind !== "unchanged") || (isUnchanged && request.dryRun) ||',
+      },
+    ],
+    killer: bySimulator(56000259),
+  },
+  {
     name: "misaddressed-request-served",
     rule: "R12",
     breaks: "a store serves requests addressed to another store",

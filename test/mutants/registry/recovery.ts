@@ -133,7 +133,7 @@ export const recovery: readonly Mutant[] = [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
         from: "    if (onlyUpgrades) {",
-        to: "    if (isUnchanged) {",
+        to: '    if (plan.kind === "unchanged") {',
       },
     ],
     killer: byTest("packages/replica/src/membership/witness-upgrade.test.ts", "keeps a voter suspended"),

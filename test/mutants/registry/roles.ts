@@ -96,7 +96,11 @@ export const roles: readonly Mutant[] = [
     rule: "R31",
     breaks: "a change restores a suspended voter that does not respond",
     rewrites: [
-      { file: "packages/membership/src/commit-rule.ts", from: '.filter(({ role }) => role !== "suspended")', to: "" },
+      {
+        file: "packages/membership/src/commit-rule.ts",
+        from: 'old.filter(({ role }) => role !== "suspended")',
+        to: "old",
+      },
     ],
     killer: byTest(changesTest, "is rejected if it keeps a suspended voter"),
   },

@@ -20,7 +20,6 @@ import { advanceLeaving, leavingEffects, handleLeavingEvent } from "./leave-join
 import { newestLevel } from "../level.ts";
 import { discountCoordinatorPause } from "./failure-detector.ts";
 import { planChange, listsSameMembers } from "../plan.ts";
-import { suspendedIn } from "../roles.ts";
 import { advanceProbing, probingEffects, handleProbingEvent } from "./probing.ts";
 import { advanceUpgrading, beginUpgrade, handleUpgradeEvent, upgradingEffects } from "./upgrading.ts";
 import { createFinalStage } from "./outcome.ts";
@@ -94,10 +93,7 @@ function planFirstStage(options: BeginChange): ChangeStage {
   if (plan.kind === "refused") return createFinalStage(plan, progress);
   // An upgrade keeps every role. Any other request for the same members restores a suspended voter (R12).
   const onlyUpgrades = request.upgrade === true && listsSameMembers(membersOf(configuration), plan.entries);
-  if (onlyUpgrades && levelOf(configuration) >= newestLevel && suspendedIn(configuration) !== undefined) {
-    return createFinalStage({ kind: "done", link }, progress);
-  }
-  const isUnchanged = plan.kind === "unchanged";
+  const isUnchanged = plan.kind === "unchanged" || onlyUpgrades;
   if (request.upgrade === true && configuration.kind === "stable" && levelOf(configuration) < newestLevel) {
     if (onlyUpgrades) {
       const current: StableEntry = { configuration, ballot: link.ballot };
@@ -113,7 +109,7 @@ function planFirstStage(options: BeginChange): ChangeStage {
   return {
     kind: "probing",
     current,
-    entries: plan.entries,
+    entries: onlyUpgrades ? configuration.members.map((member) => ({ kind: "keep", member })) : plan.entries,
     cluster,
     version,
     probesOnly: isUnchanged || request.dryRun,

@@ -55,3 +55,15 @@ describe("R26: an upgrade from format level 4 with a witness", () => {
     expect([describeRoles(a), a.replica.status().level]).toEqual(["a w:witness", newestLevel]);
   });
 });
+
+it("R11: a repeated upgrade changes nothing while a voter is suspended, and needs the witness to confirm it", async () => {
+  const cluster = await startWitnessCluster(4);
+  const { a, b, w } = cluster;
+  b.crash();
+  await cluster.untilLayout(withoutB, a, w);
+  const { configuration } = a.replica.status();
+  await upgrade(a);
+  expect(a.replica.status().configuration).toEqual(configuration);
+  w.crash();
+  await expect(upgrade(a)).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
+});
