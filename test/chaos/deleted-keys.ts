@@ -1,7 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, connect, type NodeStatus } from "@quorate/client";
+import { type Client, connect, type NodeStatus, QuorateError } from "@quorate/client";
 import { type Cluster, startCluster } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
@@ -76,13 +76,25 @@ async function createAndDelete(
   let [done, reportedAt] = [0, performance.now()];
   await mapConcurrently(Array(keys).keys(), WIDTH, async (index) => {
     const client = clients.at(index % clients.length)!;
-    await eventually(() => client.put(keyAt(index), `value of ${index}`));
-    await eventually(() => client.delete(keyAt(index)));
+    await retryUntilAcknowledged(() => client.put(keyAt(index), `value of ${index}`));
+    await retryUntilAcknowledged(() => client.delete(keyAt(index)));
     done++;
     if (performance.now() - reportedAt < REPORT_EVERY_MS) return;
     reportedAt = performance.now();
     onProgress(done);
   });
+}
+
+/** Retries an idempotent operation after any outcome. An error without an outcome is a bug, and is not retried. */
+async function retryUntilAcknowledged<Result>(operation: () => Promise<Result>): Promise<Result> {
+  const [attempt] = await eventually(async () => {
+    const pending = operation();
+    await pending.catch((error: unknown) => {
+      if (error instanceof QuorateError) throw error;
+    });
+    return [pending] as const;
+  });
+  return await attempt;
 }
 
 async function waitForGarbageCollection(
@@ -113,7 +125,7 @@ async function checkKeysCanBeRecreated(client: Client, keys: number): Promise<re
   const step = Math.max(1, Math.floor(keys / SAMPLE));
   await mapConcurrently(Array(Math.floor(keys / step)).keys(), 16, async (index) => {
     const key = keyAt(index * step);
-    if ((await eventually(() => client.get(key))) !== undefined) problems.push(`${key} is back`);
+    if ((await retryUntilAcknowledged(() => client.get(key))) !== undefined) problems.push(`${key} is back`);
     const { revision } = await client.compareAndSet(key, { absent: true }, "again");
     const found = await client.get(key);
     if (found?.revision !== revision) problems.push(`${key} was created again and is gone`);
@@ -122,7 +134,9 @@ async function checkKeysCanBeRecreated(client: Client, keys: number): Promise<re
 }
 
 async function fetchStatuses(cluster: Cluster, client: Client): Promise<readonly NodeStatus[]> {
-  return await Promise.all(cluster.runningNodes().map(({ info }) => eventually(() => client.status(info.grpcUrl))));
+  return await Promise.all(
+    cluster.runningNodes().map(({ info }) => retryUntilAcknowledged(() => client.status(info.grpcUrl))),
+  );
 }
 
 async function formatDiskUsage(cluster: Cluster): Promise<string> {

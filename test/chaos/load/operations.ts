@@ -146,7 +146,7 @@ export class CounterClient {
     const end = await classifyResult(async () => {
       const input = { client: this.#name, sequence };
       const { output } = await client.machine("counter", key).execute("increment", input, { timeoutMs: OPERATION_MS });
-      return (output as { readonly value: number }).value;
+      return Number((output as { readonly value: unknown }).value);
     });
     returned(end);
     if (end.outcome !== "not-applied") sent[end.outcome].push(sequence);
