@@ -50,7 +50,7 @@ export function planChange(current: Configuration, request: ChangeRequest): Plan
 }
 
 /** Returns whether a plan leaves all members as they are. It never does while a voter is suspended (R12). */
-export function keepsAllMembers(members: readonly Member[], entries: readonly PlanEntry[]): boolean {
+function keepsAllMembers(members: readonly Member[], entries: readonly PlanEntry[]): boolean {
   return listsSameMembers(members, entries) && !members.some(({ role }) => role === "suspended");
 }
 

@@ -271,6 +271,13 @@ export const configurations: readonly Mutant[] = [
     killer: bySimulator(56000259),
   },
   {
+    name: "superseded-members-confirmed",
+    rule: "R11",
+    breaks: "a node that missed a change reports success for the members that the change replaced",
+    rewrites: [{ file: "packages/membership/src/coordinator/probing.ts", from: "isUnchanged(stage) || ", to: "" }],
+    killer: byTest("packages/replica/src/membership/superseded-members.test.ts", "a node that missed a change"),
+  },
+  {
     name: "misaddressed-request-served",
     rule: "R12",
     breaks: "a store serves requests addressed to another store",

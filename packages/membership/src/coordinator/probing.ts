@@ -4,7 +4,7 @@ import { type ChangeStage, type ChangeState, type Probing, progressOf } from "./
 import { type HeartbeatResponses, type MemberSets, findMissingMembers, joiningMembersOf } from "../commit-rule.ts";
 import { type Member, enterJoint, validateMembers, storesIn, membersNotIn } from "../configuration.ts";
 import { noFaultToleranceMessage } from "./failure-detector.ts";
-import { validateProbeResponse, keepsAllMembers } from "../plan.ts";
+import { validateProbeResponse, listsSameMembers } from "../plan.ts";
 import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
 import { concurrentChangeRejection, finishChange, formatNodes, rejectChange, finishUnchanged } from "./outcome.ts";
 
@@ -15,9 +15,10 @@ export function handleProbingEvent(state: ChangeState, stage: Probing, event: Ch
       return finishUnchanged(state, stage.current);
     case "decided": {
       // A failover to a single voter invalidates the plan, so reject the change. The host then plans the request again.
+      // So does any successor if the members are unchanged, because no later compare-and-set would detect it (R11).
       const { configuration } = event.link;
       const isLater = configuration.epoch > stage.current.configuration.epoch;
-      return isLater && suspendedIn(configuration) !== undefined
+      return isLater && (isUnchanged(stage) || suspendedIn(configuration) !== undefined)
         ? rejectChange(state, concurrentChangeRejection(configuration))
         : stage;
     }
@@ -157,8 +158,9 @@ function hasBothQuorums(members: readonly Member[], stores: readonly StoreId[]):
 }
 
 /** Whether the members are already as requested. */
-function isUnchanged({ entries, current }: Probing): boolean {
-  return keepsAllMembers(current.configuration.members, entries);
+function isUnchanged(stage: Probing): boolean {
+  const old = stage.current.configuration.members;
+  return listsSameMembers(old, stage.entries) && joiningMembersOf({ old, new: targetMembers(stage) }).length === 0;
 }
 
 /** Explains that success cannot be reported before a majority has adopted the requested members (R11). */
