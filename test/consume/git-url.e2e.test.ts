@@ -1,29 +1,16 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
-import { root } from "../../tools/workspace.ts";
-import { readPages } from "../docs/blocks.ts";
 import { installMs, removeInstallations } from "../support/installations.ts";
+import { buildCache, documentedCommands, systemPath } from "./guide.ts";
 
 // Installs the last commit of this clone from its git URL, with the machine's own Node instead of the pinned one.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-git-url-"));
-const systemPath = (process.env["PATH"] ?? "").split(delimiter).filter((path) => !path.startsWith(root));
-/** Only the global installation builds from scratch. The others would repeat the same build. */
-const buildCache = { TURBO_CACHE_DIR: join(root, ".turbo/cache") };
 
 afterAll(() => removeInstallations(folder));
-
-/** The block of the installation guide that contains `excerpt`, with this clone as the Git URL. */
-function documentedCommands(excerpt: string): string {
-  const blocks = readPages().get("docs/getting-started/installation.md");
-  const block = blocks?.find(({ code }) => code.includes(excerpt));
-  if (block === undefined) throw new Error(`the installation guide has no block with ${excerpt}`);
-  return block.code.replace("file://$PWD", pathToFileURL(root).href);
-}
 
 const counter = `
 import { defineMachine } from "@quorate/machine";
@@ -72,13 +59,3 @@ it.each([
     expect(used.stdout).toContain("count 2");
   },
 );
-
-it("the documented commands build the tarballs in a fresh clone", async () => {
-  const script = `git clone "${pathToFileURL(root).href}" quorate\ncd quorate\n${documentedCommands("npm run pack")}`;
-  const env = { PATH: systemPath.join(delimiter), ...buildCache };
-  const { code, output } = await run("bash", ["-ec", script], { cwd: folder, env, deadlineMs: installMs });
-  expect(code, output).toBe(0);
-  expect(readdirSync(join(folder, "quorate/packed"))).toEqual(
-    expect.arrayContaining(["quorate-client.tgz", "quorate-node.tgz"]),
-  );
-});

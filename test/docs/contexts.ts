@@ -31,7 +31,7 @@ export interface PageContext {
 }
 
 const rehearsed = { notRun: "needs Docker or Kubernetes; `npm run rehearse` reads this block and runs it" };
-const installed = { notRun: "builds for minutes; test/consume/git-url.e2e.test.ts reads this block and runs it" };
+const installed = { notRun: "builds for minutes; a test in test/consume reads this block and runs it" };
 /** The benchmarks take up to hours. With `--list`, they validate their arguments and print the selected workloads. */
 const listsWorkloads = { before: "use_scripts --list", prints: /^put\/256\/128B/m };
 

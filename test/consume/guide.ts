@@ -1,0 +1,17 @@
+import { delimiter, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { root } from "../../tools/workspace.ts";
+import { readPages } from "../docs/blocks.ts";
+
+/** Selects the machine's own Node.js instead of the pinned one. */
+export const systemPath = (process.env["PATH"] ?? "").split(delimiter).filter((path) => !path.startsWith(root));
+/** Only the global installation builds from scratch. The others would repeat the same build. */
+export const buildCache = { TURBO_CACHE_DIR: join(root, ".turbo/cache") };
+
+/** The block of the installation guide that contains `excerpt`, with this clone as the Git URL. */
+export function documentedCommands(excerpt: string): string {
+  const blocks = readPages().get("docs/getting-started/installation.md");
+  const block = blocks?.find(({ code }) => code.includes(excerpt));
+  if (block === undefined) throw new Error(`the installation guide has no block with ${excerpt}`);
+  return block.code.replace("file://$PWD", pathToFileURL(root).href);
+}
