@@ -6,3 +6,7 @@ it("the replica simulator finds no violation in its first 200 seeds, or in a see
   const checks = [...seedRange("simulator", 1, 200), ...pinnedChecks("simulator"), ...pinnedChecks("lock-simulation")];
   expect(await runChecks(checks)).toEqual([]);
 });
+
+it("the replica simulator decides a history in which an outage left 25 outcomes unknown", async () => {
+  expect(await runChecks([{ by: "simulator", seed: 56009311 }])).toEqual([]);
+});

@@ -36,8 +36,12 @@ export function checkAgainstModel<State, In, Out>(
   switch (verdict.kind) {
     case "linearizable":
       return undefined;
-    case "undecided":
+    case "undecided": {
+      // A long outage leaves too many unknown outcomes to search. An order in which none took effect is a proof too.
+      const applied = history.filter(({ outcome }) => outcome === "applied");
+      if (checkHistory(model, applied, { statesMax }).kind === "linearizable") return undefined;
       return { detail: verdict.reason, timeline: undefined };
+    }
     case "violation":
       return { detail: describeViolation(model, verdict), timeline: () => renderTimeline(model, verdict) };
   }
