@@ -12,6 +12,7 @@ describe("chaos command line", () => {
     expect(readOptions(["--witness"]).what).toEqual({ kind: "chaos", minutes: 5, witness: true });
     expect(readOptions(["--disk-images"]).what).toEqual({ kind: "disk-images" });
     expect(readOptions(["--deleted-keys", "1000"]).what).toEqual({ kind: "deleted-keys", keys: 1000 });
+    expect(readOptions(["--deleted-keys", "1e6", "--seed="]).what).toEqual({ kind: "deleted-keys", keys: 1e6 });
     expect(readOptions(["--orders", "10", "--secure"]).what).toEqual({ kind: "orders", orders: 10, isSecure: true });
   });
 

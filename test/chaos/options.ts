@@ -21,13 +21,17 @@ export const usage: string = `usage: npm run chaos -- [--minutes N] [--witness |
        npm run chaos -- --deleted-keys N
        npm run chaos -- --orders N [--secure] [--seed N] [--quiet]`;
 
+/** Also accepts notations such as 1e6. */
+const parseInteger: typeof parseIntegerFlag = (flag, text, ...range) =>
+  parseIntegerFlag(flag, Number.isInteger(Number(text)) ? String(Number(text)) : text, ...range);
+
 /** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
 export function readOptions(argv: readonly string[]): Options {
   const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
   const kinds = { witness: flag, autopilot: flag, "disk-images": flag, "deleted-keys": text, orders: text };
   const flags = parseFlags(argv, { ...kinds, minutes: text, seed: text, secure: flag, quiet: flag });
-  const { minutes, seed: seedText, secure = false, quiet = false, ...chosen } = flags;
-  const seed = seedText === undefined ? chooseSeed("random") : parseIntegerFlag("--seed", seedText, 0, 2 ** 32 - 1);
+  const { minutes, seed: seedText = "", secure = false, quiet = false, ...chosen } = flags;
+  const seed = seedText === "" ? chooseSeed("random") : parseInteger("--seed", seedText, 0, 2 ** 32 - 1);
   const [first, second] = Object.keys(chosen);
   if (second !== undefined) throw new UsageError(`--${first} cannot be combined with --${second}`);
   const { orders, "deleted-keys": keys, "disk-images": hasImages, ...roles } = chosen;
@@ -37,9 +41,8 @@ export function readOptions(argv: readonly string[]): Options {
     throw new UsageError(`--minutes must be a positive number, got ${JSON.stringify(minutes)}`);
   }
   if (hasImages) what = { kind: "disk-images" };
-  if (keys !== undefined) what = { kind: "deleted-keys", keys: parseIntegerFlag("--deleted-keys", keys, 1) };
-  if (orders !== undefined)
-    what = { kind: "orders", orders: parseIntegerFlag("--orders", orders, 1), isSecure: secure };
+  if (keys !== undefined) what = { kind: "deleted-keys", keys: parseInteger("--deleted-keys", keys, 1) };
+  if (orders !== undefined) what = { kind: "orders", orders: parseInteger("--orders", orders, 1), isSecure: secure };
   if (minutes !== undefined && what.kind !== "chaos") throw new UsageError(`--${first} does not take --minutes`);
   return { what, seed, quiet };
 }
