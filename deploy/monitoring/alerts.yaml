@@ -42,6 +42,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has only a bare majority of members that are reachable and can write: one more failure makes the cluster unavailable."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenofaulttoleranceleft
+      - alert: QuorateMemberDegraded
+        expr: max without (instance, pod) (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|partitioned"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A node is running, but cannot do its work: {{ $labels.kind }}."
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratememberdegraded
+      - alert: QuorateMachineCodeDiffers
+        expr: max without (instance, pod) (quorate_health_problems{kind="code-differs"}) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: The members run different state machine code, so the result of a call depends on the node that runs it.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratemachinecodediffers
       - alert: QuorateVoterSuspended
         expr: max without (instance, pod) (quorate_cluster_suspended_voters) > 0
         for: 5m

@@ -290,6 +290,12 @@ const cases: readonly Case[] = [
     [...clusterSeries({}), ...standbySeries({ quorate_node_ready: down })],
     ["QuorateNoQuorum"],
   ],
+  ["a hung disk", clusterSeries({ 'quorate_health_problems{kind="disk-stalled"}': up }), ["QuorateMemberDegraded"]],
+  [
+    "different machine code",
+    clusterSeries({ 'quorate_health_problems{kind="code-differs"}': up }),
+    ["QuorateMachineCodeDiffers"],
+  ],
   ["an idle autopilot", autopilotSeries("idle", "healthy"), []],
   ["a blocked autopilot", autopilotSeries("blocked", "no-standby"), ["QuorateAutopilotBlocked"]],
   ["autopilot paused for half an hour", autopilotSeries("paused", "paused"), []],

@@ -78,6 +78,20 @@ export const alerts: readonly Alert[] = [
       "{{ $labels.instance }} has only a bare majority of members that are reachable and can write: one more failure makes the cluster unavailable.",
   },
   {
+    name: "QuorateMemberDegraded",
+    severity: "warning",
+    expr: `${perCluster} (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|partitioned"}) > 0`,
+    for: "2m",
+    summary: "A node is running, but cannot do its work: {{ $labels.kind }}.",
+  },
+  {
+    name: "QuorateMachineCodeDiffers",
+    severity: "critical",
+    expr: `${perCluster} (quorate_health_problems{kind="code-differs"}) > 0`,
+    for: "10m",
+    summary: "The members run different state machine code, so the result of a call depends on the node that runs it.",
+  },
+  {
     name: "QuorateVoterSuspended",
     severity: "critical",
     expr: `${perCluster} (quorate_cluster_suspended_voters) > 0`,

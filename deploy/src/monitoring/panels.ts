@@ -77,6 +77,7 @@ const dedicatedRows: readonly Row[] = [
     "Roles and autopilot",
     [
       gaugePanel("quorate_cluster_failures_tolerated", "Failures tolerated"),
+      gaugePanel("quorate_health_problems", "Health problems", "{{kind}}"),
       gaugePanel("quorate_node_info", "Roles and zones", "{{role}} {{zone}}"),
       gaugePanel("quorate_node_ready", "Ready"),
       gaugePanel("quorate_cluster_voters", "Voters"),

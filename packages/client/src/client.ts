@@ -42,7 +42,7 @@ import {
   type TypedMachine,
   type UntypedMachine,
 } from "./machines.ts";
-import { type NodeStatus, callNode, fetchStatus } from "./nodes.ts";
+import { type NodeStatus, type StatusOptions, callNode, fetchStatus } from "./nodes.ts";
 import type { OnceOptions } from "./operations/idempotency.ts";
 import { type PendingWork, fetchPendingWork } from "./pending.ts";
 import type { Transaction } from "./transactions/run.ts";
@@ -229,7 +229,7 @@ export interface Client {
   /** Aborts the membership change in progress. The old member set stays in effect. */
   abortReconfiguration(options?: CallOptions): Promise<Omit<Members, "joint" | "joining">>;
   /** Returns the status of the node at `endpoint`, without retries or failover. */
-  status(endpoint: string, options?: CallOptions): Promise<NodeStatus>;
+  status(endpoint: string, options?: StatusOptions): Promise<NodeStatus>;
   /** Runs a `grpc.health.v1` check on the node at `endpoint`, without retries or failover. */
   health(endpoint: string, options?: CallOptions): Promise<Health>;
   /** Returns one node's local copy of a key or state machine instance, without retries or failover. */

@@ -45,7 +45,14 @@ export type { Deployment, MachineVersion, NodeMachines, ReloadOptions } from "./
 export type { ObservedState, WaitForOptions, Waitable } from "./watching/wait-for.ts";
 export type { Failure, Failures, ListFailuresOptions } from "./failures.ts";
 export type { PendingEffect, PendingMessage, PendingWork } from "./pending.ts";
-export type { CollectionStatus, MemberStanding, NodeStatus } from "./nodes.ts";
+export type {
+  CollectionStatus,
+  HealthProblem,
+  HealthReport,
+  MemberStanding,
+  NodeStatus,
+  StatusOptions,
+} from "./nodes.ts";
 export type { CallOptions } from "./operations/runner.ts";
 export type { Grouped, KeyEvent, StateEvent } from "./watching/events.ts";
 export type { Follow, Followed, FollowedState } from "./watching/followed.ts";

@@ -1,4 +1,4 @@
-import { type ResponseHeaderReceived, services } from "@quorate/protos/calls";
+import { type HealthReportReceived, type ResponseHeaderReceived, services } from "@quorate/protos/calls";
 import { type MemberRole, roleAndZoneOf } from "./cluster.ts";
 import { Endpoint } from "./connection/endpoint.ts";
 import type { Method } from "./connection/method.ts";
@@ -6,7 +6,7 @@ import { type QuorateError, createError } from "./error.ts";
 import { classifyFailure } from "./classify-failure.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
-import { requireOptions } from "./input/validate.ts";
+import { requireOptions, requireOptionsWith } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
 /** The status of tombstone garbage collection on one node. */
@@ -32,6 +32,35 @@ export interface MemberStanding {
    * started.
    */
   readonly comparedMs: number | undefined;
+}
+
+/** A problem of a node or of its cluster. */
+export interface HealthProblem {
+  /**
+   * `disk-stalled`, `disk-slow`, `disk-full`, `sandbox-failed`, `suspended`, `catching-up`, `partitioned`,
+   * `unreachable` or `code-differs`. Later releases may add kinds.
+   */
+  readonly kind: string;
+  /** The name of the node that has the problem. Empty if it belongs to no single node. */
+  readonly member: string;
+  readonly message: string;
+  /** The recommended action. */
+  readonly advice: string;
+  /** Whether the reporting node is unhealthy because of this problem. Otherwise it is a warning. */
+  readonly unhealthy: boolean;
+}
+
+/** The result of a health check. A node is healthy if it is ready, and no problem has `unhealthy` set. */
+export interface HealthReport {
+  /** Why the node cannot serve requests. Absent if it is ready. */
+  readonly notReady?: { readonly reason: string; readonly message: string };
+  readonly problems: readonly HealthProblem[];
+}
+
+/** The options of `status`. */
+export interface StatusOptions extends CallOptions {
+  /** Runs the check of `/healthz` first, which takes up to two seconds. */
+  readonly checkHealth?: boolean | undefined;
 }
 
 /** The status of one node. */
@@ -76,17 +105,22 @@ export interface NodeStatus {
   /** The node's failure domain, if it has one. */
   readonly zone?: string;
   /**
-   * How many more members can fail, in the worst case, before the cluster stops serving. It is based on the members
-   * that the node can reach. Absent if the node does not know.
+   * How many more members can fail, in the worst case, before the cluster stops serving. A member counts only while
+   * it is reachable and can complete a durable write. Absent if the node does not know.
    */
   readonly failuresTolerated?: number;
   /** Present while a voter is suspended. The cluster serves, but has only one current copy of the data. */
   readonly degraded?: true;
+  /** The result of the option `checkHealth`. Absent in releases before 0.5.0. */
+  readonly health?: HealthReport;
 }
 
 /** Requests the status of one node. */
-export async function fetchStatus(runner: Runner, endpoint: string, options?: CallOptions): Promise<NodeStatus> {
-  const { header, ...rest } = await callNode(runner, "status", endpoint, services.Maintenance.Status, {}, options);
+export async function fetchStatus(runner: Runner, endpoint: string, options: StatusOptions = {}): Promise<NodeStatus> {
+  requireOptionsWith([], options, "checkHealth");
+  const { checkHealth, timeoutMs, signal } = options;
+  const [method, request] = [services.Maintenance.Status, checkHealth === true ? { checkHealth } : {}];
+  const { header, ...rest } = await callNode(runner, "status", endpoint, method, request, { timeoutMs, signal });
   return {
     ...decodeResponder(header),
     version: rest.version,
@@ -116,7 +150,16 @@ export async function fetchStatus(runner: Runner, endpoint: string, options?: Ca
     ...roleAndZoneOf(rest),
     ...(rest.failuresTolerated === undefined ? {} : { failuresTolerated: rest.failuresTolerated }),
     ...(rest.degraded ? { degraded: true } : {}),
+    ...(rest.health ? { health: decodeHealth(rest.health) } : {}),
   };
+}
+
+function decodeHealth({
+  notReadyReason: reason,
+  notReadyMessage: message,
+  problems,
+}: HealthReportReceived): HealthReport {
+  return reason === "" ? { problems } : { notReady: { reason, message }, problems };
 }
 
 /** Makes a unary call to one specific node. It needs no quorum and does not fail over. */

@@ -273,6 +273,10 @@ class OpenReplica implements Replica {
     return await probeAddress(this.#core, address, deadline);
   }
 
+  probeDisk(ageMsMax: number): Promise<readonly [previousMs: number, lastMs: number]> {
+    return this.#core.host.probeDisk(ageMsMax);
+  }
+
   watch(query: WatchQuery): Watch {
     this.#checkServing();
     return this.#core.learner.watch(query);

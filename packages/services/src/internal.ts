@@ -27,7 +27,7 @@ export {
 } from "./index.ts";
 export * as autopilotOperations from "./api/operations/autopilot.ts";
 export { peerProtocol } from "./base/peer-protocols.ts";
-export { isSurvey } from "./cluster/autopilot/survey.ts";
+export { isSurvey } from "./cluster/health/survey.ts";
 export type { AutopilotStatus } from "./cluster/autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
 export { deploymentStatus } from "./api/operations/deployment.ts";
@@ -62,8 +62,10 @@ export { InFlight } from "./base/in-flight.ts";
 export type { TraceHeaders, Tracing, WorkSpan } from "./base/tracing.ts";
 export { membershipOf } from "./cluster/header.ts";
 export type { HostDiagnostics, HostReport } from "./cluster/host.ts";
-export { checkReady, checkFullyHealthy, readyMsMax } from "./cluster/status.ts";
-export { failuresToleratedBy } from "./cluster/tolerance.ts";
+export { checkFullyHealthy, currentHealth } from "./cluster/health/checks.ts";
+export { type Health, problemKinds } from "./cluster/health/model.ts";
+export { monitorHealth } from "./cluster/health/monitor.ts";
+export { checkReady, readyMsMax } from "./cluster/health/readiness.ts";
 export type { Precondition } from "./idempotency/idempotency.ts";
 export { registerOfKey, quoteForMessage } from "./kv/kv.ts";
 export { LeaseAges } from "./leases/ages.ts";
@@ -120,7 +122,7 @@ export {
 export {
   /** @deprecated Use `checkFullyHealthy`. */
   checkFullyHealthy as checkWhole,
-} from "./cluster/status.ts";
+} from "./cluster/health/checks.ts";
 export {
   /** @deprecated Use `quoteForMessage`. */
   quoteForMessage as shown,
@@ -149,3 +151,4 @@ export {
   /** @deprecated Use `queryRetirement`. */
   queryRetirement as askAboutRetirement,
 } from "./cluster/standby/retirement.ts";
+export { failuresToleratedBy } from "./cluster/health/deprecated.ts";

@@ -155,6 +155,15 @@ class LevelStore implements AcceptorStore {
     return sequence;
   }
 
+  async probe(): Promise<void> {
+    const opened = this.#requireOpen();
+    await this.#enqueueChange(async () => {
+      // `room` reports a full disk. A write to it could leave LevelDB unusable.
+      opened.reserve.checkSpace();
+      if (opened.reserve.spaceState === "ample") await this.#writeWithRecovery(opened, [[belowAllKeys, undefined]]);
+    });
+  }
+
   /**
    * Forces a compaction. By default LevelDB starts one at four tables and accepts up to eight more meanwhile. Promises
    * rewrite large values repeatedly, so that compaction could run out of space.

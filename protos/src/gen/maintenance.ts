@@ -30,6 +30,8 @@ import type { GetRequest as _quorate_v1_GetRequest, GetRequest__Output as _quora
 import type { GetResponse as _quorate_v1_GetResponse, GetResponse__Output as _quorate_v1_GetResponse__Output } from './quorate/v1/GetResponse.ts';
 import type { GetStateRequest as _quorate_v1_GetStateRequest, GetStateRequest__Output as _quorate_v1_GetStateRequest__Output } from './quorate/v1/GetStateRequest.ts';
 import type { GetStateResponse as _quorate_v1_GetStateResponse, GetStateResponse__Output as _quorate_v1_GetStateResponse__Output } from './quorate/v1/GetStateResponse.ts';
+import type { HealthProblem as _quorate_v1_HealthProblem, HealthProblem__Output as _quorate_v1_HealthProblem__Output } from './quorate/v1/HealthProblem.ts';
+import type { HealthReport as _quorate_v1_HealthReport, HealthReport__Output as _quorate_v1_HealthReport__Output } from './quorate/v1/HealthReport.ts';
 import type { HostFacts as _quorate_v1_HostFacts, HostFacts__Output as _quorate_v1_HostFacts__Output } from './quorate/v1/HostFacts.ts';
 import type { InspectRequest as _quorate_v1_InspectRequest, InspectRequest__Output as _quorate_v1_InspectRequest__Output } from './quorate/v1/InspectRequest.ts';
 import type { InspectResponse as _quorate_v1_InspectResponse, InspectResponse__Output as _quorate_v1_InspectResponse__Output } from './quorate/v1/InspectResponse.ts';
@@ -115,6 +117,8 @@ export interface ProtoGrpcType {
       GetResponse: MessageTypeDefinition<_quorate_v1_GetResponse, _quorate_v1_GetResponse__Output>
       GetStateRequest: MessageTypeDefinition<_quorate_v1_GetStateRequest, _quorate_v1_GetStateRequest__Output>
       GetStateResponse: MessageTypeDefinition<_quorate_v1_GetStateResponse, _quorate_v1_GetStateResponse__Output>
+      HealthProblem: MessageTypeDefinition<_quorate_v1_HealthProblem, _quorate_v1_HealthProblem__Output>
+      HealthReport: MessageTypeDefinition<_quorate_v1_HealthReport, _quorate_v1_HealthReport__Output>
       HostFacts: MessageTypeDefinition<_quorate_v1_HostFacts, _quorate_v1_HostFacts__Output>
       InspectRequest: MessageTypeDefinition<_quorate_v1_InspectRequest, _quorate_v1_InspectRequest__Output>
       InspectResponse: MessageTypeDefinition<_quorate_v1_InspectResponse, _quorate_v1_InspectResponse__Output>

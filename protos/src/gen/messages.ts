@@ -86,6 +86,8 @@ export type { GetRequest, GetRequest__Output as GetRequestReceived } from "./quo
 export type { GetResponse, GetResponse__Output as GetResponseReceived } from "./quorate/v1/GetResponse.ts";
 export type { GetStateRequest, GetStateRequest__Output as GetStateRequestReceived } from "./quorate/v1/GetStateRequest.ts";
 export type { GetStateResponse, GetStateResponse__Output as GetStateResponseReceived } from "./quorate/v1/GetStateResponse.ts";
+export type { HealthProblem, HealthProblem__Output as HealthProblemReceived } from "./quorate/v1/HealthProblem.ts";
+export type { HealthReport, HealthReport__Output as HealthReportReceived } from "./quorate/v1/HealthReport.ts";
 export type { HeartbeatRequest, HeartbeatRequest__Output as HeartbeatRequestReceived } from "./quorate/v1/HeartbeatRequest.ts";
 export type { HeartbeatResponse, HeartbeatResponse__Output as HeartbeatResponseReceived } from "./quorate/v1/HeartbeatResponse.ts";
 export type { Hello, Hello__Output as HelloReceived } from "./quorate/v1/Hello.ts";

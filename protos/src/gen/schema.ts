@@ -1096,7 +1096,9 @@ export const schema: Namespace = {
               }
             },
             "StatusRequest": {
-              "fields": {}
+              "fields": {
+                "checkHealth": { "type": "bool", "id": 1 }
+              }
             },
             "StatusResponse": {
               "oneofs": {
@@ -1125,7 +1127,24 @@ export const schema: Namespace = {
                   "id": 18,
                   "options": { "proto3_optional": true }
                 },
-                "degraded": { "type": "bool", "id": 19 }
+                "degraded": { "type": "bool", "id": 19 },
+                "health": { "type": "HealthReport", "id": 20 }
+              }
+            },
+            "HealthReport": {
+              "fields": {
+                "notReadyReason": { "type": "string", "id": 1 },
+                "notReadyMessage": { "type": "string", "id": 2 },
+                "problems": { "rule": "repeated", "type": "HealthProblem", "id": 3 }
+              }
+            },
+            "HealthProblem": {
+              "fields": {
+                "kind": { "type": "string", "id": 1 },
+                "member": { "type": "string", "id": 2 },
+                "message": { "type": "string", "id": 3 },
+                "advice": { "type": "string", "id": 4 },
+                "unhealthy": { "type": "bool", "id": 5 }
               }
             },
             "MemberStanding": {

@@ -2,6 +2,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const host = "packages/replica/src/acceptor/acceptor-host.ts";
 const wrongDisk = "packages/replica/src/wrong-disk.test.ts";
+const health = "packages/services/src/cluster/health/health.test.ts";
 const fullDisks = "packages/services/src/cluster/full-disks.test.ts";
 const expiry = "packages/services/src/cluster/directory/expiry.test.ts";
 
@@ -45,8 +46,36 @@ export const recovery: readonly Mutant[] = [
     name: "full-member-counts-as-spare",
     rule: "R31",
     breaks: "a member with a full disk counts toward the failures tolerated",
-    rewrites: [{ file: "packages/services/src/cluster/tolerance.ts", from: ", ...full]", to: "]" }],
+    rewrites: [
+      {
+        file: "packages/services/src/cluster/health/model.ts",
+        from: "status.full?.includes(member.store) === true",
+        to: "false",
+      },
+    ],
     killer: byTest(fullDisks, "counts as failed in status, health check and autopilot until space is freed, if it is"),
+  },
+  {
+    name: "idle-disk-not-probed",
+    rule: "R38",
+    breaks: "a voter whose disk hangs stays healthy until a client writes",
+    rewrites: [
+      { file: "packages/replica/src/acceptor/acceptor-host.ts", from: "await this.#options.store.probe?.();", to: "" },
+    ],
+    killer: byTest(health, "whenever three voters are healthy, writes survive the loss of any one"),
+  },
+  {
+    name: "health-ignores-other-links",
+    rule: "R38",
+    breaks: "a voter may be stopped although the other two cannot reach each other",
+    rewrites: [
+      {
+        file: "packages/services/src/cluster/health/model.ts",
+        from: "member.isSelf || working.includes(member)",
+        to: "member.isSelf",
+      },
+    ],
+    killer: byTest(health, "fails the next check on each of three voters"),
   },
   {
     name: "full-member-ignored-by-change",

@@ -23,7 +23,7 @@ export const roleServices: readonly Mutant[] = [
     breaks: "a rolling restart proceeds to the only voter while the other is suspended",
     rewrites: [
       {
-        file: "packages/services/src/cluster/status.ts",
+        file: "packages/services/src/cluster/health/model.ts",
         from: "if (suspended !== undefined) {",
         to: "if (false) {",
       },

@@ -1,6 +1,7 @@
-import type { AutopilotStatus, Examined, Member, NodeStatus } from "@quorate/client";
+import type { AutopilotStatus, Examined, Member, NodeMachines, NodeStatus } from "@quorate/client";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, diagnoseCertificates, diagnoseHost } from "./finding.ts";
+import { diagnoseHealth, diagnoseStandbyCode } from "./health-findings.ts";
 import { diagnoseAutopilot, diagnoseQuorum, diagnoseStandbys, diagnoseZones } from "./layout-findings.ts";
 import { type ClusterCondition, canReconfigure, isVoter, memberRecoveryAdvice, namesOf } from "./recovery-advice.ts";
 import { diagnoseMutualTrust, toSecurityFindings } from "./security.ts";
@@ -21,6 +22,8 @@ export interface ClusterReport extends Survey<NodeReport> {
   readonly standbys?: readonly Member[];
   /** Autopilot's status, or the error of the request for it. */
   readonly autopilot?: AutopilotStatus | Error;
+  /** The code of every node. It is requested only if there are standbys. */
+  readonly code?: readonly NodeMachines[];
 }
 
 /** Matches the client's messages for a certificate from an unknown CA or outside its validity period. */
@@ -46,9 +49,14 @@ export function diagnoseCluster(survey: ClusterReport, localNodeName?: string): 
     ...reports.filter(isStandby),
     ...(localNodeName === undefined ? [] : [{ member: localNodeName, aheadMs: 0, unsureMs: 0 }]),
   ];
+  const tolerated = reports.flatMap(({ isServing, status }) =>
+    isServing && status.health ? (status.failuresTolerated ?? []) : [],
+  );
   const all = [
+    ...diagnoseHealth(reports.map(({ status }) => status)),
+    ...diagnoseStandbyCode(survey.code ?? []),
     ...checkMembers(survey, reports, condition),
-    ...diagnoseQuorum(newest, alive, full),
+    ...diagnoseQuorum(newest, alive, full, newest.joint ? undefined : Math.min(...tolerated)),
     ...diagnoseZones(newest.joint ? newest.joining : newest.members),
     ...diagnoseStandbys(standbys, alive),
     ...(autopilot === undefined
@@ -71,6 +79,10 @@ export function diagnoseCluster(survey: ClusterReport, localNodeName?: string): 
 /** The disk check fails a moment before the store notices that another program has filled the disk. */
 function isDiskFull({ room, host }: NodeReport): boolean {
   return room !== "ample" || host?.problem?.includes("ENOSPC") === true;
+}
+
+function hasStalledDisk({ member, health }: NodeStatus): boolean {
+  return health?.problems.some((each) => each.kind === "disk-stalled" && each.member === member) === true;
 }
 
 function isStandby({ status }: NodeReport): boolean {
@@ -220,13 +232,14 @@ function checkNode(report: NodeReport, newest: NodeReport, reports: readonly Nod
       "the node was removed from its cluster",
       "stop the node, and pass a current member in --endpoints",
     );
-  else if (!isServing) {
+  else if (isServing) findings.ok("quorum", "the node can reach a quorum");
+  else if (!hasStalledDisk(status)) {
     findings.fail(
       "quorum",
       "the node cannot reach a quorum, or is shutting down",
       "restart the members that are down, and check the network between the nodes",
     );
-  } else findings.ok("quorum", "the node can reach a quorum");
+  }
   if (!isStandby(report)) addConnectivityFindings(findings, report, allMembers(newest), reports);
   if (status.role !== undefined && (status.zone !== undefined || !reports.every((each) => isVoter(each.status)))) {
     findings.ok("role", `${status.role}${status.zone === undefined ? "" : ` in zone ${status.zone}`}`);
@@ -279,7 +292,7 @@ function checkNode(report: NodeReport, newest: NodeReport, reports: readonly Nod
  */
 function addConnectivityFindings(
   findings: Findings,
-  { unreached, storeId }: NodeReport,
+  { unreached, storeId, status }: NodeReport,
   members: readonly Member[],
   reports: readonly NodeReport[],
 ): void {
@@ -292,7 +305,9 @@ function addConnectivityFindings(
       `the node cannot reach ${whom}`,
       "check the firewall between the nodes, and the --advertise-url of the unreachable one",
     );
-  } else if (alive.length > 1) findings.ok("peers", "the node can reach all other running members");
+  } else if (alive.length > 1 && !status.health?.problems.some(({ kind }) => kind === "partitioned")) {
+    findings.ok("peers", "the node can reach all other running members");
+  }
   const self = members.find((one) => one.storeId === storeId);
   const isLocal = ({ peerUrl }: Member): boolean => isLoopback(parseListenUrl(peerUrl));
   if (self === undefined || !isLocal(self) || members.every(isLocal)) return;

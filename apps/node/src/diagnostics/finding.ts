@@ -115,7 +115,7 @@ function addDiskFindings(
     findings.fail(
       "disk",
       `cannot write to ${directory}: ${problem}`,
-      "make the directory writable for the node's user, and check its free space",
+      "make the directory writable for the node's user, and check its free space and its device",
     );
     return;
   }

@@ -2,18 +2,18 @@ import { readdirSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import type { HostFacts } from "@quorate/client";
-import { messageOf } from "@quorate/primitives";
+import { messageOf, withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { fileDescriptorLimit } from "../net/descriptors.ts";
 import { minimumMemoryBytes } from "../base/memory-budget.ts";
 import { memoryLimitBytes } from "../base/memory-limit.ts";
-import type { HostDiagnostics, HostReport } from "@quorate/services/internal";
 import { tryOrUndefined, tryReadFile } from "../base/try.ts";
 
 /** Makes concurrent callers share one measurement. */
-export function coalesceConcurrentCalls(host: HostDiagnostics["host"]): HostDiagnostics["host"] {
-  let running: Promise<HostReport> | undefined;
+export function coalesceConcurrentCalls<Result>(measure: () => Promise<Result>): () => Promise<Result> {
+  let running: Promise<Result> | undefined;
   return () => {
-    running ??= host().finally(() => {
+    running ??= measure().finally(() => {
       running = undefined;
     });
     return running;
@@ -32,16 +32,34 @@ const probeFileName = "quorate-trial.json.new";
 const probeBytes = 4_096;
 const syncsMax = 50;
 const probeMsMax = 500;
+const diskTimeoutMs = 2_000;
+
+type DiskFacts = Pick<HostFacts, "syncUs" | "syncUsMax" | "problem" | "freeBytes">;
+
+/** Returns {@link examineHost} for a running node. A hung disk delays it by two seconds, and blocks only one thread. */
+export function createHostExaminer(settings: ResourceSettings): () => Promise<HostFacts> {
+  const measure = coalesceConcurrentCalls(() => measureDisk(settings.directory));
+  const problem = `the test write did not complete within ${diskTimeoutMs / 1_000}s`;
+  const timedOut = (): DiskFacts => ({ syncUs: undefined, syncUsMax: undefined, problem, freeBytes: 0 });
+  return async () => describeHost(settings, await withTimeout(systemClock, diskTimeoutMs, measure(), timedOut));
+}
 
 /** Measures the disk and reads this process's limits. Takes up to a second, and never rejects. */
-export async function examineHost({ directory, valueBytesMax, hasMachines }: ResourceSettings): Promise<HostFacts> {
+export async function examineHost(settings: ResourceSettings): Promise<HostFacts> {
+  return describeHost(settings, await measureDisk(settings.directory));
+}
+
+async function measureDisk(directory: string): Promise<DiskFacts> {
   const disk = await measureSyncLatency(directory);
   const space = await statfs(directory).catch(() => undefined);
+  return { ...disk, freeBytes: space === undefined ? 0 : space.bavail * space.bsize };
+}
+
+function describeHost({ directory, valueBytesMax, hasMachines }: ResourceSettings, disk: DiskFacts): HostFacts {
   const filesMax = fileDescriptorLimit();
   return {
     directory,
     ...disk,
-    freeBytes: space === undefined ? 0 : space.bavail * space.bsize,
     filesOpen: tryOrUndefined(() => readdirSync("/proc/self/fd").length) ?? 0,
     filesMax: Number.isFinite(filesMax) ? filesMax : 0,
     memoryBytes: anonymousMemoryBytes(),

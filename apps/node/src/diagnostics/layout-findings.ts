@@ -5,14 +5,18 @@ import { type ClusterCondition, canReconfigure, quorumLossAdvice, isVoter, names
 import type { ConfigurationView } from "./survey.ts";
 import { pluralize } from "../base/text.ts";
 
-/** Checks whether the running members form a quorum, and how many more failures the cluster tolerates. */
+/**
+ * Checks whether the running members form a quorum, and how many more failures the cluster tolerates.
+ * `toleratedMax` is the number that the members themselves report.
+ */
 export function diagnoseQuorum(
   { members, joining, joint }: ConfigurationView,
   alive: ReadonlySet<string>,
   full: ReadonlySet<string> = new Set(),
+  toleratedMax: number = Number.POSITIVE_INFINITY,
 ): readonly Finding[] {
   const findings = new Findings("cluster");
-  const condition = { members, alive, full };
+  const condition = { members, alive, full, toleratedMax };
   const voters = members.filter(isVoter);
   const [survivor] = voters;
   if (survivor !== undefined && voters.length === 1 && members.length > 1) {
@@ -36,7 +40,7 @@ function memberOrVoterNoun(members: readonly Member[]): "member" | "voter" {
 function addMajorityFindings(
   findings: Findings,
   members: readonly Member[],
-  condition: ClusterCondition,
+  condition: ClusterCondition & { readonly toleratedMax?: number },
   { noun, suffix }: { readonly noun: "member" | "voter"; readonly suffix: string },
 ): void {
   const count = members.length;
@@ -57,8 +61,10 @@ function addMajorityFindings(
     const found = `${summary}${butFull}, but a quorum is ${needed}: writes fail`;
     findings.fail("quorum", found, `free up disk space on ${namesOf(full)}`);
   } else if (needed < count) {
-    const tolerated = pluralize(spare, "more failure");
-    findings.ok("spare", `${summary}${butFull}; a quorum is ${needed}, so the cluster tolerates ${tolerated}`);
+    const { toleratedMax = spare } = condition;
+    const tolerated = pluralize(Math.min(spare, toleratedMax), "more failure");
+    const caveat = toleratedMax < spare ? ", but not all can take part in a write" : butFull;
+    findings.ok("spare", `${summary}${caveat}; a quorum is ${needed}, so the cluster tolerates ${tolerated}`);
   } else {
     const withWitness =
       count === 1 ? "add a second voter with `quorate member add`" : "let the membership change finish";

@@ -11,9 +11,16 @@ import type { OriginOptions } from "../http/origin-checks.ts";
 import { startAuth } from "./security/start-auth.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
 import { describeCertificates } from "../diagnostics/certificates.ts";
-import { type HostDiagnostics, type Services, type ServicesOptions, createServices } from "@quorate/services/internal";
+import {
+  type HostDiagnostics,
+  type Services,
+  type ServicesOptions,
+  createServices,
+  currentHealth,
+  monitorHealth,
+} from "@quorate/services/internal";
 import { parseListenUrl } from "@quorate/services/values";
-import { examineHost, coalesceConcurrentCalls } from "../diagnostics/host.ts";
+import { createHostExaminer } from "../diagnostics/host.ts";
 import { describeTrust } from "../diagnostics/security.ts";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { FailoverMonitor } from "../telemetry/failover-monitor.ts";
@@ -122,6 +129,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
     replica = opened;
     peers.onStoreOpened();
     node.start(opened);
+    monitorHealth(node, exits.stopping);
     startAuth(node, options.dataDirectory);
     peerSecurity.refresh();
   };
@@ -161,7 +169,7 @@ function createNodeMetrics(node: Services, options: StartOptions, sources: Diagn
   node.role.onChange(onConfigAdopted);
   return createMetrics({
     work: node,
-    roles: { ...node, failovers: () => monitor.failovers, unreached: () => node.host.unreached() },
+    roles: { ...node, failovers: () => monitor.failovers, currentHealth: () => status() && currentHealth(node) },
     onAdopted: onConfigAdopted,
     version: node.version,
     status,
@@ -187,9 +195,7 @@ function createHostDiagnostics(
   };
   return {
     nodeVersion: process.versions.node,
-    host: coalesceConcurrentCalls(() =>
-      examineHost({ directory, valueBytesMax, hasMachines: machineFiles.length > 0 }),
-    ),
+    host: createHostExaminer({ directory, valueBytesMax, hasMachines: machineFiles.length > 0 }),
     certificates: () => describeCertificates(certificates, ownAddress()),
     trust: () => describeTrust(certificates, Date.now()),
     unreached: () => peers.peerStates(status()).flatMap(([address, up]) => (up ? [] : [address])),

@@ -3,6 +3,7 @@ import { ExitCode } from "../base/exit-code.ts";
 import type { ProcessLogger } from "../base/log.ts";
 import type { Services, Tracing } from "@quorate/services/internal";
 import type { ShutdownController } from "./shutdown-controller.ts";
+import { exitWithoutWaiting } from "./exit.ts";
 import type { Host } from "./host.ts";
 import { restartProcess } from "./recovery/start-again.ts";
 import { onReloadSignal, onStopSignal } from "./signals.ts";
@@ -13,7 +14,7 @@ const duplicateSignalMs = 100;
 /** The host of a standalone server: the process exits when its node stops. */
 export function createDaemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   return {
-    onFailed: () => process.exit(ExitCode.error),
+    onFailed: () => exitWithoutWaiting(ExitCode.error),
     onEnded: (error) => void flushAndExit(tracing, error === undefined ? ExitCode.ok : ExitCode.error),
     startAgain: (store) => void restartProcess(store, log),
   };
@@ -22,6 +23,7 @@ export function createDaemonHost(log: ProcessLogger, tracing?: Tracing): Host {
 /** Exports the remaining trace spans, then exits. */
 async function flushAndExit(tracing: Tracing | undefined, exitCode: ExitCode): Promise<never> {
   if (tracing !== undefined) await tracing.close();
+  if (exitCode !== ExitCode.ok) exitWithoutWaiting(exitCode);
   process.exit(exitCode);
 }
 
@@ -37,7 +39,7 @@ export function stopOnSignals(
     if (first !== undefined) {
       if (first.signal === signal && at - first.at < duplicateSignalMs) return;
       log.warn({ signal }, "received a second signal; exiting immediately");
-      process.exit(ExitCode.error);
+      exitWithoutWaiting(ExitCode.error);
     }
     first = { signal, at };
     log.info({ signal }, "stopping gracefully; send the signal again to exit immediately");

@@ -11,6 +11,8 @@ const drainMs = 3_500;
 const serversMs = 5_000;
 /** How long clients may take to close their connections after the last response. */
 const closingMs = 500;
+/** A store that is still closing after this long is abandoned. Everything that it has acknowledged is durable. */
+const storeMs = 5_000;
 
 /** The parts of a node, in the order they are stopped. */
 export interface Stoppable {
@@ -45,8 +47,11 @@ export async function stopGracefully(parts: Stoppable): Promise<void> {
     const drained = Promise.all([replica.drain(drainedBy), inFlight.idle()]);
     await withTimeout(clock, drainedBy - clock.now(), drained);
   }
-  await transport.close();
-  await replica?.close();
+  const closed = transport.close().then(() => replica?.close());
+  await withTimeout(clock, drainedBy + storeMs - clock.now(), closed, async () => {
+    await Promise.all([grpc.stop(0), http.stop(0)]);
+    throw new Error("the store did not close in time; its disk may be hung");
+  });
   await Promise.all([grpc.stop(serversMs), http.stop(serversMs)]);
   // Exiting earlier would reset connections with unread input, and their last responses would be lost.
   await limiter.waitUntilClosed(closingMs);
@@ -57,10 +62,14 @@ export async function stopGracefully(parts: Stoppable): Promise<void> {
  * report.
  */
 export async function stopImmediately(parts: Stoppable): Promise<void> {
-  const { stop, replica, transport, grpc, http, limiter } = parts;
+  const { stop, replica, transport, grpc, http, limiter, clock } = parts;
   stop();
   // Close before any await, so that this node neither votes nor acknowledges again (R18).
   const closed = replica?.close();
-  await Promise.allSettled([closed, transport.close(), grpc.stop(0), http.stop(0)]);
+  await withTimeout(
+    clock,
+    drainMs + storeMs,
+    Promise.allSettled([closed, transport.close(), grpc.stop(0), http.stop(0)]),
+  );
   await limiter.waitUntilClosed(0);
 }

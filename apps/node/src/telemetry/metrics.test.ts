@@ -2,7 +2,8 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { eventually } from "@quorate/harness/wait";
-import { type NodeId, membersOf } from "@quorate/membership";
+import type { NodeId } from "@quorate/membership";
+import type { Health } from "@quorate/services/internal";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { MemoryReplica, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
@@ -63,7 +64,7 @@ describe("node metrics", () => {
     const replica = new MemoryReplica();
     const configuration = stableConfigurationOf(["n1", "n2", "n3"], 5);
     replica.overrides.configuration = configuration;
-    const unreached: string[] = [];
+    const problems: Health["problems"][number][] = [];
     const latest = {
       state: "blocked",
       reason: "no-standby",
@@ -80,7 +81,7 @@ describe("node metrics", () => {
       relay: { calls: 7 },
       failovers: () => 1,
       health: { isServing: true },
-      unreached: () => unreached,
+      currentHealth: () => ({ problems, failuresTolerated: 1 - problems.length, unreachable: [] }),
     };
     const metrics = createMetrics({ version: "1", status: () => replica.status(), peers: () => [], roles });
     expect((await metrics.text()).split("\n")).toEqual(
@@ -97,7 +98,8 @@ describe("node metrics", () => {
         'quorate_autopilot_changes_total{cause="dead",outcome="failed"} 0',
       ]),
     );
-    unreached.push(membersOf(configuration).at(-1)?.address ?? "");
+    problems.push({ kind: "disk-slow", member: "n3", message: "", advice: "", unhealthy: true });
+    expect(await metrics.text()).toContain('quorate_health_problems{kind="disk-slow"} 1\n');
     expect(await metrics.text()).toContain("quorate_cluster_failures_tolerated 0\n");
   });
 

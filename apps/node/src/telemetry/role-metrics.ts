@@ -1,5 +1,5 @@
 import type { ReplicaStatus } from "@quorate/replica";
-import { type Services, failuresToleratedBy, membershipOf } from "@quorate/services/internal";
+import { type Health, type Services, membershipOf, problemKinds } from "@quorate/services/internal";
 import type { MetricRegistry, Sample } from "./registry.ts";
 
 /** The sources of the metrics about roles. */
@@ -10,8 +10,8 @@ export interface RoleSources {
   readonly relay: Pick<Services["relay"], "calls">;
   readonly health: Pick<Services["health"], "isServing">;
   readonly failovers: () => number;
-  /** The addresses of the members that this node cannot reach. */
-  readonly unreached: () => readonly string[];
+  /** Returns undefined until the store is open. */
+  readonly currentHealth: () => Health | undefined;
 }
 
 /** Adds the metrics about roles, fault tolerance and autopilot. Without sources, they have no samples. */
@@ -50,14 +50,7 @@ export function addRoleMetrics(
     "Registered standbys, as last known to this node",
     fromSources(({ directory }) => directory.standbys().length),
   );
-  registry.addGauge(
-    "quorate_cluster_failures_tolerated",
-    "How many more members can fail before the cluster stops serving, given those that this member can reach",
-    fromSources(({ unreached }) => {
-      const current = status();
-      return (current && failuresToleratedBy(current, unreached())) ?? [];
-    }),
-  );
+  addHealthMetrics(registry, () => sources?.currentHealth());
   registry.addScrapedCounter(
     "quorate_cluster_failovers_total",
     "Failovers to a single voter that this member has adopted",
@@ -81,6 +74,24 @@ export function addRoleMetrics(
     "Membership changes that autopilot coordinated on this node; the cause of a replacement after a failure is dead",
     fromSources(({ autopilot }) => changeSamples(autopilot)),
     ["cause", "outcome"],
+  );
+}
+
+function addHealthMetrics(registry: MetricRegistry, currentHealth: RoleSources["currentHealth"]): void {
+  registry.addGauge(
+    "quorate_cluster_failures_tolerated",
+    "How many more members can fail before the cluster stops serving; a member counts while it is reachable and can write",
+    () => currentHealth()?.failuresTolerated ?? [],
+  );
+  registry.addGauge(
+    "quorate_health_problems",
+    `Problems that this node sees in itself and in the members, by kind: ${problemKinds.join(", ")}`,
+    () => {
+      const problems = currentHealth()?.problems;
+      if (problems === undefined) return [];
+      return problemKinds.map((kind): Sample => [{ kind }, problems.filter((each) => each.kind === kind).length]);
+    },
+    ["kind"],
   );
 }
 

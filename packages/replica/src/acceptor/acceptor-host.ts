@@ -22,6 +22,7 @@ import type { StartHistory } from "./start-history.ts";
 import type { AcceptorStore, Clock, Observer, StoreHead } from "../api/ports.ts";
 import { serveFromStore } from "./store-requests.ts";
 import { BackupSnapshots, type BackupSnapshotsOptions } from "./backup-snapshots.ts";
+import { DiskProbes } from "./disk-probes.ts";
 import { checkDiskSpace } from "./disk-space.ts";
 import { SeenBatches } from "./seen-batches.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
@@ -108,6 +109,7 @@ export class AcceptorHost {
   readonly #queue: RequestQueue;
   /** The batch being synced. */
   #batch: readonly QueueEntry[] = [];
+  readonly #diskProbes: DiskProbes;
   #running = false;
   #stopped = false;
   #state: DurableState;
@@ -132,6 +134,7 @@ export class AcceptorHost {
     this.#options = options;
     this.#state = options.state;
     this.#seen = new SeenBatches(options.state.seen, options.clock);
+    this.#diskProbes = new DiskProbes(options.clock);
     this.#durable = options.head.sequence;
     this.#registers = options.head.registers;
     const bytesMax = options.cachedRegistersBytesMax;
@@ -335,10 +338,19 @@ export class AcceptorHost {
     return this.#runLocalStep(copies.keys, run, true);
   }
 
+  /** Implements `Replica.probeDisk`. The next batch serves it, however long the queue is. */
+  probeDisk(ageMsMax: number): Promise<readonly [previousMs: number, lastMs: number]> {
+    const abandon = () => this.#diskProbes.release();
+    return this.#diskProbes.wait(ageMsMax, () =>
+      this.#enqueue({ kind: "local", keys: [], step: () => {}, bytes: 0, abandon, bypassesCache: false }),
+    );
+  }
+
   /** Stops processing and replying. A batch that has not been handed to the store is discarded. */
   stop(): void {
     this.#stopped = true;
     this.#backupSnapshots.stop();
+    this.#diskProbes.release();
     for (const entry of [...this.#batch, ...this.#queue.takeAll()]) if (entry.kind === "local") entry.abandon();
   }
 
@@ -388,10 +400,18 @@ export class AcceptorHost {
       if (this.#stopped) return;
       const batch = this.#batch;
       const votes = batch.map((entry) => (entry.kind === "asked" ? this.#step(pending, entry) : entry.step(pending)));
+      const [probes, isEmpty] = [this.#diskProbes.waiting, pending.isEmpty];
       await this.#commit(pending, batch.length);
       if (this.#stopped) return;
       this.#batch = [];
       respondToBatch(batch, votes);
+      if (probes === 0) continue;
+      if (isEmpty) {
+        const startedAt = this.#options.clock.now();
+        await this.#options.store.probe?.();
+        this.#diskProbes.record(startedAt);
+      }
+      this.#diskProbes.release(probes);
     }
     this.#running = false;
   }
@@ -417,6 +437,7 @@ export class AcceptorHost {
     if (pending.floor !== this.#state.floor) this.#state = { ...this.#state, floor: pending.floor };
     const batch = { ...pending.toStoreBatch(), counter: ballots.counter, registersTotal: this.#registers };
     this.#durable = await store.write(batch);
+    this.#diskProbes.record(startedAt);
     if (this.#stopped) return;
     pending.applyToCache();
     for (const [key, register] of pending.written) {

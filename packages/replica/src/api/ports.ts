@@ -104,6 +104,11 @@ export interface AcceptorStore {
   /** Writes a batch and resolves with its sequence number once it is durable. */
   write(batch: StoreBatch): Promise<number>;
   /**
+   * Makes a durable write that changes neither a record nor the sequence number. Without this method, a hung disk is
+   * noticed only when a batch is written.
+   */
+  probe?(): Promise<void>;
+  /**
    * Returns the state of free disk space. Called before each request is processed. Without this method, space is
    * assumed to be ample.
    */

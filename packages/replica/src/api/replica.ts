@@ -378,6 +378,12 @@ export interface Replica {
    * it does not respond by the deadline.
    */
   probe?(address: string, deadline: number): Promise<ProbeResponse | undefined>;
+  /**
+   * Resolves with the durations of the local store's last two syncs. Unless one ended less than `ageMsMax` ago, it first
+   * waits for a new one, or for the replica to stop. If that sync hangs, this node stops responding to probes and
+   * heartbeats. Never rejects.
+   */
+  probeDisk?(ageMsMax: number): Promise<readonly [previousMs: number, lastMs: number]>;
   /** Watches a key range. The watch reports the current contents, then subsequent changes (R22). */
   watch(query: WatchQuery): Watch;
   /**

@@ -7,6 +7,7 @@ import { denialReasonFor } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
+import { rejectStalledDisk } from "../cluster/health/readiness.ts";
 import { toClientError } from "./failure.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
@@ -173,6 +174,7 @@ export class Pipeline {
     try {
       const relayed = context.role.relays ? proxyToVoter(context, operation, input, call) : undefined;
       if (relayed !== undefined) return relayed;
+      if (operation.isLocal?.(input) !== true) rejectStalledDisk(context);
       const authorization = authorize(context, operation, input, call);
       if (authorization === undefined) return runOperation(context, operation, input, call);
       return authorization.then(() => {

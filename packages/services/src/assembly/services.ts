@@ -12,7 +12,7 @@ import { decodePeerKeys } from "../auth/peer-keys.ts";
 import { type PeerProtocol, peerProtocol } from "../base/peer-protocols.ts";
 import { Autopilot } from "../cluster/autopilot/autopilot.ts";
 import { autopilotRegister } from "../cluster/autopilot/content.ts";
-import { serveSurvey } from "../cluster/autopilot/survey.ts";
+import { serveSurvey } from "../cluster/health/survey.ts";
 import { ByteBudget } from "../base/byte-budget.ts";
 import type { Logger, BaseContext } from "../base/context.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";
@@ -21,7 +21,9 @@ import { InFlight } from "../base/in-flight.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import type { Tracing } from "../base/tracing.ts";
 import { WorkCounters } from "../base/work-counters.ts";
-import { HealthMonitor } from "../cluster/health.ts";
+import { DiskCheck } from "../cluster/health/disk-check.ts";
+import { ReadinessMonitor } from "../cluster/health/readiness.ts";
+import { Surveyor } from "../cluster/health/surveyor.ts";
 import type { HostDiagnostics } from "../cluster/host.ts";
 import type { StatusContext } from "../cluster/status.ts";
 import { directoryRegister } from "../cluster/directory/content.ts";
@@ -122,7 +124,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly arriving: ByteBudget;
   readonly tracing: Tracing | undefined;
   readonly host: HostDiagnostics;
-  readonly health: Pick<HealthMonitor, "stop" | "stopped" | "isServing">;
+  readonly health: Pick<ReadinessMonitor, "stop" | "stopped" | "isServing">;
   /**
    * Callbacks that must be passed to `openReplica`. They execute forwarded commands and transactions, and observe
    * writes to the local store.
@@ -145,7 +147,7 @@ const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
 
 /** Assembles the services of a node. They reject requests with NOT_READY until `start` is called. */
 export function createServices(options: ServicesOptions): Services {
-  const { name, clock, random, log, requestTimeoutMs = 5_000, budgets } = options;
+  const { name, clock, random, log, requestTimeoutMs = 5_000, budgets, version = "0.0.0" } = options;
   const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3 } = options;
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
@@ -155,7 +157,8 @@ export function createServices(options: ServicesOptions): Services {
   const membership = createMembershipServices(base, { ...options, machines }, () => attached !== undefined);
   const { role, directory, access } = membership;
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
-  const autopilot = new Autopilot({ ...base, role, directory, machines });
+  const local = { ...base, version, code, diskCheck: new DiskCheck(base), host: options.host ?? noDiagnostics };
+  const autopilot = new Autopilot({ ...local, role, directory, machines });
   const [failureIndex, messages] = [new FailureIndex(leaseExpiry), new MessageDispatcher(clock)];
   const workCounters = new WorkCounters();
   const effects = new EffectIndex({ clock, random, machines, workCounters, leaseExpiry });
@@ -165,20 +168,19 @@ export function createServices(options: ServicesOptions): Services {
     lockWaiters: new LockWaiters(clock, hasLease),
     lockMaintenance: new LockMaintenance(clock, hasLease),
   };
-  const health = createHealthMonitor({ ...base, access, role }, { watchers, effects, ...locks }, options.onHealth);
+  const health = createReadinessMonitor({ ...local, access, role }, { watchers, effects, ...locks }, options.onHealth);
   const limits = { valueBytesMax, ttlBytesMax, describeTtlExcess: () => describeTtlExcess(services, ttlBytesMax) };
   const services: Services = {
-    ...base,
+    ...local,
     ...membership,
     autopilot,
-    code,
     machines,
     watchers,
     ...followers,
     ...locks,
     listLocks: listLocksOfLease,
     health,
-    version: options.version ?? "0.0.0",
+    surveyor: new Surveyor(),
     insecure: options.insecure ?? false,
     reconfigTimeoutMs: options.reconfigTimeoutMs ?? 10_000,
     ...limits,
@@ -191,7 +193,6 @@ export function createServices(options: ServicesOptions): Services {
     arriving: new ByteBudget(clock, budgets?.arriving ?? defaultBudget),
     answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),
     tracing: options.tracing,
-    host: options.host ?? noDiagnostics,
     replicaOptions: {
       attention: createWriteSubscription({ ...followers, access, autopilot, directory }, locks, log),
       commands: createCommandHandler(machines, { ...base, machines, ...limits }),
@@ -238,21 +239,21 @@ function fail(reason: ErrorReason, message: string): never {
 }
 
 /**
- * Creates the health monitor. It ends watches, lock waits and polls when the node loses its quorum, and when the node
+ * Creates the readiness monitor. It ends watches, lock waits and polls when the node loses its quorum, and when the node
  * starts or stops proxying.
  */
-function createHealthMonitor(
-  node: BaseContext & Pick<Services, "access" | "role">,
+function createReadinessMonitor(
+  node: BaseContext & Pick<Services, "access" | "role" | "diskCheck">,
   { watchers, lockWaiters, effects }: Pick<Services, "watchers" | "lockWaiters" | "effects">,
   onHealth: ServicesOptions["onHealth"],
-): HealthMonitor {
+): ReadinessMonitor {
   const { role, clock } = node;
   role.onRelayingChange(() => {
     watchers.restart();
     lockWaiters.failOver();
     effects.polls.failOver();
   });
-  return new HealthMonitor(node, (isServing) => {
+  return new ReadinessMonitor(node, (isServing) => {
     role.refresh();
     role.isServing = isServing;
     onHealth?.(isServing);

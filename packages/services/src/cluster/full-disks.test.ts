@@ -1,7 +1,9 @@
 import type { NodeId } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
-import { checkReady, checkFullyHealthy, buildNodeStatus } from "./status.ts";
+import { checkFullyHealthy } from "./health/checks.ts";
+import { checkReady } from "./health/readiness.ts";
+import { buildNodeStatus } from "./status.ts";
 
 /** Starts the voters, a witness if `w` is listed, and standbys, with autopilot on. */
 async function setUp(members: readonly string[], standbys: readonly string[] = []): Promise<VirtualCluster> {

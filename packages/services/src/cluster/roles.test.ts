@@ -5,7 +5,9 @@ import type { StreamOperation } from "../api/operation.ts";
 import { Cluster, listMembers } from "../api/operations/cluster.ts";
 import { rankOf } from "../leases/lease.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
-import { checkReady, checkFullyHealthy, buildNodeStatus } from "./status.ts";
+import { checkFullyHealthy } from "./health/checks.ts";
+import { checkReady } from "./health/readiness.ts";
+import { buildNodeStatus } from "./status.ts";
 
 const deadlineOf = ({ clock }: RequestContext): number => clock.now() + 5_000;
 const listMembersAt = (node: RequestContext) => listMembers.run(node, undefined, undefined as never);

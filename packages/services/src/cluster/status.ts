@@ -1,27 +1,19 @@
-import { type Progress, levelOf, votersOf } from "@quorate/membership";
-import { type CollectionStatus, type MemberReplicationLag, OperationError } from "@quorate/replica";
+import { type Progress, levelOf } from "@quorate/membership";
+import type { CollectionStatus, MemberReplicationLag } from "@quorate/replica";
 import type { NodeRole } from "./directory/local-role.ts";
-import { type ClusterContext, currentMembership } from "./header.ts";
+import { currentMembership } from "./header.ts";
 import { runningChange } from "./membership.ts";
-import type { HostDiagnostics } from "./host.ts";
-import { failuresToleratedBy } from "./tolerance.ts";
-import { ServiceError } from "../base/error.ts";
+import { type HealthContext, currentHealth } from "./health/checks.ts";
 import type { Machines } from "../actors/transitions/hosted-machine.ts";
 import type { AlarmScheduler } from "../actors/alarms/alarm-scheduler.ts";
-import type { AuthContext } from "../auth/context.ts";
 
 /** The dependencies of the node's status. */
-export interface StatusContext extends ClusterContext {
-  readonly version: string;
+export interface StatusContext extends HealthContext {
   /** Whether the node listens beyond loopback without TLS. */
   readonly insecure: boolean;
   readonly machines: Machines;
   readonly alarms: AlarmScheduler;
-  readonly host: Pick<HostDiagnostics, "unreached">;
 }
-
-/** The dependencies of health checks. */
-export type HealthContext = ClusterContext & Pick<AuthContext, "access">;
 
 /** The status of a node, from local information only. */
 export interface NodeStatus {
@@ -116,62 +108,7 @@ export function buildNodeStatus(node: StatusContext): NodeStatus {
     machines: [...node.machines.keys()],
     role: node.role?.current === "standby" ? "standby" : (status.role ?? null),
     zone: node.role?.zone ?? null,
-    failuresTolerated: failuresToleratedBy(status, node.host.unreached()) ?? null,
+    failuresTolerated: currentHealth(node).failuresTolerated ?? null,
     degraded: members.some(({ role }) => role === "suspended"),
   };
-}
-
-/** The timeout of a readiness probe. A slower quorum is of no use to clients. */
-export const readyMsMax = 1_000;
-
-/**
- * Resolves if this node is a member and a quorum read succeeds before the deadline. Otherwise rejects with the cause.
- */
-export async function checkReady(node: HealthContext, deadline: number): Promise<void> {
-  const replica = node.replica();
-  const { stage, configuration } = replica.status();
-  // A standby keeps proxying while it is promoted.
-  if (stage.kind === "joining" && node.role?.relays !== true) {
-    throw new ServiceError(
-      "NOT_READY",
-      `${node.name} is not a member yet: the membership change that adds it is not committed`,
-    );
-  }
-  try {
-    // Any register would prove the quorum. Reading the users, which rarely change, also keeps the user index up to date
-    // (R27).
-    await node.access.ask(deadline);
-  } catch (error) {
-    if (!(error instanceof OperationError) || error.reason !== "NO_QUORUM" || configuration === undefined) throw error;
-    const voters = votersOf(configuration).map((voter) => voter.node);
-    throw new ServiceError(
-      "NO_QUORUM",
-      `${node.name} cannot reach a quorum of ${voters.join(", ")}: the read timed out`,
-    );
-  }
-}
-
-/**
- * Like {@link checkReady}, and also requires that this node has caught up, that no voter is suspended, and that the
- * cluster tolerates a failure despite any full disks. Only then is it safe to stop the next node (R29, R31).
- */
-export async function checkFullyHealthy(node: HealthContext, deadline: number): Promise<void> {
-  await checkReady(node, deadline);
-  const status = node.replica().status();
-  const { standings, store } = status;
-  const { members } = currentMembership(node);
-  const full = members.filter((member) => status.full?.includes(member.store)).map((member) => member.node);
-  const degradedError = (cause: string): ServiceError =>
-    new ServiceError("NOT_READY", `${node.name} is serving, but the cluster is degraded: ${cause}`);
-  if (full.length > 0 && failuresToleratedBy(status, []) === 0) {
-    throw degradedError(`the disk of ${full.join(", ")} is full; free space there`);
-  }
-  const suspended = members.find(({ role }) => role === "suspended");
-  if (suspended !== undefined) {
-    throw degradedError(`${suspended.node} is suspended, so there is one current copy of the data`);
-  }
-  const own = standings.find((standing) => standing.store === store);
-  if (own === undefined || !own.answers || !own.isBehind) return;
-  const known = own.missing === 0 ? "" : `; ${own.missing} keys remain`;
-  throw new ServiceError("NOT_READY", `${node.name} is serving, but still catching up with the other members${known}`);
 }

@@ -24,6 +24,8 @@ export interface Host {
   readonly disk: MemoryDisk;
   ageLog: string;
   room: FreeSpace;
+  /** The time that each sync takes. A change also applies to a sync in progress. */
+  syncMs?: number;
   wallErrorMs: number;
 }
 
@@ -54,10 +56,7 @@ export class VirtualCluster {
   /** Starts the members with these names. The address of a node is its name, by default. */
   static async of(names: readonly [string, ...string[]], options: VirtualClusterOptions = {}): Promise<VirtualCluster> {
     const cluster = new VirtualCluster(await startVirtualCluster([], 1), options);
-    onTestFinished(async () => {
-      await Promise.all([...cluster.#nodes.keys()].map((name) => cluster.stop(name)));
-      await cluster.#replicas.close();
-    });
+    onTestFinished(() => cluster.close());
     const [first] = names;
     const pages = async function* (): AsyncGenerator<readonly BackupEntry[]> {
       yield options.restore ?? [];
@@ -68,6 +67,11 @@ export class VirtualCluster {
     for (const name of names) await cluster.start(name);
     if (names.length > 1) await cluster.reconfigure(first, names);
     return cluster;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#nodes.keys()].map((name) => this.stop(name)));
+    await this.#replicas.close();
   }
 
   now(): number {
@@ -103,7 +107,12 @@ export class VirtualCluster {
       append: async (lines) => void (host.ageLog += [...lines].join("")),
       replace: async (lines) => void (host.ageLog = [...lines].join("")),
     });
-    const store = Object.assign(createMemoryStore(host.disk), { room: () => host.room });
+    const probe = async (): Promise<void> => {
+      for (const from = this.now(); this.now() - from < (host.syncMs ?? 0); ) await this.sleep(50);
+    };
+    const store = Object.assign(createMemoryStore(host.disk), { room: () => host.room, probe });
+    const write = store.write.bind(store);
+    store.write = (batch) => (host.syncMs ? probe().then(() => write(batch)) : write(batch));
     const limits = { ...defaultReplicaLimits, ...payloadLimits(services.valueBytesMax) };
     this.#nodes.set(name, await startServices(this.#replicas, services, { address, store, limits }));
   }

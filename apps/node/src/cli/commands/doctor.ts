@@ -54,8 +54,9 @@ async function examineCluster(
     const examined = await client.examine(endpoint, options);
     const roundTripMs = Math.max(0, shell.now() - sentAt - examined.tookMs);
     const aheadMs = examined.wallMs + roundTripMs / 2 - Date.now();
-    const [status, health] = await Promise.all([client.status(endpoint, options), client.health(endpoint, options)]);
-    return { ...examined, status, isServing: health === "serving", aheadMs, unsureMs: roundTripMs / 2 };
+    const status = await client.status(endpoint, { ...options, checkHealth: true });
+    const isServing = status.health ? !status.health.notReady : (await client.health(endpoint, options)) === "serving";
+    return { ...examined, status, isServing, aheadMs, unsureMs: roundTripMs / 2 };
   };
   try {
     const examinePermitted = restrictToPermittedUrls(endpoints, discovery, examineNode);
@@ -89,7 +90,10 @@ async function collectClusterReport(
       client.autopilot.status(options),
     ]);
     const all = await surveyCluster([...endpoints, ...standbys.map(({ peerUrl }) => peerUrl)], examineOnce);
-    return { ...all, standbys, autopilot };
+    const hasCode = standbys.length > 0 && found.answers.some(({ answer }) => answer.status.machines.length > 0);
+    // It fails without discovery, and standbys that do not respond are already reported.
+    const code = hasCode ? await client.machines.status(options).catch(() => []) : [];
+    return { ...all, standbys, autopilot, code };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     return { ...found, autopilot: error };

@@ -34,6 +34,32 @@ describe("endpoint status", () => {
 });
 
 describe("endpoint health", () => {
+  it.each([
+    ["disk-slow", true, { code: 5, stdout: expect.stringContaining("but cause [DEGRADED]"), stderr: "" }],
+    ["catching-up", true, { code: 5, stdout: expect.stringContaining("but cause [CATCHING_UP]"), stderr: "" }],
+    ["unreachable", false, { code: 0, stderr: "warning: cause; advice\n" }],
+  ])("reports the node's own result for the problem %s", async (kind, unhealthy, expected) => {
+    const health = { problems: [{ kind, unhealthy, member: "n2", message: "cause", advice: "advice" }] };
+    expect(await runCli(["endpoint", "health"], { answers: { status: { health } } })).toMatchObject(expected);
+  });
+
+  it("checks every member with --cluster", async () => {
+    const notReady = { reason: "NO_QUORUM", message: "cause" };
+    const answers = {
+      members: {
+        members: [{ peerUrl: "http://a:1" }],
+        joining: [{ peerUrl: "http://a:1" }, { peerUrl: "http://b:2" }],
+      },
+      status: (url: string) => ({ health: { problems: [], ...(url === "http://b:2" && { notReady }) } }),
+    };
+    expect(await runCli(["endpoint", "health", "--cluster"], { answers })).toMatchObject({
+      code: 5,
+      stdout: expect.stringMatching(/^http:..a:1 is healthy.*\nhttp:..b:2 is unhealthy: cause \[NO_QUORUM\].*\n$/),
+    });
+  });
+});
+
+describe("endpoint health of an older release", () => {
   it("fails while a voter is suspended", async () => {
     const answers = { health: "serving", status: { ...status, role: "voter", degraded: true } };
     expect(await runCli(["endpoint", "health"], { answers })).toMatchObject({

@@ -96,7 +96,7 @@ const register = v.object({
 
 /** The routes for health probes and metrics. */
 export function monitoringRoutes({ metrics, draining }: OperatorOptions): readonly Route[] {
-  const probeRoute = (id: string, summary: string, check: typeof checkReady, state: string): Route =>
+  const probeRoute = (id: string, summary: string, check: typeof checkFullyHealthy, state: string): Route =>
     defineRoute({
       id,
       summary,
@@ -126,10 +126,15 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
       access: { permission: publicAccess },
       handle: async (_, __, reply) => reply.type("application/json").send('{"status":"alive"}'),
     }),
-    probeRoute("readyz", "Check that the node is a member and reaches a quorum", checkReady, "ready"),
+    probeRoute(
+      "readyz",
+      "Check that the node is a member, reaches a quorum, and has no hung disk",
+      checkReady,
+      "ready",
+    ),
     probeRoute(
       "healthz",
-      "Check that the node is ready and has caught up, and that no suspended voter or full disk degrades the cluster, as a rolling restart requires",
+      "Check that the node is ready, can write and has caught up, and that no running member degrades the cluster",
       checkFullyHealthy,
       "healthy",
     ),

@@ -7,6 +7,7 @@ import { withoutPeerKeys } from "../../auth/peer-keys.ts";
 import { administrator, everything } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { headerOf } from "../../cluster/header.ts";
+import { rejectStalledDisk } from "../../cluster/health/readiness.ts";
 import type { Stream, StreamOperation } from "../operation.ts";
 
 /** How long the node waits for a consistent snapshot, which a member that is down can delay. */
@@ -23,6 +24,9 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
     const { clock } = context;
     const send = createSender(stream);
     await send({ header: headerOf(context) });
+    // The snapshot needs a write on this node.
+    await context.diskCheck.waitForWrite(context.replica());
+    rejectStalledDisk(context);
     // The time is read before the snapshot is requested, so every write acknowledged by then is in the backup.
     const takenAtMs = Math.floor(clock.wall?.() ?? 0);
     const snapshot = await context

@@ -12,7 +12,7 @@ import { invalidArgument } from "../../base/error.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
 import { type WireMember, headerOf, toWireMembers, describeMembers, membershipOf } from "../../cluster/header.ts";
 import { rejectForbiddenPromotion, unregisterStandby, listWireStandbys } from "../../cluster/standbys.ts";
-import { failuresToleratedBy, unreachableMembers } from "../../cluster/tolerance.ts";
+import { currentHealth } from "../../cluster/health/checks.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
 import { parseUint64 } from "./fields.ts";
 
@@ -38,15 +38,15 @@ export const listMembers: Operation<unknown, MemberList> = {
   isLocal: () => true,
   async run(context) {
     const { clusterId, epoch } = headerOf(context);
-    const [status, unreached] = [context.replica().status(), context.host.unreached()];
+    const { failuresTolerated = null, unreachable } = currentHealth(context);
     return {
       clusterId,
       epoch,
       ...describeMembers(context),
       standbys: listWireStandbys(context.directory),
-      failuresTolerated: failuresToleratedBy(status, unreached) ?? null,
-      unreachable: unreachableMembers(status, unreached),
-      diskFull: status.full ?? [],
+      failuresTolerated,
+      unreachable,
+      diskFull: context.replica().status().full ?? [],
       usesRoles: context.directory.version > 0,
     };
   },

@@ -1,4 +1,7 @@
+import { OperationError } from "@quorate/replica";
 import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
+import { ServiceError } from "../../base/error.ts";
+import { checkHealth } from "../../cluster/health/checks.ts";
 import { inspectLocalRegister } from "../../cluster/inspect.ts";
 import { requireMembership, describeMembers } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
@@ -20,7 +23,16 @@ export const registers: Operation<RegistersRequest, RegistersPage> = {
 };
 
 export const Maintenance: Service<"Maintenance"> = {
-  Status: status,
+  Status: {
+    ...status,
+    async run(context, request, { deadline }) {
+      if (!request.checkHealth) return buildNodeStatus(context);
+      const { error, problems } = await checkHealth(context, deadline);
+      if (error !== undefined && !(error instanceof ServiceError || error instanceof OperationError)) throw error;
+      const health = { notReadyReason: error?.reason, notReadyMessage: error?.message, problems };
+      return { ...buildNodeStatus(context), health };
+    },
+  },
   Inspect: {
     permission: ({ key, machine, id }) =>
       key === "" ? machinePermission("read", machine, id) : keyPermission("read", key),

@@ -21,11 +21,12 @@ import {
 import { BoundedMap, sleep } from "@quorate/primitives";
 import { type Current, OperationError } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import type { BaseContext } from "../../base/context.ts";
 import { ServiceError } from "../../base/error.ts";
 import { randomUuid } from "../../base/random.ts";
 import type { Directory } from "../directory/directory.ts";
 import type { LocalRole } from "../directory/local-role.ts";
+import type { ConditionContext } from "../health/condition.ts";
+import { runSurvey } from "../health/survey.ts";
 import type { Machines } from "../../actors/transitions/hosted-machine.ts";
 import {
   type AutopilotState,
@@ -41,10 +42,10 @@ import {
 } from "./content.ts";
 import { type SettingsChange, changeSettings, isSameState, updateState } from "./settings.ts";
 import { type AutopilotStatus, describeAction, offStatus, buildAutopilotStatus } from "./status.ts";
-import { runSurvey, selectStandbysToProbe } from "./survey.ts";
+import { selectStandbysToProbe } from "./probed-standbys.ts";
 
 /** The dependencies of autopilot. */
-export interface AutopilotContext extends BaseContext {
+export interface AutopilotContext extends ConditionContext {
   readonly machines: Machines;
   readonly role: Pick<LocalRole, "refresh">;
   readonly directory: Pick<Directory, "refresh" | "standbys" | "zoneOf" | "invite">;
@@ -230,7 +231,7 @@ export class Autopilot {
   async #probeCluster({ settings }: AutopilotState): Promise<void> {
     const timeoutMs = surveyIntervalMs(settings.replaceAfterMs);
     const standbys = selectStandbysToProbe(this.#listCandidates(), this.#rejectedAtMs);
-    const reports = await runSurvey(this.#node, standbys, timeoutMs);
+    const reports = await runSurvey(this.#node, { timeoutMs, standbys });
     this.#surveyedAtMs = this.#node.clock.now();
     this.#fullDiskStores = reports.flatMap(({ full: fullDiskStores = [] }) => fullDiskStores);
     this.#observations = recordSurvey(this.#observations, reports, { nowMs: this.#surveyedAtMs, timeoutMs });

@@ -2,7 +2,9 @@
 
 
 export interface StatusRequest {
+  'checkHealth'?: (boolean);
 }
 
 export interface StatusRequest__Output {
+  'checkHealth': (boolean);
 }

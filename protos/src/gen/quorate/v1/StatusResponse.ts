@@ -3,6 +3,7 @@
 import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Output as _quorate_v1_ResponseHeader__Output } from '../../quorate/v1/ResponseHeader.ts';
 import type { Collection as _quorate_v1_Collection, Collection__Output as _quorate_v1_Collection__Output } from '../../quorate/v1/Collection.ts';
 import type { MemberStanding as _quorate_v1_MemberStanding, MemberStanding__Output as _quorate_v1_MemberStanding__Output } from '../../quorate/v1/MemberStanding.ts';
+import type { HealthReport as _quorate_v1_HealthReport, HealthReport__Output as _quorate_v1_HealthReport__Output } from '../../quorate/v1/HealthReport.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StatusResponse {
@@ -25,6 +26,7 @@ export interface StatusResponse {
   'zone'?: (string);
   'failuresTolerated'?: (number);
   'degraded'?: (boolean);
+  'health'?: (_quorate_v1_HealthReport | null);
   '_failuresTolerated'?: "failuresTolerated";
 }
 
@@ -48,5 +50,6 @@ export interface StatusResponse__Output {
   'zone': (string);
   'failuresTolerated'?: (number);
   'degraded': (boolean);
+  'health': (_quorate_v1_HealthReport__Output | null);
   '_failuresTolerated'?: "failuresTolerated";
 }

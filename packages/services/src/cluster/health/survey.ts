@@ -1,39 +1,47 @@
 import { type Candidate, type Member, type SurveyReport, membersOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
-import type { BaseContext } from "../../base/context.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
+import { type ConditionContext, type NodeCondition, conditionOf } from "./condition.ts";
 
 // A survey is one round of health probes: it asks every member to probe the members and some standbys. The probing
-// members (observers) keep no state, so a witness can be one.
+// members (observers) keep no state, so a witness can be one. A probe passes through the acceptor's queue, so a node
+// whose disk hangs does not respond to it, but still serves the survey.
 
-/** A survey probes at most this many standbys, which bounds its cost and the connections of each member. */
-const probedStandbysMax = 16;
+/** A member's report. Releases up to 0.4.0 send no condition. */
+export interface MemberReport extends SurveyReport {
+  readonly condition?: NodeCondition | undefined;
+}
 
-interface SurveyRequest {
+export interface SurveyOptions {
   readonly timeoutMs: number;
+  readonly standbys?: readonly Candidate[];
+  /** Asks each member for its condition: as last measured, or after a new durable write. */
+  readonly condition?: "latest" | "fresh";
+}
+
+interface SurveyRequest extends Omit<SurveyOptions, "standbys"> {
   readonly targets: readonly { readonly store: StoreId; readonly address: string; readonly isStandby: boolean }[];
 }
 
 /** Null if the observer stalled, because its probes may then have timed out through no fault of the targets. */
-type SurveyResponse = (Pick<SurveyReport, "process" | "full"> & { readonly reached: readonly boolean[] }) | null;
+type SurveyResponse = (Omit<MemberReport, "observer" | "reached"> & { readonly reached: readonly boolean[] }) | null;
 
 /** Whether a peer request is a survey. */
 export function isSurvey(request: Uint8Array): boolean {
   return request[0] === peerProtocol.survey;
 }
 
-/** Serves a survey request from a voter. */
-export async function serveSurvey(node: BaseContext, request: Uint8Array): Promise<Uint8Array> {
+/** Serves a survey request from a member. */
+export async function serveSurvey(node: ConditionContext, request: Uint8Array): Promise<Uint8Array> {
   return encodeJson(await probeAll(node, decodeJson<SurveyRequest>(request.subarray(1))));
 }
 
 /** Runs one survey, and resolves with the reports of the members that responded, including this one. */
 export async function runSurvey(
-  node: BaseContext,
-  standbys: readonly Candidate[],
-  timeoutMs: number,
-): Promise<readonly SurveyReport[]> {
+  node: ConditionContext,
+  { standbys = [], ...options }: SurveyOptions,
+): Promise<readonly MemberReport[]> {
   const { store: self, configuration } = node.replica().status();
   const members = configuration === undefined ? [] : membersOf(configuration);
   const others = standbys.filter(({ store }) => !members.some((each) => each.store === store));
@@ -42,17 +50,18 @@ export async function runSurvey(
     // A standby that must not be promoted does not report its store as blank, so it is probed like a member.
     ...others.map(({ store, address, neverPromote }) => ({ store, address, isStandby: neverPromote !== true })),
   ];
-  const request = { timeoutMs, targets };
+  const request = { ...options, targets };
   const encoded = encodeTagged(peerProtocol.survey, request);
-  const deadline = node.clock.now() + 2 * timeoutMs;
+  const deadline = node.clock.now() + 2 * options.timeoutMs;
   const own = probeAll(node, request);
-  const requestReport = async ({ store }: Member, index: number): Promise<SurveyResponse> => {
+  const requestReport = async ({ store, address }: Member, index: number): Promise<SurveyResponse> => {
     if (store === self) return await own;
     const pending = node.replica().relay?.ask?.(store, encoded, deadline);
-    // Does not wait for a member that failed this node's probe, which would double the duration of every survey.
+    // Waiting for a member that failed this node's probe doubles the duration. Only its condition can justify that.
+    const mayExplain = options.condition !== undefined && !node.host.unreached().includes(address);
     const response = await Promise.race([
       pending,
-      own.then((ownReport) => (ownReport?.reached[index] ? pending : undefined)),
+      own.then((ownReport) => (mayExplain || ownReport?.reached[index] ? pending : undefined)),
     ]);
     return response === undefined ? null : decodeJson<SurveyResponse>(response);
   };
@@ -61,43 +70,31 @@ export async function runSurvey(
     const response = responses[index];
     if (!response) return [];
     const reached = new Map(targets.map(({ store }, target) => [store, response.reached[target] === true]));
-    return [{ observer, process: response.process, reached, full: response.full ?? [] }];
+    return [{ ...response, observer, reached, full: response.full ?? [] }];
   });
 }
 
-/**
- * Selects the standbys to probe, evenly from all zones. Within a zone, the standby that was rejected least recently
- * comes first, so that dead or unsuitable standbys cannot hide a good one.
- */
-export function selectStandbysToProbe(
-  standbys: readonly Candidate[],
-  rejectedAtMs: ReadonlyMap<StoreId, number>,
-): readonly Candidate[] {
-  const lastRejectedAt = ({ store }: Candidate): number => rejectedAtMs.get(store) ?? Number.MIN_SAFE_INTEGER;
-  const sorted = standbys.toSorted((a, b) => lastRejectedAt(a) - lastRejectedAt(b));
-  return sorted
-    .map((standby, index) => ({
-      standby,
-      turn: sorted.slice(0, index).filter(({ zone }) => zone === standby.zone).length,
-    }))
-    .toSorted((a, b) => a.turn - b.turn)
-    .slice(0, probedStandbysMax)
-    .map(({ standby }) => standby);
-}
-
-async function probeAll(node: BaseContext, { timeoutMs, targets }: SurveyRequest): Promise<SurveyResponse> {
+async function probeAll(node: ConditionContext, request: SurveyRequest): Promise<SurveyResponse> {
+  const { timeoutMs, targets, condition } = request;
   const replica = node.replica();
   const { store: self, process = "", room = "ample" } = replica.status();
   const full = room === "ample" ? [] : [self];
   const deadline = node.clock.now() + timeoutMs;
+  // The caller of a health check should not wait for a member that is known to be down.
+  const disconnected = condition === undefined ? [] : node.host.unreached();
   const reached = await Promise.all(
     targets.map(async ({ store, address, isStandby }) => {
-      if (store === self) return true;
-      const response = await replica.probe?.(address, deadline);
+      if (store === self) {
+        if (condition === "fresh") await node.diskCheck.verify(replica);
+        return node.diskCheck.fault === undefined;
+      }
+      // The probe is sent in any case, because it opens the connection.
+      const response = await replica.probe?.(address, disconnected.includes(address) ? node.clock.now() : deadline);
       if (response?.store === store && response.isFull) full.push(store);
       // Only a node whose store is empty can be promoted (G4).
       return response?.store === store && (!isStandby || response.stage === "blank");
     }),
   );
-  return node.clock.now() > deadline + timeoutMs / 2 ? null : { process, reached, full };
+  if (node.clock.now() > deadline + timeoutMs / 2) return null;
+  return { process, reached, full, condition: condition && conditionOf(node) };
 }

@@ -1,6 +1,6 @@
 import type { Candidate } from "@quorate/membership";
 import { expect, it } from "vitest";
-import { selectStandbysToProbe } from "./survey.ts";
+import { selectStandbysToProbe } from "./probed-standbys.ts";
 
 const standbyOf = (name: string, zone: string) =>
   ({ node: name, store: name, address: name, zone, machines: [] }) as unknown as Candidate;

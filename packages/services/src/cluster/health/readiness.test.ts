@@ -1,8 +1,8 @@
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
-import { HealthMonitor } from "./health.ts";
-import { silentLog } from "../testing/platform.test-support.ts";
-import type { RequestContext } from "../assembly/services.ts";
+import { ReadinessMonitor } from "./readiness.ts";
+import { silentLog } from "../../testing/platform.test-support.ts";
+import type { RequestContext } from "../../assembly/services.ts";
 
 /** Creates a health monitor and captures its log. `runCheck` runs one health check, with or without a quorum. */
 function setUp(...stages: string[]) {
@@ -19,10 +19,11 @@ function setUp(...stages: string[]) {
     clock,
     replica: () => replica,
     access,
+    diskCheck: {},
     requestTimeoutMs: 1_000,
   } as unknown as RequestContext;
   let checks = 0;
-  const monitor = new HealthMonitor(node, () => void checks++);
+  const monitor = new ReadinessMonitor(node, () => void checks++);
   const runCheck = async (quorum: boolean): Promise<void> => {
     hasQuorum = quorum;
     const before = checks;
@@ -34,7 +35,7 @@ function setUp(...stages: string[]) {
   return { runCheck, lines: loggedLines };
 }
 
-describe("HealthMonitor", () => {
+describe("ReadinessMonitor", () => {
   it("logs the loss and the recovery of the quorum once each", async () => {
     const { runCheck, lines: loggedLines } = setUp("member");
     for (const quorum of [true, false, false, true, true]) await runCheck(quorum);

@@ -1,0 +1,118 @@
+import type { Client, HealthReport, MemberStanding, NodeStatus } from "@quorate/client";
+import type { Command } from "commander";
+import { formatDurationMs } from "@quorate/services/values";
+import { ExitCode } from "../../base/exit-code.ts";
+import { pluralize } from "../../base/text.ts";
+import { isQuorateError } from "../../diagnostics/client-errors.ts";
+import { type Session, defineCommand, setReadAction } from "../command.ts";
+import { escapeControls, writeRows } from "../output.ts";
+import { restrictToPermittedUrls } from "../permitted-urls.ts";
+import type { Shell } from "../shell.ts";
+
+interface Health {
+  readonly endpoint: string;
+  readonly healthy: boolean;
+  readonly tookMs: number;
+  /** The reason why the endpoint is unhealthy. Empty if it is healthy. */
+  readonly error: string;
+}
+
+const NO_VOTER = "the node is not a voter and cannot reach one that has a quorum, or is shutting down [NO_QUORUM]";
+/**
+ * A degraded cluster is reported as unhealthy, so that a rolling restart does not proceed to the only active voter
+ * (R31).
+ */
+const DEGRADED = "the node is serving, but a voter is suspended, so the data has only one current copy [DEGRADED]";
+
+const DISK_FULL = "the node is serving, but a member's disk is full, so the cluster tolerates no failure [DEGRADED]";
+
+/** `quorate endpoint health`: runs the health check of each endpoint. */
+export function healthCommand(shell: Shell): Command {
+  const command = defineCommand(
+    "health",
+    "check that each endpoint can serve requests, can write to its disk and has caught up; exits with code 5 otherwise",
+    [
+      "endpoint health --cluster   # before you stop a node",
+      "endpoint health --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w json",
+    ],
+  ).option("--cluster", "check every member, instead of the given endpoints");
+  return setReadAction(command, shell, async (session) => {
+    const endpoints = command.opts()["cluster"] === true ? await listMemberUrls(session.client) : session.endpoints;
+    const warnings = new Set<string>();
+    const all = await Promise.all(endpoints.map((endpoint) => checkEndpoint(session, endpoint, warnings)));
+    if (all.some(({ healthy }) => !healthy)) shell.exitCode = ExitCode.notHealthy;
+    if (session.writeOut !== "json")
+      for (const each of warnings) shell.stderr.write(`warning: ${escapeControls(each)}\n`);
+    if (session.writeOut === undefined || session.writeOut === "simple") {
+      return void shell.stdout.write(all.map(formatHealth).join(""));
+    }
+    const rows = all.map((one) => [one.endpoint, String(one.healthy), formatDurationMs(one.tookMs), one.error]);
+    writeRows(shell.stdout, session.writeOut, { columns: ["ENDPOINT", "HEALTHY", "TOOK", "ERROR"], rows }, all);
+  });
+}
+
+async function listMemberUrls(client: Client): Promise<readonly string[]> {
+  const { members, joining } = await client.members();
+  return [...new Set([...members, ...joining].map(({ peerUrl }) => peerUrl))];
+}
+
+/** Checks one endpoint, and adds the problems that leave it healthy to `warnings`. */
+async function checkEndpoint(session: Session, endpoint: string, warnings: Set<string>): Promise<Health> {
+  const { client, shell, endpoints, discovery } = session;
+  const startedAt = shell.now();
+  const check = restrictToPermittedUrls(endpoints, discovery, async () => {
+    const status = await client.status(endpoint, { checkHealth: true });
+    if (status.health === undefined) return await checkOlderRelease(client, endpoint, status);
+    for (const { unhealthy, message, advice } of status.health.problems)
+      if (!unhealthy) warnings.add(`${message}; ${advice}`);
+    return describeFailure(status.health);
+  });
+  const error = await check(endpoint).catch((cause: unknown) => {
+    if (!isQuorateError(cause)) throw cause;
+    return `${cause.message} [${cause.reason}]`;
+  });
+  return { endpoint, healthy: error === "", tookMs: Math.round(shell.now() - startedAt), error };
+}
+
+function describeFailure({ notReady, problems }: HealthReport): string {
+  if (notReady !== undefined) return `${notReady.message} [${notReady.reason}]`;
+  const problem = problems.find(({ unhealthy }) => unhealthy);
+  if (problem === undefined) return "";
+  return `the node is serving, but ${problem.message} [${problem.kind === "catching-up" ? "CATCHING_UP" : "DEGRADED"}]`;
+}
+
+/** Releases before 0.5.0 send no health report, so the result is derived from their status. */
+async function checkOlderRelease(client: Client, endpoint: string, status: NodeStatus): Promise<string> {
+  const { stage, members, storeId, standings, role, degraded, failuresTolerated } = status;
+  if ((await client.health(endpoint)) !== "serving")
+    return role === undefined || role === "voter" ? describeNotServing(stage, members) : NO_VOTER;
+  if (degraded === true) return DEGRADED;
+  if (failuresTolerated === 0 && (await client.members()).diskFull !== undefined) return DISK_FULL;
+  const own = standings.find((standing) => standing.storeId === storeId);
+  return own?.state === "catching up" ? describeLag(own) : "";
+}
+
+/** Explains why a responding node does not serve: it must be a member and reach a quorum. */
+function describeNotServing(stage: string, members: number): string {
+  switch (stage) {
+    case "member":
+      return `the node cannot reach a quorum of the ${members} members, or is shutting down [NO_QUORUM]`;
+    case "retired":
+      return "the node was removed from its cluster [NOT_A_MEMBER]";
+    default:
+      return `the node has not joined a cluster yet (stage: ${stage}) [NOT_READY]`;
+  }
+}
+
+/** A lagging node serves clients normally, but the data that it lacks has one replica fewer (R29). */
+function describeLag({ missing }: MemberStanding): string {
+  const known = missing === 0 ? "" : `, ${pluralize(missing, "key")} remaining`;
+  return `the node is serving, but is still catching up with the other members${known} [CATCHING_UP]`;
+}
+
+function formatHealth({ endpoint, healthy, tookMs, error }: Health): string {
+  const took = formatDurationMs(tookMs);
+  return healthy
+    ? `${endpoint} is healthy: took ${took}\n`
+    : `${endpoint} is unhealthy: ${escapeControls(error)} (after ${took})\n`;
+}

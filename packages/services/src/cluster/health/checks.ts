@@ -1,0 +1,53 @@
+import { ServiceError } from "../../base/error.ts";
+import { type ClusterContext, currentMembership } from "../header.ts";
+import { type ConditionContext, conditionOf } from "./condition.ts";
+import { type Health, assessHealth } from "./model.ts";
+import { type ReadinessContext, checkReady, readyMsMax } from "./readiness.ts";
+import type { Surveyor } from "./surveyor.ts";
+
+/** The sources of the health model. */
+export interface HealthContext extends ClusterContext, ConditionContext {
+  readonly surveyor: Surveyor;
+}
+
+type CheckContext = HealthContext & ReadinessContext & { readonly health: { readonly stopped: boolean } };
+
+/** Returns the health as of the latest survey, without I/O. */
+export function currentHealth(node: HealthContext): Health {
+  return assessHealth({
+    name: node.name,
+    status: node.replica().status(),
+    members: currentMembership(node).members,
+    condition: conditionOf(node),
+    disconnected: node.host.unreached(),
+    reports: node.surveyor.reports,
+  });
+}
+
+/**
+ * Checks the health now, with a quorum read and a durable write on every member. It takes up to two seconds. `error`
+ * is the reason why the node is not ready.
+ */
+export async function checkHealth(node: CheckContext, deadline: number): Promise<Health & { error?: unknown }> {
+  const { name, clock, health, surveyor } = node;
+  const survey = async (): Promise<void> => {
+    if (health.stopped) throw new ServiceError("DRAINING", `${name} is shutting down`);
+    if (!(await surveyor.verify(node))) throw new ServiceError("NOT_READY", `${name} stalled during the health check`);
+  };
+  const results = await Promise.allSettled([survey(), checkReady(node, Math.min(deadline, clock.now() + readyMsMax))]);
+  return { ...currentHealth(node), error: results.find((result) => result.status === "rejected")?.reason };
+}
+
+/** Resolves if this node is ready and healthy. Otherwise rejects with the cause. */
+export async function checkFullyHealthy(node: CheckContext, deadline: number): Promise<void> {
+  const { error, problems } = await checkHealth(node, deadline);
+  if (error !== undefined) throw error;
+  const problem = problems.find(({ unhealthy }) => unhealthy);
+  if (problem === undefined) return;
+  // The error of a sandbox can quote the application's code, and this check needs no credentials.
+  const cause =
+    problem.kind === "sandbox-failed"
+      ? "its sandbox for state machines cannot start; `quorate doctor` shows the cause"
+      : `${problem.message}; ${problem.advice}`;
+  throw new ServiceError("NOT_READY", `${node.name} is serving, but degraded: ${cause}`);
+}

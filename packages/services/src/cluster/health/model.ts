@@ -1,0 +1,210 @@
+import { type Configuration, type Member, failuresTolerated, membersOf } from "@quorate/membership";
+import type { ReplicaStatus } from "@quorate/replica";
+import { type StoreId, majority } from "@quorate/synod";
+import { formatDurationMs } from "../../base/units.ts";
+import type { NodeCondition } from "./condition.ts";
+import type { DiskFault } from "./disk-check.ts";
+import type { MemberReport } from "./survey.ts";
+
+// The one definition of health (R38). The probes, `endpoint health`, `doctor`, the log and the metrics report its result.
+
+/** The kinds of problem, as the API and the metrics name them. */
+export const problemKinds = [
+  "disk-stalled",
+  "disk-slow",
+  "disk-full",
+  "sandbox-failed",
+  "suspended",
+  "catching-up",
+  "partitioned",
+  "unreachable",
+  "code-differs",
+] as const;
+
+export interface HealthProblem {
+  readonly kind: (typeof problemKinds)[number];
+  /** The name of the node that has the problem. Empty if it belongs to no single node. */
+  readonly member: string;
+  readonly message: string;
+  readonly advice: string;
+  /** Whether the reporting node is unhealthy because of it. Otherwise it is a warning. */
+  readonly unhealthy: boolean;
+}
+
+export interface Health {
+  readonly problems: readonly HealthProblem[];
+  /** How many more members can fail before the cluster stops serving. Undefined if this node is not a member. */
+  readonly failuresTolerated: number | undefined;
+  /** The members from which this node gets no response. */
+  readonly unreachable: readonly StoreId[];
+}
+
+/** Everything that one node knows about health. */
+export interface HealthFacts {
+  readonly name: string;
+  readonly status: Pick<ReplicaStatus, "store" | "stage" | "configuration" | "unreachable" | "full" | "standings">;
+  /** The current members, which a standby knows without having a configuration. */
+  readonly members: readonly Member[];
+  readonly condition: NodeCondition;
+  /** The addresses of the members to which this node has no connection. */
+  readonly disconnected: readonly string[];
+  /** The reports of the latest survey. */
+  readonly reports: readonly MemberReport[];
+}
+
+type Cause = Omit<HealthProblem, "unhealthy">;
+
+interface MemberState extends Member {
+  readonly isSelf: boolean;
+  readonly condition: NodeCondition | undefined;
+  /** Why the member cannot complete a durable write. */
+  readonly diskProblem: Cause | undefined;
+  /** The other members from which it gets no response. */
+  readonly misses: readonly StoreId[];
+  readonly isRunning: boolean;
+}
+
+/** Derives the health of a node and of its cluster. */
+export function assessHealth(facts: HealthFacts): Health {
+  const { name, condition, status } = facts;
+  const { configuration, stage } = status;
+  const copies = findMissingCopies(facts).map((cause) => ({ ...cause, unhealthy: true }));
+  if (configuration === undefined || stage.kind !== "member") {
+    // A standby needs neither its disk nor its sandbox to relay calls.
+    const causes = [describeDisk(name, condition.disk, false), describeSandbox(name, condition)];
+    const problems = [...copies, ...causes.flatMap((cause) => (cause ? [{ ...cause, unhealthy: false }] : []))];
+    return { problems, failuresTolerated: undefined, unreachable: [] };
+  }
+  const members = membersOf(configuration).map((member, _, all) => stateOf(member, all, facts));
+  const tolerated = countTolerated(configuration, members);
+  const problems = [
+    ...members.flatMap((member) => findLocalProblems(member, tolerated)),
+    ...copies,
+    ...members.flatMap((member) => findNetworkProblems(member, members, tolerated)),
+    ...findCodeDifferences(members),
+  ];
+  return { problems, failuresTolerated: tolerated, unreachable: members.find(({ isSelf }) => isSelf)?.misses ?? [] };
+}
+
+function stateOf(member: Member, members: readonly Member[], facts: HealthFacts): MemberState {
+  const { status, reports, disconnected } = facts;
+  const isSelf = member.store === status.store;
+  const report = reports.find(({ observer }) => observer === member.store);
+  const condition = isSelf ? facts.condition : report?.condition;
+  const isMissed = ({ store, address }: Member): boolean =>
+    report?.reached.get(store) === false ||
+    (isSelf && (disconnected.includes(address) || status.unreachable?.includes(store) === true));
+  const isReached = reports.some(({ reached }) => reached.get(member.store));
+  // A connection that closed after the survey is newer evidence than its reports.
+  const wasConnected = reports.some(({ observer, reached }) => observer === status.store && reached.get(member.store));
+  const hasStopped = wasConnected && disconnected.includes(member.address);
+  return {
+    ...member,
+    isSelf,
+    condition,
+    diskProblem: describeDisk(member.node, condition?.disk, status.full?.includes(member.store) === true),
+    misses: members.filter((other) => other !== member && isMissed(other)).map(({ store }) => store),
+    isRunning: isSelf || (!hasStopped && (report !== undefined || isReached)),
+  };
+}
+
+/** A member counts while it can write and reaches a majority. The one that reaches the fewest of those decides. */
+function countTolerated(configuration: Configuration, members: readonly MemberState[]): number {
+  const working = members.filter(
+    ({ diskProblem, misses }) =>
+      diskProblem === undefined && members.length - misses.length >= majority(members.length),
+  );
+  const toleratedBy = ({ misses }: MemberState): number =>
+    failuresTolerated(configuration, ({ store }) => !misses.includes(store) && working.some((m) => m.store === store));
+  return Math.min(...members.filter((member) => member.isSelf || working.includes(member)).map(toleratedBy));
+}
+
+function findLocalProblems({ node, isSelf, diskProblem, condition }: MemberState, tolerated: number): HealthProblem[] {
+  const sandbox = condition && describeSandbox(node, condition);
+  return [
+    ...(diskProblem ? [{ ...diskProblem, unhealthy: isSelf || tolerated === 0 }] : []),
+    ...(sandbox ? [{ ...sandbox, unhealthy: isSelf }] : []),
+  ];
+}
+
+/** Describes why a node cannot complete a durable write, if it cannot. */
+export function describeDisk(member: string, fault: DiskFault | undefined, isFull: boolean): Cause | undefined {
+  const [disk, duration] = [`the disk of ${member}`, formatDurationMs(fault?.ms ?? 0)];
+  if (fault?.kind === "stalled") {
+    const advice = `check the device, or replace ${member} with \`quorate member replace\`; a restart does not help`;
+    return { kind: "disk-stalled", member, message: `${disk} is hung: no sync has completed for ${duration}`, advice };
+  }
+  if (isFull) return { kind: "disk-full", member, message: `${disk} is full`, advice: "free space there" };
+  const advice = "reduce other I/O on that disk, or use a faster one";
+  return fault && { kind: "disk-slow", member, message: `${disk} is slow: a sync has taken ${duration}`, advice };
+}
+
+function describeSandbox(member: string, { sandbox }: NodeCondition): Cause | undefined {
+  if (sandbox === undefined) return undefined;
+  const message = `the sandbox for state machines cannot start on ${member}: ${sandbox}`;
+  const advice = "fix the cause, or deploy working code with `quorate machines reload`";
+  return { kind: "sandbox-failed", member, message, advice };
+}
+
+/** While the data has fewer current copies than it should, the next member must not be stopped (R29, R31). */
+function findMissingCopies({ name, members, status }: HealthFacts): readonly Cause[] {
+  const causes: Cause[] = [];
+  const advice = "do not stop another member yet";
+  const suspended = members.find(({ role }) => role === "suspended");
+  if (suspended !== undefined) {
+    const message = `${suspended.node} is suspended, so there is one current copy of the data`;
+    causes.push({ kind: "suspended", member: suspended.node, message, advice });
+  }
+  const own = status.standings.find(({ store }) => store === status.store);
+  if (own?.answers === true && own.isBehind) {
+    const known = own.missing === 0 ? "" : `, with ${own.missing} ${own.missing === 1 ? "key" : "keys"} remaining`;
+    const message = `${name} is still catching up with the other members${known}`;
+    causes.push({ kind: "catching-up", member: name, message, advice });
+  }
+  return causes;
+}
+
+function findNetworkProblems(target: MemberState, members: readonly MemberState[], tolerated: number): HealthProblem[] {
+  const { node: member, address, store } = target;
+  const observers = members.filter(({ misses }) => misses.includes(store));
+  // Probes wait for the disk.
+  if (observers.length === 0 || target.condition?.disk !== undefined) return [];
+  if (!target.isRunning) {
+    // That member fails its own check. The others must pass theirs, or none could be restarted until it returns.
+    const advice = "restart or replace it before you stop another member";
+    return [{ kind: "unreachable", member, message: `${member} is unreachable`, advice, unhealthy: false }];
+  }
+  const message = `${observers.map(({ node }) => node).join(", ")} cannot reach ${member} at ${address}, although it is running`;
+  const advice = `check the network and the firewall in both directions, and the load and --advertise-url of ${member}`;
+  // Both ends of a broken link fail, unless most members miss the target, which is then the one at fault.
+  const isOwnLink = observers.length < majority(members.length) && observers.some(({ isSelf }) => isSelf);
+  const unhealthy = tolerated === 0 || target.isSelf || isOwnLink;
+  return [{ kind: "partitioned", member, message, advice, unhealthy }];
+}
+
+/** A difference is only a warning, because a deployment by rolling restart waits for each node to be healthy. */
+function findCodeDifferences(members: readonly MemberState[]): readonly HealthProblem[] {
+  const voters = members.flatMap(({ node, role, condition }) =>
+    role === "witness" || condition === undefined ? [] : [{ node, ...condition }],
+  );
+  const names = new Set(voters.flatMap(({ machines }) => machines.map(({ name }) => name)));
+  return [...names].toSorted().flatMap((name): HealthProblem[] => {
+    const loaded = voters.map((voter) => ({ ...voter, code: voter.machines.find((each) => each.name === name) }));
+    const differs = loaded.some((one) =>
+      loaded.some(
+        ({ code, fingerprintMethod }) =>
+          one.code?.version !== code?.version ||
+          (one.fingerprintMethod === fingerprintMethod && one.code?.fingerprint !== code?.fingerprint),
+      ),
+    );
+    if (!differs) return [];
+    const groups = Map.groupBy(loaded, ({ code }) =>
+      code === undefined ? "not loaded" : `version ${code.version} with fingerprint ${code.fingerprint}`,
+    );
+    const found = [...groups].map(([code, group]) => `${code} on ${group.map(({ node }) => node).join(", ")}`);
+    const message = `the code of state machine ${name} differs between the members: ${found.join("; ")}`;
+    const advice =
+      "give every node the same --machines files and packages, and run `quorate machines reload`; restart embedded nodes";
+    return [{ kind: "code-differs", member: "", message, advice, unhealthy: false }];
+  });
+}

@@ -1,0 +1,120 @@
+import { votersOf } from "@quorate/membership";
+import { OperationError } from "@quorate/replica";
+import type { AuthContext } from "../../auth/context.ts";
+import { ServiceError } from "../../base/error.ts";
+import type { ClusterContext } from "../header.ts";
+import type { ConditionContext } from "./condition.ts";
+import { describeDisk } from "./model.ts";
+
+/** The dependencies of readiness checks. */
+export type ReadinessContext = ClusterContext & Pick<AuthContext, "access"> & Pick<ConditionContext, "diskCheck">;
+
+/** The timeout of a readiness probe. A slower quorum is of no use to clients. */
+export const readyMsMax = 1_000;
+
+/**
+ * Resolves if this node is a member, its disk is not hung, and a quorum read succeeds before the deadline.
+ * Otherwise rejects with the cause.
+ */
+export async function checkReady(node: ReadinessContext, deadline: number): Promise<void> {
+  const replica = node.replica();
+  const { stage, configuration } = replica.status();
+  // A standby keeps proxying while it is promoted.
+  if (stage.kind === "joining" && node.role?.relays !== true) {
+    throw new ServiceError(
+      "NOT_READY",
+      `${node.name} is not a member yet: the membership change that adds it is not committed`,
+    );
+  }
+  rejectStalledDisk(node);
+  try {
+    // Any register would prove the quorum. Reading the users, which rarely change, also keeps the user index up to date
+    // (R27).
+    await node.access.ask(deadline);
+  } catch (error) {
+    if (!(error instanceof OperationError) || error.reason !== "NO_QUORUM" || configuration === undefined) throw error;
+    const voters = votersOf(configuration).map((voter) => voter.node);
+    throw new ServiceError(
+      "NO_QUORUM",
+      `${node.name} cannot reach a quorum of ${voters.join(", ")}: the read timed out`,
+    );
+  }
+}
+
+/** Throws NOT_READY while this node's disk is hung, so that the caller uses another node. */
+export function rejectStalledDisk({ name, role, diskCheck: { fault } }: ReadinessContext): void {
+  // Relaying needs no disk.
+  const problem = fault?.kind === "stalled" && role?.relays !== true && describeDisk(name, fault, false);
+  if (problem) throw new ServiceError("NOT_READY", `${problem.message}; use another node`);
+}
+
+const intervalMs = 1_000;
+/** An unhealthy node is checked more often, so that waiting clients see its recovery quickly. */
+const unhealthyIntervalMs = 100;
+
+/** Checks once a second whether this node is ready, for `grpc.health.v1`. */
+export class ReadinessMonitor {
+  readonly #node: ReadinessContext;
+  readonly #setServing: (serving: boolean) => void;
+  #cancel: () => void = () => {};
+  #stopped = false;
+  #hasQuorum = true;
+  #isServing = false;
+
+  constructor(node: ReadinessContext, setServing: (serving: boolean) => void) {
+    this.#node = node;
+    this.#setServing = setServing;
+  }
+
+  /** Whether the node has begun to stop. */
+  get stopped(): boolean {
+    return this.#stopped;
+  }
+
+  /** Whether the latest check succeeded and the node has not begun to stop. */
+  get isServing(): boolean {
+    return this.#isServing && !this.#stopped;
+  }
+
+  start(): void {
+    void this.#check();
+  }
+
+  /** Reports NOT_SERVING permanently. */
+  stop(): void {
+    this.#stopped = true;
+    this.#cancel();
+    this.#setServing(false);
+  }
+
+  async #check(): Promise<void> {
+    // A node that is not yet a member has no quorum to lose. It may become one while the check runs.
+    const isMember = this.#node.replica().status().stage.kind === "member";
+    const serving = await this.#isReady();
+    if (this.#stopped) return;
+    this.#isServing = serving;
+    this.#setServing(serving);
+    if (serving || (isMember && this.#node.replica().status().stage.kind === "member")) this.#logQuorumChange(serving);
+    this.#cancel = this.#node.clock.after(serving ? intervalMs : unhealthyIntervalMs, () => void this.#check());
+  }
+
+  /** Logs the loss or recovery of the quorum, once per change. */
+  #logQuorumChange(serving: boolean): void {
+    const { name, log } = this.#node;
+    if (serving === this.#hasQuorum || this.#node.diskCheck.fault?.kind === "stalled") return;
+    this.#hasQuorum = serving;
+    if (serving) log.info(`${name} can reach a quorum again`);
+    else log.warn(`${name} cannot reach a quorum; requests fail until a majority of the members is available`);
+  }
+
+  async #isReady(): Promise<boolean> {
+    const { clock, requestTimeoutMs, log } = this.#node;
+    try {
+      await checkReady(this.#node, clock.now() + Math.min(readyMsMax, requestTimeoutMs));
+      return true;
+    } catch (error) {
+      log.debug({ err: error }, "readiness check failed");
+      return false;
+    }
+  }
+}
