@@ -7,11 +7,11 @@ import { diagnoseCertificates } from "./finding.ts";
 
 const day = 86_400_000;
 
-async function describeCertificatesAt(address: string, days = 100) {
+async function describeCertificatesAt(address: string, hosts = ["10.0.0.1", "db.example"]) {
   const issued = await issueCertificate(await makeAuthority("ca", 365), {
     name: "n1",
-    hosts: ["10.0.0.1", "db.example"],
-    days,
+    hosts,
+    days: 100,
   });
   const own = { certificate: new X509Certificate(issued.cert), origin: "n1.pem" };
   const side = { credentials: { own, verifies: true } };
@@ -26,6 +26,12 @@ describe("certificate diagnostics", () => {
     expect((await describeCertificatesAt("https://db.example:4270"))[0]?.unnamed).toBe("");
     expect((await describeCertificatesAt("https://10.0.0.2:4270"))[0]?.unnamed).toBe("10.0.0.2");
     expect((await describeCertificatesAt("http://10.0.0.2:4270"))[0]?.unnamed).toBe("");
+  });
+
+  it("accepts the common name as TLS does: only without a DNS subject alternative name", async () => {
+    expect((await describeCertificatesAt("https://n1:4270", []))[0]?.unnamed).toBe("");
+    expect((await describeCertificatesAt("https://n1:4270"))[0]?.unnamed).toBe("n1");
+    expect((await describeCertificatesAt("https://[::1]:4270", ["::1"]))[0]?.unnamed).toBe("");
   });
 
   it("requires renewal two weeks before expiry, or after four fifths of a short lifetime", () => {

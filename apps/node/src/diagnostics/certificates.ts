@@ -1,8 +1,7 @@
-import type { X509Certificate } from "node:crypto";
-import { isIP } from "node:net";
 import type { CertificateFacts } from "@quorate/client";
 import { named } from "@quorate/client/tls";
 import type { Certificates } from "../net/tls/certificates.ts";
+import { isValidForHost } from "../net/tls/own-certificate.ts";
 import { parseListenUrl } from "@quorate/services/values";
 
 /**
@@ -27,10 +26,4 @@ export function describeCertificates(
     untilMs: Date.parse(certificate.validTo),
     unnamed,
   }));
-}
-
-function isValidForHost(certificate: X509Certificate, host: string): boolean {
-  return (
-    (isIP(host) === 0 ? certificate.checkHost(host, { subject: "never" }) : certificate.checkIP(host)) !== undefined
-  );
 }

@@ -1,7 +1,16 @@
-import { isIP } from "node:net";
+import type { X509Certificate } from "node:crypto";
+import { checkServerIdentity } from "node:tls";
 import { hostsOf, named } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
 import { findMissingUsage, isTrusted } from "./chain.ts";
+
+/**
+ * Applies the check of the TLS handshake. The common name counts only for a DNS name, and only if the certificate has no
+ * DNS subject alternative name.
+ */
+export function isValidForHost(certificate: X509Certificate, host: string): boolean {
+  return checkServerIdentity(host, certificate.toLegacyObject()) === undefined;
+}
 
 /** The reasons why peers would reject this node's certificate at its advertised URL. */
 export function findOwnCertificateProblems({ credentials, authorities }: Identity, address: string): readonly string[] {
@@ -10,7 +19,7 @@ export function findOwnCertificateProblems({ credentials, authorities }: Identit
   const host = new URL(address).hostname.replace(/^\[(.*)\]$/, "$1");
   const { certificate, origin } = own;
   const problems: string[] = [];
-  if ((isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) === undefined) {
+  if (!isValidForHost(certificate, host)) {
     const hosts = hostsOf(certificate).join(", ") || "no hosts";
     problems.push(
       `${named(certificate, origin)} is valid for ${hosts}, but peers connect to ${host}; issue a certificate that includes it`,
