@@ -57,7 +57,8 @@ export async function retryOnConflict<Result>(
     // unknown one.
     const startBy = deadline - deadlineMarginMs({ kind: "write", startMs: timeoutMs });
     let conflicts = 0;
-    const timeoutError = (): QuorateError => transactionTimeoutError(name, timeoutMs, conflicts);
+    let requests = 0;
+    const timeoutError = (): QuorateError => transactionTimeoutError(name, timeoutMs, conflicts, requests > 0);
     const attempt: RunContext = {
       async runCallback(act) {
         const mark = { operator, isOver: false };
@@ -68,6 +69,7 @@ export async function retryOnConflict<Result>(
         throw waited.kind === "stopped" ? interruption("not-applied") : timeoutError();
       },
       async runOperation(operate) {
+        requests++;
         try {
           return await operate({ timeoutMs: Math.max(1, deadline - platform.now()), signal: stop });
         } catch (error) {
@@ -75,6 +77,8 @@ export async function retryOnConflict<Result>(
           const isStopped =
             error instanceof QuorateError && error.reason === "CANCELLED" && error.outcome !== "applied";
           throw isStopped ? interruption(error.outcome) : error;
+        } finally {
+          requests--;
         }
       },
     };
@@ -95,11 +99,11 @@ export async function retryOnConflict<Result>(
  * Builds the timeout error. A starved function is usually still running at the deadline, so the message blames the
  * conflicts if there were any.
  */
-function transactionTimeoutError(name: string, timeoutMs: number, conflicts: number): QuorateError {
+function transactionTimeoutError(name: string, timeoutMs: number, conflicts: number, isWaiting: boolean): QuorateError {
   const attempts = conflicts === 1 ? "1 attempt" : `${conflicts} attempts`;
   const why =
     conflicts === 0
-      ? "its function did not return; nothing was applied"
+      ? `${isWaiting ? "it was waiting for a response from the cluster" : "its function did not return"}; nothing was applied`
       : `${attempts} conflicted with concurrent writes; nothing was applied. Shorten the function, read fewer busy keys or increase timeoutMs`;
   return createError("DEADLINE", `the ${name} timed out after ${timeoutMs} ms: ${why}`);
 }

@@ -104,7 +104,10 @@ async function runAndCommit<Result>(
   // End the run on a timeout too, so that a function that is still running cannot start further operations.
   await Promise.allSettled([acting]);
   await run.end();
-  const acted = await acting;
+  const acted = await acting.catch((error: unknown) => {
+    // A function that timed out while it waited for the cluster is not the cause.
+    throw isTransient(error) && isTransient(run.failure) && !run.isStale ? run.failure : error;
+  });
   if (acted.status === "fulfilled" && run.failure === undefined) {
     // A single read is atomic by itself.
     const isValid = run.steps.length === 0 && (run.compare.length <= 1 || run.isSnapshot);
