@@ -89,19 +89,8 @@ async function bundle(name: string, plugins: readonly Plugin[]): Promise<string>
   return outfile;
 }
 
-/** The first line and the path of each module, from the comments that esbuild puts before them. */
-function listModules(file: string): (readonly [number, string])[] {
-  return readFileSync(file, "utf8")
-    .split("\n")
-    .flatMap((line, index) =>
-      /^\/\/ \S+$/.test(line) ? [[index + 1, join("/apps/node", line.slice(3))] as const] : [],
-    );
-}
-
 // main.ts installs signal handlers before it loads the bundle. A second copy of their module could not remove them.
-const server = await bundle("server.cjs", [excludeModules(/^start\/signals\.js$/), inlineOnly(inServer)]);
-// Whether a node survives an uncaught error depends on the modules on its stack (R18, R28).
-appendFileSync(server, `var bundledModules = ${JSON.stringify(listModules(server))};\n`);
+await bundle("server.cjs", [excludeModules(/^start\/signals\.js$/), inlineOnly(inServer)]);
 
 const client = await bundle("bundle.cjs", [excludeModules(/^cli\/run-(node|dev|check)\.js$/), inlineOnly(inClient)]);
 // The trailing hash is the key of the compile cache.

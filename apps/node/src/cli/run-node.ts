@@ -5,7 +5,6 @@ import { ExitCode } from "../base/exit-code.ts";
 import { resolveToken } from "./token.ts";
 import { type ProcessLogger, createLogger, logProcessWarnings, flushLog } from "../base/log.ts";
 import { openTracing } from "../telemetry/tracing.ts";
-import { affectsOneRequest } from "../grpc/error-boundary.ts";
 import type { NodeComponents } from "../start/compose.ts";
 import { createDaemonHost, reloadOnSignal, stopOnSignals } from "../start/daemon.ts";
 import { readFailpoint } from "../start/failpoints.ts";
@@ -90,13 +89,13 @@ export async function start(commandLine: CommandLine, environment: Environment):
   }
 }
 
-/** Logs process warnings, and exits the process after an uncaught error, unless the error affects only one request. */
+/**
+ * Logs process warnings, and exits the process after any uncaught error (R18). The servers catch the errors of a request
+ * where it enters.
+ */
 export function handleUncaughtErrors(log: ProcessLogger): void {
   logProcessWarnings(log);
-  process.on("uncaughtException", (error) => {
-    if (!affectsOneRequest(error)) exitOnError(error, log);
-    log.error({ err: error }, "failed to send a response; the node keeps running");
-  });
+  process.on("uncaughtException", (error) => exitOnError(error, log));
 }
 
 /** Reports why the subcommand could not start its node, and exits the process. */

@@ -16,6 +16,7 @@ import {
   type Services,
   toWireError,
 } from "@quorate/services/internal";
+import { catchListenerErrors } from "../net/isolate.ts";
 import { cachedCommonName } from "../net/tls/certified-name.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 
@@ -38,10 +39,11 @@ export function addMethods(server: Pick<Server, "addService">, rpc: RpcServer, p
 
 function createUnaryHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
   return (call: LibraryCall, respond: sendUnaryData<object>): void => {
-    rpc.unary(method, call.request, new GrpcCall(call, peer)).then(
-      (response) => respond(null, response),
-      (error: unknown) => respond(toErrorResponse(rpc.services, method.path, error)),
-    );
+    const fail = createFailureHandler(rpc.services, call, respond);
+    rpc
+      .unary(method, call.request, new GrpcCall(call, peer, fail))
+      .then((response) => respond(null, response))
+      .catch(fail);
   };
 }
 
@@ -54,20 +56,21 @@ function createStreamHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer
       // A stream emits its end only if it is being read.
       if (method.requestStream) call.resume();
     };
-    rpc.stream(method, call.request, stream).then(
-      () => end(),
-      (error: unknown) => end(toErrorResponse(rpc.services, method.path, error)),
-    );
+    rpc
+      .stream(method, call.request, stream)
+      .then(() => end())
+      .catch(createFailureHandler(rpc.services, call, end));
   };
 }
 
 /** Puts a library's streaming handler behind an access rule. Nothing is read from a stream until its handler listens. */
 export function createStreamAuthorizer(rpc: RpcServer, rule: AccessRule<unknown>, peer: RpcCall["peer"]) {
   return (call: LibraryCall, handle: () => void): void => {
-    rpc.open(call.getPath(), rule, undefined, openStream(rpc.services, call, peer)).then(
-      () => void (call.cancelled || handle()),
-      (error: unknown) => call.emit("error", toErrorResponse(rpc.services, call.getPath(), error)),
-    );
+    const stream = openStream(rpc.services, call, peer);
+    rpc
+      .open(call.getPath(), rule, undefined, stream)
+      .then(() => void (call.cancelled || handle()))
+      .catch(stream.fail);
   };
 }
 
@@ -82,10 +85,28 @@ export function toErrorResponse(services: Services, method: string, thrown: unkn
   return { name: reason, message, code, details: message, metadata };
 }
 
-function openStream({ log }: Services, call: LibraryCall, peer: RpcCall["peer"]): GrpcCall {
-  // An error event without a listener would end the process.
-  call.on("error", (error) => log.debug({ err: error, method: call.getPath() }, "gRPC stream failed"));
-  return new GrpcCall(call, peer);
+/** Returns a function that ends a call with the status for anything thrown, and never throws itself (R28). */
+function createFailureHandler(services: Services, call: LibraryCall, send: (error: ServerErrorResponse) => void) {
+  return (thrown: unknown): void => {
+    try {
+      send(toErrorResponse(services, call.getPath(), thrown));
+    } catch (error) {
+      services.log.error({ err: error, method: call.getPath() }, "failed to send an error response");
+    }
+  };
+}
+
+/** Hides the outcome that an exception may carry, which need not hold for every request of a stream (R16). */
+function toUnexpectedError(cause: unknown): Error {
+  return new Error("a handler of a gRPC stream threw an exception", { cause });
+}
+
+function openStream(services: Services, call: LibraryCall, peer: RpcCall["peer"]): GrpcCall {
+  call.on("error", (error) => services.log.debug({ err: error, method: call.getPath() }, "gRPC stream failed"));
+  // This binds the original `emit`, so that an error listener that throws cannot cause a loop.
+  const fail = createFailureHandler(services, call, call.emit.bind(call, "error"));
+  catchListenerErrors(call, (error) => fail(toUnexpectedError(error)));
+  return new GrpcCall(call, peer, fail);
 }
 
 /**
@@ -100,9 +121,12 @@ function limitReadAhead(services: Services, call: LibraryCall): void {
 
 class GrpcCall implements RpcCall {
   readonly peer: RpcCall["peer"];
+  /** Ends the call with an error. */
+  readonly fail: (thrown: unknown) => void;
   readonly #call: LibraryCall;
 
-  constructor(call: LibraryCall, peer: RpcCall["peer"]) {
+  constructor(call: LibraryCall, peer: RpcCall["peer"], fail: (thrown: unknown) => void) {
+    this.fail = fail;
     this.#call = call;
     this.peer = peer;
   }
@@ -156,6 +180,15 @@ class GrpcCall implements RpcCall {
   }
 
   write(response: unknown, onSent?: () => void): void {
-    if (!this.isClosed()) this.#call.write(response, onSent);
+    if (!this.isClosed()) this.#guard(() => this.#call.write(response, onSent && (() => this.#guard(onSent))));
+  }
+
+  /** Writes and their callbacks run from timers and sockets, where nothing else would catch an exception. */
+  #guard(task: () => void): void {
+    try {
+      task();
+    } catch (error) {
+      this.fail(toUnexpectedError(error));
+    }
   }
 }

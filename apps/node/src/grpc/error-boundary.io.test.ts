@@ -1,10 +1,12 @@
-import { Client, Server, credentials } from "@grpc/grpc-js";
+import { Client, Metadata, Server, credentials } from "@grpc/grpc-js";
 import type { ServiceError } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/contract";
 import { hangMs } from "@quorate/harness/wait";
-import { describe, expect, it } from "vitest";
-import { affectsOneRequest, sanitizeStatus } from "./error-boundary.ts";
-import { bindFreePort } from "./server.test-support.ts";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { connectClient } from "../integration/client.test-support.ts";
+import { sanitizeStatus } from "./error-boundary.ts";
+import { bindFreePort, startGrpcServer } from "./server.test-support.ts";
 
 /** Returns the error that a client receives when a handler sends these details without sanitizing them. */
 async function receiveError(details: string): Promise<ServiceError | null> {
@@ -38,33 +40,47 @@ describe("sanitizeStatus", () => {
   });
 });
 
-describe("affectsOneRequest", () => {
-  const errorWithStack = (...frames: string[]): Error => {
-    const error = new Error("unexpected");
-    error.stack = ["Error: unexpected", ...frames.map((frame) => `    at ${frame}`)].join("\n");
-    return error;
+// An exception that escaped would fail the run as an unhandled error.
+describe("R28: an exception fails only its own call", () => {
+  const fail = (): never => {
+    throw new Error("injected");
   };
-  const library = "Call.sendStatus (/app/node_modules/@grpc/grpc-js/build/src/server-interceptors.js:745:100)";
 
-  it("is true for an uncaught error thrown while reading a request or writing a response", () => {
-    expect(affectsOneRequest(errorWithStack("encodeURI (<anonymous>)", library))).toBe(true);
-    expect(
-      affectsOneRequest(errorWithStack("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/adapter.js:1:1)")),
-    ).toBe(true);
-    for (const root of ["/app/packages/services/src", "/app/node_modules/@quorate/services/dist"]) {
-      expect(affectsOneRequest(errorWithStack(`flush (${root}/api/rpc/session-responses.js:1:1)`))).toBe(true);
-      expect(affectsOneRequest(errorWithStack(`expire (${root}/leases/expiry.js:1:1)`))).toBe(false);
-    }
-    expect(affectsOneRequest(errorWithStack("reply (/app/node_modules/fastify/lib/reply.js:1:1)"))).toBe(true);
+  async function startNode() {
+    onTestFinished(() => void vi.restoreAllMocks());
+    const replica = new MemoryReplica();
+    const node = memoryNode(replica);
+    const { port } = await startGrpcServer(node);
+    const client = connectClient(`http://127.0.0.1:${port}`, { discovery: false });
+    await client.put("k", "v");
+    return { node, client };
+  }
+
+  it("in grpc-js, before the handler starts", async () => {
+    const { client } = await startNode();
+    const parse = vi.spyOn(Metadata, "fromHttp2Headers").mockImplementationOnce(fail);
+    expect(await client.auth.isEnabled()).toBe(false);
+    expect(parse.mock.results[0]?.type).toBe("throw");
   });
 
-  it("is false if consensus or storage code is on the stack, or the origin is unknown", () => {
-    expect(affectsOneRequest(errorWithStack("store (/app/packages/store-level/dist/store.js:1:1)"))).toBe(false);
-    expect(
-      affectsOneRequest(errorWithStack(library, "tick (/app/node_modules/@quorate/replica/dist/tick.js:1:1)")),
-    ).toBe(false);
-    expect(affectsOneRequest(errorWithStack("open (/app/apps/node/dist/start/open.js:1:1)"))).toBe(false);
-    expect(affectsOneRequest(errorWithStack("node:internal/fs:1:1"))).toBe(false);
-    expect(affectsOneRequest("a text")).toBe(false);
+  it("while the status is sent", async () => {
+    const { client } = await startNode();
+    const encode = vi.spyOn(Metadata.prototype, "toHttp2Headers").mockImplementationOnce(fail);
+    await expect(client.leases.status("none")).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND" });
+    expect(encode.mock.results[0]?.type).toBe("throw");
+  });
+
+  it("while a session reads a request", async () => {
+    const { node, client } = await startNode();
+    vi.spyOn(node.inFlight, "begin").mockImplementationOnce(fail);
+    await expect(client.put("k", "w")).rejects.toMatchObject({ reason: "INTERNAL", outcome: "unknown" });
+    await client.put("k", "x");
+  });
+
+  it("while a session encodes a response", async () => {
+    const { node, client } = await startNode();
+    Object.assign(node.replica(), { dominantOwner: vi.fn().mockImplementationOnce(fail) });
+    await expect(client.put("k", "w")).rejects.toMatchObject({ reason: "INTERNAL", outcome: "unknown" });
+    expect(await client.get("k")).toMatchObject({ version: 2 });
   });
 });

@@ -1,15 +1,12 @@
-import type { ServerInterceptingCall, ServerInterceptor } from "@grpc/grpc-js";
+import type { Http2Server } from "node:http2";
+import type { Server, ServerInterceptingCall, ServerInterceptor } from "@grpc/grpc-js";
 import { statusText } from "@quorate/protos/contract";
-import { resolveBundledFrame } from "../base/bundled-frame.ts";
-
-/** Files that only read requests and write responses, in this project and in its libraries. */
-const requestHandlingFiles =
-  /[\\/](@grpc[\\/]grpc-js[\\/].*[\\/](server|stream-decoder|metadata)[\w-]*\.js|@grpc[\\/]reflection|fastify|@fastify|node[\\/](src|dist)[\\/](grpc|http)|services[\\/](src|dist)[\\/]api)\b/;
-/** The consensus and storage code. After an uncaught error in it, the node's state cannot be trusted (R18). */
-const consensusFiles = /[\\/](replica|store-level|synod|membership|transport-grpc|classic-level)[\\/]/;
+import type { Services } from "@quorate/services/internal";
+import { isolateRequestEvents, isolateServerEvents } from "../net/isolate.ts";
+import { warnOfMissingField } from "./private-fields.ts";
 
 /**
- * Sanitizes the status text of every call. A text that cannot be encoded would throw inside grpc-js and end the process
+ * Sanitizes the status text of every call. A text that cannot be encoded would throw inside grpc-js and abort the call
  * (R28).
  */
 export const sanitizeStatus: ServerInterceptor = (_, call) => {
@@ -23,17 +20,21 @@ export const sanitizeStatus: ServerInterceptor = (_, call) => {
 };
 
 /**
- * Whether an uncaught error affects only one request: it was thrown by request-handling code, with no consensus or
- * storage code on the stack. The client of that request times out.
+ * Makes an exception in grpc-js or in an interceptor abort only its call (R28). The events of an open peer stream are
+ * exempt: they run the consensus code, whose state cannot be trusted after an exception (R18). Call it before the server
+ * accepts connections.
  */
-export function affectsOneRequest(error: unknown): boolean {
-  if (!(error instanceof Error) || error.stack === undefined) return false;
-  const frames = error.stack
-    .split("\n")
-    .filter((line) => /^\s+at /.test(line) && !/\(?node:|<anonymous>\)?$/.test(line))
-    .map(resolveBundledFrame);
-  const [thrower] = frames;
-  return (
-    thrower !== undefined && requestHandlingFiles.test(thrower) && !frames.some((frame) => consensusFiles.test(frame))
-  );
+export function isolateCalls(node: Services, server: Server, peerPaths: readonly string[]): void {
+  // grpc-js does not expose its HTTP/2 servers.
+  const internals = server as unknown as { createHttp2Server?: (...args: unknown[]) => Http2Server };
+  const create = internals.createHttp2Server?.bind(server);
+  if (create === undefined)
+    return warnOfMissingField(node, "the HTTP/2 server of grpc-js", "the isolation of errors in gRPC calls");
+  internals.createHttp2Server = (...args) => {
+    const http2Server = create(...args);
+    isolateServerEvents(node.log, http2Server);
+    return http2Server.prependListener("stream", (stream, headers) => {
+      if (!peerPaths.includes(headers[":path"] ?? "")) isolateRequestEvents(node.log, stream);
+    });
+  };
 }

@@ -3,13 +3,17 @@ import type { Services } from "@quorate/services/internal";
 const reported = new Set<string>();
 
 /**
- * Logs, once per process, that a memory limit is off. Some limits depend on private fields of grpc-js and Node.js, which another
+ * Logs, once per process, that a safeguard is off. Some safeguards depend on private fields of grpc-js and Node.js, which another
  * version may lack; private-fields.io.test.ts checks the pinned versions.
  */
-export function warnOfMissingField({ log }: Pick<Services, "log">, field: string): void {
+export function warnOfMissingField(
+  { log }: Pick<Services, "log">,
+  field: string,
+  safeguard = "the memory limit for large gRPC messages",
+): void {
   if (reported.has(field)) return;
   reported.add(field);
   log.warn(
-    `the memory limit for large gRPC messages is not enforced, because it relies on ${field}, which this version of Node.js or grpc-js lacks`,
+    `${safeguard} is not enforced, because it relies on ${field}, which this version of Node.js or grpc-js lacks`,
   );
 }

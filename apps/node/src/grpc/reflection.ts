@@ -47,14 +47,13 @@ function lazyReflectionService(path: string, guard: Guard): Parameters<Server["a
   };
   const handleReflection: handleBidiStreamingCall<object, object> = (call) => {
     // No message is read until a handler listens.
-    (loaded ??= loadReflection()).then(
-      (all) => {
+    (loaded ??= loadReflection())
+      .then((all) => {
         const found = all.get(path) as LoadedRpc;
         ({ method } = found);
         found.handler(call);
-      },
-      (error: unknown) => call.emit("error", error),
-    );
+      })
+      .catch((error: unknown) => call.emit("error", error));
   };
   const ServerReflectionInfo: typeof handleReflection = (call) => guard(call, () => handleReflection(call));
   return [{ ServerReflectionInfo: definition }, { ServerReflectionInfo }];

@@ -17,7 +17,7 @@ import { terminateTls } from "../net/tls/http2-listener.ts";
 import { acceptPlaintextOnly } from "../net/tls/first-byte.ts";
 import { rejectPeerCalls } from "./peer-only.ts";
 import { type PeerVerification, peerVerificationMode } from "../net/tls/settings.ts";
-import { sanitizeStatus } from "./error-boundary.ts";
+import { isolateCalls, sanitizeStatus } from "./error-boundary.ts";
 import { Health, type ServingStatus } from "./health.ts";
 import { createAdmissionInterceptor } from "./admission.ts";
 import { addReflection } from "./reflection.ts";
@@ -69,8 +69,10 @@ export function createGrpcServer(
 ): GrpcServer {
   const rpc = new RpcServer(node, receiveHttp);
   const health = new Health();
+  const peerPaths = Object.values(peer.definition).map(({ path }) => path);
   const createServer = (extraOptions: ServerOptions, verified: PeerVerification = "nothing"): Server => {
     const server = new Server({ ...options, ...extraOptions });
+    isolateCalls(node, server, peerPaths);
     server.addService(peer.definition, peer.implementation);
     const peerCheck = verified === "nothing" ? undefined : verified;
     addMethods(server, rpc, peerCheck);
@@ -78,7 +80,6 @@ export function createGrpcServer(
     addReflection(server, createStreamAuthorizer(rpc, { permission: () => anyUser }, peerCheck));
     return server;
   };
-  const peerPaths = Object.values(peer.definition).map(({ path }) => path);
   const verified = peerVerificationMode(certificates?.settings);
   const separate = verified !== "nothing";
   const peerGuards = separate ? [rejectPeerCalls(peerPaths)] : [];

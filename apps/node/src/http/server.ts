@@ -2,6 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { Server } from "node:tls";
 import type { AddressInfo } from "node:net";
 import type { ConnectionLimiter } from "../net/connection-limiter.ts";
+import { isolateRequestEvents, isolateServerEvents } from "../net/isolate.ts";
 import { listenOnAllAddresses } from "../net/listen-all.ts";
 import { Listener, exclusiveListenOptions } from "../net/listener.ts";
 import { type Services, smallBytes } from "@quorate/services/internal";
@@ -53,6 +54,8 @@ export function createHttpServer(node: Services, options: HttpOptions): HttpServ
   const server = createRoutes(node, options);
   limitConnections(server, node, options.limiter);
   const raw = server.server;
+  isolateServerEvents(node.log, raw);
+  raw.prependListener("request", (request, response) => isolateRequestEvents(node.log, request, response));
   if (options.certificates === undefined) logTlsAttempts(raw, node.log);
   const drain = createDrainer(raw);
   // A Node.js server listens on one address, so listeners on further addresses hand their connections to it.

@@ -67,6 +67,11 @@ export class SessionResponses {
     writeDraining(this.#writer);
   }
 
+  /** Drops the current batch, which may end in a partly encoded result. */
+  discard(): void {
+    this.#writer.reset();
+  }
+
   /** Sends the current batch and ignores later results. */
   end(): void {
     this.#flush();
@@ -112,7 +117,7 @@ function isKeyWrite({ kind }: SessionResult): boolean {
 
 function overflowError({ kind }: SessionResult): SessionFailure {
   const message = `the session has more than ${unreadBytesMax} bytes of unread responses; read faster or send fewer requests at a time`;
-  // Transitions and transactions have already written. The other operations with large results only read.
-  const outcome = kind === "execute" || kind === "txn" ? "applied" : "not-applied";
+  // Transitions, transactions and polls have already written. The other operations with large results only read.
+  const outcome = kind === "execute" || kind === "txn" || kind === "pollEffects" ? "applied" : "not-applied";
   return toSessionFailure(new ServiceError("OVERLOADED", message, { limit: String(unreadBytesMax) }, outcome));
 }

@@ -124,7 +124,13 @@ export class Session {
 
   respond(id: number | string, result: SessionResult): void {
     this.#running--;
-    this.#responses.add(id, result);
+    try {
+      this.#responses.add(id, result);
+    } catch (error) {
+      // An internal error tells the client that the outcomes of its pending requests are unknown (R16, R28).
+      this.#responses.discard();
+      this.#end(new Error("failed to encode a session response", { cause: error }));
+    }
     if (this.#isPaused || this.#input !== "open") this.#processQueue();
   }
 
