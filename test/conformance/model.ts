@@ -98,7 +98,7 @@ export class Model {
     if (key === "" || key.length > 255) return failure("INVALID_ARGUMENT");
     const text = JSON.stringify(request);
     const record = this.#records.get(key) ?? { request: text, result: this.#applyAtomically(request) };
-    this.#records.set(key, record);
+    if (!("reason" in record.result) || record.result.reason !== "UNKNOWN_MACHINE") this.#records.set(key, record);
     return record.request === text ? record.result : failure("INVALID_ARGUMENT");
   }
 

@@ -64,6 +64,11 @@ export function isUnknownOperation({ reason, message }: SessionFailure): boolean
   return reason === "INVALID_ARGUMENT" && unknownOperation.has(message);
 }
 
+/** Whether the node lacks a state machine that another node may have. An older node can record this error as final. */
+export function isMachineMissing({ reason, outcome, metadata }: QuorateError): boolean {
+  return reason === "UNKNOWN_MACHINE" && outcome === "not-applied" && metadata["recorded"] !== "true";
+}
+
 /**
  * Classifies a call that was sent and failed. A write is retried only if it is known not to have been applied (R16).
  */

@@ -44,15 +44,15 @@ describe("an operation with an idempotency key", () => {
     expect((await add("four")).outputJson).toBe("1");
   });
 
-  it("has the same result on nodes that disagree about whether it is valid", async () => {
+  it("is replayed, but not rejected for good, by a node that lacks the machine", async () => {
     const { add, replica } = setUp();
     const addWithoutMachine = (key: string) =>
       runAsTransaction(memoryNode(replica), addStep, { idempotencyKey: key }, createDeadline());
     const applied = await add("applied first");
     expect(await addWithoutMachine("applied first")).toEqual(applied);
     await expect(addWithoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
-    await expect(add("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
-    expect(replica.registers.get("machine/counter/a")?.version).toBe(1);
+    expect(await add("rejected first")).toMatchObject({ outputJson: "2" });
+    expect(replica.registers.get("machine/counter/a")?.version).toBe(2);
   });
 
   it("does not record a retryable error as its result", async () => {

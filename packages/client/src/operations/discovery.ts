@@ -21,7 +21,7 @@ export class Discovery {
   private readonly closing: AbortSignal;
   private cluster: string | undefined;
   private epoch = -1;
-  private isDiscovering = false;
+  private discovering: Promise<void> | undefined;
   private readonly livenessChecks = new Map<Endpoint, Promise<LivenessResult>>();
   private discoveredAt: number = Number.NEGATIVE_INFINITY;
 
@@ -49,8 +49,12 @@ export class Discovery {
     }
     endpoint.isClusterVerified = true;
     const isOutdated = this.pool.discovery && header.epoch > this.epoch;
-    if (isOutdated && !this.isDiscovering && this.pool.platform.now() - this.discoveredAt >= discoveryIntervalMs)
-      void this.discoverMembers(endpoint);
+    if (
+      isOutdated &&
+      this.discovering === undefined &&
+      this.pool.platform.now() - this.discoveredAt >= discoveryIntervalMs
+    )
+      this.discovering = this.discoverMembers(endpoint);
     return undefined;
   }
 
@@ -64,6 +68,14 @@ export class Discovery {
       this.sendLivenessCheck(endpoint).finally(() => this.livenessChecks.delete(endpoint));
     this.livenessChecks.set(endpoint, check);
     return check;
+  }
+
+  /** Resolves when the pool has the members that an endpoint knows, or their discovery has failed. */
+  async refreshMembers(endpoint: Endpoint): Promise<void> {
+    if (!this.pool.discovery) return;
+    // An error has no header, so a client that has received only errors has not started discovery.
+    await this.checkLiveness(endpoint);
+    await this.discovering;
   }
 
   private async sendLivenessCheck(endpoint: Endpoint): Promise<LivenessResult> {
@@ -92,10 +104,9 @@ export class Discovery {
 
   /** Discovers the members. Never rejects: no operation depends on it, and the next response triggers it again. */
   private async discoverMembers(endpoint: Endpoint): Promise<void> {
-    this.isDiscovering = true;
     this.discoveredAt = this.pool.platform.now();
     const result = await endpoint.unary(services.Cluster.MemberList, {}, discoveryTimeoutMs, this.closing);
-    this.isDiscovering = false;
+    this.discovering = undefined;
     if (result.kind !== "answered") return;
     const { header, members, joining } = result.response;
     const epoch = header?.clusterId === this.cluster ? (safeInteger(header?.epoch ?? "") ?? -1) : -1;

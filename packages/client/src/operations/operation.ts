@@ -3,7 +3,12 @@ import type { SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
 import { type QuorateError, withMessage, createError } from "../error.ts";
-import { type FailureClassification, type OperationKind, classifyFailure } from "../classify-failure.ts";
+import {
+  type FailureClassification,
+  type OperationKind,
+  classifyFailure,
+  isMachineMissing,
+} from "../classify-failure.ts";
 import { parseMembers } from "../input/url.ts";
 import { connectMs, backoffMsMax, backoffMsMin, readAttemptMs, silenceMs, writeReserveMs } from "../limits.ts";
 import type { Platform, Timer } from "../platform.ts";
@@ -78,6 +83,7 @@ export async function runWithFailover<Response>(
     firstAttempt?.answer === undefined ? undefined : { endpoint: firstAttempt.endpoint, answer: firstAttempt.answer };
   for (let round = 0; ; round++) {
     const tried = new Set<Endpoint>();
+    const rejections: FailureClassification[] = [];
     for (
       let endpoint = first?.endpoint ?? network.pool.nextUntriedEndpoint(tried);
       endpoint !== undefined;
@@ -107,13 +113,28 @@ export async function runWithFailover<Response>(
       rejection = pickBestError(rejection, last);
       // A connection attempt that was interrupted by the deadline does not show that any endpoint is reachable.
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
-      if (last.kind === "refused" && last.classification.pause) await sleepWithBackoff(platform, round, startBy, stop);
+      if (last.kind !== "refused") continue;
+      rejections.push(last.classification);
+      if (last.classification.pause) await sleepWithBackoff(platform, round, startBy, stop);
+      if (isMachineMissing(last.classification.error) && network.pool.nextUntriedEndpoint(tried) === undefined)
+        await waitWithTimeout(platform, network.directory.refreshMembers(endpoint), startBy - platform.now(), stop);
     }
+    throwIfMachineUnknown(rejections);
     // Diagnose in the background, so that the diagnosis cannot delay the error.
     if (round === 0 && onlyUnreachable)
       void network.pool.transport.diagnose(network.pool.urls()).then((found) => (diagnosis = found));
     await sleepWithBackoff(platform, round, startBy, stop);
   }
+}
+
+/**
+ * Ends the search for a state machine once every endpoint was tried. It waits for a node that is busy or is being
+ * updated, but not for one that is unavailable, so that a misspelled name fails promptly.
+ */
+function throwIfMachineUnknown(rejections: readonly FailureClassification[]): void {
+  if (rejections.some(({ pause, error }) => pause || error.reason === "MACHINE_OUTDATED")) return;
+  const missing = rejections.find(({ error }) => isMachineMissing(error));
+  if (missing !== undefined) throw missing.error;
 }
 
 /**
@@ -130,6 +151,9 @@ function pickBestError(
   last: AttemptOutcome<unknown>,
 ): FailureClassification | undefined {
   const classification = last.kind === "refused" ? last.classification : undefined;
+  // The error of a node that has the state machine says more than that of a node that lacks it.
+  if (before?.fromServer === true && classification !== undefined && isMachineMissing(classification.error))
+    return before;
   return before?.fromServer === true && classification?.fromServer !== true ? before : classification;
 }
 
@@ -245,7 +269,7 @@ function classifyResult<Response>(
     case "refused": {
       const classification = classifyFailure(answer.error, kind, endpoint.url);
       recordNodeError(network.pool, endpoint, classification);
-      return classification.shouldRetry
+      return classification.shouldRetry || isMachineMissing(classification.error)
         ? { kind: "refused", classification }
         : { kind: "over", error: classification.error };
     }

@@ -1,14 +1,16 @@
 import type { SessionFailure } from "@quorate/protos/contract";
+import { services } from "@quorate/protos/calls";
+import { isMachineMissing } from "../classify-failure.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
-import { QuorateError } from "../error.ts";
+import { QuorateError, isTransient } from "../error.ts";
 import { watchRetryMs } from "../limits.ts";
 import { sleepWithBackoff } from "../operations/operation.ts";
 import type { Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { ProgressPoll } from "./progress.ts";
 import { WatchStream, type StreamEvents } from "./stream.ts";
-import type { Listener, Source } from "./source.ts";
+import type { Listener, Source, Target } from "./source.ts";
 
 /** A stream that ends sooner than this does not reset the backoff. */
 const stableStreamMs = 1_000;
@@ -70,6 +72,8 @@ export class NetworkSource implements Source, StreamEvents {
 
   onWatchRejected(stream: WatchStream, listener: Listener, failure: SessionFailure): void {
     const { error, shouldRetry, endpoint } = this.runner.classifyNodeError(stream.endpoint, failure);
+    if (isMachineMissing(error) && "machine" in listener.target)
+      return void this.moveToMachine(stream, listener, listener.target, error);
     if (!shouldRetry) return listener.end(error);
     listener.lastError = error;
     if (endpoint !== "fine") return this.failOver(stream);
@@ -85,6 +89,26 @@ export class NetworkSource implements Source, StreamEvents {
     if (why === "draining") stream.endpoint.recordOutOfService();
     else stream.endpoint.recordFailure();
     this.failOver(stream);
+  }
+
+  /**
+   * Moves the stream to a node that has a watch's state machine. A read searches for that node, and makes it the preferred
+   * one of this client or of its standby, so a misspelled name does not interrupt the other watches.
+   */
+  private async moveToMachine(
+    stream: WatchStream,
+    listener: Listener,
+    { machine: { name: machine, id, prefix = "" } }: Extract<Target, { readonly machine: object }>,
+    rejection: QuorateError,
+  ): Promise<void> {
+    listener.lastError = rejection;
+    try {
+      if (id !== undefined) await this.runner.runUnary("watch", "read", services.Machine.Get, { machine, id }, {});
+      else await this.runner.runUnary("watch", "read", services.Machine.List, { machine, prefix, limit: 1 }, {});
+    } catch (error) {
+      if (!isTransient(error)) return listener.end(rejection);
+    }
+    if (this.listeners.has(listener)) this.failOver(stream);
   }
 
   private resumeWatch(listener: Listener): void {

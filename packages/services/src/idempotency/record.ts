@@ -22,7 +22,6 @@ const finalReasons: ReadonlySet<ErrorReason> = new Set([
   "LEASE_NOT_FOUND",
   "REJECTED_BY_TRANSITION",
   "TRANSITION_FAILED",
-  "UNKNOWN_MACHINE",
   "UNKNOWN_TRANSITION",
   "VALUE_TOO_LARGE",
 ]);
@@ -144,9 +143,12 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
   };
 }
 
-/** Whether an error is the result of its request, as opposed to a failure of one attempt. */
+/**
+ * Whether an error can end its request, so that a recorded result must take precedence over it. UNKNOWN_MACHINE is not
+ * recorded itself, because the client tries the other nodes.
+ */
 export function isFinalError(error: unknown): error is ServiceError {
-  return error instanceof ServiceError && finalReasons.has(error.reason);
+  return error instanceof ServiceError && (finalReasons.has(error.reason) || error.reason === "UNKNOWN_MACHINE");
 }
 
 function decodeRecord(current: Current | undefined): Stored | Marker | undefined {

@@ -20,6 +20,9 @@ const pauseMs = 50;
 /** The error reasons that mean that a voter is not serving. */
 const unavailableReasons: ReadonlySet<string> = new Set(["NOT_READY", "NO_QUORUM", "DRAINING", "NOT_A_MEMBER"]);
 
+/** The error reasons that depend on a voter's state machines. Each voter is tried once. */
+const machineReasons: ReadonlySet<string> = new Set(["MACHINE_OUTDATED", "UNKNOWN_MACHINE"]);
+
 /** The dependencies of a node that proxies calls. */
 export interface ProxyContext extends BaseContext {
   readonly access: () => Access;
@@ -110,13 +113,14 @@ export class Voters {
     const { clock, name, role } = this.#node;
     const tried = new Set<VoterConnection>();
     let lastError: ServiceError | undefined;
+    let machineError: ServiceError | undefined;
     while (clock.now() < call.deadline && !call.isCancelled()) {
       if (this.#isStopped) throw new ServiceError("DRAINING", `${name} is shutting down`);
       if (!role.relays) throw new ServiceError("NOT_READY", `the role of ${name} has just changed; retry the request`);
       const voter = this.#chooseVoter(tried);
       const callee = voter?.callee;
       if (voter === undefined || callee === undefined) {
-        if (lastError?.reason === "MACHINE_OUTDATED") break;
+        if (machineError !== undefined) throw machineError;
         tried.clear();
         await this.#waitForHeartbeat(
           Math.min(lastError === undefined ? call.deadline : clock.now() + pauseMs, call.deadline),
@@ -131,6 +135,8 @@ export class Voters {
         if (unavailableReasons.has(error.reason)) voter.isServing = false;
         if (!canRetryElsewhere(error) || call.mayRepeat?.() === false) throw this.#translateVoterError(error);
         lastError = error;
+        // A voter with an outdated version shows that the machine exists.
+        if (machineReasons.has(error.reason) && machineError?.reason !== "MACHINE_OUTDATED") machineError = error;
       }
     }
     if (lastError !== undefined) throw this.#translateVoterError(lastError);
@@ -225,5 +231,5 @@ export class Voters {
 
 /** Whether another voter may receive a call that one has rejected. */
 function canRetryElsewhere({ reason, outcome }: ServiceError): boolean {
-  return outcome === "not-applied" && (unavailableReasons.has(reason) || reason === "MACHINE_OUTDATED");
+  return outcome === "not-applied" && (unavailableReasons.has(reason) || machineReasons.has(reason));
 }
