@@ -75,6 +75,11 @@ export function isTransient(error: unknown): boolean {
   return error instanceof QuorateError && error.retryable;
 }
 
+/** Whether the error is a {@link QuorateError} that guarantees that its operation had no effect. */
+export function isNotApplied(error: unknown): boolean {
+  return error instanceof QuorateError && error.outcome === "not-applied";
+}
+
 /** Copies an error with another message. */
 export function withMessage(error: QuorateError, message: string): QuorateError {
   const { reason, outcome, retryable, code, metadata, cause } = error;

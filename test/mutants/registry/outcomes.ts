@@ -120,8 +120,50 @@ export const outcomes: readonly Mutant[] = [
     rule: "R16",
     breaks: "a lock request whose entry remains in the queue fails as not applied",
     rewrites: [
-      { file: "packages/services/src/locks/lock.ts", from: 'error.metadata, "unknown")', to: "error.metadata)" },
+      { file: "packages/services/src/base/error.ts", from: 'error.metadata, "unknown")', to: "error.metadata)" },
     ],
     killer: byTest("apps/node/src/integration/lock-waiters.io.test.ts", "R16: a lock request that loses the quorum"),
+  },
+  {
+    name: "granted-lease-not-applied",
+    rule: "R16",
+    breaks: "a lease grant whose response was lost fails as not applied",
+    rewrites: [{ file: "packages/client/src/leases/lease.ts", from: "mayExist ||= mayTakeEffect(result);", to: "" }],
+    killer: byTest("apps/node/src/integration/lost-responses.io.test.ts", "a lease"),
+  },
+  {
+    name: "abandoned-queue-entry-not-applied",
+    rule: "R16",
+    breaks: "the client reports a lock request as not applied although it could not remove its entry",
+    rewrites: [
+      {
+        file: "packages/client/src/leases/queue-entry.ts",
+        from: "this.isStored || this.hasUnresolvedJoin",
+        to: "false",
+      },
+    ],
+    killer: byTest("apps/node/src/integration/lost-responses.io.test.ts", "a queue entry"),
+  },
+  {
+    name: "lost-poll-not-applied",
+    rule: "R16",
+    breaks: "a worker reports a poll whose response was lost as not applied",
+    rewrites: [
+      { file: "packages/client/src/effects/worker.ts", from: "mayHaveClaimed ||= mayTakeEffect(result);", to: "" },
+    ],
+    killer: byTest("apps/node/src/integration/lost-responses.io.test.ts", "a claim"),
+  },
+  {
+    name: "claiming-poll-not-applied",
+    rule: "R16",
+    breaks: "a poll that fails after it has claimed an effect fails as not applied",
+    rewrites: [
+      {
+        file: "packages/services/src/actors/effects/poll.ts",
+        from: "progress.mayHaveWritten ||= offers.length > 0;",
+        to: "",
+      },
+    ],
+    killer: byTest("packages/services/src/actors/effects/poll-outcome.test.ts", "after it has claimed"),
   },
 ];

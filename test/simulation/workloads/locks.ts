@@ -1,4 +1,4 @@
-import type { Lease, Lock } from "@quorate/client";
+import { type Lease, type Lock, QuorateError } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { type ClientProcess, type Context, randomCallOptions, classifyFailure } from "../context.ts";
 import { sleep } from "../globals.ts";
@@ -25,6 +25,7 @@ export class LockWorkload {
   readonly #context: Context;
   readonly #stream: Stream;
   #last: Holder | undefined;
+  #requests = 0;
 
   constructor(context: Context) {
     this.#context = context;
@@ -55,13 +56,19 @@ export class LockWorkload {
   }
 
   async #lockThroughClient(process: ClientProcess): Promise<void> {
-    const lock = await process.client.lock(name, { ttlMs, ...randomCallOptions(this.#context, this.#stream, process) });
+    const value = String(++this.#requests);
+    const options = { ttlMs, value, ...randomCallOptions(this.#context, this.#stream, process) };
+    const lock = await this.#checkOutcome(
+      `lock request ${value}`,
+      process.client.lock(name, options),
+      async () => (await process.client.election(name).leader())?.proposal === value,
+    );
     await this.#holdAndRelease(holderOf(process, lock));
   }
 
   /** A REST caller brings its own lease, waits in a single request, and retries with that lease if the request fails. */
   async #lockThroughRest(process: ClientProcess): Promise<void> {
-    const lease = await process.client.lease({ ttlMs });
+    const lease = await this.#grantLease(process);
     const [isValid, release] = [() => !lease.signal.aborted, () => lease.end()];
     try {
       for (let attempt = 0; attempt < 4 && !lease.signal.aborted; attempt++) {
@@ -71,6 +78,31 @@ export class LockWorkload {
       }
     } finally {
       await lease.end();
+    }
+  }
+
+  /** A failed call returns no id, so a unique TTL identifies its lease. */
+  #grantLease(process: ClientProcess): Promise<Lease> {
+    const options = { ttlMs: ttlMs + ++this.#requests, ...randomCallOptions(this.#context, this.#stream, process) };
+    return this.#checkOutcome(`the lease of ${options.ttlMs} ms`, process.client.lease(options), async () => {
+      const { leases } = process.client;
+      for await (const id of leases.list()) if ((await leases.status(id)).ttlMs === options.ttlMs) return true;
+      return false;
+    });
+  }
+
+  /** Looks for the state of a call that fails as not applied. */
+  async #checkOutcome<Result>(subject: string, call: Promise<Result>, exists: () => Promise<boolean>): Promise<Result> {
+    try {
+      return await call;
+    } catch (error) {
+      if (error instanceof QuorateError && error.outcome === "not-applied" && (await exists()))
+        this.#context.report(
+          "a call reported as not applied has no effect",
+          "R16",
+          `${subject} exists after ${error.reason}`,
+        );
+      throw error;
     }
   }
 

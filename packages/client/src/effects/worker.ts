@@ -1,11 +1,13 @@
 import { backoffMs } from "@quorate/primitives";
 import { services } from "@quorate/protos/calls";
 import { offAbort, onAbort } from "../abort.ts";
+import type { CallResult } from "../connection/method.ts";
 import { QuorateError } from "../error.ts";
 import { describeValue, invalidArgument, requireOnly } from "../input/validate.ts";
 import { longPoll } from "../leases/long-poll.ts";
 import { heartbeatMs, missedHeartbeatsMax, timeoutMsMax } from "../limits.ts";
 import type { Runner } from "../operations/runner.ts";
+import { mayTakeEffect, withUnknownOutcome } from "../operations/sent-attempts.ts";
 import type { Timer } from "../platform.ts";
 import { sleep, waitWithTimeout } from "../wait.ts";
 import { EffectRun, type AttemptOwner, type ClaimedEffect, abortGraceMs } from "./attempt.ts";
@@ -192,10 +194,18 @@ export class PollingWorker implements Worker {
     const { ttlMs } = this.#settings;
     const endsAt = this.#claimed.size > 0 ? this.#renewedAt + ttlMs / 5 : Number.POSITIVE_INFINITY;
     const request = this.#buildPollRequest(limit);
-    // A repeated request is a new poll, which releases the permits of the response that was lost.
-    const onAbandoned = (): void => void (request.sequence = ++this.#pollCount);
+    let mayHaveClaimed = false;
+    const onAbandoned = (result: CallResult<unknown>): void => {
+      mayHaveClaimed ||= mayTakeEffect(result);
+      // A repeated request is a new poll, which releases the permits of the response that was lost.
+      request.sequence = ++this.#pollCount;
+    };
     const wait = { name: "effect poll", method: services.Effect.Poll, request, endsAt, onAbandoned };
-    return longPoll(this.#runner, wait, { signal });
+    return longPoll(this.#runner, wait, { signal }).catch((error: unknown) => {
+      throw mayHaveClaimed
+        ? withUnknownOutcome(error, "the poll may have claimed effects, which the next poll releases")
+        : error;
+    });
   }
 
   /** Makes a short poll, which costs less than a unary call. After an error, a long poll finds a node or the cause. */

@@ -4,6 +4,7 @@ import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
 import { describeValue, invalidArgument, rejectBareTtl, requireOptionsWith } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
+import { mayTakeEffect, withUnknownOutcome } from "../operations/sent-attempts.ts";
 import type { Platform, Timer } from "../platform.ts";
 
 /** A lease that the client renews automatically until it is ended or lost. */
@@ -26,6 +27,9 @@ export interface LeaseOptions extends CallOptions {
 }
 
 export const ttlMsDefault = 10_000;
+
+/** What a grant with an unknown outcome leaves behind. */
+export const leftoverLease = "a lease may have been granted, and expires after its TTL";
 
 /** The fraction of the TTL for which the holder relies on a lease (R24). */
 const safeTtlFraction = 7 / 8;
@@ -61,8 +65,15 @@ export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}
   const sentAt = currentTimestamp(runner.platform);
   // The client chooses the ID, so that a retry refers to the same lease.
   const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
-  const granted = await runner.runUnary("lease", "read", services.Lease.Grant, request, options);
-  return new RenewedLease(runner, granted.id, parseUint64(granted.ttlMs), sentAt);
+  let mayExist = false;
+  try {
+    const granted = await runner.runUnary("lease", "read", services.Lease.Grant, request, options, (result) => {
+      mayExist ||= mayTakeEffect(result);
+    });
+    return new RenewedLease(runner, granted.id, parseUint64(granted.ttlMs), sentAt);
+  } catch (error) {
+    throw mayExist ? withUnknownOutcome(error, leftoverLease) : error;
+  }
 }
 
 export function requireTtl(ttlMs: unknown): number {

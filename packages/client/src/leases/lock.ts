@@ -1,5 +1,5 @@
 import { services } from "@quorate/protos/calls";
-import { QuorateError, isTransient, createError } from "../error.ts";
+import { QuorateError, isNotApplied, isTransient, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
 import {
@@ -11,9 +11,10 @@ import {
   typeName,
 } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
+import { withUnknownOutcome } from "../operations/sent-attempts.ts";
 import type { Platform } from "../platform.ts";
 import { sleep } from "../wait.ts";
-import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease.ts";
+import { type Lease, type LeaseOptions, leftoverLease, requireTtl, ttlMsDefault } from "./lease.ts";
 import { JoinLimiter } from "./lock-joins.ts";
 import { longPoll } from "./long-poll.ts";
 import { QueueEntry } from "./queue-entry.ts";
@@ -57,6 +58,9 @@ const responseMarginMs = 1_000;
 /** The pause before a waiter tries again to reach the cluster. */
 const retryMs = 250;
 
+const leftoverEntry =
+  "the request may remain in the queue of the lock until the client removes it or its lease expires";
+
 /** The locks of a client. */
 export class Locks {
   private readonly runner: Runner;
@@ -92,6 +96,7 @@ export class Locks {
     const remainingTimeoutMs = (): number =>
       timeoutMs === 0 ? callMs : Math.max(0, endsAt - platform.now()) + responseMarginMs;
     const callOptions = (): CallOptions => ({ timeoutMs: Math.min(callMs, remainingTimeoutMs()), signal });
+    let leftover: string | undefined;
     for (let outlastsOutage = waitsForCluster; ; ) {
       let entry: QueueEntry | undefined;
       try {
@@ -101,9 +106,12 @@ export class Locks {
         return createLockHandle(name, fence, leaseRef.lease, entry.leave.bind(entry, {}));
       } catch (error) {
         await entry?.leave({ timeoutMs: responseMarginMs }).catch(() => undefined);
+        if (entry?.mayExist === true) leftover = leftoverEntry;
+        else if (!isNotApplied(error)) leftover ??= leftoverLease;
         outlastsOutage ||= entry?.wasQueued === true;
         // A waiter that has lost its lease starts again at the end of the queue.
-        if (platform.now() >= endsAt || !(isLeaseLost(error) || (outlastsOutage && isTransient(error)))) throw error;
+        if (platform.now() >= endsAt || !(isLeaseLost(error) || (outlastsOutage && isTransient(error))))
+          throw leftover === undefined ? error : withUnknownOutcome(error, leftover);
         if (!isLeaseLost(error)) await sleep(platform, Math.min(retryMs, endsAt - platform.now()), signal);
       }
     }

@@ -28,7 +28,7 @@ export interface LongPoll<Request, Response> {
   /** Ends the wait with the reason of the signal. */
   readonly until?: AbortSignal;
   /** Called for each request that was sent and got no successful response. */
-  readonly onAbandoned?: () => void;
+  readonly onAbandoned?: (result: CallResult<unknown>) => void;
 }
 
 /**
@@ -43,7 +43,7 @@ export async function longPoll<Request, Response extends { readonly header: Resp
   const { response } = await runner.runLongPoll(wait.name, options, async (endpoint, limitMs, stop) => {
     wait.until?.throwIfAborted();
     const result = await pollOnce(runner, wait, endpoint, limitMs, stop);
-    if (result.kind !== "answered" && result.kind !== "unsent") wait.onAbandoned?.();
+    if (result.kind !== "answered" && result.kind !== "unsent") wait.onAbandoned?.(result);
     wait.until?.throwIfAborted();
     if (result.kind !== "answered") return result;
     return { kind: "answered", response: { header: decodeHeader(result.response.header), response: result.response } };

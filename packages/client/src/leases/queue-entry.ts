@@ -1,6 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import { readAttemptMs } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
+import { mayTakeEffect } from "../operations/sent-attempts.ts";
 import { sleep } from "../wait.ts";
 import type { Lease } from "./lease.ts";
 import type { JoinLimiter } from "./lock-joins.ts";
@@ -36,6 +37,10 @@ export class QueueEntry {
    * was released. The entry would then block the lock for as long as the shared lease serves other locks.
    */
   private isInDoubt = false;
+  /** Whether a request to join the queue has an unknown outcome. It may take effect even after a release. */
+  private hasUnresolvedJoin = false;
+  /** Whether a node has created the entry, and none has confirmed its removal. */
+  private isStored = false;
   private repeatedRelease: Promise<void> | undefined;
 
   constructor(runner: Runner, joins: JoinLimiter, name: string, leaseRef: LeaseRef) {
@@ -52,6 +57,11 @@ export class QueueEntry {
   /** Whether a node has confirmed the entry. */
   get wasQueued(): boolean {
     return this.fence !== undefined;
+  }
+
+  /** Whether the entry may be in the queue, now or later. */
+  get mayExist(): boolean {
+    return this.isStored || this.hasUnresolvedJoin;
   }
 
   /** Joins the queue if necessary, and waits for the lock. It may return before `endsAt` without the lock. */
@@ -85,12 +95,15 @@ export class QueueEntry {
     const sentAt = this.runner.platform.now();
     let isAnswered = false;
     try {
-      const response = await this.runner.runUnary("lock", "read", services.Lock.Acquire, request, options);
+      const response = await this.runner.runUnary("lock", "read", services.Lock.Acquire, request, options, (result) => {
+        if (result.kind === "answered") this.isStored = true;
+        else this.hasUnresolvedJoin ||= mayTakeEffect(result);
+      });
       isAnswered = this.runner.platform.now() - sentAt < readAttemptMs;
       this.fence = response.fence;
       return response;
     } finally {
-      this.isInDoubt ||= !isAnswered;
+      this.isInDoubt ||= !isAnswered || this.hasUnresolvedJoin;
     }
   }
 
@@ -120,6 +133,7 @@ export class QueueEntry {
     if (signal.aborted) return;
     try {
       await this.runner.runUnary("release", "idempotent", services.Lock.Release, this.request, { ...options, signal });
+      this.isStored = false;
     } catch (error) {
       if (!signal.aborted) throw error;
     }

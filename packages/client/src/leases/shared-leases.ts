@@ -1,13 +1,16 @@
-import { createError } from "../error.ts";
+import { createError, isNotApplied } from "../error.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
+import { withUnknownOutcome } from "../operations/sent-attempts.ts";
 import type { Timer } from "../platform.ts";
 import { waitWithTimeout } from "../wait.ts";
-import { type RenewedLease, grantRenewedLease } from "./lease.ts";
+import { type RenewedLease, grantRenewedLease, leftoverLease } from "./lease.ts";
 
 /** A lease that several locks of this client share. */
 interface SharedLease {
   /** Resolves with the error instead of rejecting, so that it needs no handler. */
   readonly lease: Promise<{ readonly lease: RenewedLease } | { readonly error: unknown }>;
+  /** Cancels the grant. Undefined once the lease is granted. */
+  granting: AbortController | undefined;
   users: number;
   /** The timer that revokes the lease while it is unused. */
   revokeTimer: Timer | undefined;
@@ -36,6 +39,7 @@ export class SharedLeases {
 
   /** Returns a reference to a valid lease with this TTL. */
   async borrow(ttlMs: number, options: CallOptions): Promise<LeaseRef> {
+    if (options.signal?.aborted === true) throw this.runner.cancellationError("lock", "not-applied", options.signal);
     const shared = this.all.get(ttlMs) ?? this.grant(ttlMs);
     this.runner.platform.clear(shared.revokeTimer);
     shared.users++;
@@ -55,8 +59,14 @@ export class SharedLeases {
       }
       retire();
     } catch (error) {
+      const abandoned = shared.users === 1 ? shared.granting : undefined;
+      if (abandoned !== undefined) retire();
       release();
-      throw error;
+      if (abandoned === undefined) throw error;
+      // No other lock waits for the grant, so its outcome is that of this call (R16).
+      abandoned.abort();
+      const grant = await shared.lease;
+      throw "error" in grant && isNotApplied(grant.error) ? error : withUnknownOutcome(error, leftoverLease);
     }
     release();
     return await this.borrow(ttlMs, options);
@@ -68,19 +78,23 @@ export class SharedLeases {
   }
 
   private grant(ttlMs: number): SharedLease {
-    const lease = grantRenewedLease(this.runner, { ttlMs }).then(
-      (lease) => ({ lease }),
+    const granting = new AbortController();
+    const lease = grantRenewedLease(this.runner, { ttlMs, signal: granting.signal }).then(
+      (lease) => {
+        shared.granting = undefined;
+        return { lease };
+      },
       (error: unknown) => {
         this.retire(ttlMs, shared);
         return { error };
       },
     );
-    const shared: SharedLease = { lease, users: 0, revokeTimer: undefined };
+    const shared: SharedLease = { lease, granting, users: 0, revokeTimer: undefined };
     this.all.set(ttlMs, shared);
     return shared;
   }
 
-  /** Waits for the grant. A timeout does not cancel it, because other locks may be waiting for the same lease. */
+  /** Waits for the grant, which other locks may share, with the timeout and signal of one lock. */
   private waitForGrant({ lease }: SharedLease, options: CallOptions): Promise<RenewedLease> {
     return this.runner.runCancellable("lock", options, async (timeoutMs, stop, interruption) => {
       const waited = await waitWithTimeout(this.runner.platform, lease, timeoutMs, stop);

@@ -238,18 +238,23 @@ export class Runner implements DirectCallOwner, Operator {
     return { name, timeoutMs, signal: requireSignal(options.signal) };
   }
 
-  /** Runs a unary RPC, with failover. */
+  /** Runs a unary RPC, with failover. `onAttempt` receives the result of each attempt. */
   runUnary<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
     name: string,
     kind: CallKind,
     method: Method<Request, Response>,
     request: Request,
     options: CallOptions,
+    onAttempt?: (result: CallResult<Response>) => void,
   ): Promise<Response> {
     const run = (): Promise<Response> =>
       this.runCall<Response>(name, options, {
         kind,
-        attempt: (endpoint, limitMs, stop) => endpoint.unary(method, request, limitMs, stop),
+        attempt: async (endpoint, limitMs, stop) => {
+          const result = await endpoint.unary(method, request, limitMs, stop);
+          onAttempt?.(result);
+          return result;
+        },
         header: (response) => decodeHeader(response.header),
       });
     return isTracingEnabled() ? runInSpan(name, request as object, run) : run();
@@ -381,7 +386,8 @@ export class Runner implements DirectCallOwner, Operator {
     this.pool.close();
   }
 
-  private cancellationError(name: string, outcome: "not-applied" | "unknown", signal?: AbortSignal): QuorateError {
+  /** Creates the error of a call that its signal, or closing the client, has cancelled. */
+  cancellationError(name: string, outcome: "not-applied" | "unknown", signal?: AbortSignal): QuorateError {
     const when = outcome === "unknown" ? "after it was sent, so its outcome is unknown" : "before anything was applied";
     const what = `the ${name} was cancelled ${when}`;
     if (signal?.aborted === true)

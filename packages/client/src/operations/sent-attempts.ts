@@ -6,6 +6,28 @@ import { status } from "../status.ts";
 /** Error reasons from which callers conclude that nothing changed, without checking the error's outcome. */
 const machineReasons: ReadonlySet<string> = new Set(["REJECTED_BY_TRANSITION", "TRANSITION_FAILED"]);
 
+/** Whether an attempt to write was sent, and the node did not rule out that it takes effect. */
+export function mayTakeEffect(answer: CallResult<unknown>): boolean {
+  if (answer.kind === "refused") return classifyFailure(answer.error, "write", "").error.outcome !== "not-applied";
+  return wasSent(answer);
+}
+
+function wasSent(answer: CallResult<unknown>): boolean {
+  return answer.kind === "stopped" ? answer.sent : answer.kind !== "unsent";
+}
+
+/**
+ * Corrects the error of a call that may have left state behind, which `leftover` describes (R16). Such state expires, so
+ * the call is as safe to retry as before.
+ */
+export function withUnknownOutcome(error: unknown, leftover: string): unknown {
+  if (!(error instanceof QuorateError) || error.outcome !== "not-applied") return error;
+  const { reason, retryable, code, metadata, cause } = error;
+  const failure = error.message.replace(/; nothing was applied| before anything was applied/, "");
+  const message = `${failure}; ${leftover}`;
+  return new QuorateError(message, { reason, outcome: "unknown", retryable, code, metadata, cause });
+}
+
 /**
  * The attempts of a write that is safe to retry. It is retried like a read, but an attempt that got no response may
  * still be applied, so the last attempt alone does not determine the outcome (R16).
@@ -16,10 +38,8 @@ export class SentAttempts {
 
   /** Records the result of an attempt. */
   add(answer: CallResult<unknown>): void {
-    if (answer.kind === "unsent" || (answer.kind === "stopped" && !answer.sent)) return;
-    this.isSent = true;
-    this.isInDoubt ||=
-      answer.kind !== "refused" || classifyFailure(answer.error, "write", "").error.outcome !== "not-applied";
+    this.isSent ||= wasSent(answer);
+    this.isInDoubt ||= mayTakeEffect(answer);
   }
 
   /**

@@ -156,6 +156,12 @@ export function toServiceError(
   return new ServiceError("INTERNAL", message, { errorId: id }, "unknown");
 }
 
+/** Corrects the error of a later step of a request whose earlier steps may have written (R16). */
+export function withUnknownOutcome(error: unknown): unknown {
+  const isKnown = error instanceof ServiceError || (error instanceof OperationError && error.reason !== "INTERNAL");
+  return isKnown ? new ServiceError(error.reason, error.message, error.metadata, "unknown") : error;
+}
+
 /** Wraps a change that may throw a ServiceError. It then writes nothing, and outputs that error. */
 export function withErrorAsOutput<Output>(change: Change<Output>): Change<Output | ServiceError> {
   return (current) => {

@@ -2,7 +2,7 @@ import { type Change, OperationError } from "@quorate/replica";
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission } from "../auth/context.ts";
 import { requestDeadline } from "../base/deadline.ts";
-import { ServiceError, invalidArgument } from "../base/error.ts";
+import { ServiceError, invalidArgument, withUnknownOutcome } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
 import { checkText } from "../kv/kv.ts";
 import {
@@ -128,14 +128,9 @@ export async function acquireOrLeave(
     throw new ServiceError("LOCKED", `the lock was not acquired: ${why}`, { ahead: String(position.ahead) });
   } catch (error) {
     const isWithdrawn = await withdraw(node, claim, !ended.aborted);
+    // An entry that remains in the queue may still get the lock (R16).
     throw isWithdrawn || !hasJoined ? error : withUnknownOutcome(error);
   }
-}
-
-/** A request whose entry remains in the queue may still get the lock, so it must not fail as not applied (R16). */
-function withUnknownOutcome(error: unknown): unknown {
-  const isKnown = error instanceof ServiceError || (error instanceof OperationError && error.reason !== "INTERNAL");
-  return isKnown ? new ServiceError(error.reason, error.message, error.metadata, "unknown") : error;
 }
 
 /** One validated request for a lock. */

@@ -2,6 +2,7 @@ import { getOrInsert } from "@quorate/primitives";
 import { requirePermission } from "../../auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../../auth/rights.ts";
 import { phaseLatencyMs, requestDeadline } from "../../base/deadline.ts";
+import { withUnknownOutcome } from "../../base/error.ts";
 import { instancePrefix } from "../../base/instance-register.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
@@ -53,6 +54,11 @@ export function workerPermission(machine: string): RequiredPermission {
   return { kind: "some", right: "write", within: instancePrefix(machine) };
 }
 
+/** Whether a poll has begun to claim or release effects, after which it must not fail as not applied (R16). */
+interface Progress {
+  mayHaveWritten: boolean;
+}
+
 const busyWindowMsMin = 250;
 /** The prepare and accept phases of the write that creates the next effect, and one to spare. */
 const busyWindowPhases = 3;
@@ -91,8 +97,9 @@ export async function poll(node: EffectContext, request: Poll): Promise<PollResu
   // A poll that the worker has abandoned may still be running when its next one arrives.
   const ownWorker = (): LocalWorker | undefined => (worker?.receiver === receiver ? worker : undefined);
   let claimed: readonly ClaimedEffect[] = [];
+  const progress: Progress = { mayHaveWritten: false };
   try {
-    if (worker !== undefined) await releaseUnreportedClaims(node, worker, request);
+    if (worker !== undefined) await releaseUnreportedClaims(node, worker, request, progress);
     for (;;) {
       const woken = new Promise<void>((resolve) => (wake = resolve));
       if (waiting.failure !== undefined) throw waiting.failure;
@@ -102,7 +109,7 @@ export async function poll(node: EffectContext, request: Poll): Promise<PollResu
       const hasSuspect = [...waiting.running.keys()].some((claim) => claim.endsWith(suspectSuffix));
       const queues = queuesForPoll(node, request, false);
       const suspects = hasSuspect ? [] : queuesForPoll(node, request, true);
-      claimed = await claimReadyEffects(node, request, ownWorker, queues, suspects);
+      claimed = await claimReadyEffects(node, request, ownWorker, queues, suspects, progress);
       if (claimed.length > 0) return { claimed, cancelled };
       if (cancelled.length > 0 || node.clock.now() >= request.until) {
         if (lease !== undefined && running.size > 0) await renewWorkerLease(node, lease, requestDeadline(node));
@@ -112,6 +119,8 @@ export async function poll(node: EffectContext, request: Poll): Promise<PollResu
       const isFull = (ownWorker()?.unsent.size ?? 0) >= request.limit;
       await waitForReadyEffects(node, isFull ? [] : [...queues, ...suspects], request.until, woken, waiting.wake);
     }
+  } catch (error) {
+    throw progress.mayHaveWritten || (worker?.unsent.size ?? 0) > 0 ? withUnknownOutcome(error) : error;
   } finally {
     unregister();
     stopListening();
@@ -196,6 +205,7 @@ async function releaseUnreportedClaims(
   node: EffectContext,
   { receiver, unsent }: LocalWorker,
   request: Poll,
+  progress: Progress,
 ): Promise<void> {
   const { key } = receiver.lease;
   const releases = [...node.effects.claimedBy(key)].flatMap((register) => {
@@ -204,6 +214,7 @@ async function releaseUnreportedClaims(
       .filter((claim) => workerKeyOf(claim) === key && !request.running.has(claim) && !unsent.has(claim));
     return unreported.length > 0 ? [releaseClaims(node, register, unreported)] : [];
   });
+  progress.mayHaveWritten ||= releases.length > 0;
   // The poll need not wait for this, because a released permit wakes it.
   void reconcilePermits(node, key, request, requestDeadline(node));
   await Promise.all(releases);
@@ -216,6 +227,7 @@ async function claimReadyEffects(
   ownWorker: () => LocalWorker | undefined,
   queues: readonly ReadyQueue[],
   suspects: readonly ReadyQueue[],
+  progress: Progress,
 ): Promise<ClaimedEffect[]> {
   const { ready, workers } = node.effects;
   const setCapacity = (used: number): void => {
@@ -226,6 +238,7 @@ async function claimReadyEffects(
   const suspect = ready.take(suspects, Math.min(1, limit), inputBytesMax);
   const offers = [...ready.take(queues, limit - suspect.length, inputBytesMax), ...suspect];
   setCapacity(offers.length);
+  progress.mayHaveWritten ||= offers.length > 0;
   const claimant = { ...request, limit, version: workerVersionOf(node, request) };
   const claimed = offers.length === 0 ? [] : await claimOffers(node, claimant, offers);
   // An abandoned poll of this worker may have acquired the permits after this one began.

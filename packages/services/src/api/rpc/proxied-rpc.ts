@@ -27,8 +27,6 @@ const reads: ReadonlySet<string> = new Set(
     [KV.Get, KV.List, Machine.Get, Machine.List, Machine.Alarms, Lease.TimeToLive, Lease.List, Lock.Holder],
     [Machine.Pending, Failure.List],
     [Cluster.MemberList, Cluster.ReconfigurationStatus, Maintenance.Backup, Watch.Watch],
-    // A poll may be retried on another voter, because the claims of a lost response are released or time out (R34).
-    [Effect.Poll],
   ]
     .flat()
     .map(({ path }) => path),
@@ -37,7 +35,9 @@ const reads: ReadonlySet<string> = new Set(
 export function encodeProxiedRpc(name: string, method: Codecs, request: unknown): ProxiedRequest<object> {
   const { path } = method;
   const decode = (response: Buffer): object => withMemberName(name, method.responseDeserialize(response));
-  return { form: path, request: method.requestSerialize(request), isRead: reads.has(path), decode };
+  // The claims of a poll whose response was lost are released or time out (R34).
+  const isRepeatable = path === Effect.Poll.path;
+  return { form: path, request: method.requestSerialize(request), isRead: reads.has(path), isRepeatable, decode };
 }
 
 /** The inverse of {@link encodeProxiedRpc}. `withHeader` adds the header to a response. */

@@ -1,7 +1,7 @@
 import { type SessionAnswer, type SessionOperation, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import type { Caller } from "../../auth/caller.ts";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError, withUnknownOutcome } from "../../base/error.ts";
 import type { TraceHeaders } from "../../base/tracing.ts";
 import { ProxiedClient, proxyMetadata } from "./identity.ts";
 import type { Metadata } from "./port.ts";
@@ -23,6 +23,8 @@ export interface ProxiedRequest<Output> {
   readonly request: Uint8Array;
   /** Whether the operation changes nothing, so that its outcome is always `not-applied`. */
   readonly isRead: boolean;
+  /** Whether the operation writes, but may move to another voter after an attempt with an unknown outcome. */
+  readonly isRepeatable?: boolean;
   readonly decode: (response: Buffer) => Output;
 }
 
@@ -75,10 +77,11 @@ export class VoterProxy {
 
   /** Runs a unary RPC or a REST request on a voter. Rejects with a ServiceError. */
   async call<Output>(caller: Caller, proxied: ProxiedRequest<Output>, call: ProxiedCall): Promise<Output> {
-    const { form, request, isRead } = proxied;
+    const { form, request, isRead, isRepeatable = false } = proxied;
     if (request.length > requestBytesMax) throw requestTooLargeError(request.length);
     const { deadline, signal } = call;
     const metadata = { ...this.#metadataFor(caller), ...traceMetadata(call) };
+    let isInDoubt = false;
     const attempt = async (callee: Callee): Promise<Buffer> => {
       const timeoutMs = deadline - callee.clock.now();
       const sent = callUnary(callee, services.Standby.Call, { form, request }, timeoutMs, metadata);
@@ -86,13 +89,21 @@ export class VoterProxy {
       if (signal !== undefined) this.#blocking.add(sent);
       try {
         return (await (isRead ? sent.response.catch(throwReadError) : sent.response)).response;
+      } catch (error) {
+        if (!isRepeatable || !(error instanceof ServiceError) || error.outcome === "not-applied") throw error;
+        isInDoubt = true;
+        return throwReadError(new ServiceError(error.reason, error.message, error.metadata, "not-applied"));
       } finally {
         signal?.removeEventListener("abort", sent.cancel);
         this.#blocking.delete(sent);
       }
     };
     const isCancelled = (): boolean => signal?.aborted === true || call.isClosed();
-    return proxied.decode(await this.#run(caller, { deadline, isCancelled, attempt }));
+    try {
+      return proxied.decode(await this.#run(caller, { deadline, isCancelled, attempt }));
+    } catch (error) {
+      throw isInDoubt ? withUnknownOutcome(error) : error;
+    }
   }
 
   /** Runs a streaming RPC on a voter, until either side ends it. Rejects with a ServiceError. */
