@@ -67,6 +67,7 @@ spec:
             - --endpoints=http://quorate:4270
             - --listen-client-urls=http://0.0.0.0:2379
             - --advertise-client-urls=http://$(POD_IP):2379
+            - --leave-on-stop
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --quota-backend-bytes=268435456
             - --insecure

@@ -21,6 +21,8 @@ const container: IContainer = {
     `--listen-client-urls=http://0.0.0.0:${clientPort}`,
     // Gateways forward writes to each other, so this must not be the Service.
     `--advertise-client-urls=http://$(POD_IP):${clientPort}`,
+    // A new pod has another address.
+    "--leave-on-stop",
     `--listen-metrics-urls=http://0.0.0.0:${metricsPort}`,
     // The whole namespace must fit within the memory limit.
     `--quota-backend-bytes=${256 * 2 ** 20}`,

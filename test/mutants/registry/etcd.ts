@@ -140,7 +140,13 @@ export const etcd: readonly Mutant[] = [
     name: "etcd-restore-continues-revisions",
     rule: "E6",
     breaks: "a restored namespace continues at the revision of its backup",
-    rewrites: [{ file: `${source}/gateway/open-log.ts`, from: "Date.now() * 1_000", to: "0" }],
+    rewrites: [
+      {
+        file: `${source}/gateway/open-log.ts`,
+        from: "restoredRevision(log.machine.revision, Date.now(), allowsShort)",
+        to: "0",
+      },
+    ],
     killer: byClientSimulation(8_000_001),
   },
   {

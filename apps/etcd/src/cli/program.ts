@@ -12,10 +12,10 @@ const etcdOnlyFlag = /unknown option '--(data-dir|wal-dir|listen-peer|initial-|h
 const etcdOnlyAdvice =
   "a gateway has no data directory, peer URLs or initial cluster; remove etcd's storage and Raft flags, and list the quorate nodes in --endpoints\n";
 
-/** Runs `quorate-etcd`, and resolves with its exit code: 2 for invalid arguments, and 1 for any other failure. */
-export async function runProgram(args: readonly string[]): Promise<number> {
+/** Defines `quorate-etcd` and its subcommands, for parsing `args`. */
+export function buildProgram(args: readonly string[]): Command {
   const { version } = createRequire(import.meta.url)("../../package.json") as { readonly version: string };
-  const program = addServeFlags(new Command("quorate-etcd"))
+  return addServeFlags(new Command("quorate-etcd"))
     .description("Serve the etcd v3 API from a quorate cluster.")
     .version(`quorate-etcd ${version} (etcd API ${etcdVersion})`)
     .enablePositionalOptions()
@@ -25,6 +25,11 @@ export async function runProgram(args: readonly string[]): Promise<number> {
     })
     .addCommand(migrateCommand())
     .action(serve);
+}
+
+/** Runs `quorate-etcd`, and resolves with its exit code: 2 for invalid arguments, and 1 for any other failure. */
+export async function runProgram(args: readonly string[]): Promise<number> {
+  const program = buildProgram(args);
   for (const command of [program, ...program.commands]) command.exitOverride();
   try {
     await program.parseAsync(args, { from: "user" });

@@ -15,6 +15,7 @@ export interface ServeFlags extends ClusterFlags {
   readonly certFile?: string;
   readonly keyFile?: string;
   readonly trustedCaFile?: string;
+  readonly leaveOnStop?: boolean;
   readonly clientCertAuth?: boolean;
   readonly peerCertFile?: string;
   readonly peerKeyFile?: string;
@@ -54,6 +55,7 @@ export function addServeFlags(command: Command): Command {
     .option("--cert-file <file>", "server certificate for https:// URLs")
     .option("--key-file <file>", "private key of --cert-file")
     .option("--trusted-ca-file <file>", "require client certificates from this CA")
+    .option("--leave-on-stop [bool]", "leave the member list when stopped; for a URL that never returns", parseBoolean)
     .option("--client-cert-auth [bool]", "require client certificates; implied by --trusted-ca-file", parseBoolean)
     .option("--peer-cert-file <file>", "client certificate for other gateways (default: --cert-file)")
     .option("--peer-key-file <file>", "private key of --peer-cert-file")

@@ -52,6 +52,8 @@ export async function serve(flags: ServeFlags): Promise<void> {
       peerUrl: clientUrls[0] as string,
       transport: peers.send,
       isCongested: () => server.buffers.isCongested,
+      isBuildingResponse: () => server.isBuildingResponse,
+      leavesOnStop: flags.leaveOnStop,
       onError: createErrorReporter(log, registry),
       onFatal: stopped.resolve,
       signal,

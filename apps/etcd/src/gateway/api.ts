@@ -22,6 +22,10 @@ export interface GatewayOptions {
   readonly transport: PeerTransport;
   /** Whether responses are piling up unsent. Large reads and watches then slow down. */
   readonly isCongested?: (() => boolean) | undefined;
+  /** Whether a large response is being encoded. Further large reads then slow down. */
+  readonly isBuildingResponse?: (() => boolean) | undefined;
+  /** Whether the gateway is listed as a member only while it runs. */
+  readonly leavesOnStop?: boolean | undefined;
   /** Reports a failure of background work or of an attempt to open, which is retried. */
   readonly onError: (task: string, error: unknown) => void;
   /** Called at most once, after opening, if the cluster was replaced or the log is unreadable. The process must exit. */
@@ -58,6 +62,9 @@ export interface Calls {
   readonly leaseLeases: Call<unknown, wire.LeaseLeasesResponse>;
   readonly status: Call<unknown, wire.StatusResponse>;
   readonly memberList: Call<unknown, wire.MemberListResponse>;
+  readonly memberRemove: Call<Pick<wire.Member, "id">, wire.MemberListResponse>;
+  readonly authenticate: Call<unknown, wire.Response>;
+  readonly authStatus: Call<unknown, wire.Response>;
   readonly alarm: Call<wire.AlarmRequest, wire.AlarmResponse>;
 }
 
@@ -106,9 +113,9 @@ export interface Gateway {
   onLeaderLost(listener: () => void): () => void;
   watch(sink: WatchSink): WatchStream;
   /** Resolves with the `reason` that `/health` reports, or with undefined if the gateway is healthy. */
-  checkHealth(options: { readonly serializable: boolean }): Promise<string | undefined>;
+  checkHealth(options: { readonly serializable: boolean; readonly needsSpace?: boolean }): Promise<string | undefined>;
   /** Answers a request from another gateway's transport. */
   servePeer(request: Uint8Array): Promise<Uint8Array>;
-  /** Fails pending calls and watch streams, and leaves the member list. It does not close the client. */
+  /** Fails pending calls and watch streams. It does not close the client. */
   close(): Promise<void>;
 }

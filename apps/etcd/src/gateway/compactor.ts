@@ -1,3 +1,5 @@
+import { isEtcdError } from "../wire/errors.ts";
+import type { CompactionResponse } from "../wire/messages.ts";
 import type { Compaction } from "./api.ts";
 import type { Replica } from "./replica.ts";
 
@@ -8,6 +10,23 @@ const retentionMsMin = 10_000;
 // etcd's intervals.
 const periodicIntervalMsMax = 3_600_000;
 const revisionIntervalMs = 300_000;
+
+const changesPerStep = 8_192;
+
+/** Compacts a long history with several commands, because every gateway applies a command without a pause. */
+export async function compactInSteps(replica: Replica, revision: number): Promise<CompactionResponse> {
+  // A request for a future revision must change nothing.
+  if (revision > replica.store.revision) await replica.sync();
+  while (revision <= replica.store.revision) {
+    const { store } = replica;
+    const step = Math.max(store.compactRevision + 1, store.revisionAfterChanges(changesPerStep) ?? revision);
+    if (step >= revision) break;
+    await replica.write({ compact: { revision: step } }).catch((error: unknown) => {
+      if (!isEtcdError(error, "compacted")) throw error;
+    });
+  }
+  return await replica.write({ compact: { revision } });
+}
 
 /** Automatic compaction. Every gateway runs it, because compacting twice is harmless. */
 export class Compactor {
@@ -33,7 +52,7 @@ export class Compactor {
     while (replica.store.migration === undefined) {
       const revision = this.#target();
       if (revision <= Math.max(1, replica.store.compactRevision)) return;
-      await replica.write({ compact: { revision } }).catch((error: unknown) => {
+      await compactInSteps(replica, revision).catch((error: unknown) => {
         if (replica.store.compactRevision < revision) throw error;
       });
       this.#compactedAt = performance.now();

@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it, vi } from "vitest";
 import { clientError, settle } from "../log/logs.test-support.ts";
 import { methods } from "../wire/methods.ts";
 import type { Gateway } from "./api.ts";
+import { restoredRevision } from "./restored-revision.ts";
 import { TestCluster, bytes, call, openWatch, put, unreachable } from "./gateways.test-support.ts";
 
 const key = bytes("k");
@@ -61,6 +62,42 @@ describe("KV", () => {
 });
 
 describe("leases", () => {
+  it.each(["a", "b"])("survive large writes on a slow link, if they are renewed at %s", async (name) => {
+    const sizes = { ringSize: 512, chunkBytes: 5_000, segmentBytes: 20_000 };
+    const gateways = [];
+    for (const each of "abc") gateways.push(await cluster.open(`${each}2`, { namespace: "slow", sizes }));
+    const [busy, holder] = [gateways[0] as Gateway, gateways["ab".indexOf(name)] as Gateway];
+    const { id } = await call(holder, "leaseGrant", { ttl: 3 });
+    cluster.bytesPerMs = 10;
+    const { encode, decode } = methods.put.request;
+    const request = decode(encode({ key, value: new Uint8Array(1_000) }));
+    let written = 0;
+    for (let second = 0; second < 30; second++) {
+      for (let index = 0; index < 100; index++)
+        busy.calls.put(request).then(
+          () => written++,
+          () => undefined,
+        );
+      expect(await call(holder, "leaseKeepAlive", { id })).toMatchObject({ ttl: 3 });
+      await advance(1_000);
+    }
+    expect(written).toBeGreaterThan(100);
+  });
+
+  it.each(["a restart", "an outage"])("have the same time left at a gateway after %s", async (event) => {
+    let b = await cluster.open("b");
+    const { id } = await call(a, "leaseGrant", { ttl: 20 });
+    if (event === "a restart") await settle(b.close());
+    else cluster.failure = (name) => (name.startsWith("b") ? unreachable : undefined);
+    await advance(13_300);
+    cluster.failure = () => undefined;
+    if (event === "a restart") b = await cluster.open("b");
+    expect(await call(b, "leaseTimeToLive", { id })).toMatchObject({ ttl: 6 });
+    await settle(a.close());
+    await advance(6_500);
+    expect(b.metrics.leases).toBe(1);
+  });
+
   it.each([300, 2_000])("expire although outages are only %i ms apart", async (upMs) => {
     await call(a, "leaseGrant", { ttl: 3 });
     for (let outage = 0; outage < 30; outage++) {
@@ -120,7 +157,79 @@ describe("automatic compaction", () => {
   });
 });
 
+it("a long history is compacted in several log entries, unless the revision is in the future", async () => {
+  const b = await cluster.open("b", { namespace: "long", sizes: undefined });
+  const success = Array.from({ length: 128 }, (_, index) => ({ requestPut: { key: bytes(`k${index}`) } }));
+  for (let count = 0; count < 130; count++) await call(b, "txn", { success });
+  await expect(call(b, "compact", { revision: 132 })).rejects.toThrow("future revision");
+  const { position, compactRevision } = b.metrics;
+  await call(b, "compact", { revision: 131 });
+  expect([compactRevision, b.metrics.compactRevision, b.metrics.position - position]).toEqual([-1, 131, 3]);
+});
+
+describe("the NOSPACE alarm", () => {
+  const reportsAt = async (gateway: Gateway) => [
+    (await call(gateway, "alarm", {})).alarms.length,
+    (await call(gateway, "status", {})).errors.length,
+    await settle(gateway.checkHealth({ serializable: false, needsSpace: true })),
+    await settle(gateway.checkHealth({ serializable: false })),
+  ];
+  const [raised, clear] = [
+    [1, 1, "ALARM NOSPACE", undefined],
+    [0, 0, undefined, undefined],
+  ];
+
+  it.each(["space is freed", "it is disarmed"])(
+    "is active at every gateway from a rejected put until %s",
+    async (end) => {
+      const onError = vi.fn<(task: string, error: unknown) => void>();
+      const [b, c] = [
+        await cluster.open("b", { quotaBytes: 50_000 }),
+        await cluster.open("c", { quotaBytes: 50_000, onError }),
+      ];
+      await put(b, "k", 30_000);
+      expect(await reportsAt(c)).toEqual(clear);
+      await expect(put(b, "other", 30_000)).rejects.toThrow("space exceeded");
+      await advance(2_000);
+      expect([await reportsAt(b), await reportsAt(c)]).toEqual([raised, raised]);
+      expect(onError.mock.calls).toMatchObject([["space", { message: expect.stringContaining("NOSPACE") }]]);
+      await (end === "space is freed" ? call(b, "deleteRange", { key }) : call(b, "alarm", { action: 2 }));
+      await advance(1_000);
+      expect([await reportsAt(b), await reportsAt(c)]).toEqual([clear, clear]);
+    },
+  );
+
+  it("is active while the disks of the cluster are full", async () => {
+    cluster.failure = failWrites(clientError("NOSPACE"));
+    await expect(put(a, "k")).rejects.toThrow("space exceeded");
+    expect(await reportsAt(a)).toEqual(raised);
+    cluster.failure = () => undefined;
+    await advance(1_000);
+    expect(await reportsAt(a)).toEqual(clear);
+  });
+});
+
+it.each([
+  [5, true, 3.1536e12],
+  [5e13, true, 5.31536e13],
+  [9.9e13, true, 1.7987616e15],
+  [1.7e15, true, 1.7987616e15],
+  [5, false, 1.7987616e15],
+])("a backup at revision %d (short revisions: %s) is restored at %d", (revision, allowsShort, expected) => {
+  expect(restoredRevision(revision, Date.UTC(2027, 0), allowsShort)).toBe(expected);
+});
+
 describe("availability", () => {
+  it("a watch that is added during an outage waits, and leaves its stream open", async () => {
+    const watch = openWatch(a);
+    await watch.send({ createRequest: { key } });
+    cluster.failure = () => unreachable;
+    setTimeout(() => (cluster.failure = () => undefined), 9_000);
+    await watch.send({ createRequest: { key } });
+    await put(a, "k");
+    expect(watch.take().toSorted()).toEqual(["0: created at 1", "0: k@2", "1: created at 1", "1: k@2"]);
+  });
+
   it("loses the leader in an outage, but not in a failover", async () => {
     const onLost = vi.fn<() => void>();
     a.onLeaderLost(onLost);
@@ -138,12 +247,17 @@ describe("availability", () => {
     expect(await settle(a.checkHealth({ serializable: false }))).toBeUndefined();
   });
 
-  it("lists the running gateways, whose ids survive a restart", async () => {
+  it("lists a stopped gateway until it is removed, and its id survives a restart", async () => {
     const b = await cluster.open("b");
     const { members, header } = await call(a, "memberList", {});
     expect(await call(b, "status", {})).toMatchObject({ leader: header.memberId });
     await settle(a.close());
-    expect(await call(b, "memberList", {})).toMatchObject({ members: [{ name: "b" }] });
+    await advance(20_000);
+    expect(await call(b, "memberList", {})).toMatchObject({ members });
+    expect((await call(b, "status", {})).leader).not.toBe(header.memberId);
+    expect(await call(b, "memberRemove", { id: header.memberId })).toMatchObject({ members: [{ name: "b" }] });
+    await expect(call(b, "memberRemove", { id: header.memberId })).rejects.toThrow("member not found");
+    await settle((await cluster.open("c", { leavesOnStop: true })).close());
     await cluster.open("a");
     expect(await call(b, "memberList", {})).toMatchObject({ members });
   });
@@ -165,6 +279,7 @@ it("a restore reuses no revision, and ignores the gateways of the original clust
     const restored = await copy.open("b");
     const { header, kvs } = await call(restored, "range", { key });
     expect(header.revision).toBeGreaterThan(highest);
+    expect(header.revision).toBeLessThan(1e14);
     expect(kvs).toMatchObject([{ modRevision: 2 }]);
     const watch = openWatch(restored);
     await watch.send({ createRequest: { key, startRevision: highest + 1 } });

@@ -4,6 +4,7 @@ import { LogError } from "../log/api.ts";
 import { etcdError } from "../wire/errors.ts";
 import type { Calls, Gateway, GatewayMetrics, GatewayOptions, WatchSink, WatchStream } from "./api.ts";
 import { Compactor } from "./compactor.ts";
+import { countdownsRequest, encodeCountdowns, fetchCountdowns } from "./countdown-exchange.ts";
 import { kvCalls } from "./kv.ts";
 import { LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
 import { leaseCalls } from "./leases.ts";
@@ -38,6 +39,8 @@ class Services implements Gateway {
   readonly #log: StoreLog;
   readonly #replica: Replica;
   readonly #members: Members;
+  readonly #expiry: LeaseExpiry;
+  readonly #countdownsRequest: Buffer;
   readonly #hub: WatchHub;
   readonly #compactor: Compactor;
   readonly #compactNow: () => void;
@@ -47,18 +50,25 @@ class Services implements Gateway {
   #contactAt = 0;
   #missedChecks = 0;
   #hasFailed = false;
+  #wasFull = false;
 
   constructor(log: StoreLog, members: Members, options: GatewayOptions) {
     this.#options = options;
     this.#log = log;
     this.#members = members;
     const replica = (this.#replica = new Replica(log, options));
-    const expiry = new LeaseExpiry(replica);
+    const request = (this.#countdownsRequest = countdownsRequest(log.machine.clusterId, options.namespace));
+    const askPeers = () =>
+      replica.store.leases.size === 0
+        ? []
+        : members.peerUrls.map((url) => fetchCountdowns(options.transport, url, request));
+    const expiry = (this.#expiry = new LeaseExpiry(replica, askPeers));
+    const delaysReads = (): boolean => options.isBuildingResponse?.() === true || options.isCongested?.() === true;
     // Watches and reads have separate pacers, so that events do not wait behind large lists.
     this.#hub = new WatchHub(replica, new Pacer(options.isCongested), () => log.wake());
     this.#compactor = new Compactor(replica, options.compaction);
     this.calls = {
-      ...kvCalls(replica, new Pacer(options.isCongested), options.maxTxnOps),
+      ...kvCalls(replica, new Pacer(delaysReads), options.maxTxnOps),
       ...leaseCalls(replica, expiry),
       ...maintenanceCalls(replica, members, () => this.hasLeader),
     };
@@ -70,6 +80,7 @@ class Services implements Gateway {
       for (const stream of this.#streams) stream.failIfCompacted();
     });
     this.#repeat("monitor", checkIntervalMs, () => this.#checkContact());
+    this.#repeat("space", checkIntervalMs, () => this.#reportAlarm());
   }
 
   get hasLeader(): boolean {
@@ -105,23 +116,22 @@ class Services implements Gateway {
     return stream;
   }
 
-  async checkHealth({ serializable }: { readonly serializable: boolean }): Promise<string | undefined> {
-    if (serializable) return undefined;
+  async checkHealth({ serializable, needsSpace }: Parameters<Gateway["checkHealth"]>[0]): Promise<string | undefined> {
+    const findAlarm = () => (needsSpace === true && this.#replica.isFull ? "ALARM NOSPACE" : undefined);
+    if (serializable) return findAlarm();
     if (!this.hasLeader) return "RAFT NO LEADER";
-    return await this.#replica.sync().then(
-      () => undefined,
-      (error: unknown) => `RANGE ERROR:${messageOf(error)}`,
-    );
+    return await this.#replica.sync().then(findAlarm, (error: unknown) => `RANGE ERROR:${messageOf(error)}`);
   }
 
   servePeer(request: Uint8Array): Promise<Uint8Array> {
+    if (this.#countdownsRequest.equals(request)) return Promise.resolve(encodeCountdowns(this.#expiry.countdowns));
     return servePeer(this.#log, request);
   }
 
   async close(): Promise<void> {
     this.#closing.abort();
     this.#stopStreams();
-    await Promise.all([this.#log.close(), this.#members.leave()]);
+    await Promise.all([this.#log.close(), this.#members.close()]);
   }
 
   handleChange(): void {
@@ -151,6 +161,17 @@ class Services implements Gateway {
     if (!this.hasWatchers) return;
     await this.#replica.sync();
     for (const stream of this.#streams) stream.notifyProgress();
+  }
+
+  #reportAlarm(): void {
+    const { isFull, areDisksFull, store, quotaBytes } = this.#replica;
+    const isNew = isFull && !this.#wasFull;
+    this.#wasFull = isFull;
+    if (!isNew) return;
+    const cause = areDisksFull
+      ? "the disks of the cluster are full; free space on its voters"
+      : `the namespace uses ${store.sizeBytes} of ${quotaBytes} bytes; delete keys and compact, or raise --quota-backend-bytes`;
+    this.handleError("space", new Error(`alarm NOSPACE: ${cause}`));
   }
 
   #checkContact(): void {

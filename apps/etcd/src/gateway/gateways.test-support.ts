@@ -38,6 +38,8 @@ export class TestCluster {
   readonly fatalErrors: Error[] = [];
   /** Returns the error of a call, which is named like `a read`, `a write` or `a peer`. */
   failure: (call: string) => Error | undefined = () => undefined;
+  /** The speed of each write. */
+  bytesPerMs: number = Number.POSITIVE_INFINITY;
   readonly #id = crypto.randomUUID();
   readonly #gateways: Map<string, Gateway>;
 
@@ -75,12 +77,16 @@ export class TestCluster {
     const read = <Result>(act: () => Result) => this.#call(`${name} read`, act);
     const list = (prefix = "") => read(() => [...entries].filter(([key]) => key.startsWith(prefix)));
     const write = (key: string, value: string | Uint8Array, isAllowed = () => true) =>
-      this.#call(`${name} write`, () => {
-        if (!isAllowed()) throw clientError("REVISION_MISMATCH");
-        const entry = { value: Buffer.from(value), revision: crypto.randomUUID(), version: 1, created: true };
-        entries.set(key, entry);
-        return entry;
-      });
+      this.#call(
+        `${name} write`,
+        () => {
+          if (!isAllowed()) throw clientError("REVISION_MISMATCH");
+          const entry = { value: Buffer.from(value), revision: crypto.randomUUID(), version: 1, created: true };
+          entries.set(key, entry);
+          return entry;
+        },
+        value.length,
+      );
     return {
       get: (key) => read(() => entries.get(key)),
       put: (key, value) => write(key, value),
@@ -96,8 +102,8 @@ export class TestCluster {
     };
   }
 
-  async #call<Result>(name: string, act: () => Result | Promise<Result>): Promise<Result> {
-    await sleep(timers, 1);
+  async #call<Result>(name: string, act: () => Result | Promise<Result>, size = 0): Promise<Result> {
+    await sleep(timers, 1 + size / this.bytesPerMs);
     const error = this.failure(name);
     if (error !== undefined) throw error;
     return await act();

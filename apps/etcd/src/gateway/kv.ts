@@ -8,6 +8,7 @@ import {
 } from "../store/validation.ts";
 import type { RangeRequest, RangeResponse } from "../wire/messages.ts";
 import type { CallContext, Calls } from "./api.ts";
+import { compactInSteps } from "./compactor.ts";
 import { type Pacer, keyCostBytes } from "./pacer.ts";
 import type { Replica } from "./replica.ts";
 
@@ -55,7 +56,7 @@ export function kvCalls(
       const waits = [...txn.success, ...txn.failure].some((op) => mustWait(op.requestRange));
       return waits ? await readLater(pacer, read, context) : read();
     },
-    compact: (compact) => replica.write({ compact }),
+    compact: ({ revision }) => compactInSteps(replica, revision),
   };
 }
 

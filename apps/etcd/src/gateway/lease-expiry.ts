@@ -1,4 +1,5 @@
 import type { Lease } from "../store/records.ts";
+import type { Countdown } from "./countdown-exchange.ts";
 import type { Replica } from "./replica.ts";
 
 /** The interval of {@link LeaseExpiry.check}. */
@@ -20,9 +21,44 @@ export class LeaseExpiry {
   #checkedAt = performance.now();
   #graceEndsAt = 0;
   #hasWriteFailed = false;
+  readonly #askPeers: () => readonly Promise<readonly Countdown[]>[];
+  #aligned: Promise<unknown> | undefined;
+  #alignedAt = 0;
 
-  constructor(replica: Replica) {
+  constructor(replica: Replica, askPeers: () => readonly Promise<readonly Countdown[]>[]) {
     this.#replica = replica;
+    this.#askPeers = askPeers;
+  }
+
+  get countdowns(): readonly Countdown[] {
+    return [...this.#countdowns].map(([id, { renewedAt, endsAt }]) => ({
+      id,
+      renewedAt,
+      remainingMs: Math.ceil(endsAt - this.#availableMs),
+    }));
+  }
+
+  /** After a start or an outage, adopts the countdowns of gateways that have kept counting. Call it after a read. */
+  async align(): Promise<void> {
+    const now = performance.now();
+    if (this.#aligned === undefined || now - Math.max(this.#checkedAt, this.#alignedAt) >= outageMsMin) {
+      this.#alignedAt = now;
+      this.#aligned = Promise.all(this.#askPeers().map(async (response) => this.#adopt(await response)));
+    }
+    await this.#aligned;
+  }
+
+  #adopt(countdowns: readonly Countdown[]): void {
+    // The next check also counts the time before this response, which must not shorten the lease.
+    const uncountedMs = performance.now() - this.#checkedAt;
+    const nowMs =
+      this.#availableMs + (uncountedMs < outageMsMin ? Math.max(uncountedMs, expiryIntervalMs) : expiryIntervalMs);
+    for (const { id, renewedAt, remainingMs } of countdowns) {
+      const own = this.#countdowns.get(id);
+      const isKnown = own?.renewedAt === renewedAt && own.endsAt <= nowMs + remainingMs;
+      if (isKnown || this.#replica.store.leases.get(id)?.renewedAt !== renewedAt) continue;
+      this.#countdowns.set(id, { renewedAt, endsAt: nowMs + remainingMs });
+    }
   }
 
   /** The remaining time as of the last check. */
@@ -41,6 +77,7 @@ export class LeaseExpiry {
     const replica = this.#replica;
     if (replica.store.migration !== undefined) return;
     await this.#confirmAvailability();
+    void this.align();
     this.#advance();
     // The grace period only adds a delay. If it suspended expiry, frequent outages would keep every lease alive.
     const delayMs = (replica.status.isWriter ? 0 : standbyMs) + (this.#checkedAt < this.#graceEndsAt ? graceMs : 0);
@@ -54,7 +91,7 @@ export class LeaseExpiry {
 
   async #confirmAvailability(): Promise<void> {
     const replica = this.#replica;
-    if (this.#hasWriteFailed) {
+    if (this.#hasWriteFailed || replica.areDisksFull) {
       // No lease has this id.
       await replica.write({ leaseRenew: { id: 0n } });
       this.#hasWriteFailed = false;

@@ -1,7 +1,10 @@
 import type { LeaseKeepAliveResponse } from "../wire/messages.ts";
 import type { Calls } from "./api.ts";
-import type { LeaseExpiry } from "./lease-expiry.ts";
+import { type LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
 import type { Replica } from "./replica.ts";
+
+/** A countdown is up to one check old, and may have started a check later than that of the gateway that ends the lease. */
+const countdownLagMs = 2 * expiryIntervalMs;
 
 /** etcd's Lease service. */
 export function leaseCalls(replica: Replica, expiry: LeaseExpiry): Pick<Calls, keyof Calls & `lease${string}`> {
@@ -11,10 +14,14 @@ export function leaseCalls(replica: Replica, expiry: LeaseExpiry): Pick<Calls, k
     leaseKeepAlive: (leaseRenew) => expiry.observe(replica.write<LeaseKeepAliveResponse>({ leaseRenew })),
     async leaseTimeToLive({ id, keys }) {
       await replica.sync();
+      await expiry.align();
       const [header, lease] = [replica.header(), replica.store.leases.get(id)];
       if (lease === undefined) return { header, id, ttl: -1, grantedTtl: 0, keys: [] };
       // etcd rounds down, so it never reports the full TTL.
-      const ttl = Math.max(0, Math.min(lease.ttl - 1, Math.floor(expiry.remainingMs(lease) / 1_000)));
+      const ttl = Math.max(
+        0,
+        Math.min(lease.ttl - 1, Math.floor((expiry.remainingMs(lease) - countdownLagMs) / 1_000)),
+      );
       return { header, id, ttl, grantedTtl: lease.ttl, keys: keys ? replica.store.leaseKeys(id) : [] };
     },
     async leaseLeases() {

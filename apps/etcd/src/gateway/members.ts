@@ -1,5 +1,6 @@
 import { withTimeout } from "@quorate/primitives";
 import { timers } from "../log/timing.ts";
+import { etcdError } from "../wire/errors.ts";
 import type { Member } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
 import type { GatewayOptions } from "./api.ts";
@@ -13,24 +14,44 @@ const listTimeoutMs = 500;
 const leaveTimeoutMs = 1_000;
 const codec = methods.memberList.response;
 
-/** The running gateways. Each keeps a native key with a TTL, whose value is a member list with only itself. */
+/**
+ * The gateways of a namespace. Each keeps a native key whose value is a member list with only itself. The key outlasts
+ * the process, because some clients read the list only once.
+ */
 export class Members {
   readonly #client: GatewayOptions["client"];
   readonly #prefix: string;
   readonly #key: string;
   readonly #self: Member;
+  readonly #leavesOnStop: boolean;
+  #isRegistered = false;
   #others: readonly Member[] = [];
   #refreshing: Promise<void> | undefined;
 
-  constructor({ client, namespace, name, peerUrl, clientUrls }: GatewayOptions, clusterId: string) {
+  constructor(
+    { client, namespace, name, peerUrl, clientUrls, leavesOnStop = false }: GatewayOptions,
+    clusterId: string,
+  ) {
     this.#client = client;
+    this.#leavesOnStop = leavesOnStop;
     this.#self = { id: idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls };
     this.#prefix = membersPrefix(namespace, clusterId);
     this.#key = this.#prefix + this.#self.id.toString(16);
   }
 
+  /** The URLs of the other gateways, as last read. */
+  get peerUrls(): readonly string[] {
+    return this.#others.flatMap(({ peerUrls }) => peerUrls);
+  }
+
   async register(signal: AbortSignal | undefined): Promise<void> {
-    await this.#client.put(this.#key, codec.encode({ members: [this.#self] }), { ttlMs, signal });
+    if (this.#leavesOnStop || !this.#isRegistered) {
+      await this.#client.put(this.#key, codec.encode({ members: [this.#self] }), {
+        signal,
+        ...(this.#leavesOnStop && { ttlMs }),
+      });
+      this.#isRegistered = true;
+    }
     await this.#refresh(signal);
   }
 
@@ -40,8 +61,20 @@ export class Members {
     return [this.#self, ...this.#others].toSorted((a, b) => Number(a.id - b.id));
   }
 
-  /** If this fails, the key expires. */
-  async leave(): Promise<void> {
+  /** A gateway that is still running registers again. */
+  async remove(id: bigint): Promise<void> {
+    const { deleted } = await this.#client.delete(this.#prefix + id.toString(16)).catch((cause: unknown) => {
+      throw Object.assign(etcdError("timeout"), { cause });
+    });
+    // A read that began earlier may still find the key.
+    await this.#refreshing?.catch(() => undefined);
+    this.#others = this.#others.filter((member) => member.id !== id);
+    if (deleted === 0) throw etcdError("memberNotFound");
+  }
+
+  /** Leaves the list if so configured. If that fails, the key expires. */
+  async close(): Promise<void> {
+    if (!this.#leavesOnStop) return;
     await this.#client.delete(this.#key, { timeoutMs: leaveTimeoutMs }).catch(() => undefined);
   }
 
@@ -51,13 +84,16 @@ export class Members {
 
   async #read(signal: AbortSignal | undefined): Promise<void> {
     const others: Member[] = [];
+    let hasSelf = false;
     for await (const { key, value } of this.#client.list({ prefix: this.#prefix, signal })) {
       try {
-        if (key !== this.#key) others.push(...codec.decode(value).members);
+        if (key === this.#key) hasSelf = true;
+        else others.push(...codec.decode(value).members);
       } catch {
         // A stray key never expires, so failing on it would freeze the list.
       }
     }
     this.#others = others;
+    this.#isRegistered &&= hasSelf;
   }
 }

@@ -10,3 +10,8 @@ export function logPrefix(namespace: string): string {
 export function membersPrefix(namespace: string, clusterId: string): string {
   return `etcd/${namespace}/members/${clusterId}/`;
 }
+
+/** The native key whose presence in a backup allows a restore to use short revisions (E6). */
+export function shortRevisionsKey(namespace: string): string {
+  return `etcd/${namespace}/short-revisions`;
+}

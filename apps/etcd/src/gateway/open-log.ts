@@ -3,11 +3,12 @@ import { backoffMs, waitForCallback } from "@quorate/primitives";
 import { LogError, type LogOptions } from "../log/api.ts";
 import { openReplicatedLog } from "../log/replicated-log.ts";
 import { timers } from "../log/timing.ts";
-import { encodeCommand } from "../store/commands.ts";
+import { encodeCommand, isLeaseRenewal } from "../store/commands.ts";
 import { Store } from "../store/store.ts";
 import type { GatewayOptions } from "./api.ts";
-import { logPrefix } from "./namespace.ts";
+import { logPrefix, shortRevisionsKey } from "./namespace.ts";
 import type { StoreLog } from "./replica.ts";
+import { restoredRevision } from "./restored-revision.ts";
 
 type Observer = Pick<LogOptions<Store>, "onChange" | "hasWatchers" | "onError">;
 
@@ -52,13 +53,19 @@ async function tryOpen(options: GatewayOptions, observer: Observer): Promise<Sto
     url: options.peerUrl,
     transport: (url, request, cancellation) => options.transport(url, Buffer.concat([tag, request]), cancellation),
     createMachine: () => new Store(),
+    isUrgent: isLeaseRenewal,
     timeoutMs,
     signal,
     sizes,
   });
   try {
-    const adopt = { clusterId, revision: Date.now() * 1_000 };
+    const marker = shortRevisionsKey(options.namespace);
+    const allowsShort = (await client.get(marker, { signal })) !== undefined;
+    const adopt = { clusterId, revision: restoredRevision(log.machine.revision, Date.now(), allowsShort) };
     if (log.machine.clusterId !== clusterId) await log.submit(encodeCommand({ adopt }));
+    // A gateway must also start on full disks.
+    if (!allowsShort)
+      await client.put(marker, "", { signal }).catch((error: unknown) => options.onError("open", error));
     return log;
   } catch (error) {
     await log.close();

@@ -19,6 +19,8 @@ export class Replica {
   readonly quotaBytes: number;
   readonly maxRequestBytes: number;
   readonly memberId: bigint;
+  /** Whether the last write failed because the disks of the cluster are full. */
+  areDisksFull = false;
   readonly #clusterId: bigint;
   readonly #log: StoreLog;
 
@@ -39,6 +41,11 @@ export class Replica {
     return this.#log.status;
   }
 
+  /** Whether etcd's NOSPACE alarm is active. */
+  get isFull(): boolean {
+    return this.areDisksFull || this.store.isFull(this.quotaBytes);
+  }
+
   header(revision: number = this.store.revision): ResponseHeader {
     return { clusterId: this.#clusterId, memberId: this.memberId, revision, raftTerm };
   }
@@ -57,10 +64,17 @@ export class Replica {
   async write<Message extends Response>(command: Sparse<Command>): Promise<Message> {
     const encoded = encodeCommand({ ...command, quotaBytes: this.quotaBytes });
     if (encoded.length > this.maxRequestBytes) throw etcdError("requestTooLarge");
-    const result = await this.#log.submit(encoded).catch(throwEtcdError);
+    const result = await this.#log.submit(encoded).catch(this.#failWrite);
+    this.areDisksFull = false;
     if (result instanceof EtcdError) throw result;
     return this.withHeader(result as Message);
   }
+
+  readonly #failWrite = (error: unknown): never => {
+    const cause = error instanceof LogError && error.cause;
+    this.areDisksFull ||= cause instanceof QuorateError && cause.reason === "NOSPACE";
+    return throwEtcdError(error);
+  };
 }
 
 /** Derives an id that also fits the signed integers of some clients. */

@@ -1,6 +1,7 @@
-import { messageOf } from "@quorate/primitives";
-import { Condition } from "../log/timing.ts";
-import { EtcdError } from "../wire/errors.ts";
+import { messageOf, sleep } from "@quorate/primitives";
+import { pollMs } from "../log/peer-client.ts";
+import { Condition, timers } from "../log/timing.ts";
+import { EtcdError, isEtcdError } from "../wire/errors.ts";
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from "../wire/messages.ts";
 import type { WatchSink, WatchStream } from "./api.ts";
 import type { Replica } from "./replica.ts";
@@ -39,7 +40,7 @@ export class Stream implements WatchStream {
 
   handle(request: WatchRequest): Promise<void> {
     // A watch must not start at a stale revision, or report one. Pipelined requests share the read.
-    const synced = request.cancelRequest ? undefined : this.#replica.sync();
+    const synced = request.cancelRequest ? undefined : this.#sync();
     this.#requests = Promise.all([this.#requests, synced])
       .then(() => this.#process(request))
       .catch((error: unknown) => this.fail(error));
@@ -106,6 +107,18 @@ export class Stream implements WatchStream {
       this.fail(error);
     }
   };
+
+  /** Outlasts an outage, because a failure would end the other watches of the stream. */
+  async #sync(): Promise<void> {
+    while (this.#state !== "closed") {
+      try {
+        return await this.#replica.sync();
+      } catch (error) {
+        if (!isEtcdError(error, "timeout")) throw error;
+      }
+      await sleep(timers, pollMs);
+    }
+  }
 
   /** Returns whether the connection can take more. */
   #sendOutbox(): boolean {

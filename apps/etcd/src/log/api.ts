@@ -53,6 +53,8 @@ export interface LogOptions<Machine> {
   readonly onChange: () => void;
   /** Whether entries of other gateways are needed at once, as for a watch. Otherwise they are fetched periodically. */
   readonly hasWatchers: () => boolean;
+  /** Selects the small commands that go before all others, and do not wait for a checkpoint. It must not throw. */
+  readonly isUrgent?: ((command: Uint8Array) => boolean) | undefined;
   /** Reports a failure of background work, which is retried. */
   readonly onError: (task: "follow" | "forward" | "checkpoint", error: unknown) => void;
   /** The timeout of `submit` and `sync`. */
@@ -67,7 +69,7 @@ export interface LogStatus {
   readonly position: number;
   /** The last position that is known to be in a checkpoint. */
   readonly checkpointPosition: number;
-  /** The URL of the gateway that wrote the last entry, if known. */
+  /** The URL of the gateway that wrote the last entry, if it is known and has not stopped responding. */
   readonly writerUrl: string | undefined;
   readonly isWriter: boolean;
   /** The `performance.now()` at which the log was last read or written. This happens several times a second. */

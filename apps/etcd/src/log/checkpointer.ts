@@ -49,11 +49,16 @@ export class Checkpointer {
     return !this.#isSweepPaused && (this.#sweep !== undefined || this.#needsSweep);
   }
 
-  /** Whether the next entry may be written. It replaces an earlier one, which must be in a checkpoint (E4). */
-  get hasRoom(): boolean {
+  /**
+   * Whether the next entry may be written. It replaces an earlier one, which must be in a checkpoint (E4). Urgent
+   * commands have a reserve, because saving many large values takes longer than a lease may last.
+   */
+  hasRoom(isUrgent: boolean): boolean {
     const { position, checkpointPosition, unsavedBytes } = this.#state;
     const { ringSize, segmentBytes } = this.#storage.sizes;
-    return position - checkpointPosition < ringSize && unsavedBytes < unsavedSegmentsMax * segmentBytes;
+    return (
+      position - checkpointPosition < ringSize && unsavedBytes < (isUrgent ? 2 : 1) * unsavedSegmentsMax * segmentBytes
+    );
   }
 
   /** Runs one step, or joins the one in progress. */

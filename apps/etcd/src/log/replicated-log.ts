@@ -58,7 +58,12 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     this.#options = options;
     const self = (this.#self = { id: randomId(), url });
     const storage = new Storage(client, prefix, sizes, this.#closing.signal);
-    const proposals = (this.#proposals = new Proposals<Result>(self.id, timeoutMs, sizes.segmentBytes));
+    const proposals = (this.#proposals = new Proposals<Result>(
+      self.id,
+      timeoutMs,
+      sizes.segmentBytes,
+      options.isUrgent,
+    ));
     const recent = { entries: sizes.ringSize, bytes: 6 * sizes.segmentBytes };
     const state = (this.#state = new LocalState<Machine, Result>(createMachine(), recent, {
       isLocal: (batchId) => proposals.isOwn(batchId),
@@ -81,7 +86,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     return {
       position,
       checkpointPosition,
-      writerUrl: writer?.url,
+      writerUrl: writer && this.#peers.isReachable(writer) ? writer.url : undefined,
       isWriter: this.#sequencer.isWriter,
       contactAt: Math.max(this.#changedAt, this.#reader.syncedAt),
       queuedCommands: this.#proposals.queuedCommands,

@@ -7,7 +7,7 @@ import { type PeerClient, pollMs } from "./peer-client.ts";
 import type { Proposal, Proposals } from "./proposals.ts";
 import type { Reader } from "./reader.ts";
 import type { Storage } from "./storage.ts";
-import { RoundTime, timers } from "./timing.ts";
+import { Condition, RoundTime, timers } from "./timing.ts";
 
 /** The shortest timeout of one attempt to write an entry. The next attempt can use another node. */
 const attemptMsMin = 1_000;
@@ -33,6 +33,7 @@ interface SequencerParts<Result> {
 export class Sequencer<Result> {
   readonly #parts: SequencerParts<Result>;
   readonly #roundTime = new RoundTime();
+  readonly #proposed = new Condition();
   #isRunning = false;
   /** The position at which the writer last returned a proposal without writing it. */
   #declinedAt = -1;
@@ -72,9 +73,10 @@ export class Sequencer<Result> {
   }
 
   async #run(): Promise<void> {
+    const { proposals } = this.#parts;
+    if (proposals.hasUrgent) this.#proposed.notifyAll();
     if (this.#isRunning) return;
     this.#isRunning = true;
-    const { proposals } = this.#parts;
     for (let failures = 0; !proposals.isEmpty; ) {
       // Requests that have already arrived join the batch.
       await new Promise((resolve) => setImmediate(resolve));
@@ -96,14 +98,16 @@ export class Sequencer<Result> {
     if (!this.isWriter) proposals.dropForwarded();
     if (proposals.isEmpty) return;
     const { writer, position } = state;
+    const isUrgentOnly = proposals.hasUrgent && !checkpointer.hasRoom(false);
     if (writer !== undefined && !this.isWriter && peers.isReachable(writer) && position !== this.#declinedAt) {
-      return await this.#forward(writer, proposals.own() as Proposal);
+      return await this.#forward(writer, proposals.own(isUrgentOnly) as Proposal);
     }
     if (this.#shouldPause) {
       this.#shouldPause = false;
       return await sleep(timers, this.#roundTime.boundMs(retryMs, timeoutMs / 3));
     }
-    await (checkpointer.hasRoom ? this.#write(proposals.nextEntry()) : checkpointer.step());
+    if (checkpointer.hasRoom(isUrgentOnly)) return await this.#write(proposals.nextEntry(isUrgentOnly));
+    await Promise.race([checkpointer.step(), this.#proposed.wait(timeoutMs)]);
   }
 
   async #forward(writer: Peer, proposal: Proposal): Promise<void> {

@@ -4,6 +4,7 @@ import type { Logger } from "pino";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { BufferBudget, BufferHolder } from "./buffer-budget.ts";
 import type { Rpc, StreamHandler, UnaryHandler } from "./rpcs.ts";
+import { Slicer } from "./slicer.ts";
 
 /** One call in the encoding of gRPC or the JSON API. */
 export interface Channel {
@@ -17,7 +18,9 @@ export interface Channel {
   read(chunk: Buffer): Iterable<Uint8Array>;
   /** The request of a unary call without input, if that is allowed. */
   readonly defaultRequest?: Uint8Array;
-  write(response: Uint8Array): void;
+  /** Converts a unary response to this encoding, if that is too slow for `write`, which then gets the result. */
+  convertInParts?(response: Uint8Array): Iterable<string> | undefined;
+  write(response: Uint8Array, converted?: Buffer): void;
   end(error: EtcdError | undefined): void;
 }
 
@@ -46,6 +49,7 @@ const stopped = etcdError("stopped");
 
 /** Runs calls, and limits their number and memory. */
 export class Calls {
+  readonly slicer: Slicer = new Slicer();
   readonly #callsMax: number;
   readonly #budget: BufferBudget;
   readonly #observe: CallObserver;
@@ -103,7 +107,11 @@ export class Calls {
 
   async #runUnary(call: Call, handle: UnaryHandler): Promise<void> {
     const request = await this.#readRequest(call);
-    if (!call.isEnded) this.#write(call, await handle(request, call.ending));
+    if (call.isEnded) return;
+    const result = await handle(request, call.ending);
+    const response = result instanceof Uint8Array ? result : await this.slicer.join(result, call.ending.signal);
+    const parts = call.channel.convertInParts?.(response);
+    this.#write(call, response, parts && (await this.slicer.join(parts, call.ending.signal)));
   }
 
   /** Uses events, which cost much less than an async iterator. */
@@ -165,9 +173,9 @@ export class Calls {
     }
   }
 
-  #write(call: Call, response: Uint8Array): void {
+  #write(call: Call, response: Uint8Array, converted?: Buffer): void {
     if (call.isEnded) return;
-    call.channel.write(response);
+    call.channel.write(response, converted);
     this.#account(call);
   }
 

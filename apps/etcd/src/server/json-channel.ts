@@ -4,7 +4,7 @@ import { EtcdError } from "../wire/errors.ts";
 import type { Rpc } from "./rpcs.ts";
 import type { Channel } from "./calls.ts";
 import { messageTooLarge } from "./grpc-frames.ts";
-import { fromJson, toJson } from "./json-codec.ts";
+import { fromJson, jsonPartBytes, toJson, toJsonParts } from "./json-codec.ts";
 import { type Exchange, respond } from "./listener.ts";
 
 /** The HTTP status for each gRPC code. */
@@ -52,12 +52,16 @@ export class JsonChannel implements Channel {
     if (this.bufferedBytes > 2 * this.#maxBytes) throw messageTooLarge(this.bufferedBytes, 2 * this.#maxBytes);
   }
 
-  write(response: Uint8Array): void {
-    const json = toJson(this.#rpc.method.response.type, response);
-    if ("unary" in this.#rpc) respond(this.#exchange, 200, json, jsonType);
+  convertInParts(response: Uint8Array): Iterable<string> | undefined {
+    return response.length > jsonPartBytes ? toJsonParts(this.#rpc.method.response.type, response) : undefined;
+  }
+
+  write(response: Uint8Array, converted?: Buffer): void {
+    const { type } = this.#rpc.method.response;
+    if ("unary" in this.#rpc) respond(this.#exchange, 200, converted ?? toJson(type, response), jsonType);
     else {
       if (!this.#hasResponded) this.#exchange.writeHead(200, { "content-type": jsonType });
-      this.output.write(`{"result":${json}}\n`);
+      this.output.write(`{"result":${toJson(type, response)}}\n`);
     }
     this.#hasResponded = true;
   }

@@ -19,6 +19,31 @@ export function toJson(type: Type, message: Uint8Array): string {
   return JSON.stringify(encodeBytes(type.toObject(type.decode(message), { longs: String, enums: String })));
 }
 
+/** The most protobuf data that {@link toJsonParts} converts at once, unless a single value is larger. */
+export const jsonPartBytes: number = 256 * 1_024;
+
+/** Yields the result of {@link toJson} in parts. The items of a repeated field must be adjacent. */
+export function* toJsonParts(type: Type, message: Uint8Array): Generator<string> {
+  if (message.length <= jsonPartBytes) return yield toJson(type, message);
+  const reader = protobuf.Reader.create(message);
+  let previous: Field | undefined;
+  while (reader.pos < reader.len) {
+    const [start, tag] = [reader.pos, reader.uint32()];
+    const field = type.fieldsById[tag >>> 3] as Field;
+    const { name, repeated, resolvedType } = field;
+    const opening = `"${name}":${repeated ? "[" : ""}`;
+    if (previous === undefined) yield `{${opening}`;
+    else yield field === previous ? "," : `${previous.repeated ? "]" : ""},${opening}`;
+    previous = field;
+    if (resolvedType instanceof protobuf.Type) yield* toJsonParts(resolvedType, reader.bytes());
+    else {
+      const alone = toJson(type, message.subarray(start, reader.skipType(tag & 7).pos));
+      yield alone.slice(1 + opening.length, repeated ? -2 : -1);
+    }
+  }
+  yield previous?.repeated === true ? "]}" : "}";
+}
+
 /** Replaces byte fields with base64. The encoder of protobufjs is in JavaScript, and takes seconds for a large range. */
 function encodeBytes(message: Fields): Fields {
   for (const [name, value] of Object.entries(message)) {

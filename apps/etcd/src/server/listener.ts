@@ -1,3 +1,4 @@
+import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";
@@ -22,7 +23,7 @@ export interface Exchange {
 export function respond(
   exchange: Exchange,
   status: number,
-  body: string,
+  body: string | Buffer,
   type: string = "text/plain; charset=utf-8",
 ): void {
   exchange.writeHead(status, { "content-type": type, "content-length": Buffer.byteLength(body) });
@@ -84,10 +85,28 @@ export class Listener {
     });
   }
 
-  /** Resolves with the URL, in which port 0 is replaced by the assigned port. */
+  /** Listens on every address of the host. Resolves with the URL, in which port 0 is replaced by the assigned port. */
   async listen(url: string): Promise<string> {
     const { protocol, hostname, port } = new URL(url);
     const isSecure = protocol === "https:";
+    let bound = Number(port || (isSecure ? 443 : 80));
+    try {
+      const addresses = await resolveAddresses(hostname.replaceAll(/[[\]]/g, ""));
+      let missing = 0;
+      for (const address of addresses) {
+        bound = await this.#bind(address, bound, isSecure).catch((error: NodeJS.ErrnoException) => {
+          // The host may lack an address, such as ::1 with IPv6 disabled.
+          if (!/^E(ADDRNOTAVAIL|AFNOSUPPORT)$/.test(error.code ?? "") || ++missing === addresses.length) throw error;
+          return bound;
+        });
+      }
+    } catch (error) {
+      throw new Error(`cannot listen on ${url}: ${messageOf(error)}`, { cause: error });
+    }
+    return `${protocol}//${hostname}:${bound}`;
+  }
+
+  async #bind(address: string, port: number, isSecure: boolean): Promise<number> {
     const server = net.createServer(socketOptions, (socket) => {
       this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
       if (isSecure) this.#tlsServer().emit("connection", socket);
@@ -95,13 +114,10 @@ export class Listener {
     });
     server.maxConnections = connectionsMax;
     this.#servers.push(server);
-    server.listen(Number(port || (isSecure ? 443 : 80)), hostname.replaceAll(/[[\]]/g, ""));
-    await once(server, "listening").catch((error: unknown) => {
-      throw new Error(`cannot listen on ${url}: ${messageOf(error)}`, { cause: error });
-    });
+    await once(server.listen(port, address), "listening");
     server.on("error", (error) => this.#warn(error.message));
     server.on("drop", () => this.#warn(`${connectionsMax} connections are open`));
-    return `${protocol}//${hostname}:${(server.address() as net.AddressInfo).port}`;
+    return (server.address() as net.AddressInfo).port;
   }
 
   /** Stops accepting connections, and tells clients to send further requests elsewhere. Resolves when HTTP/2 clients have left. */
@@ -177,6 +193,12 @@ export class Listener {
     this.#warnedAt = performance.now();
     this.#log.warn(`rejected a connection: ${cause}`);
   }
+}
+
+async function resolveAddresses(host: string): Promise<readonly string[]> {
+  // Clients try both, regardless of the hosts file.
+  if (host === "localhost") return ["127.0.0.1", "::1"];
+  return [...new Set((await lookup(host, { all: true })).map(({ address }) => address))];
 }
 
 /** A failed connection or stream also emits `close`, which ends its calls. */

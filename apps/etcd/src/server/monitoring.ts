@@ -70,8 +70,12 @@ export async function serveMonitoring(
     const versions = { etcdserver: etcdVersion, etcdcluster: etcdVersion.replace(/\d+$/, "0") };
     return respond(exchange, 200, JSON.stringify(versions), "application/json");
   }
-  const serializable = path === "/health" && new URLSearchParams(query).get("serializable") === "true";
-  const problem = gateway === undefined ? "the gateway is starting" : await gateway.checkHealth({ serializable });
+  const parameters = new URLSearchParams(query);
+  const serializable = path === "/health" && parameters.get("serializable") === "true";
+  // As in etcd, a full namespace stays ready, because clients must reach it to free space.
+  const needsSpace = path === "/health" && !parameters.getAll("exclude").includes("NOSPACE");
+  const problem =
+    gateway === undefined ? "the gateway is starting" : await gateway.checkHealth({ serializable, needsSpace });
   const health = JSON.stringify({ health: String(problem === undefined), reason: problem ?? "" });
   respond(exchange, problem === undefined ? 200 : 503, path === "/health" ? health : `${problem ?? "ok"}\n`);
 }

@@ -1,4 +1,5 @@
 import type { CallContext, Gateway } from "../gateway/api.ts";
+import type { DeleteRangeResponse, RangeResponse, TxnResponse } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
 
 /** The server's side of a streaming call. */
@@ -13,7 +14,8 @@ export interface Stream {
   fail(error: unknown): void;
 }
 
-export type UnaryHandler = (request: Uint8Array, context: CallContext) => Promise<Uint8Array>;
+/** Resolves with the response, or with the parts of a large one, which are encoded as they are read. */
+export type UnaryHandler = (request: Uint8Array, context: CallContext) => Promise<Uint8Array | Iterable<Uint8Array>>;
 export type StreamHandler = (stream: Stream) => Promise<void>;
 
 /** A method and its handler for encoded messages. */
@@ -25,6 +27,7 @@ export type Rpc = { readonly method: (typeof methods)[keyof typeof methods] } & 
 /** Requests of one stream overlap, so that they can share a round trip to the cluster. */
 const pendingRequestsMax = 1_024;
 const pendingBytesMax = 64 * 1_024;
+const keysAtOnceMax = 4_096;
 
 /** The methods that a gateway serves, by gRPC path. */
 export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
@@ -34,14 +37,28 @@ export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
       const method = methods[name as keyof typeof unaryCalls];
       return {
         method,
-        unary: async (request, context) =>
-          method.response.encode(await call(method.request.decode(request) as never, context)),
+        async unary(request, context) {
+          const response = await call(method.request.decode(request) as never, context);
+          return method.response[countKeys(response) > keysAtOnceMax ? "encodeParts" : "encode"](response);
+        },
       };
     }),
     { method: methods.watch, stream: (stream) => serveWatch(gateway, stream) },
     { method: methods.leaseKeepAlive, stream: (stream) => serveKeepAlive(gateway, stream) },
   ];
   return new Map(rpcs.map((rpc) => [rpc.method.path, rpc]));
+}
+
+function countKeys({
+  kvs,
+  prevKvs,
+  responses,
+}: Partial<RangeResponse & DeleteRangeResponse & TxnResponse> = {}): number {
+  const nested = responses?.reduce(
+    (sum, op) => sum + countKeys(op.responseRange ?? op.responseDeleteRange ?? op.responseTxn),
+    0,
+  );
+  return nested ?? (kvs ?? prevKvs)?.length ?? 0;
 }
 
 async function serveWatch(gateway: Gateway, stream: Stream): Promise<void> {

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";
+import { networkInterfaces } from "node:os";
 import type { Socket } from "node:net";
 import { buffer, text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
@@ -93,6 +94,14 @@ async function start(limits?: CallLimits) {
   };
   return { ...fake, server, url, session, open, call, post };
 }
+
+it("listens on every address of localhost", async () => {
+  const { port } = new URL(await (await start()).server.clients.listen("http://localhost:0"));
+  const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === "::1"));
+  for (const host of hasIpv6 ? ["127.0.0.1", "[::1]"] : ["127.0.0.1"]) {
+    expect(await (await fetch(`http://${host}:${port}/livez`)).text()).toBe("ok\n");
+  }
+});
 
 describe("gRPC", () => {
   const gzip = { "grpc-encoding": "gzip" };

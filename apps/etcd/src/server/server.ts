@@ -40,6 +40,9 @@ const jsonRoutes: ReadonlyMap<string, string> = new Map([
   ["lease/timetolive", "Lease/LeaseTimeToLive"],
   ["lease/leases", "Lease/LeaseLeases"],
   ["cluster/member/list", "Cluster/MemberList"],
+  ["cluster/member/remove", "Cluster/MemberRemove"],
+  ["auth/authenticate", "Auth/Authenticate"],
+  ["auth/status", "Auth/AuthStatus"],
   ["maintenance/status", "Maintenance/Status"],
   ["maintenance/alarm", "Maintenance/Alarm"],
 ]);
@@ -79,6 +82,10 @@ export class Server {
       certificates,
       log,
     );
+  }
+
+  get isBuildingResponse(): boolean {
+    return this.#calls.slicer.isBusy;
   }
 
   /** Call it after listening, because a gateway needs its own URL to open. Until then, only monitoring works. */

@@ -65,3 +65,17 @@ export function encodeCommand(command: Sparse<Command>): Uint8Array {
 }
 
 export const decodeCommand: (bytes: Uint8Array) => Command = codec.decode;
+
+/** No renewal is longer: two tags, a length and a third tag, the quota and the lease's ID. */
+const renewalBytesMax = 24;
+
+export function isLeaseRenewal(command: Uint8Array): boolean {
+  try {
+    return command.length <= renewalBytesMax && decodeCommand(command).leaseRenew !== undefined;
+  } catch {
+    return false;
+  }
+}
+
+/** Clears the NOSPACE alarm. No lease has this ID, so the command changes no state, in any release. */
+export const disarmCommand: Pick<Command, "leaseExpire"> = { leaseExpire: { id: 0n, renewedAt: 0 } };

@@ -14,6 +14,8 @@ export interface Codec<Message> {
   /** The reflected type, which has the field names of the schema. */
   readonly type: Type;
   readonly encode: (message: Sparse<Message>) => Uint8Array;
+  /** Yields the result of `encode` in parts, each of which takes little time. Some are empty. */
+  readonly encodeParts: (message: Sparse<Message>) => Iterable<Uint8Array>;
   /** Fills in default values, and throws an `EtcdError` for malformed input. Byte fields are views of the input. */
   readonly decode: (bytes: Uint8Array) => Message;
 }
@@ -23,6 +25,7 @@ type Fields = Record<string, unknown>;
 interface ValueCodec {
   readonly wireType: number;
   readonly zero: unknown;
+  readonly message?: MessageCodec;
   read(reader: Reader, depth: number): unknown;
   write(writer: Writer, value: never): unknown;
 }
@@ -41,6 +44,7 @@ const noItems: readonly unknown[] = Object.freeze([]);
 const [varint, delimited] = [0, 2];
 /** Whether a command is valid must not depend on the size of a gateway's stack. */
 const depthMax = 512;
+const itemsPerPart = 512;
 
 /** Larger magnitudes saturate, which preserves their order relative to every real revision, count and TTL. */
 function readNumber(reader: Reader): number {
@@ -79,6 +83,7 @@ function valueCodec({ name, type, long, resolvedType }: Field, known: Map<Type, 
   return {
     wireType: delimited,
     zero: undefined,
+    message: codec,
     read: (reader, depth) => codec.read(reader, reader.uint32() + reader.pos, depth + 1),
     write: (writer, message) => codec.write(writer.fork(), message).ldelim(),
   };
@@ -117,6 +122,22 @@ class MessageCodec {
     return writer;
   }
 
+  *writeParts(message: Fields): Generator<Uint8Array> {
+    for (const { name, tag, repeated, message: codec } of this.#fields.values()) {
+      const value = message[name];
+      if (value === undefined) continue;
+      const items = (repeated ? value : [value]) as Fields[];
+      if (codec !== undefined && [...codec.#fields.values()].some((field) => field.message)) {
+        for (const item of items) yield* withLength(tag, codec.writeParts(item));
+        continue;
+      }
+      for (let start = 0; start < items.length; start += itemsPerPart) {
+        const part = repeated ? items.slice(start, start + itemsPerPart) : value;
+        yield this.write(protobuf.Writer.create(), { [name]: part }).finish();
+      }
+    }
+  }
+
   read(reader: Reader, end: number, depth: number): Fields {
     if (depth > depthMax) throw new Error(`messages must be nested at most ${depthMax} deep`);
     const message = { ...this.#defaults };
@@ -146,6 +167,18 @@ class MessageCodec {
   }
 }
 
+/** A nested message starts with its length, so its parts are held back until all are known. */
+function* withLength(tag: number, parts: Iterable<Uint8Array>): Generator<Uint8Array> {
+  const held: Uint8Array[] = [];
+  for (const part of parts) {
+    if (part.length > 0) held.push(part);
+    yield noBytes;
+  }
+  const length = held.reduce((sum, part) => sum + part.length, 0);
+  yield protobuf.Writer.create().uint32(tag).uint32(length).finish();
+  yield* held;
+}
+
 /** Parses a schema, and returns a function that looks up the codec of a message. */
 export function parseCodecs(schema: string): <Message>(name: string) => Codec<Message> {
   const root = protobuf.parse(schema, { keepCase: true }).root.resolveAll();
@@ -156,6 +189,7 @@ export function parseCodecs(schema: string): <Message>(name: string) => Codec<Me
     return {
       type,
       encode: (message) => codec.write(protobuf.Writer.create(), message as Fields).finish(),
+      encodeParts: (message) => codec.writeParts(message as Fields),
       decode(bytes) {
         try {
           return codec.read(protobuf.Reader.create(asBuffer(bytes)), bytes.length, 0) as Message;

@@ -18,9 +18,11 @@ const statuses = {
   invalidSortOption: [3, "invalid sort option"],
   requestTooLarge: [3, "request is too large"],
   leaseNotFound: [5, "requested lease not found"],
+  memberNotFound: [5, "member not found"],
   noSpace: [8, "mvcc: database space exceeded"],
   tooManyRequests: [8, "too many requests"],
   leaseExists: [9, "lease already exists"],
+  authNotEnabled: [9, "authentication is not enabled"],
   compacted: [11, "mvcc: required revision has been compacted"],
   futureRevision: [11, "mvcc: required revision is a future revision"],
   leaseTtlTooLarge: [11, "too large lease TTL"],
@@ -33,4 +35,9 @@ const statuses = {
 export function etcdError(name: keyof typeof statuses): EtcdError {
   const [code, text] = statuses[name];
   return new EtcdError(code, `etcdserver: ${text}`);
+}
+
+/** Whether `error` is the one of etcd's errors with this name. */
+export function isEtcdError(error: unknown, name: keyof typeof statuses): boolean {
+  return error instanceof EtcdError && error.message === `etcdserver: ${statuses[name][1]}`;
 }

@@ -22,6 +22,9 @@ interface Methods {
   readonly leaseTimeToLive: Method<wire.LeaseTimeToLiveRequest, wire.LeaseTimeToLiveResponse>;
   readonly leaseLeases: Method<object, wire.LeaseLeasesResponse>;
   readonly memberList: Method<object, wire.MemberListResponse>;
+  readonly memberRemove: Method<Pick<wire.Member, "id">, wire.MemberListResponse>;
+  readonly authenticate: Method<object, wire.Response>;
+  readonly authStatus: Method<object, wire.Response>;
   readonly status: Method<object, wire.StatusResponse>;
   readonly alarm: Method<wire.AlarmRequest, wire.AlarmResponse>;
 }
@@ -46,6 +49,9 @@ export const methods: Methods = {
   leaseTimeToLive: method("Lease/LeaseTimeToLive", "LeaseTimeToLiveRequest", "LeaseTimeToLiveResponse"),
   leaseLeases: method("Lease/LeaseLeases", "Empty", "LeaseLeasesResponse"),
   memberList: method("Cluster/MemberList", "Empty", "MemberListResponse"),
+  memberRemove: method("Cluster/MemberRemove", "MemberRemoveRequest", "MemberListResponse"),
+  authenticate: method("Auth/Authenticate", "Empty", "AuthResponse"),
+  authStatus: method("Auth/AuthStatus", "Empty", "AuthResponse"),
   status: method("Maintenance/Status", "Empty", "StatusResponse"),
   alarm: method("Maintenance/Alarm", "AlarmRequest", "AlarmResponse"),
 };

@@ -82,6 +82,8 @@ message LeaseStatus { int64 ID = 1; }
 message LeaseLeasesResponse { ResponseHeader header = 1; repeated LeaseStatus leases = 2; }
 message Member { uint64 ID = 1; string name = 2; repeated string peerURLs = 3; repeated string clientURLs = 4; }
 message MemberListResponse { ResponseHeader header = 1; repeated Member members = 2; }
+message MemberRemoveRequest { uint64 ID = 1; }
+message AuthResponse { ResponseHeader header = 1; }
 message AlarmRequest { AlarmAction action = 1; uint64 memberID = 2; AlarmType alarm = 3; }
 message AlarmMember { uint64 memberID = 1; AlarmType alarm = 2; }
 message AlarmResponse { ResponseHeader header = 1; repeated AlarmMember alarms = 2; }
