@@ -28,6 +28,8 @@ export async function prepareImageContext(tarball: string, context: string): Pro
   mkdirSync(join(context, "volumes/data"), { recursive: true });
   // Writable by group 0, which includes the arbitrary user IDs that some platforms assign.
   chmodSync(join(context, "volumes/data"), 0o770);
+  mkdirSync(join(image, "tmp"));
+  chmodSync(join(image, "tmp"), 0o1777);
 }
 
 /** Copies the running Node.js binary, and its shared libraries to the paths from which it loads them. */

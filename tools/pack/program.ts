@@ -28,9 +28,12 @@ function copyPackage(path: string, name: string, common: string, own: string): v
   const destination = join(existsSync(join(common, name)) ? own : common, name);
   if (existsSync(destination)) return;
   cpSync(path, destination, { recursive: true, dereference: true, filter: (file) => shouldCopy(file, path) });
-  const { dependencies = {}, optionalDependencies = {} } = readManifestIn(path);
+  const { dependencies = {}, optionalDependencies, peerDependencies } = readManifestIn(path);
   const beside = path.slice(0, -name.length - 1);
-  const installed = Object.keys(optionalDependencies).filter((optional) => existsSync(join(beside, optional)));
+  // pnpm links a peer dependency beside the package if it has installed one. A compiler is needed only for types.
+  const installed = Object.keys({ ...optionalDependencies, ...peerDependencies }).filter(
+    (other) => other !== "typescript" && existsSync(join(beside, other)),
+  );
   for (const needed of [...Object.keys(dependencies), ...installed]) {
     const found = realpathSync(join(beside, needed));
     const known = join(common, needed);

@@ -1,5 +1,4 @@
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { hasWitness, levelOf } from "@quorate/membership";
 import {
@@ -11,6 +10,7 @@ import {
 } from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
 import { withoutPeerKeys } from "@quorate/services/internal";
+import { findTempDirectory } from "../base/temp-directory.ts";
 import { stdioFileName } from "./files.ts";
 import type { BackupMetadata, BackupTotals } from "./format/metadata.ts";
 import { BackupError } from "./format/backup-error.ts";
@@ -50,7 +50,7 @@ export interface RescueResult {
 export async function rescueToBackup(options: RescueOptions, target: BackupTarget): Promise<RescueResult> {
   // `mkdtemp` makes the directory private, and unique even where containers share a PID.
   const scratch = await mkdtemp(
-    options.out === stdioFileName ? join(tmpdir(), "quorate-") : `${resolve(options.out)}.scratch-`,
+    options.out === stdioFileName ? join(findTempDirectory(), "quorate-") : `${resolve(options.out)}.scratch-`,
   );
   const stores: SurvivingStore[] = [];
   try {

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join, sep } from "node:path";
 import { FailureLog } from "@quorate/services/internal";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { systemClock } from "@quorate/transport-grpc/system";
+import { findTempDirectory } from "../base/temp-directory.ts";
 import { ExitCode } from "../base/exit-code.ts";
 import { type ProcessLogger, createLogger } from "../base/log.ts";
 import { type LoadResult, loadAndWatch } from "../dev/reloader.ts";
@@ -57,7 +57,7 @@ function buildDevOptions(files: readonly string[], commandLine: CommandLine): St
     name: "dev",
     form: true,
     machines: files,
-    "data-dir": commandLine["data-dir"] ?? join(tmpdir(), `quorate-dev-${randomUUID()}`),
+    "data-dir": commandLine["data-dir"] ?? join(findTempDirectory(), `quorate-dev-${randomUUID()}`),
     "log-level": commandLine["log-level"] ?? "warn",
     "log-format": "console",
   };

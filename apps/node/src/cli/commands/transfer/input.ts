@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { findTempDirectory } from "../../../base/temp-directory.ts";
 import { toBackupError } from "../../../backup/files.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
@@ -74,10 +74,11 @@ async function createInput(name: string, isPiped: boolean, handle: FileHandle): 
 }
 
 async function spoolToTempFile(stream: AsyncIterable<string | Uint8Array>): Promise<FileHandle> {
-  const path = join(tmpdir(), `quorate-import-${randomUUID()}`);
+  const directory = findTempDirectory(".");
+  const path = join(directory, `quorate-import-${randomUUID()}`);
   const throwCopyError = (error: Error): never => {
     const next = "free space there, set TMPDIR to another directory, or import from a file";
-    throw new InvalidInput(`cannot copy the input to ${tmpdir()}: ${error.message}`, next);
+    throw new InvalidInput(`cannot copy the input to ${directory}: ${error.message}`, next);
   };
   const handle = await open(path, "wx+", 0o600).catch(throwCopyError);
   try {
