@@ -28,6 +28,8 @@ export interface NodeSettings {
   readonly env?: Readonly<Record<string, string>>;
   /** The script of another release's `quorate`. */
   readonly script?: string | undefined;
+  /** A command that runs the node, such as `unshare`. */
+  readonly by?: readonly string[];
   /** If false, only the node's ready line is awaited; for a cluster that cannot settle, or must not yet. */
   readonly settle?: boolean;
 }
@@ -112,7 +114,14 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
       const flags = [...(certificates?.flags ?? []), ...options.flags, ...own];
       const [env, script] = [{ ...options.env, ...settings.env }, settings.script ?? options.script];
       return cluster.adopt(
-        spawnNode({ name, directory: settings.directory ?? join(directory, name), flags, env, script }),
+        spawnNode({
+          name,
+          directory: settings.directory ?? join(directory, name),
+          flags,
+          env,
+          script,
+          by: settings.by ?? [],
+        }),
       );
     },
     async form(...members) {

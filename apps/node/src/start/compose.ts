@@ -22,6 +22,7 @@ import {
 import { parseListenUrl } from "@quorate/services/values";
 import { createHostExaminer } from "../diagnostics/host.ts";
 import { describeTrust } from "../diagnostics/security.ts";
+import { createRotatingLookup } from "../net/addresses.ts";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { FailoverMonitor } from "../telemetry/failover-monitor.ts";
 import { type Metrics, createMetrics } from "../telemetry/metrics.ts";
@@ -76,7 +77,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
   const peers = new PeerMonitor(status, log);
   const sources = { peers, status, certificates };
   const verified = peerVerificationMode(options.listen.secure === true ? certificates.settings : undefined);
-  const network = http2Transport(proxyEncryption(certificates));
+  const network = http2Transport(proxyEncryption(certificates), createRotatingLookup());
   const node: Services = createServices({
     ...given,
     ...serviceOptionsOf(options),

@@ -18,6 +18,7 @@ import { type NodeComponents, composeNode } from "./compose.ts";
 import type { Host } from "./host.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
+import { describeOtherDirectories } from "./other-directories.ts";
 import { loadMemberToken } from "./security/member-token.ts";
 import { shouldReturnAsStandby } from "./standby/return-as-standby.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
@@ -56,6 +57,8 @@ export async function assembleNode(
 ): Promise<NodeComponents> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
+  const warning = describeOtherDirectories(options);
+  if (warning !== undefined) log.warn(warning);
   const failureLog = dev?.failureLog ?? new FailureLog(others.clock, log);
   const own =
     dev === undefined && files.length > 0 ? new MachineFiles({ files, operationMs, log, failureLog }) : undefined;

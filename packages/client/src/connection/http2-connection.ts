@@ -1,4 +1,10 @@
-import { connect, type ClientHttp2Session, type ClientSessionOptions, type IncomingHttpHeaders } from "node:http2";
+import {
+  connect,
+  type ClientHttp2Session,
+  type SecureClientSessionOptions,
+  type IncomingHttpHeaders,
+} from "node:http2";
+import type { LookupFunction } from "node:net";
 import type { Call, CallEvents, Ended } from "./call.ts";
 import { Http2Call } from "./http2-call.ts";
 import { hostAndPortOf } from "../input/url.ts";
@@ -32,20 +38,20 @@ export class Http2Connection implements Connection {
    * Connects to a URL, and verifies the server certificate for `https://`. A client with TLS options also tries TLS on
    * an `http://` URL, because a node may have restarted with TLS before the member list shows its new URL.
    */
-  static open(url: string, encryption: Encryption): Http2Attempt {
-    if (url.startsWith("https:")) return Http2Connection.openSecurely(url, encryption);
-    let attempt = Http2Connection.openSession(url, encryption);
+  static open(url: string, encryption: Encryption, lookup?: LookupFunction): Http2Attempt {
+    if (url.startsWith("https:")) return Http2Connection.openSecurely(url, encryption, lookup);
+    let attempt = Http2Connection.openSession(url, encryption, { lookup });
     if (!encryption.isGiven) return attempt;
     const ready = attempt.ready.then((connection) => {
       if (connection !== undefined || !attempt.isProtocolError()) return connection;
-      attempt = Http2Connection.openSecurely(url.replace("http:", "https:"), encryption);
+      attempt = Http2Connection.openSecurely(url.replace("http:", "https:"), encryption, lookup);
       return attempt.ready;
     });
     return { ready, cancel: () => attempt.cancel(), isProtocolError: () => false };
   }
 
-  private static openSecurely(url: string, encryption: Encryption): Http2Attempt {
-    const securing = secure({ ...hostAndPortOf(url), serverName: encryption.serverName }, encryption.current());
+  private static openSecurely(url: string, encryption: Encryption, lookup?: LookupFunction): Http2Attempt {
+    const securing = secure({ ...hostAndPortOf(url), serverName: encryption.serverName, lookup }, encryption.current());
     let attempt: Http2Attempt | undefined;
     let isCancelled = false;
     const ready = securing.ready.then(
@@ -68,7 +74,7 @@ export class Http2Connection implements Connection {
   private static openSession(
     url: string,
     identity: Pick<Encryption, "token">,
-    options: ClientSessionOptions = {},
+    options: SecureClientSessionOptions = {},
   ): Http2Attempt {
     const session = connect(url, {
       ...options,

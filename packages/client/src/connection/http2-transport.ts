@@ -1,19 +1,29 @@
+import type { LookupFunction } from "node:net";
 import { diagnoseUrls } from "../input/endpoint-diagnostics.ts";
 import { type Encryption, ReloadingCredentials } from "../tls/renewal.ts";
 import { parallelDialIntervalMs, parallelDialTimeoutMs, dialTimeoutMs } from "../limits.ts";
 import { Http2Connection } from "./http2-connection.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
 
-/** Creates the default transport: gRPC over HTTP/2, with the TLS credentials and the token of `encryption`. */
-export function http2Transport(encryption: Encryption = new ReloadingCredentials(undefined)): Transport {
-  return { connect: (url) => dial(url, encryption), diagnose: (urls) => diagnoseUrls(urls, encryption) };
+/**
+ * Creates the default transport: gRPC over HTTP/2, with the TLS credentials and the token of `encryption`. `lookupFor`
+ * supplies the DNS resolver of each connection.
+ */
+export function http2Transport(
+  encryption: Encryption = new ReloadingCredentials(undefined),
+  lookupFor?: (url: string) => LookupFunction,
+): Transport {
+  return {
+    connect: (url) => dial(url, encryption, lookupFor?.(url)),
+    diagnose: (urls) => diagnoseUrls(urls, encryption),
+  };
 }
 
 /**
  * Connects as soon as the node is reachable. TCP retransmits a SYN with exponential backoff, so an attempt started
  * during a partition stays idle after the partition heals. New attempts are therefore started in parallel.
  */
-function dial(url: string, encryption: Encryption): ConnectAttempt {
+function dial(url: string, encryption: Encryption, lookup: LookupFunction | undefined): ConnectAttempt {
   const attempts = new Set<ConnectAttempt>();
   const timers = new Set<NodeJS.Timeout>();
   let settle: (connection: Connection | undefined) => void = () => undefined;
@@ -35,7 +45,7 @@ function dial(url: string, encryption: Encryption): ConnectAttempt {
     timers.add(timer);
   };
   const startAttempt = (): ConnectAttempt => {
-    const attempt = Http2Connection.open(url, encryption);
+    const attempt = Http2Connection.open(url, encryption, lookup);
     attempts.add(attempt);
     void attempt.ready.then((connection) => {
       if (attempts.delete(attempt)) finishDial(connection);

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { isIP } from "node:net";
+import { type LookupFunction, isIP } from "node:net";
 import { type TLSSocket, checkServerIdentity, connect } from "node:tls";
 import { named, refusal, untimely } from "./certificate.ts";
 import type { Credentials } from "./credentials.ts";
@@ -10,6 +10,7 @@ export interface Destination {
   /** The host name or IP address (IPv6 without brackets) that the certificate must match. */
   readonly host: string;
   readonly port: number;
+  readonly lookup?: LookupFunction | undefined;
   /** An existing TCP connection to use. */
   readonly socket?: Socket | undefined;
   /** The server name to send (SNI). Default: `host`. */
@@ -25,10 +26,10 @@ export interface Securing {
 
 /** Opens a TLS connection to an HTTP/2 server, and verifies the server before any data is sent. */
 export function secure(destination: Destination, credentials: Credentials): Securing {
-  const { host, port, socket: given, serverName = isIP(host) === 0 ? host : undefined } = destination;
+  const { host, port, lookup, socket: given, serverName = isIP(host) === 0 ? host : undefined } = destination;
   const { context, verifies, authorities } = credentials;
   const socket = connect({
-    ...(given === undefined ? { host, port } : { socket: given }),
+    ...(given === undefined ? { host, port, lookup } : { socket: given }),
     ...(serverName === undefined ? {} : { servername: serverName }),
     secureContext: context,
     ALPNProtocols: ["h2"],

@@ -1,5 +1,6 @@
 import { featureLevels } from "@quorate/membership";
 import { ExitCode } from "../../base/exit-code.ts";
+import { listAlternativeAddresses } from "../../net/addresses.ts";
 import { listingStatusOf, storeMismatchError } from "./identity.ts";
 import { PeerRequestError, type PeerClient, connectToPeer, createProgressLogger } from "./peer-client.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
@@ -16,19 +17,37 @@ const permanentReasons: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUS
  * a permanent error.
  */
 export async function joinCluster(bootstrap: Bootstrap, urls: readonly string[]): Promise<void> {
-  const { options, signal, encrypt, log } = bootstrap;
-  const peers = urls.map((url) => connectToPeer(url, signal, encrypt, options.token));
+  const { signal, log } = bootstrap;
   const logProblem = (problem: string): void => log.info(`cannot join the cluster yet, retrying: ${problem}`);
-  try {
-    await rejectSelfJoin(peers, urls, bootstrap);
-    await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
+  await withPeers(bootstrap, urls, (peers) => rejectSelfJoin(peers, urls, bootstrap));
+  await retryWithBackoff(retryMaxMs, signal, logProblem, (report) =>
+    withPeers(bootstrap, urls, async (peers) => {
       for (const peer of peers) {
         const result = await tryJoin(peer, bootstrap);
         if (result === "admitted") return true;
         report(result);
       }
       return false;
-    });
+    }),
+  );
+}
+
+/** Runs `use` with a client for each address that the URLs have now. */
+async function withPeers<Result>(
+  { options, signal, encrypt }: Bootstrap,
+  urls: readonly string[],
+  use: (peers: readonly PeerClient[]) => Promise<Result>,
+): Promise<Result> {
+  const connectAll = async (url: string): Promise<readonly PeerClient[]> => {
+    const addresses = await listAlternativeAddresses(url);
+    return (addresses.length > 0 ? addresses : [undefined]).map((ip) =>
+      connectToPeer(url, signal, encrypt, options.token, ip),
+    );
+  };
+  const peers = (await Promise.all(urls.map(connectAll))).flat();
+  try {
+    signal.throwIfAborted();
+    return await use(peers);
   } finally {
     for (const peer of peers) peer.close();
   }

@@ -11,6 +11,7 @@ import {
   clients,
   type StatusResponseReceived,
 } from "@quorate/protos/contract";
+import { formatUrl } from "@quorate/services/values";
 import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
 import type { Logger } from "../../base/log.ts";
 
@@ -64,17 +65,24 @@ interface NamedUrl {
 
 /**
  * Connects on the first request. `signal` cancels requests. `encrypt` is used for `https://` URLs, and for nodes that
- * have enabled TLS although their URL is still `http://`. `token` authenticates the requests.
+ * have enabled TLS although their URL is still `http://`. `token` authenticates the requests. `ip` selects one of the
+ * addresses of the host.
  */
-export function connectToPeer(url: string, signal: AbortSignal, encrypt?: Encrypt, token?: string): PeerClient {
-  let current = createPeerClient(url, signal, encrypt, token);
+export function connectToPeer(
+  url: string,
+  signal: AbortSignal,
+  encrypt?: Encrypt,
+  token?: string,
+  ip?: string,
+): PeerClient {
+  let current = createPeerClient(url, signal, encrypt, token, ip);
   if (encrypt === undefined || url.startsWith("https:")) return current;
   const callWithTlsFallback = async <Result>(call: (peer: PeerClient) => Promise<Result>): Promise<Result> => {
     try {
       return await call(current);
     } catch (error) {
       if (!(error instanceof PeerRequestError) || error.reason !== "NOT_GRPC") throw error;
-      const secure = createPeerClient(url.replace(/^http:/, "https:"), signal, encrypt, token);
+      const secure = createPeerClient(url.replace(/^http:/, "https:"), signal, encrypt, token, ip);
       try {
         const result = await call(secure);
         current.close();
@@ -122,6 +130,7 @@ function createPeerClient(
   signal: AbortSignal,
   encrypt: Encrypt | undefined,
   token: string | undefined,
+  ip?: string,
 ): PeerClient {
   const createMetadata = (): Metadata => {
     const headers = new Metadata();
@@ -143,7 +152,7 @@ function createPeerClient(
       });
       cancelOnAbort(signal, call);
     });
-  const target = targetOf(url);
+  const target = targetOf(ip === undefined ? url : formatUrl({ host: ip, port: placeOf(url).port }));
   // Each client gets its own credentials, because clients that share a connection do not learn why it failed.
   const createCredentials = (): PeerCredentials => new PeerCredentials(placeOf(url), encrypt);
   const options = {
@@ -151,6 +160,7 @@ function createPeerClient(
     "grpc.keepalive_time_ms": 10_000,
     "grpc.keepalive_timeout_ms": 3_000,
     "grpc.enable_http_proxy": 0,
+    ...(ip !== undefined && { "grpc.default_authority": new URL(url).host }),
   };
   const client = new clients.Cluster(target, createCredentials(), options);
   const maintenance = new clients.Maintenance(target, createCredentials(), options);

@@ -239,7 +239,7 @@ function parseZone(text: string): string {
   return text;
 }
 
-function nodeNameFromHost(host: string): string {
+export function nodeNameFromHost(host: string): string {
   const cleaned = host
     .replaceAll(/[^A-Za-z0-9._-]/g, "-")
     .replace(/^[._-]+/, "")
