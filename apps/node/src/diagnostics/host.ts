@@ -32,11 +32,11 @@ const probeFileName = "quorate-trial.json.new";
 const probeBytes = 4_096;
 const syncsMax = 50;
 const probeMsMax = 500;
-const diskTimeoutMs = 2_000;
+const diskTimeoutMs = 1_500;
 
 type DiskFacts = Pick<HostFacts, "syncUs" | "syncUsMax" | "problem" | "freeBytes">;
 
-/** Returns {@link examineHost} for a running node. A hung disk delays it by two seconds, and blocks only one thread. */
+/** Returns {@link examineHost} for a running node. On a hung disk it times out, and blocks only one thread. */
 export function createHostExaminer(settings: ResourceSettings): () => Promise<HostFacts> {
   const measure = coalesceConcurrentCalls(() => measureDisk(settings.directory));
   const problem = `the test write did not complete within ${diskTimeoutMs / 1_000}s`;

@@ -17,6 +17,9 @@ import type { Shell } from "../shell.ts";
 import { READ, type Session, defineCommand, setReadAction } from "../command.ts";
 import { restrictToPermittedUrls } from "../permitted-urls.ts";
 
+/** A health check waits for members that do not respond. A short --timeout must not blame the node that runs it. */
+const healthCheckMs = 3_000;
+
 const authFailures: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
 /** `quorate doctor`: diagnoses a running cluster, or the configuration of a node before it starts. */
@@ -54,7 +57,7 @@ async function examineCluster(
     const examined = await client.examine(endpoint, options);
     const roundTripMs = Math.max(0, shell.now() - sentAt - examined.tookMs);
     const aheadMs = examined.wallMs + roundTripMs / 2 - Date.now();
-    const status = await client.status(endpoint, { ...options, checkHealth: true });
+    const status = await client.status(endpoint, { timeoutMs: Math.max(timeoutMs, healthCheckMs), checkHealth: true });
     const isServing = status.health ? !status.health.notReady : (await client.health(endpoint, options)) === "serving";
     return { ...examined, status, isServing, aheadMs, unsureMs: roundTripMs / 2 };
   };

@@ -106,10 +106,14 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
       result: v.object({ status: v.literal(state) }),
       operation: {
         permission: publicAccess,
-        timeoutMs: ({ requestTimeoutMs }) => Math.min(readyMsMax, requestTimeoutMs),
+        // The quorum read has its own deadline. A survey of the members takes up to twice as long.
+        timeoutMs: () => 2 * readyMsMax,
         async run(context, _: undefined, { deadline }) {
           if (draining()) throw new ServiceError("DRAINING", `${context.name} is shutting down`);
-          await check(context, deadline);
+          await check(
+            context,
+            Math.min(deadline, context.clock.now() + Math.min(readyMsMax, context.requestTimeoutMs)),
+          );
         },
       },
       input: () => undefined,

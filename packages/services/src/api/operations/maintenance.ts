@@ -2,6 +2,7 @@ import { OperationError } from "@quorate/replica";
 import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
 import { ServiceError } from "../../base/error.ts";
 import { checkHealth } from "../../cluster/health/checks.ts";
+import { readyMsMax } from "../../cluster/health/readiness.ts";
 import { inspectLocalRegister } from "../../cluster/inspect.ts";
 import { requireMembership, describeMembers } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
@@ -25,6 +26,7 @@ export const registers: Operation<RegistersRequest, RegistersPage> = {
 export const Maintenance: Service<"Maintenance"> = {
   Status: {
     ...status,
+    timeoutMs: ({ requestTimeoutMs }) => Math.max(requestTimeoutMs, 2 * readyMsMax),
     async run(context, request, { deadline }) {
       if (!request.checkHealth) return buildNodeStatus(context);
       const { error, problems } = await checkHealth(context, deadline);

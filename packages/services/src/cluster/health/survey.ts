@@ -1,4 +1,5 @@
 import { type Candidate, type Member, type SurveyReport, membersOf } from "@quorate/membership";
+import { withTimeout } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
@@ -57,11 +58,13 @@ export async function runSurvey(
   const requestReport = async ({ store, address }: Member, index: number): Promise<SurveyResponse> => {
     if (store === self) return await own;
     const pending = node.replica().relay?.ask?.(store, encoded, deadline);
-    // Waiting for a member that failed this node's probe doubles the duration. Only its condition can justify that.
+    // Waiting for a member that failed this node's probe would double the duration. If its disk is the cause, its
+    // condition arrives at about the same time.
     const mayExplain = options.condition !== undefined && !node.host.unreached().includes(address);
+    const grace = () => (mayExplain && pending ? withTimeout(node.clock, options.timeoutMs / 4, pending) : undefined);
     const response = await Promise.race([
       pending,
-      own.then((ownReport) => (mayExplain || ownReport?.reached[index] ? pending : undefined)),
+      own.then((ownReport) => (ownReport?.reached[index] ? pending : grace())),
     ]);
     return response === undefined ? null : decodeJson<SurveyResponse>(response);
   };
