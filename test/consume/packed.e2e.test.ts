@@ -1,11 +1,11 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { runExample } from "../../tools/checks/examples.ts";
 import { run, runPnpm } from "../../tools/run.ts";
 import { installMs, removeInstallations } from "../support/installations.ts";
+import { checkInstallation, installImage } from "./installation.ts";
 
 // Tests the output of `npm run pack`, installed without anything else from this repository.
 
@@ -22,7 +22,7 @@ function createProject(name: string): string {
 }
 
 beforeAll(async () => {
-  const pack = ["tools/pack/whole.ts", join(folder, "packed"), "--branch", branch];
+  const pack = ["tools/pack/whole.ts", join(folder, "packed"), "--branch", branch, "--image"];
   const made = await run(process.execPath, pack, { deadlineMs: installMs });
   expect(made.code, made.output).toBe(0);
 });
@@ -38,34 +38,28 @@ async function git(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-it("npm installs the CLI from a single tarball, with an empty home directory", async () => {
-  const [cwd, home] = [createProject("with-npm"), join(folder, "home")];
-  mkdirSync(home);
+/** Installs one tarball into a project of its own, with an empty home directory, and returns its `node_modules`. */
+async function installAlone(name: string): Promise<string> {
+  const [cwd, home] = [createProject(`with-${name}`), mkdtempSync(join(folder, "home-"))];
   // Reuse the existing npm cache to avoid downloading packages again.
   const cache = await run("npm", ["config", "get", "cache"], { deadlineMs: hangMs });
-  const installed = await run(
-    "npm",
-    ["install", "--prefer-offline", "--cache", cache.stdout.trim(), tarballPath("node")],
-    {
-      cwd,
-      env: { HOME: home },
-      deadlineMs: installMs,
-    },
-  );
+  const args = ["install", "--prefer-offline", "--cache", cache.stdout.trim(), tarballPath(name)];
+  const installed = await run("npm", args, { cwd, env: { HOME: home }, deadlineMs: installMs });
   expect(installed.code, installed.output).toBe(0);
-  const code = `
-    quorate start --form --name n1 --listen-url http://127.0.0.1:0 --listen-http-url http://127.0.0.1:0 > ready.json &
-    trap 'kill $!; wait' EXIT
-    until grep -q ready ready.json; do kill -0 $!; sleep 0.1; done
-    QUORATE_ENDPOINTS=$(grep -o 'http://[^"]*' ready.json | head -1)
-    export QUORATE_ENDPOINTS
-    quorate put greeting hello
-    quorate get greeting`;
-  const binaries = join(cwd, "node_modules/.bin");
-  const result = await runExample({ language: "sh", code, place: "here" }, { cwd, binaries, nodeArguments: [] });
-  expect(result.code, result.output).toBe(0);
-  expect(result.stdout).toContain("greeting\nhello\n");
+  return join(cwd, "node_modules");
+}
+
+it("every subcommand and lazily loaded module works when npm installs each program from its tarball", async (test) => {
+  const [server, gateway] = await Promise.all([installAlone("node"), installAlone("etcd")]);
+  await checkInstallation(test, {
+    binaries: [join(server, ".bin"), join(gateway, ".bin"), dirname(process.execPath)],
+    node: process.execPath,
+    packages: [join(server, "@quorate/node"), join(gateway, "@quorate/etcd")],
+  });
 });
+
+it("every subcommand and lazily loaded module works in the image, with a read-only root", (test) =>
+  checkInstallation(test, installImage(join(folder, "packed/image"))));
 
 it("npm run pack commits the built program to an installable branch, with its unpublished dependencies bundled", async () => {
   const manifest = JSON.parse(await git("show", `${branch}:package.json`)) as {

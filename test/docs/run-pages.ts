@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
@@ -7,7 +7,7 @@ import { type TestContext, afterAll, beforeAll } from "vitest";
 import { packAll } from "../../tools/pack/pack.ts";
 import { run } from "../../tools/run.ts";
 import { catalogVersion, root } from "../../tools/workspace.ts";
-import { requireProgram } from "../support/programs.ts";
+import { requireNetworkNamespace, requireProgram } from "../support/programs.ts";
 import { removeInstallations } from "../support/installations.ts";
 import { readPages } from "./blocks.ts";
 import { contexts } from "./contexts.ts";
@@ -17,15 +17,13 @@ import { type Step, isExecuted, buildSteps } from "./steps.ts";
 // Follows every page as a reader would: installs the packed tarballs, then runs the blocks in order in one Bash session.
 // The session has its own network namespace, in which 10.0.0.0/24 is local, so examples keep their addresses and ports.
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-docs-"));
+const folder = join(tmpdir(), `quorate-docs-${randomUUID()}`);
 const clone = join(folder, "clone");
 /** A project with every package. Pages without installation commands run in its subdirectories. */
 const shared = join(folder, "shared");
 /** An installation or a page is a sequence of many steps. */
 const deadlineMs = 4 * hangMs;
 
-const namespace = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
-const canIsolate = spawnSync("unshare", [...namespace, "true"]).status === 0;
 const npmSettings = { npm_config_prefer_offline: "true", npm_config_audit: "false", npm_config_fund: "false" };
 
 async function runOrThrow(command: string, args: readonly string[], cwd: string): Promise<void> {
@@ -55,15 +53,20 @@ export function usePages({ installing }: { readonly installing: boolean }): Read
   );
 }
 
-/** Runs the steps of a page, and checks their output. */
-export async function runPage(test: TestContext, page: string, steps: readonly Step[]): Promise<void> {
-  if (!canIsolate) test.skip("network namespaces are not available");
+/** Runs the steps of a page, and checks their output. `own` replaces the installation of {@link usePages}. */
+export async function runPage(
+  test: TestContext,
+  page: string,
+  steps: readonly Step[],
+  own?: { readonly folder: string; readonly env: NodeJS.ProcessEnv },
+): Promise<void> {
+  const namespace = requireNetworkNamespace(test);
   const { setup = "", programs = [] } = contexts[page] ?? {};
   const ip = requireProgram(test, "ip");
   const tools = programs.map((name) => dirname(requireProgram(test, name))).toReversed();
   const installs = steps.filter(({ action }) => action === "install");
   // Outside the shared project, a page can import only what it tells the reader to install.
-  const cwd = mkdtempSync(join(installs.length === 0 ? shared : folder, "page-"));
+  const cwd = mkdtempSync(join(own?.folder ?? (installs.length === 0 ? shared : folder), "page-"));
   const binaries = [cwd, shared].map((project) => join(project, "node_modules/.bin"));
   const env = {
     ...npmSettings,
@@ -73,6 +76,7 @@ export async function runPage(test: TestContext, page: string, steps: readonly S
     CLONE: clone,
     SHARED: shared,
     REPOSITORY: root,
+    ...own?.env,
   };
 
   async function runSteps(launcher: readonly string[], first: string, selected: readonly Step[]): Promise<void> {
