@@ -104,7 +104,8 @@ function toUnexpectedError(cause: unknown): Error {
 function openStream(services: Services, call: LibraryCall, peer: RpcCall["peer"]): GrpcCall {
   call.on("error", (error) => services.log.debug({ err: error, method: call.getPath() }, "gRPC stream failed"));
   // This binds the original `emit`, so that an error listener that throws cannot cause a loop.
-  const fail = createFailureHandler(services, call, call.emit.bind(call, "error"));
+  const emit = call.emit.bind(call);
+  const fail = createFailureHandler(services, call, (error) => emit("error", error));
   catchListenerErrors(call, (error) => fail(toUnexpectedError(error)));
   return new GrpcCall(call, peer, fail);
 }
