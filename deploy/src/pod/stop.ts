@@ -29,7 +29,7 @@ export async function prepareStop(context: Context): Promise<void> {
       return await leaveCluster(context, set);
     if (!isMember) return;
     const members = await listMembers(quorate, [pod.url]).catch(() => []);
-    const unhealthy = await findUnhealthyMembers(quorate, members);
+    const unhealthy = await findUnhealthyMembers(quorate, members, pod.name);
     const down = unhealthy.filter((name) => name !== pod.name);
     if (members.length > 0 && canStopOneMember(members.length, down.length, set.replicas)) return;
     const isServing = members.length > 0 && !(await hasNoQuorum(quorate, pod.url));
@@ -64,11 +64,16 @@ async function leaveCluster(context: Context, set: StatefulSet): Promise<void> {
   }
 }
 
-/** The names of the members that do not serve or are still catching up. */
-async function findUnhealthyMembers(quorate: Cli, members: readonly Member[]): Promise<readonly string[]> {
+/** The names of the members that do not serve or are degraded, except by a problem of the member `stopping`. */
+async function findUnhealthyMembers(
+  quorate: Cli,
+  members: readonly Member[],
+  stopping?: string,
+): Promise<readonly string[]> {
   const urls = members.map(({ peerUrl }) => peerUrl);
   const checks = urls.length === 0 ? [] : await checkHealth(quorate, urls);
-  return members.filter((_, index) => !checks[index]?.healthy).map(({ name }) => name);
+  const areUp = checks.map(({ healthy, causedBy }) => healthy || causedBy?.every((name) => name === stopping));
+  return members.filter((_, index) => !areUp[index]).map(({ name }) => name);
 }
 
 /** A node that is catching up, or whose cluster is degraded, is unhealthy but votes. */
@@ -80,7 +85,7 @@ async function hasNoQuorum(quorate: Cli, url: string): Promise<boolean> {
 async function checkHealth(
   quorate: Cli,
   urls: readonly string[],
-): Promise<readonly { readonly healthy: boolean; readonly error: string }[]> {
+): Promise<readonly { readonly healthy: boolean; readonly error: string; readonly causedBy?: readonly string[] }[]> {
   return JSON.parse((await quorate(["endpoint", "health"], urls)).stdout || "[]");
 }
 

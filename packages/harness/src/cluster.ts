@@ -113,16 +113,7 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
     spawn(name, own, settings = {}) {
       const flags = [...(certificates?.flags ?? []), ...options.flags, ...own];
       const [env, script] = [{ ...options.env, ...settings.env }, settings.script ?? options.script];
-      return cluster.adopt(
-        spawnNode({
-          name,
-          directory: settings.directory ?? join(directory, name),
-          flags,
-          env,
-          script,
-          by: settings.by ?? [],
-        }),
-      );
+      return cluster.adopt(spawnNode({ directory: join(directory, name), ...settings, name, flags, env, script }));
     },
     async form(...members) {
       const ready = await Promise.all(

@@ -1,3 +1,4 @@
+import { statfs } from "node:fs/promises";
 import { resolve } from "node:path";
 import type {
   AcceptorStore,
@@ -158,6 +159,8 @@ class LevelStore implements AcceptorStore {
   async probe(): Promise<void> {
     const opened = this.#requireOpen();
     await this.#enqueueChange(async () => {
+      // The check below is synchronous. A hung mount must block a thread of the pool instead.
+      await statfs(opened.lock.path).catch(() => undefined);
       // `room` reports a full disk. A write to it could leave LevelDB unusable.
       opened.reserve.checkSpace();
       if (opened.reserve.spaceState === "ample") await this.#writeWithRecovery(opened, [[belowAllKeys, undefined]]);

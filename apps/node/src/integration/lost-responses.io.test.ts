@@ -2,7 +2,6 @@ import type { Client } from "@quorate/client";
 import { type Transport, connectWith } from "@quorate/client/local";
 import { hangMs } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
-import { inlineMachines } from "@quorate/services";
 import { RpcServer, inProcessConnection } from "@quorate/services/internal";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -13,7 +12,7 @@ const denied = { ...broken, code: 7, reason: "PERMISSION_DENIED", outcome: "not-
 
 /** Connects to a node that runs the first call of `method`, whose response is lost, and rejects all later calls. */
 function connectLosing(method: string, onLoss = (): void => {}): Client {
-  const node = memoryNode(new MemoryReplica(), { machines: inlineMachines([job]) });
+  const node = memoryNode(new MemoryReplica(), { machines: new Map([["job", job]]) });
   const connection = inProcessConnection(new RpcServer(node));
   let isLost = false;
   const call: typeof connection.call = (path, timeoutMs, events) => {
@@ -84,7 +83,7 @@ it("R16: calls that are cancelled before they start, or have left the queue, are
   const client = connectLosing("none");
   for (const call of Object.values(calls))
     await expect(call(client, AbortSignal.abort())).rejects.toMatchObject({ outcome: "not-applied" });
-  expect(await Array.fromAsync(client.leases.list())).toEqual([]);
+  expect(await client.leases.list()[Symbol.asyncIterator]().next()).toMatchObject({ done: true });
   await using _ = await client.lock("a");
   await expect(client.lock("a", { timeoutMs: 0 })).rejects.toMatchObject({ reason: "LOCKED", outcome: "not-applied" });
 });

@@ -6,7 +6,7 @@ import { connectClient } from "./client.test-support.ts";
 
 const job = defineMachine({
   name: "job",
-  initial: "new" as string,
+  initial: "new",
   transitions: {
     touch: { apply: (state) => ({ state }) },
     start: { apply: () => ({ state: "started", alarms: { ring: { afterMs: 1, transition: "ring" } } }) },
@@ -18,7 +18,7 @@ const job = defineMachine({
 
 const operations: readonly ((client: Client, name: string) => Promise<unknown>)[] = [
   (client, name) => client.machine(name, "1").waitFor((state) => state === "started"),
-  (client, name) => client.watch(name, { prefix: "" }).next(),
+  (client, name) => client.watch({ machine: name, prefix: "" }).next(),
   (client, name) => client.machine(name, "1").get(),
   (client, name) => client.machine(name, "1").execute("touch"),
   (client, name) => client.machine(name, "1").execute("touch", undefined, { idempotencyKey: name }),

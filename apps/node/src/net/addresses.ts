@@ -32,7 +32,7 @@ export function createRotatingLookup(): (url: string) => LookupFunction {
       dns.lookup(host, { ...options, all: true }, (error, found) => {
         if (error !== null) return done(error, []);
         // The name server may rotate the addresses too, which could cancel this rotation.
-        const sorted = found.toSorted((a, b) => a.family - b.family || a.address.localeCompare(b.address));
+        const sorted = found.toSorted((a, b) => a.family - b.family || (a.address < b.address ? -1 : 1));
         const rotated = [...sorted.slice(turn % sorted.length), ...sorted.slice(0, turn % sorted.length)];
         if (options.all === true) done(null, rotated);
         else done(null, rotated[0]?.address ?? "", rotated[0]?.family);

@@ -14,7 +14,7 @@ const duplicateSignalMs = 100;
 /** The host of a standalone server: the process exits when its node stops. */
 export function createDaemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   return {
-    onFailed: () => exitWithoutWaiting(ExitCode.error),
+    onFailed: () => process.exit(ExitCode.error),
     onEnded: (error) => void flushAndExit(tracing, error === undefined ? ExitCode.ok : ExitCode.error),
     startAgain: (store) => void restartProcess(store, log),
   };
@@ -23,7 +23,7 @@ export function createDaemonHost(log: ProcessLogger, tracing?: Tracing): Host {
 /** Exports the remaining trace spans, then exits. */
 async function flushAndExit(tracing: Tracing | undefined, exitCode: ExitCode): Promise<never> {
   if (tracing !== undefined) await tracing.close();
-  if (exitCode !== ExitCode.ok) exitWithoutWaiting(exitCode);
+  if (exitCode !== ExitCode.ok) await exitWithoutWaiting(exitCode);
   process.exit(exitCode);
 }
 
@@ -39,7 +39,7 @@ export function stopOnSignals(
     if (first !== undefined) {
       if (first.signal === signal && at - first.at < duplicateSignalMs) return;
       log.warn({ signal }, "received a second signal; exiting immediately");
-      exitWithoutWaiting(ExitCode.error);
+      return void exitWithoutWaiting(ExitCode.error);
     }
     first = { signal, at };
     log.info({ signal }, "stopping gracefully; send the signal again to exit immediately");

@@ -70,7 +70,11 @@ export function nodeHealthOf(
   view: { readonly configuration: Configuration; readonly observations: readonly Observation[] },
   store: StoreId,
 ): NodeHealth {
-  const contacts = decidersOf(view.configuration).map((member) => findContact(view.observations, member.store, store));
+  const contacts = decidersOf(view.configuration).map((member) => {
+    const contact = findContact(view.observations, member.store, store);
+    // A member with a slow disk misses itself. With that vote, one broken link would suffice to replace it (G6).
+    return member.store === store && contact?.isReachable === false ? undefined : contact;
+  });
   const needed = majority(contacts.length);
   for (const state of ["reachable", "unreachable"] as const) {
     const agreeing = contacts.flatMap((each) => (each?.isReachable === (state === "reachable") ? [each.forMs] : []));

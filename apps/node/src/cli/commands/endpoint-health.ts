@@ -15,6 +15,8 @@ interface Health {
   readonly tookMs: number;
   /** The reason why the endpoint is unhealthy. Empty if it is healthy. */
   readonly error: string;
+  /** For an endpoint that is ready but unhealthy, the members whose problems make it so. */
+  readonly causedBy?: readonly string[];
 }
 
 const NO_VOTER = "the node is not a voter and cannot reach one that has a quorum, or is shutting down [NO_QUORUM]";
@@ -60,18 +62,27 @@ async function listMemberUrls(client: Client): Promise<readonly string[]> {
 async function checkEndpoint(session: Session, endpoint: string, warnings: Set<string>): Promise<Health> {
   const { client, shell, endpoints, discovery } = session;
   const startedAt = shell.now();
+  let causedBy: readonly string[] = [];
   const check = restrictToPermittedUrls(endpoints, discovery, async () => {
     const status = await client.status(endpoint, { checkHealth: true });
     if (status.health === undefined) return await checkOlderRelease(client, endpoint, status);
     for (const { unhealthy, message, advice } of status.health.problems)
       if (!unhealthy) warnings.add(`${message}; ${advice}`);
+    if (!status.health.notReady)
+      causedBy = status.health.problems.flatMap((each) => (each.unhealthy ? each.member : []));
     return describeFailure(status.health);
   });
   const error = await check(endpoint).catch((cause: unknown) => {
     if (!isQuorateError(cause)) throw cause;
     return `${cause.message} [${cause.reason}]`;
   });
-  return { endpoint, healthy: error === "", tookMs: Math.round(shell.now() - startedAt), error };
+  return {
+    endpoint,
+    healthy: error === "",
+    tookMs: Math.round(shell.now() - startedAt),
+    error,
+    ...(causedBy.length > 0 && { causedBy }),
+  };
 }
 
 function describeFailure({ notReady, problems }: HealthReport): string {

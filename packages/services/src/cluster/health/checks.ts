@@ -28,14 +28,20 @@ export function currentHealth(node: HealthContext): Health {
  * Checks the health now, with a quorum read and a durable write on every member. It takes up to two seconds. `error`
  * is the reason why the node is not ready.
  */
-export async function checkHealth(node: CheckContext, deadline: number): Promise<Health & { error?: unknown }> {
+export async function checkHealth(
+  node: CheckContext,
+  deadline: number,
+): Promise<Health & { error: Error | undefined }> {
   const { name, clock, health, surveyor } = node;
   const survey = async (): Promise<void> => {
     if (health.stopped) throw new ServiceError("DRAINING", `${name} is shutting down`);
     if (!(await surveyor.verify(node))) throw new ServiceError("NOT_READY", `${name} stalled during the health check`);
   };
   const results = await Promise.allSettled([survey(), checkReady(node, Math.min(deadline, clock.now() + readyMsMax))]);
-  return { ...currentHealth(node), error: results.find((result) => result.status === "rejected")?.reason };
+  return {
+    ...currentHealth(node),
+    error: results.find((result) => result.status === "rejected")?.reason as Error | undefined,
+  };
 }
 
 /** Resolves if this node is ready and healthy. Otherwise rejects with the cause. */

@@ -102,6 +102,16 @@ describe("a voter with a hung disk", () => {
   });
 });
 
+it("autopilot does not count a voter with a slow disk as unreachable while one other member reaches it", async () => {
+  const cluster = await setUp(three);
+  await cluster.node("n1").autopilot.configure({ kind: "set" }, Infinity);
+  cluster.host("n3").syncMs = 600;
+  dropFrames(cluster, "n2", "n3");
+  await cluster.sleep(15_000);
+  expect(problemsAt(cluster, "n1")).toContain("disk-slow n3");
+  expect(cluster.node("n1").autopilot.latest?.reason).toBe("degraded");
+});
+
 it("a member that is down is a warning on the others", async () => {
   const cluster = await setUp(three);
   await cluster.stop("n3");

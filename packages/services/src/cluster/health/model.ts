@@ -132,7 +132,12 @@ export function describeDisk(member: string, fault: DiskFault | undefined, isFul
   const [disk, duration] = [`the disk of ${member}`, formatDurationMs(fault?.ms ?? 0)];
   if (fault?.kind === "stalled") {
     const advice = `check the device, or replace ${member} with \`quorate member replace\`; a restart does not help`;
-    return { kind: "disk-stalled", member, message: `${disk} is hung: no sync has completed for ${duration}`, advice };
+    return {
+      kind: "disk-stalled",
+      member,
+      message: `${disk} is hung: a write has been waiting for ${duration}`,
+      advice,
+    };
   }
   if (isFull) return { kind: "disk-full", member, message: `${disk} is full`, advice: "free space there" };
   const advice = "reduce other I/O on that disk, or use a faster one";
@@ -175,7 +180,7 @@ function findNetworkProblems(target: MemberState, members: readonly MemberState[
     return [{ kind: "unreachable", member, message: `${member} is unreachable`, advice, unhealthy: false }];
   }
   const message = `${observers.map(({ node }) => node).join(", ")} cannot reach ${member} at ${address}, although it is running`;
-  const advice = `check the network and the firewall in both directions, and the load and --advertise-url of ${member}`;
+  const advice = `check the network and the firewall in both directions, and the disk, load and --advertise-url of ${member}`;
   // Both ends of a broken link fail, unless most members miss the target, which is then the one at fault.
   const isOwnLink = observers.length < majority(members.length) && observers.some(({ isSelf }) => isSelf);
   const unhealthy = tolerated === 0 || target.isSelf || isOwnLink;
