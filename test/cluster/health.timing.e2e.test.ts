@@ -9,10 +9,14 @@ import { expect, it, onTestFinished } from "vitest";
 import { requireProgram } from "../support/programs.ts";
 import { canMount } from "./advice/site.ts";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
-import { writeMachine } from "./support/reloaded-machine.ts";
+import { sandboxPids, writeMachine } from "./support/reloaded-machine.ts";
 import { buildSyncFaults } from "./support/slow-sync.ts";
 
 const names = ["n1", "n2", "n3"];
+
+/** Machine code whose load never ends if the file `blocked` is beside it. */
+const blockable = `import { existsSync } from "node:fs";
+if (existsSync(new URL("blocked", import.meta.url))) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);`;
 
 /** A fault of n3. */
 interface DegradedState {
@@ -38,8 +42,16 @@ function degradedStates(cluster: Cluster, network: Network): readonly DegradedSt
   const cut = (isOn: boolean) =>
     isOn ? link.set({ kind: "impair", there: { kind: "drop" }, back: noImpairment }) : link.heal();
   const changeCode = (isOn: boolean): void => {
-    writeMachine(cluster, "n3", 1, isOn ? "export const price = 29;" : "");
+    writeMachine(cluster, "n3", 1, isOn ? "export const price = 29;" : blockable);
     cluster.node("n3").child.kill("SIGHUP");
+  };
+  const blockSandbox = async (isOn: boolean): Promise<void> => {
+    if (!isOn) {
+      const call = await cli(cluster, ["n3", "n1"], "execute", "tally", "a", "finish", '{"kind":"alarm"}');
+      expect(call).toMatchObject({ code: 0 });
+    }
+    toggle("code-n3/blocked")(isOn);
+    if (isOn) for (const pid of sandboxPids(cluster, "n3")) process.kill(pid, "SIGKILL");
   };
   const noSpare = { unhealthy: names, tolerated: 0 };
   return [
@@ -47,6 +59,7 @@ function degradedStates(cluster: Cluster, network: Network): readonly DegradedSt
     { kind: "disk-slow", cause: /must +n3 disk: the disk of n3 is slow/, ...noSpare, set: toggle("slow") },
     { kind: "disk-full", cause: /must +n3 space: the disk is full/, ...noSpare, set: fill },
     { kind: "partitioned", cause: /must +n3 peers: n2 cannot reach n3/, ...noSpare, set: cut },
+    { kind: "sandbox-failed", cause: /must +n3 sandbox: .* hangs/, unhealthy: ["n3"], tolerated: 1, set: blockSandbox },
     { kind: "code-differs", cause: /must .* tally differs .* on n3/, unhealthy: [], tolerated: 1, set: changeCode },
   ];
 }
@@ -86,7 +99,7 @@ it.skipIf(!canMount())(
     const network = new Network();
     onTestFinished(() => network.close());
     await withEmptyCluster({ flags: [] }, async (cluster) => {
-      const machines = (name: string) => ["--machines", writeMachine(cluster, name, 1)];
+      const machines = (name: string) => ["--machines", writeMachine(cluster, name, 1, blockable)];
       const joining = ["--join", (await cluster.start("n1", ["--form", ...machines("n1")])).info.grpcUrl];
       network.registerProcess("n2", (await cluster.start("n2", [...joining, ...machines("n2")])).pid ?? 0);
       const [port, disk] = [await freePort(), join(cluster.directory, "disk")];

@@ -19,6 +19,7 @@ import { type XStateDeletionOptions, resolveDeletion } from "./deletion.ts";
 import { type EmitHandler, type SentEvent, checkedOutput, toErrorPayload, buildHandlers } from "./handlers.ts";
 import { InlineCode } from "./inline.ts";
 import { type Step, createStep, previewContext } from "./step.ts";
+import { createChecker } from "./stored-check.ts";
 import type { StoredSystem, System } from "./system.ts";
 import type { PendingTimers } from "./timers.ts";
 import { isMachine, isUnsupported } from "./unsupported.ts";
@@ -112,6 +113,12 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
    */
   readonly matchInline?: "source" | "position" | undefined;
   /**
+   * What happens if a promise, or a child that a timer or result reaches, fails and no `onError` handles it. "list" keeps
+   * the state and lists a failure that can be retried. "end" ends the instance with the status "error", as `createActor`
+   * does. Default: "list".
+   */
+  readonly unhandledErrors?: "list" | "end" | undefined;
+  /**
    * Deletes an instance when it has reached a top-level final state and its actions have succeeded. Only `start` then
    * creates an instance; an event for an absent one is rejected with `NOT_STARTED`. Default: false.
    */
@@ -129,6 +136,7 @@ const optionNames = [
   "effects",
   "onEmit",
   "matchInline",
+  "unhandledErrors",
   "deleteWhenDone",
 ];
 
@@ -206,7 +214,10 @@ function preserveRouting(migrateEvent: MigrateEvent): MigrateEvent {
 }
 
 function resolvePolicy(chart: Chart, options: FromXStateOptions<AnyStateMachine>): Policy {
-  const { actions, effects, onEmit, matchInline = "source" } = options;
+  const { actions, effects, onEmit, matchInline = "source", unhandledErrors = "list" } = options;
+  if (unhandledErrors !== "list" && unhandledErrors !== "end") {
+    throw new TypeError(`unhandledErrors must be "list" or "end", got ${JSON.stringify(unhandledErrors)}`);
+  }
   if (matchInline !== "source" && matchInline !== "position") {
     throw new TypeError(`matchInline must be "source" or "position", got ${JSON.stringify(matchInline)}`);
   }
@@ -224,6 +235,7 @@ function resolvePolicy(chart: Chart, options: FromXStateOptions<AnyStateMachine>
     optionsOf: resolveEffectOptions(effects),
     inline: new InlineCode(chart),
     matchesSource: matchInline === "source",
+    endsOnError: unhandledErrors === "end",
     deletion: resolveDeletion(options.deleteWhenDone),
   };
 }
@@ -307,7 +319,7 @@ function createTransitions(
   };
   return {
     send: { input: typed("event"), apply: send, migrateInput: migrateEvent },
-    start: { input: anyValue, apply: start },
+    start: { input: anyValue, apply: start, ...createChecker(step) },
     delayed: {
       ...internalTransition<AnyEventObject>((system, event) => system.sendDelayed(event)),
       // Release 0.2.0 let clients call the `delayed` transition. It stays public for a machine without child actors,

@@ -4,8 +4,9 @@ import { syncBuiltinESMExports } from "node:module";
 import { extname } from "node:path";
 import timers from "node:timers";
 import { Worker } from "node:worker_threads";
-import { type AnyMachine, type TransitionRun, checkTransition, migrated, versionOf } from "@quorate/machine";
+import { type AnyMachine, type TransitionRun, checkTransition, versionOf } from "@quorate/machine";
 import { messageOf } from "@quorate/primitives";
+import { emptyImage, extendImage } from "./code-image.ts";
 import { fileStampOf } from "./file-stamp.ts";
 import { loadMachines } from "./load.ts";
 import { ModuleRecord } from "./module-record.ts";
@@ -38,6 +39,7 @@ const textLengthMax = 16 * 1024 * 1024;
 const send = process.send?.bind(process);
 const realSetImmediate = setImmediate;
 let machines: ReadonlyMap<string, AnyMachine> | undefined;
+let modules = new ModuleRecord();
 let waiting: Job[] = [];
 /**
  * Whether jobs are running. It is also true until the load result has been sent, because a queued job might never
@@ -54,25 +56,25 @@ restrictProcess();
 const monitorStarted = startMonitorThread();
 process.on("message", (request: Request) => {
   if (request.kind === "load") return void handleLoadRequest(request);
+  if (request.kind === "extend") return extendImage(modules.image, request.addition);
   waiting = waiting.length === 0 ? [...request.jobs] : [...waiting, ...request.jobs];
   if (!isWorking) runQueuedJobs();
 });
 
 async function handleLoadRequest({ files, timeoutMs, sources }: Request & { kind: "load" }): Promise<void> {
   try {
+    modules = new ModuleRecord(sources, {
+      onDependency: (path) => machines ?? sendResponse({ kind: "dependency", path, stamp: fileStampOf(path) }),
+      onExtended: (addition) => sendResponse({ kind: "extend", addition }),
+    });
+    const built = modules.isComplete ? emptyImage : modules.image;
     // Even the top level of a machine file can loop forever.
     await monitorStarted;
-    const read = new ModuleRecord(sources, (path) =>
-      sendResponse({ kind: "dependency", path, stamp: fileStampOf(path) }),
-    );
-    machines = await loadMachines(files, timeoutMs, read);
-    sendResponse(
-      { kind: "loaded", machines: [...machines.values()].map(describeMachine), sources: read.snapshot() },
-      () => {
-        isWorking = false;
-        runQueuedJobs();
-      },
-    );
+    machines = await loadMachines(files, timeoutMs, modules);
+    sendResponse({ kind: "loaded", machines: [...machines.values()].map(describeMachine), sources: built }, () => {
+      isWorking = false;
+      runQueuedJobs();
+    });
   } catch (error) {
     sendResponse({ kind: "refused", message: messageOf(error) });
   }
@@ -114,12 +116,7 @@ function runJob(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   let { state, version } = job;
   let length = 0;
   for (const step of job.steps) {
-    // An empty transition name only migrates the state.
-    const result = enforceLengthLimit(
-      step[0] === "" && state !== undefined
-        ? migrated(machine, state, version)
-        : runStep(machine, job.id, step, { state, version }),
-    );
+    const result = enforceLengthLimit(runStep(machine, job.id, step, { state, version }));
     results.push(result);
     if (result.kind === "applied" && result.state !== undefined) {
       state = result.isDeleted === true ? undefined : result.state;

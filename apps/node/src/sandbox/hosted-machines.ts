@@ -31,7 +31,11 @@ export function createHostedMachine(facts: MachineFacts, runner: Runner): Hosted
   return {
     ...facts,
     acceptsUncheckedInput: true,
-    migrated: async (id, start) => (await runner.run(createSubject(id, false), start, [migration]))[0],
+    failure: () => runner.failure(),
+    async migrated(id, start, check) {
+      const step: Step = check === undefined ? migration : [migration[0], JSON.stringify(check)];
+      return (await runner.run(createSubject(id, false), start, [step]))[0];
+    },
     async check(id, transition, input, inputVersion) {
       if (!Object.hasOwn(transitions, transition)) {
         return { kind: "unknown-transition", known: Object.keys(transitions) };
@@ -46,6 +50,7 @@ export function createHostedMachine(facts: MachineFacts, runner: Runner): Hosted
     change: (id, step, host) => createChange(id, step, false, host),
     mayTravel: (id, step) => runner.mayForward(createSubject(id, false), step),
     forwardedChange(id, step, host) {
+      if (runner.failure() !== undefined) return undefined;
       return runner.isSuspect(createSubject(id, true), step) ? undefined : createChange(id, step, true, host);
     },
   };

@@ -19,6 +19,8 @@ export interface JobQueueOptions {
   readonly messagesMax: number;
   /** Returns a process that has loaded the machines or is loading them. */
   readonly start: () => MachineProcess;
+  /** Whether the latest start failed. Jobs then fail instead of waiting for a process. */
+  readonly cannotStart?: () => boolean;
   /**
    * Takes over a process whose job is slow, with the jobs sent to it, and returns a replacement. The isolated queue,
    * which runs one job at a time, does not have this function.
@@ -78,6 +80,11 @@ export class JobQueue {
     });
   }
 
+  /** Starts a process if the queue has none. */
+  ensureProcess(): void {
+    if (this.#child === undefined) this.#attachProcess(this.#options.start());
+  }
+
   /** Kills the process if it has no jobs. The next job starts another. Returns whether the queue was idle. */
   releaseIfIdle(): boolean {
     if (this.#sent.length > 0 || this.#waiting.length > 0) return false;
@@ -129,7 +136,10 @@ export class JobQueue {
 
   #attachProcess(child: MachineProcess): void {
     this.#child = child;
-    child.events = { done: (done) => this.#onResults(done), ended: (why) => this.#fail(why) };
+    child.events = {
+      done: (done) => this.#onResults(done),
+      ended: (why) => (why === "start" ? this.#failStart() : this.#fail(why)),
+    };
   }
 
   #scheduleFlush(ms: number): void {
@@ -144,12 +154,13 @@ export class JobQueue {
   }
 
   #flush(): void {
-    const { jobsMax, messagesMax, start, pauseMs } = this.#options;
+    const { jobsMax, messagesMax, cannotStart, pauseMs } = this.#options;
+    if (this.#child?.isLoaded !== true && cannotStart?.() === true) this.#failQueuedJobs("start", true, () => true);
     this.#scheduleQueueTimeout();
     while (this.#waiting.length > 0 && this.#sent.length < messagesMax) {
       const delayMs = pauseMs();
       if (delayMs > 0) return this.#scheduleFlush(delayMs);
-      if (this.#child === undefined) this.#attachProcess(start());
+      this.ensureProcess();
       const child = this.#child as MachineProcess;
       // Jobs suspected of stopping a process were sent first, so they are at the head of the queue. Each is resent
       // alone.
@@ -199,6 +210,14 @@ export class JobQueue {
     this.#watchdog = undefined;
   }
 
+  /** Fails all jobs without blaming any, because none of them has run. */
+  #failStart(): void {
+    this.#stopWatchdog();
+    this.#child = undefined;
+    this.#waiting = [...this.#sent.splice(0).flat(), ...this.#waiting];
+    this.#failQueuedJobs("start", true, () => true);
+  }
+
   /**
    * Handles a failed process. The cause is the job at `index`, if known. Otherwise it is in the first batch, because
    * responses are ordered, and those jobs are retried one by one. All other jobs continue in another process.
@@ -230,7 +249,7 @@ export class JobQueue {
       child?.kill();
       culprit?.settle({ kind: "stopped", why, wasIsolated: isIsolated });
     }
-    // A process that exited while idle is replaced only when the next job arrives.
+    // A process that exited while idle is replaced later, so that one that keeps exiting cannot saturate the host.
     if (other !== undefined || all.length > 0) this.#attachProcess(other ?? start());
     if (!this.#isFlushing) this.#flush();
   }

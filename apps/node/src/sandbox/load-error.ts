@@ -18,7 +18,7 @@ export function describeLoadError(error: unknown, modules: ModuleRecord): string
 
 /** The file and line of the first import of `specifier` in a module; undefined if the specifier is computed. */
 export function locateImport(specifier: string, parentUrl: string, modules: ModuleRecord): string | undefined {
-  const lines = modules.sources.texts()[parentUrl]?.split("\n") ?? [];
+  const lines = modules.image.texts[parentUrl]?.split("\n") ?? [];
   const literals = ['"', "'"].map((quote) => Buffer.from(`${quote}${specifier}${quote}`).toString("latin1"));
   const index = lines.findIndex((line) => literals.some((literal) => line.includes(literal)));
   return index < 0 ? undefined : `${fileURLToPath(parentUrl)}:${index + 1}`;
@@ -36,9 +36,9 @@ function locateInStack({ stack = "" }: Error, { userFiles }: ModuleRecord): stri
 }
 
 /** Node.js does not expose the position of a syntax error in a JavaScript module, so the compiler finds it. */
-function locateSyntaxError(error: Error, { userFiles, sources }: ModuleRecord): string | undefined {
+function locateSyntaxError(error: Error, { userFiles, image }: ModuleRecord): string | undefined {
   if (!(error instanceof SyntaxError)) return undefined;
-  const texts = sources.texts();
+  const { texts } = image;
   for (const path of userFiles.filter((each) => /\.[cm]?js$/.test(each))) {
     const url = pathToFileURL(path).href;
     try {

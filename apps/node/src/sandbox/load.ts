@@ -5,6 +5,7 @@ import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { rememberSource } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
+import { addLazyRequires } from "./lazy-requires.ts";
 import { describeLoadError } from "./load-error.ts";
 import { loadMs } from "./messages.ts";
 import { installModuleHooks } from "./module-hooks.ts";
@@ -18,29 +19,31 @@ export async function loadMachines(
 ): Promise<ReadonlyMap<string, AnyMachine>> {
   const machines = new Map<string, AnyMachine>();
   if (files.length === 0) return machines;
-  const hooks = installModuleHooks(modules);
-  try {
-    for (const file of new Set(files)) {
-      for (const machine of await importMachines(file, timeoutMs, modules)) {
-        if (machines.has(machine.name)) {
-          throw new Error(
-            `--machines ${file}: state machine names must be unique, but "${machine.name}" is already loaded`,
-          );
-        }
-        machines.set(machine.name, machine);
-        // Node identifies a module by its real path.
-        rememberSource(machine, modules.sources.of(import.meta.resolve(pathToFileURL(file).href)));
+  const urls = new Map<AnyMachine, string>();
+  installModuleHooks(modules);
+  for (const file of new Set(files)) {
+    for (const machine of await importMachines(file, timeoutMs, modules)) {
+      if (machines.has(machine.name)) {
+        throw new Error(
+          `--machines ${file}: state machine names must be unique, but "${machine.name}" is already loaded`,
+        );
       }
+      machines.set(machine.name, machine);
+      // Node identifies a module by its real path.
+      urls.set(machine, import.meta.resolve(pathToFileURL(file).href));
     }
-  } finally {
-    hooks.deregister();
   }
+  if (modules.addonError !== undefined) throw modules.addonError;
+  if (modules.isComplete) return machines;
+  addLazyRequires(modules);
+  modules.isComplete = true;
+  for (const [machine, url] of urls) rememberSource(machine, modules.sources.of(url));
   return machines;
 }
 
 async function importMachines(file: string, timeoutMs: number, modules: ModuleRecord): Promise<readonly AnyMachine[]> {
   modules.reportDependency(file);
-  if (!modules.isReplay && !existsSync(file)) throw new Error(`--machines ${file}: no such file`);
+  if (!modules.isComplete && !existsSync(file)) throw new Error(`--machines ${file}: no such file`);
   let exported: Record<string, unknown>;
   try {
     exported = await importWithTimeout(file, timeoutMs);

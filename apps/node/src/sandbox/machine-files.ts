@@ -15,7 +15,7 @@ const releaseMs = 1_000;
 /** Replaced code may receive jobs for this many request timeouts, from operations that began before the reload. */
 const lingerTimeouts = 10;
 
-/** The state machine files of a node. Each load runs in its own processes, from its own copy of the sources. */
+/** The state machine files of a node. Each load runs in its own processes, from its own code image. */
 export class MachineFiles implements MachineSource {
   /** Receives the paths that the following loads depend on. */
   onDependency: LoadSupervisor["onDependency"] = () => {};

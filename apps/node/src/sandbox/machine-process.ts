@@ -8,7 +8,8 @@ import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
-import type { ModuleSnapshot } from "./module-record.ts";
+import type { CodeImage } from "./code-image.ts";
+import { createHangDetector } from "./hang-detector.ts";
 import { type LoadRequest, type Request, type Response, unpackResult } from "./messages.ts";
 import { tryReadFile } from "../base/try.ts";
 
@@ -40,7 +41,7 @@ const loadCheckMs = 250;
 /** The machines and their sources as of the first load. */
 export interface Loaded {
   readonly machines: readonly MachineFacts[];
-  readonly sources: ModuleSnapshot;
+  readonly sources: CodeImage;
 }
 
 /** The callbacks of a {@link MachineProcess}. */
@@ -57,9 +58,11 @@ export interface Usage {
   readonly isWaiting: boolean;
 }
 
-/** The files to load, and the sources to use if the files have changed since. */
+/** The files to load, and their image if it has been built. */
 export interface LoadOptions extends LoadRequest {
-  readonly log: Logger;
+  readonly log: Pick<Logger, "warn" | "error">;
+  /** The load fails after this long, unless it is only short of CPU time. */
+  readonly hungMs?: number;
   readonly supervisor?: LoadSupervisor | undefined;
 }
 
@@ -99,14 +102,18 @@ export class MachineProcess {
   readonly loaded: Promise<Loaded>;
   isLoaded = false;
   events: MachineProcessEvents | undefined;
+  /** The modules that any process of this code has loaded late, in order. Those processes share the array. */
+  readonly #additions: Partial<CodeImage>[];
+  #sentAdditions = 0;
   readonly #process: ChildProcess;
-  readonly #log: Logger;
+  readonly #log: LoadOptions["log"];
   #isKilled = false;
   #isStuck = false;
   /** The number of completed jobs. */
   #completedJobs = 0;
 
-  constructor(options: LoadOptions) {
+  constructor(options: LoadOptions, additions: Partial<CodeImage>[] = []) {
+    this.#additions = additions;
     const flags = process.execArgv.filter((flag) => !uninheritedFlags.test(flag));
     const args = [...flags, `--max-old-space-size=${heapMebibytes}`, "--max-semi-space-size=8", program];
     this.#process = spawnChild(args);
@@ -122,7 +129,22 @@ export class MachineProcess {
 
   /** Submits jobs. The results arrive through `events`. */
   send(jobs: readonly Job[]): void {
+    this.#sendAdditions();
     this.#post({ kind: "work", jobs });
+  }
+
+  #sendAdditions(): void {
+    for (const addition of this.#additions.slice(this.#sentAdditions)) this.#post({ kind: "extend", addition });
+    this.#sentAdditions = this.#additions.length;
+  }
+
+  #recordAddition(addition: Partial<CodeImage>): void {
+    this.#additions.push(addition);
+    for (const url of Object.keys(addition.texts ?? {})) {
+      this.#log.warn(
+        `machine code loaded ${fileURLToPath(url)} on demand, so its fingerprint does not cover that file; import it at the top level`,
+      );
+    }
   }
 
   /** The index of the running job among the pending ones; undefined if it is unknown. */
@@ -168,7 +190,8 @@ export class MachineProcess {
     return { cpuMs: (ticks * 1_000) / ticksPerSecond, bytes, isWaiting: !fields.startsWith("R") };
   }
 
-  #load({ files, timeoutMs, sources, supervisor }: LoadOptions): Promise<Loaded> {
+  #load(options: LoadOptions): Promise<Loaded> {
+    const { files, timeoutMs, sources, supervisor } = options;
     return new Promise((resolve, reject) => {
       const fail = (message: string, signal?: NodeJS.Signals | null): void => {
         stopChecking();
@@ -184,7 +207,7 @@ export class MachineProcess {
         // Ctrl-C also reaches a process that has not installed its signal handlers yet.
         if (signal !== "SIGINT") this.#log.error(`cannot run state machines: ${message}`);
       };
-      const stopChecking = this.#checkLoad(timeoutMs, supervisor, fail);
+      const stopChecking = this.#checkLoad(options, fail);
       this.#process.on("error", (error) => fail(`cannot start the machine process: ${error.message}`));
       this.#process.on("exit", (_code, signal) => fail("the machine process exited unexpectedly", signal));
       this.#process.on("message", (response: Response) => {
@@ -199,11 +222,12 @@ export class MachineProcess {
         this.#handleResponse(response);
       });
       this.#post({ kind: "load", files, timeoutMs, sources });
+      this.#sendAdditions();
     });
   }
 
   /** Fails a load that is stuck or cancelled. Returns a function that stops the checks. */
-  #checkLoad(timeoutMs: number, supervisor: LoadSupervisor | undefined, fail: (message: string) => void): () => void {
+  #checkLoad({ timeoutMs, supervisor, hungMs }: LoadOptions, fail: (message: string) => void): () => void {
     const failStuckLoad = async (problem: string): Promise<void> => {
       clearInterval(checks);
       this.#isStuck = true;
@@ -216,7 +240,9 @@ export class MachineProcess {
     const hardTimeoutMs = 6 * timeoutMs;
     const cpuMsMax = supervisor?.cpuMsMax ?? Number.POSITIVE_INFINITY;
     const startedAt = performance.now();
+    const isHung = hungMs === undefined ? undefined : createHangDetector(hungMs, loadCheckMs);
     const checks = setInterval(() => {
+      if (isHung?.(this.readUsage()) === true) return fail("loading the machine files hangs");
       const elapsedMs = performance.now() - startedAt;
       if (elapsedMs >= hardTimeoutMs) void failStuckLoad(`timed out after ${formatDurationMs(hardTimeoutMs)}`);
       else if (elapsedMs >= cpuMsMax && (this.readUsage()?.cpuMs ?? elapsedMs) >= cpuMsMax) {
@@ -237,6 +263,7 @@ export class MachineProcess {
       this.#completedJobs += response.done.length;
       this.events?.done(response.done.map(unpackResult));
     }
+    if (response.kind === "extend") this.#recordAddition(response.addition);
     if (response.kind === "warning") this.#log.warn(`machine process: ${response.message}`);
     if (response.kind !== "stray") return;
     const message =

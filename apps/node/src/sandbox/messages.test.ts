@@ -11,3 +11,9 @@ it("packResult and unpackResult preserve the version of the state machine that a
   const received = unpackResult(JSON.parse(JSON.stringify(packResult({ kind: "ran", results }))));
   expect(received).toMatchObject({ results: [{ send: [{ machine: "receiver", version: 3 }] }] });
 });
+
+it("packResult and unpackResult preserve reports of invalid work", () => {
+  const invalid = [{ machine: "m", id: "a", transition: "invalid/effects", input: "{}" }];
+  const done = { kind: "ran", results: [{ kind: "applied", state: "0", output: "null", invalid }] } as const;
+  expect(unpackResult(packResult(done))).toEqual(done);
+});

@@ -1,6 +1,6 @@
 import type { AlarmChanges, SentMessage, TransitionRun } from "@quorate/machine";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
-import type { ModuleSnapshot } from "./module-record.ts";
+import type { CodeImage } from "./code-image.ts";
 
 /** How long a file may take to load, top-level awaits included. */
 export const loadMs = 10_000;
@@ -8,20 +8,28 @@ export const loadMs = 10_000;
 export interface LoadRequest {
   readonly files: readonly string[];
   readonly timeoutMs: number;
-  /** Recorded module sources, which take precedence over the files on disk. */
-  readonly sources: ModuleSnapshot;
+  /** The code to run. If it is empty, the process builds the image from the files and returns it. */
+  readonly sources: CodeImage;
+}
+
+/** Modules that one process has loaded late. The node passes them on, so that all processes run the same code. */
+interface Extension {
+  readonly kind: "extend";
+  readonly addition: Partial<CodeImage>;
 }
 
 /** A message to the machine process. */
 export type Request =
   | ({ readonly kind: "load" } & LoadRequest)
+  | Extension
   | { readonly kind: "work"; readonly jobs: readonly Job[] };
 
 /** A message from the machine process. Jobs complete in order. */
 export type Response =
-  | { readonly kind: "loaded"; readonly machines: readonly MachineFacts[]; readonly sources: ModuleSnapshot }
+  | { readonly kind: "loaded"; readonly machines: readonly MachineFacts[]; readonly sources: CodeImage }
   /** A path that the load is about to access. It is sent immediately, because the load may never finish. */
   | { readonly kind: "dependency"; readonly path: string; readonly stamp: string }
+  | Extension
   | { readonly kind: "refused"; readonly message: string }
   | { readonly kind: "done"; readonly done: readonly PackedDone[] }
   | { readonly kind: "warning"; readonly message: string }
@@ -42,7 +50,7 @@ export function packResult(done: Done): PackedDone {
     if (run.kind === "rejected") return run;
     // JSON would omit the version of a message, which is not enumerable.
     if (run.send !== undefined) return { ...run, send: run.send.map(withEnumerableVersion) };
-    if (run.effects !== undefined || run.isDeleted === true) return run;
+    if (run.effects !== undefined || run.invalid !== undefined || run.isDeleted === true) return run;
     const { state = 0, output, alarms } = run;
     return alarms === undefined ? [state, output] : [state, output, alarms];
   });

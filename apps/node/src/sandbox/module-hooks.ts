@@ -1,24 +1,56 @@
-import { type LoadHookSync, type ResolveHookSync, registerHooks } from "node:module";
+import { readFileSync } from "node:fs";
+import { type LoadHookSync, Module, type ResolveHookSync, isBuiltin, registerHooks } from "node:module";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { tryOrUndefined } from "../base/try.ts";
+import { importKey } from "./code-image.ts";
 import { locateImport } from "./load-error.ts";
 import { type ModuleRecord, isUserFile } from "./module-record.ts";
 import { compile, findImport } from "./typescript.ts";
 
+/** Resolves to the node's own copy, so a machine file needs no node_modules. It is part of the release, not of the image. */
+export const machinePackage = "@quorate/machine";
+const machinePackageUrl = import.meta.resolve("@quorate/machine");
+
+type ResolveFilename = (specifier: string, parent?: { readonly filename?: string }, ...rest: unknown[]) => string;
+const resolveFilename = (Reflect.get(Module, "_resolveFilename") as ResolveFilename).bind(Module);
+
+let installed: { deregister(): void } | undefined;
+let isBypassed = false;
+
 /**
- * Installs the module hooks under which machine files load, and records every module in `modules`. A machine file needs
- * no node_modules beside it, because `@quorate/machine` resolves to the node's own copy.
+ * Makes this process load modules from the image of `modules`, and add those that it lacks. The hooks stay until the next
+ * call, because a transition can load a module too.
  */
-export function installModuleHooks(modules: ModuleRecord): { deregister(): void } {
-  const machinePackageUrl = import.meta.resolve("@quorate/machine");
-  // The compiler is loaded on demand from inside a hook, and must not count as a source of the machine.
-  let isInternal = false;
-  const runUnrecorded = <Result>(run: () => Result): Result => {
-    isInternal = true;
-    try {
-      return run();
-    } finally {
-      isInternal = false;
-    }
+export function installModuleHooks(modules: ModuleRecord): void {
+  installed?.deregister();
+  installed = registerHooks({ resolve: createResolveHook(modules), load: createLoadHook(modules) });
+  Reflect.set(Module, "_resolveFilename", createFilenameResolver(modules));
+}
+
+/** Runs the sandbox's own code, such as the compiler, whose modules do not belong in the image. */
+export function withoutHooks<Result>(run: () => Result): Result {
+  isBypassed = true;
+  try {
+    return run();
+  } finally {
+    isBypassed = false;
+  }
+}
+
+/** In Node.js 22, `require` in an imported CommonJS module finds its file without the hooks, and then imports that URL. */
+function createFilenameResolver(modules: ModuleRecord): ResolveFilename {
+  return (specifier, parent, ...rest) => {
+    if (isBypassed || !parent?.filename || isBuiltin(specifier)) return resolveFilename(specifier, parent, ...rest);
+    const key = importKey(pathToFileURL(parent.filename).href, specifier, false);
+    const known = modules.resolve(key);
+    if (known !== undefined) return fileURLToPath(known.url);
+    const path = resolveFilename(specifier, parent, ...rest);
+    modules.addResolution(key, { url: pathToFileURL(path).href });
+    return path;
   };
+}
+
+function createResolveHook(modules: ModuleRecord): ResolveHookSync {
   const resolveOnDisk: ResolveHookSync = (specifier, context, next) => {
     try {
       return next(specifier, context);
@@ -26,7 +58,7 @@ export function installModuleHooks(modules: ModuleRecord): { deregister(): void 
       const { parentURL } = context;
       // Installed packages keep Node's own rules.
       if (!isUserFile(parentURL)) throw error;
-      const found = runUnrecorded(() => findImport(specifier, parentURL, (path) => modules.reportDependency(path)));
+      const found = withoutHooks(() => findImport(specifier, parentURL, (path) => modules.reportDependency(path)));
       if (found !== undefined) return { url: found, shortCircuit: true };
       const location = locateImport(specifier, parentURL, modules);
       if (location !== undefined && error instanceof Error) {
@@ -35,35 +67,83 @@ export function installModuleHooks(modules: ModuleRecord): { deregister(): void 
       throw error;
     }
   };
-  const resolve: ResolveHookSync = (specifier, context, next) => {
-    if (isInternal) return next(specifier, context);
-    // This package is not recorded as a source, because the release determines its behaviour.
-    if (specifier === "@quorate/machine") return { url: machinePackageUrl, shortCircuit: true };
+  const resolveInImage: ResolveHookSync = (specifier, context, next) => {
+    const key = importKey(context.parentURL, specifier, !isRequire(context));
+    const known = modules.resolve(key);
+    if (known !== undefined) return { ...known, shortCircuit: true };
+    if (modules.isComplete && Object.hasOwn(modules.image.texts, specifier))
+      return { url: specifier, shortCircuit: true };
+    try {
+      const resolved = resolveOnDisk(specifier, context, next);
+      const { url, format } = resolved;
+      if (url.startsWith("file:") || specifier.startsWith("#")) modules.addResolution(key, { url, format });
+      return resolved;
+    } catch (error) {
+      const { message, code } = error as NodeJS.ErrnoException;
+      modules.addResolution(key, { message, code });
+      throw error;
+    }
+  };
+  return (specifier, context, next) => {
+    if (isBypassed) return next(specifier, context);
+    if (specifier === machinePackage) return { url: machinePackageUrl, shortCircuit: true };
     const { parentURL } = context;
-    const isImport = [...context.conditions].includes("import");
-    const key = JSON.stringify([parentURL, specifier, isImport]);
-    const earlier = modules.earlier.resolutions[key];
-    const resolved =
-      earlier === undefined ? resolveOnDisk(specifier, context, next) : { ...earlier, shortCircuit: true };
-    if (isUserFile(resolved.url)) modules.resolutions[key] = { url: resolved.url, format: resolved.format };
+    const resolved = resolveInImage(specifier, context, next);
+    if (/^file:.*\.node$/.test(resolved.url)) modules.verifyAddon(resolved.url);
     if (parentURL !== undefined) modules.sources.imports(parentURL, resolved.url);
-    const isJson = isUserFile(parentURL) && resolved.url.endsWith(".json") && isImport;
+    const isJson = isUserFile(parentURL) && resolved.url.endsWith(".json") && !isRequire(context);
     return isJson ? { ...resolved, format: "json", importAttributes: { type: "json" } } : resolved;
   };
-  const load: LoadHookSync = (url, context, next) => {
-    if (isInternal || !url.startsWith("file:")) return next(url, context);
-    const { source, isOnDisk } = modules.read(url);
-    const text = /\.m?ts$/.test(url) ? source.toString() : "";
-    // Detect ES modules by their syntax, because `npm init` declares a package CommonJS regardless of its TypeScript
-    // files.
-    if (/\b(import|export)\b/.test(text) && !/^\s*(module\.exports|exports\.\w+)\s*=/m.test(text)) {
-      return { format: "module", source: runUnrecorded(() => compile(text, url)), shortCircuit: true };
+}
+
+function createLoadHook(modules: ModuleRecord): LoadHookSync {
+  const { texts, formats, compiled } = modules.image;
+  return (url, context, next) => {
+    if (isBypassed || !url.startsWith("file:") || url.endsWith(".node")) return next(url, context);
+    const isInImage = url in texts;
+    const source = modules.read(url);
+    if (!(url in compiled) && isTypeScriptModule(url, source)) {
+      const code = withoutHooks(() => compile(source.toString(), url));
+      modules.add({ formats: { [url]: "module" }, compiled: { [url]: code } });
     }
-    if (!isOnDisk) return { format: modules.earlier.formats[url], source, shortCircuit: true };
+    if (url in compiled) {
+      // Compilation changes line numbers, and stack traces in the node's log must refer to the source lines.
+      process.setSourceMapsEnabled(true);
+      return { format: formats[url], source: compiled[url], shortCircuit: true };
+    }
+    if (isInImage && (url in formats || isRequire(context))) {
+      // "javascript" makes `require` detect the format from the syntax, whatever package.json is on disk now.
+      const format = formats[url] ?? (url.endsWith(".js") ? "javascript" : context.format);
+      return { format, source: format === "wasm" ? source : source.toString(), shortCircuit: true };
+    }
+    // This module was added for a lazy `require`, which Node.js 22 turns into an import.
+    if (isInImage && !isUnchanged(url, source)) {
+      return { format: url.endsWith(".json") ? "json" : "commonjs", source, shortCircuit: true };
+    }
     const isModule = context.format === "commonjs-typescript" && url.endsWith(".ts");
     const loaded = next(url, isModule ? { ...context, format: "module-typescript" } : context);
-    if (typeof loaded.format === "string") modules.formats[url] = loaded.format;
+    if (typeof loaded.format === "string") modules.add({ formats: { [url]: loaded.format } });
+    // A loader that was registered with --import may have transformed the source.
+    const code = typeof loaded.source === "string" ? loaded.source : loaded.source && decode(loaded.source);
+    if (code && code !== source.toString()) modules.add({ compiled: { [url]: code } });
     return loaded;
   };
-  return registerHooks({ resolve, load });
+}
+
+function isUnchanged(url: string, source: Buffer): boolean {
+  return tryOrUndefined(() => readFileSync(new URL(url)).equals(source)) === true;
+}
+
+function decode(bytes: ArrayBuffer | NodeJS.TypedArray): string {
+  return new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
+}
+
+function isRequire({ conditions = [] }: { readonly conditions?: Iterable<string> }): boolean {
+  return [...conditions].includes("require");
+}
+
+/** Detects an ES module by its syntax, because `npm init` declares a package CommonJS regardless of its TypeScript files. */
+function isTypeScriptModule(url: string, source: Buffer): boolean {
+  const text = /\.m?ts$/.test(url) ? source.toString() : "";
+  return /\b(import|export)\b/.test(text) && !/^\s*(module\.exports|exports\.\w+)\s*=/m.test(text);
 }

@@ -1,57 +1,67 @@
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type SourceTexts, Sources } from "@quorate/services/runner";
+import { Sources } from "@quorate/services/runner";
+import { tryOrUndefined } from "../base/try.ts";
+import { type CodeImage, type Resolution, copyImage, emptyImage, extendImage } from "./code-image.ts";
 
-/** The URL and format to which an import resolved. */
-export interface Resolution {
-  readonly url: string;
-  readonly format?: string | null | undefined;
+interface RecordEvents {
+  /** Receives each path whose content or absence affects the load. */
+  readonly onDependency?: (path: string) => void;
+  /** Receives what had to be read from disk although the image was complete. */
+  readonly onExtended?: (addition: Partial<CodeImage>) => void;
 }
 
-/** The modules that one process loaded. With it, another process loads the same code even if the files have changed. */
-export interface ModuleSnapshot {
-  readonly texts: SourceTexts;
-  /** The resolved imports, keyed by importing module and specifier. */
-  readonly resolutions: Readonly<Record<string, Resolution>>;
-  /** The format in which each module was loaded, by URL. */
-  readonly formats: Readonly<Record<string, string>>;
-}
-
-/** The snapshot of the first load, which reads everything from disk. */
-export const noModules: ModuleSnapshot = { texts: {}, resolutions: {}, formats: {} };
-
-/** Records the modules of one load, and replays those of an earlier one. */
+/** The code image of a process. The first process of a load builds it, and all others receive it. */
 export class ModuleRecord {
-  readonly sources: Sources;
-  readonly earlier: ModuleSnapshot;
-  readonly resolutions: Record<string, Resolution> = {};
-  readonly formats: Record<string, string> = {};
+  readonly image: Required<CodeImage>;
+  /** The import graph, from which the first process computes the fingerprints. */
+  readonly sources: Sources = new Sources();
   /** The paths of the user's modules in the order of loading, without installed packages. */
   readonly userFiles: string[] = [];
+  /** Whether the image has been built, so that the files need not exist. */
+  isComplete: boolean;
+  /** Set if a native addon differs from the image. A package may catch this error and fall back to other code. */
+  addonError: Error | undefined;
   readonly #dependencies = new Set<string>();
-  readonly #onDependency: (path: string) => void;
+  readonly #events: RecordEvents;
 
-  constructor(earlier: ModuleSnapshot = noModules, onDependency: (path: string) => void = () => undefined) {
-    this.sources = new Sources(earlier.texts);
-    this.earlier = earlier;
-    this.#onDependency = onDependency;
-  }
-
-  /** Whether an earlier load supplies the modules, so that their files need not exist. */
-  get isReplay(): boolean {
-    return Object.keys(this.earlier.texts).length > 0;
+  constructor(image: CodeImage = emptyImage, events: RecordEvents = {}) {
+    this.image = copyImage(image);
+    this.isComplete = Object.keys(image.texts).length > 0;
+    this.#events = events;
   }
 
   /** Reports a path whose content or absence affects the load. Must be called before the path is accessed. */
   reportDependency(path: string): void {
     if (this.#dependencies.has(path)) return;
     this.#dependencies.add(path);
-    this.#onDependency(path);
+    this.#events.onDependency?.(path);
   }
 
-  /** Returns the source of a module: that of the earlier load, if any. `isOnDisk` is false if the file differs from it. */
-  read(url: string): { readonly source: Buffer; readonly isOnDisk: boolean } {
+  add(addition: Partial<CodeImage>): void {
+    extendImage(this.image, addition);
+    if (this.isComplete) this.#events.onExtended?.(addition);
+  }
+
+  /** Looks up an import in the complete image. Throws its error if it failed when the image was built. */
+  resolve(key: string): Extract<Resolution, { url: string }> | undefined {
+    const known = this.isComplete ? this.image.resolutions[key] : undefined;
+    if (known === undefined || "url" in known) return known;
+    throw Object.assign(new Error(known.message), { code: known.code });
+  }
+
+  addResolution(key: string, resolution: Resolution): void {
+    // `require.resolve` may succeed with other search paths after it has failed.
+    if ("url" in resolution) Reflect.deleteProperty(this.image.resolutions, key);
+    // Transitions could add failures without limit.
+    else if (this.isComplete) return;
+    this.add({ resolutions: { [key]: resolution } });
+  }
+
+  /** Returns the source of a module from the image, after adding its file if necessary. */
+  read(url: string): Buffer {
     const path = fileURLToPath(url);
     if (isUserFile(url)) {
       this.reportDependency(path);
@@ -59,21 +69,22 @@ export class ModuleRecord {
       // The nearest package.json decides whether a .js file is an ES module.
       if (path.endsWith(".js")) for (const file of pathsInAncestors(path, "package.json")) this.reportDependency(file);
     }
-    let content: Buffer;
-    let exists = true;
-    try {
-      content = readFileSync(path);
-    } catch (error) {
-      const text = this.earlier.texts[url];
-      if (text === undefined) throw error;
-      [content, exists] = [Buffer.from(text, "latin1"), false];
-    }
-    const before = this.sources.read(url, content);
-    return { source: before ?? content, isOnDisk: exists && before === undefined };
+    const text = this.image.texts[url];
+    if (text !== undefined) return Buffer.from(text, "latin1");
+    const content = readFileSync(path);
+    this.sources.read(url, content);
+    this.add({ texts: { [url]: content.toString("latin1") } });
+    return content;
   }
 
-  snapshot(): ModuleSnapshot {
-    return { texts: this.sources.texts(), resolutions: this.resolutions, formats: this.formats };
+  /** Records the hash of a native addon. Throws if the image has another. */
+  verifyAddon(url: string): void {
+    const path = fileURLToPath(url);
+    const hash = tryOrUndefined(() => createHash("sha256").update(readFileSync(path)).digest("hex")) ?? "";
+    if (this.image.addons[url] === undefined) this.add({ addons: { [url]: hash } });
+    if (this.image.addons[url] === hash) return;
+    this.addonError = new TypeError(`the native addon ${path} was changed or removed after it was loaded`);
+    throw this.addonError;
   }
 }
 

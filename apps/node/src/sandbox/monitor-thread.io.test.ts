@@ -6,7 +6,7 @@ import { pino } from "pino";
 import { hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { MachineProcess } from "./machine-process.ts";
-import { noModules } from "./module-record.ts";
+import { emptyImage } from "./code-image.ts";
 
 /** Starts a machine process whose monitor thread first runs `inThread`. Its machine file creates `marker`, then runs `code`. */
 function startMachineProcess(
@@ -21,7 +21,7 @@ function startMachineProcess(
   const process = new MachineProcess({
     files: [file],
     timeoutMs: hangMs,
-    sources: noModules,
+    sources: emptyImage,
     log: pino({ level: "silent" }),
   });
   onTestFinished(() => {

@@ -1,12 +1,11 @@
 import { sleep } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
-import type { Logger } from "../base/log.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import type { FailureLog, RunnerRejection, RunnerResult, Start } from "@quorate/services/internal";
 import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "@quorate/services/runner";
 import { InputChecks } from "./input-checks.ts";
-import { noModules } from "./module-record.ts";
-import { type LoadSupervisor, MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
+import { Launcher, type LauncherOptions } from "./launcher.ts";
+import { type LoadSupervisor, type MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
 import { JobQueue, type Stopped } from "./job-queue.ts";
 import { Quarantine, type TransitionAttempt } from "./quarantine.ts";
 import { RestartBudget } from "./restart-budget.ts";
@@ -32,14 +31,12 @@ const sharedLimits = { cpuMs: 100, waitingMs: 200, silentMs: Number.POSITIVE_INF
  */
 const declinedMs = 50;
 
-export interface RunnerOptions {
-  readonly files: readonly string[];
-  /** How long the files may take to load. */
-  readonly timeoutMs: number;
+/** How often a missing process is started, so that `failure` is current even without jobs. */
+const restartIntervalMs = 2_000;
+
+export interface RunnerOptions extends LauncherOptions {
   /** The request timeout. */
   readonly operationMs: number;
-  readonly log: Logger;
-  readonly failureLog: FailureLog;
 }
 
 /**
@@ -49,6 +46,8 @@ export interface RunnerOptions {
  */
 export class Runner {
   readonly machines: readonly MachineFacts[];
+  readonly #launcher: Launcher;
+  readonly #restartTimer: NodeJS.Timeout;
   readonly #shared: JobQueue;
   /** The queue for isolated jobs. Its process doubles as the spare, so that no job waits for a process to start. */
   readonly #isolated: JobQueue;
@@ -63,15 +62,18 @@ export class Runner {
 
   /** Loads the files. Rejects with the reason why they cannot be used. */
   static async open(options: RunnerOptions, supervisor?: LoadSupervisor): Promise<Runner> {
-    const first = new MachineProcess({ ...options, sources: noModules, supervisor });
-    return new Runner(options, first, await first.loaded);
+    const launcher = new Launcher(options);
+    const first = await launcher.startFirst(supervisor);
+    return new Runner(options, launcher, first, await first.loaded);
   }
 
-  private constructor(options: RunnerOptions, first: MachineProcess, { machines, sources }: Loaded) {
+  private constructor(options: RunnerOptions, launcher: Launcher, first: MachineProcess, { machines }: Loaded) {
+    this.#launcher = launcher;
     this.machines = machines;
     this.#failureLog = options.failureLog;
     const { operationMs } = options;
-    const startProcess = (): MachineProcess => new MachineProcess({ ...options, sources });
+    const startProcess = (): MachineProcess => launcher.start();
+    const cannotStart = (): boolean => launcher.failure !== undefined;
     const restartBudget = new RestartBudget();
     this.#isolated = new JobQueue(
       {
@@ -82,6 +84,7 @@ export class Runner {
         messagesMax: 1,
         queueTimeoutMs: 0.5 * operationMs,
         start: startProcess,
+        cannotStart,
         pauseMs: () => restartBudget.pauseMs,
         onFailure: (why) => restartBudget.recordKill(why === "time" ? limits.cpuMs : 0),
       },
@@ -94,16 +97,27 @@ export class Runner {
         messagesMax: 2,
         queueTimeoutMs: operationMs,
         start: () => this.#isolated.takeIdleProcess() ?? startProcess(),
+        cannotStart,
         swapProcess: (child, sent) => this.#isolated.swapProcess(child, sent),
         pauseMs: () => 0,
         onFailure: () => undefined,
       },
       first,
     );
+    this.#restartTimer = setInterval(() => {
+      this.#shared.ensureProcess();
+      this.#isolated.ensureProcess();
+    }, restartIntervalMs).unref();
   }
 
-  /** Kills the processes that have no jobs, and returns whether all were idle. A later job starts a new process. */
+  /** Why a process cannot start; undefined if the latest one did. */
+  failure(): string | undefined {
+    return this.#launcher.failure;
+  }
+
+  /** Kills the processes that have no jobs, and returns whether all were idle. From now on, only a job starts one. */
   releaseIfIdle(): boolean {
+    clearInterval(this.#restartTimer);
     return [this.#shared.releaseIfIdle(), this.#isolated.releaseIfIdle()].every(Boolean);
   }
 
@@ -142,13 +156,15 @@ export class Runner {
       steps,
     );
     if (done?.kind === "ran") return this.#recordCompleted(subject, steps, done.results);
+    if (done?.kind === "stopped" && done.why === "start") {
+      return isForwarded ? await decline() : steps.map((step) => this.#rejectStoppedStep(subject, step, done));
+    }
     if (done?.kind === "stopped" && steps.length === 1)
       return [this.#rejectStoppedStep(subject, steps[0] as Step, done)];
     if (!isForwarded) return this.#runStepsIsolated(subject, start, steps);
     // Decline the job, so that the forwarding node runs it and reports the failure once.
     for (const [transition] of steps) this.#quarantine.recordKill(machine, transition, id);
-    await sleep(systemClock, declinedMs);
-    return [];
+    return await decline();
   }
 
   /**
@@ -219,10 +235,14 @@ export class Runner {
     const { machine, id } = subject;
     const [transition] = step;
     const why = done.kind === "stopped" ? done.why : undefined;
+    if (why === "start") {
+      const message = `the sandbox for state machines cannot start: ${this.failure() ?? "its process exited"}`;
+      return { kind: "rejected", message, isFinal: true, isLate: false, isUntried: true, isUnavailable: true };
+    }
     const isLate = why === "late" && !this.isSuspect(subject, step);
     if (why !== "late" && why !== "barred") this.#quarantine.recordKill(machine, transition, id);
     const message = why === undefined ? "the machine process returned an unexpected response" : messageByFailure[why];
-    const isUntried = why === "late" || why === "barred" || why === "start";
+    const isUntried = why === "late" || why === "barred";
     const rejection = { kind: "rejected", message, isMistake: true, isFinal: true, isLate, isUntried } as const;
     // Log here, because the client may have timed out. A blocked transition was logged already.
     if (!isLate && why !== "barred") this.#failureLog.report({ machine, transition, id }, rejection);
@@ -230,15 +250,19 @@ export class Runner {
   }
 }
 
+async function decline(): Promise<readonly RunnerResult[]> {
+  await sleep(systemClock, declinedMs);
+  return [];
+}
+
 function attemptOf(job: Job, step: Step): TransitionAttempt {
   return { machine: job.machine, step, on: job.kind === "run" ? { state: job.state } : "input" };
 }
 
-const messageByFailure: Readonly<Record<JobFailure, string>> = {
+const messageByFailure: Readonly<Record<Exclude<JobFailure, "start">, string>> = {
   time: `it exceeded the CPU time limit of ${formatDurationMs(limits.cpuMs)} and was killed`,
   memory: `it exceeded the memory limit of ${memoryBytesMax / 1024 ** 2} MiB and was killed`,
   death: "the machine process exited or was killed",
-  start: "the machine process could not be started",
   late: "it did not complete within the request timeout",
   barred: "it was killed recently for exceeding a limit, and is blocked for up to 10s",
 };

@@ -24,8 +24,6 @@ const require = createRequire(import.meta.url);
 /** Compiles one TypeScript module. Throws a SyntaxError that names the file and line. */
 export function compile(source: string, url: string): string {
   const amaro = require("amaro") as Amaro;
-  // Compilation changes line numbers, and stack traces in the node's log must refer to the source lines.
-  process.setSourceMapsEnabled(true);
   try {
     const transform = { verbatimModuleSyntax: false };
     const { code, map } = amaro.transformSync(source, { mode: "transform", sourceMap: true, filename: url, transform });

@@ -26,6 +26,17 @@ export class EventDeduplicator {
    */
   private withheld: DeliverableEvent | undefined;
 
+  private readonly comparesValues: boolean;
+
+  /** With `comparesValues`, a known revision is delivered again if its value differs, as it does after a migration. */
+  constructor(comparesValues = false) {
+    this.comparesValues = comparesValues;
+  }
+
+  private revisionOf({ revision, value }: Told): string {
+    return this.comparesValues ? `${revision} ${new TextDecoder().decode(value)}` : revision;
+  }
+
   /** Records events from a node and returns those to deliver. */
   process(events: readonly Told[]): readonly DeliverableEvent[] {
     const output: DeliverableEvent[] = [];
@@ -73,7 +84,8 @@ export class EventDeduplicator {
   }
 
   private handlePut(event: DeliverableEvent): readonly DeliverableEvent[] {
-    const { key, revision } = event;
+    const { key } = event;
+    const revision = this.revisionOf(event);
     const { revisions, heldBack } = this;
     this.resentKeys?.add(key);
     const known = revisions.get(key);
@@ -114,7 +126,7 @@ export class EventDeduplicator {
       }
     }
     for (const [key, one] of heldBack ?? []) {
-      revisions.set(key, one.revision);
+      revisions.set(key, this.revisionOf(one));
       output.push(one);
     }
     this.resentKeys = undefined;

@@ -76,6 +76,7 @@ export function createWaitFor(runner: Runner, source: Source, name: string, id: 
       signal,
       platform,
       onEnd,
+      reportsMigrations: true,
       eventOf: (event) => event,
     });
     let last: DeliverableEvent | undefined;

@@ -25,6 +25,8 @@ export interface WatcherOptions<Event> {
   readonly signal: AbortSignal | undefined;
   readonly platform: Platform;
   readonly eventOf: (event: DeliverableEvent) => Event;
+  /** Delivers a state again if new machine code migrates it. */
+  readonly reportsMigrations?: boolean;
   /** Called when the watch has ended. */
   readonly onEnd: () => void;
 }
@@ -34,6 +36,8 @@ type NextResult<Event> = IteratorResult<Event, undefined>;
 const iterationDone = { done: true, value: undefined } as const;
 /** Delays the watcher's own timeout, so that the source can report its more specific error first. */
 const graceMs = 250;
+/** A position that no node recognizes, so that it sends the current values again. */
+const resetPosition = "reset";
 
 /** One watch of a client. Buffers events until the consumer reads them. */
 export class Watcher<Event> implements Watching<Event>, Listener {
@@ -48,7 +52,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   private receivedAt: Date | undefined;
   private readonly source: Source;
   private readonly options: WatcherOptions<Event>;
-  private readonly deduplicator = new EventDeduplicator();
+  private readonly deduplicator: EventDeduplicator;
   private readonly queue = new WatchEventQueue();
   private readonly pendingReads: ((result: NextResult<Event> | Promise<NextResult<Event>>) => void)[] = [];
   /** Called when the buffer has space again. */
@@ -63,6 +67,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     this.source = source;
     this.options = options;
     this.target = target;
+    this.deduplicator = new EventDeduplicator(options.reportsMigrations);
     this.deadline = options.platform.now() + timeoutMs;
     // A fallback: the source normally reports a more specific error before this fires.
     this.startTimer = options.platform.setTimeout(
@@ -77,7 +82,9 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   }
 
   get position(): string {
-    return this.deduplicator.position;
+    const { position } = this.deduplicator;
+    // The node may have reloaded its code while the watch was disconnected.
+    return this.options.reportsMigrations === true && position !== "" ? resetPosition : position;
   }
 
   receive(events: readonly Told[]): void {

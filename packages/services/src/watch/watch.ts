@@ -13,6 +13,7 @@ import type { MachineContext } from "../actors/transitions/context.ts";
 import type { LocalRole } from "../cluster/directory/local-role.ts";
 import type { VoterProxy } from "../cluster/standby/voter-proxy.ts";
 import { instanceFilter, resultFilter } from "./instance-filter.ts";
+import { repeatAfterReload } from "./repeat-after-reload.ts";
 import type { Watchers } from "./watchers.ts";
 
 /** The dependencies of watches. */
@@ -87,9 +88,11 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
     const watch = node
       .replica()
       .watch({ ...range, keysOnly, filter, isQuiet: results, after: after === "" ? undefined : after });
+    const isWait = machine !== undefined && results && request.name !== undefined;
+    const source = isWait ? repeatAfterReload(watch, node.code, machine.name) : watch;
     return {
       next: async () => {
-        let events = await watch.next();
+        let events = await source.next();
         if (events !== undefined && machine !== undefined && !keysOnly) {
           events = await Promise.all(events.map((event) => withMigratedState(node, machine, namespace, event)));
         }
@@ -98,7 +101,7 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
       progress: () => watch.progress(),
       close: () => {
         end();
-        watch.close();
+        source.close();
       },
     };
   } catch (error) {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { pino } from "pino";
 import { MachineProcess } from "../../sandbox/machine-process.ts";
-import { noModules } from "../../sandbox/module-record.ts";
+import { emptyImage } from "../../sandbox/code-image.ts";
 import { restartProcess } from "./start-again.ts";
 
 // This script starts two machine processes, re-executes itself, and prints the number of its child processes before and
@@ -12,7 +12,7 @@ const started = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").
 
 if (before === undefined) {
   const log = pino({ level: "silent" });
-  const children = [1, 2].map(() => new MachineProcess({ files: [], timeoutMs: 60_000, sources: noModules, log }));
+  const children = [1, 2].map(() => new MachineProcess({ files: [], timeoutMs: 60_000, sources: emptyImage, log }));
   await Promise.all(children.map(({ loaded }) => loaded));
   process.env["STARTED_BEFORE"] = String(children.length);
   await restartProcess({ close: () => Promise.resolve() }, log);

@@ -4,6 +4,7 @@ import { decodeStamp } from "./code-stamp.ts";
 import { finalResultOf } from "./final-result.ts";
 import type { HostedMachine, Machines } from "./hosted-machine.ts";
 import { type InternalCall, checkCallInput, describeInvalidCall } from "./internal-call.ts";
+import type { PendingCall, StoredCheck } from "./stored-check.ts";
 import { type PendingEffect, isStateless, parseTag } from "./tag.ts";
 
 /** The number of instances that are checked concurrently. */
@@ -20,6 +21,9 @@ export interface Incompatibility {
   readonly message: string;
 }
 
+/** Returns why the stored state cannot take a call that is due at `now`. */
+type CheckInState = (call: PendingCall, now: number) => Promise<string | undefined>;
+
 interface Entry {
   readonly key: string;
   readonly value: Uint8Array;
@@ -28,7 +32,7 @@ interface Entry {
 
 /**
  * Checks the instances of a backup against `machines`, one batch at a time, and reports each problem. It runs
- * migrations and input schemas, but no transitions. Of other machines' instances, only the messages to `machines` are
+ * migrations, input schemas and checkers. Of other machines' instances, only the messages to `machines` are
  * checked. Resolves with the number of stored instances by machine, including those that have only a final result.
  */
 export async function checkCompatibility(
@@ -59,11 +63,21 @@ async function checkInstance(machines: Machines, { key, value, tag }: Entry): Pr
   };
   const machine = machines.get(instance.machine);
   if (machine !== undefined && !isStateless({ payload: value })) {
-    add("state", "", await checkState(machine, instance.id, value, version));
+    const { id } = instance;
+    const runChecker = (check: StoredCheck) => checkState(machine, id, value, version, check);
+    const stateProblem = await runChecker({ id, now: 0 });
+    add("state", "", stateProblem);
+    // The problem of an unusable state is not repeated for each of its calls.
+    const checkInState: CheckInState = async (call, now) =>
+      machine.hasChecker && stateProblem === undefined ? await runChecker({ id, now, call }) : undefined;
     for (const [name, alarm] of Object.entries(alarms)) {
-      add("alarm", name, await checkCall(machine, machine, { ...alarm, ...instance }));
+      add("alarm", name, await checkCall(machine, machine, { ...alarm, ...instance }, checkInState));
     }
-    for (const effect of effects) add("effect", effect.name, await checkEffect(machine, instance.id, effect));
+    for (const effect of effects) {
+      const { name, onDone: transition, at } = effect;
+      const problem = await checkEffect(machine, id, effect);
+      add("effect", name, problem ?? (transition && (await checkInState({ transition, effect: name }, at))));
+    }
   }
   const result = finalResultOf({ payload: value, tag });
   if (machine !== undefined && result !== undefined) {
@@ -81,9 +95,11 @@ async function checkState(
   id: string,
   payload: Uint8Array,
   version: number,
+  check?: StoredCheck,
 ): Promise<string | undefined> {
-  if (version >= machine.version) return checkVersion(machine, version);
-  const result = await machine.migrated(id, { state: Buffer.from(payload).toString(), version });
+  if (version > machine.version) return checkVersion(machine, version);
+  if (version === machine.version && !(check && machine.hasChecker)) return undefined;
+  const result = await machine.migrated(id, { state: Buffer.from(payload).toString(), version }, check);
   return result?.kind === "applied" ? undefined : (result?.message ?? "migrate did not finish");
 }
 
@@ -102,12 +118,13 @@ async function checkCall(
   creator: HostedMachine | undefined,
   receiver: HostedMachine,
   call: InternalCall,
+  checkInState?: CheckInState,
 ): Promise<string | undefined> {
   const stamp = decodeStamp(call.code, creator, receiver);
   const outdated = (creator && checkVersion(creator, stamp.version)) ?? checkVersion(receiver, stamp.inputVersion);
   if (outdated !== undefined) return outdated;
   const check = await checkCallInput(receiver, call, stamp);
-  if (check.kind === "ok") return undefined;
+  if (check.kind === "ok") return await checkInState?.({ transition: call.transition, input: check.input }, call.at);
   if (check.kind === "rejected") return `${receiver.name}.${call.transition} failed: ${check.message}`;
   return describeInvalidCall(receiver.name, call.transition, check);
 }

@@ -1,6 +1,7 @@
 import type { Change } from "@quorate/replica";
 import type { KvContext } from "../../kv/kv.ts";
 import type { CheckedText, MachineFacts, Step } from "./job.ts";
+import type { StoredCheck } from "./stored-check.ts";
 import type { RunnerRejection, TransitionResult, RunnerResult, Start } from "./transition-result.ts";
 
 /** What a transition needs from its node to store messages and effects, or to delete its instance. */
@@ -23,8 +24,10 @@ export interface HostedMachine extends MachineFacts {
   mayTravel(id: string, step: Step): boolean;
   /** The change for a transition that another node forwarded; undefined to decline it. */
   forwardedChange(id: string, step: Step, host?: TransitionHost): Change<TransitionResult> | undefined;
-  /** Migrates a state that an earlier machine version wrote. */
-  migrated(id: string, start: Start): Promise<RunnerResult | undefined>;
+  /** Migrates a state that an earlier machine version wrote. With `check`, it also runs the machine's checker. */
+  migrated(id: string, start: Start, check?: StoredCheck): Promise<RunnerResult | undefined>;
+  /** Why the process that runs this machine cannot start; undefined if it can. */
+  failure?(): string | undefined;
 }
 
 /** The machines a node runs, by name. */

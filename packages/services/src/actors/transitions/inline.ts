@@ -1,10 +1,11 @@
-import { type AnyMachine, checkTransition, migrated, versionOf } from "@quorate/machine";
+import { type AnyMachine, checkTransition, versionOf } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
 import { toDecision, payloadOf } from "./commit.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { type TransitionResult, outdatedRejection } from "./transition-result.ts";
 import { type Step, serializeCheckResult, describeMachine, runStep } from "./job.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
+import { migrateAndCheck } from "./stored-check.ts";
 import { isStateless, parseMachineVersion } from "./tag.ts";
 
 /**
@@ -23,7 +24,7 @@ function hostInline(machine: AnyMachine): HostedMachine {
     change: (id, step, host) => inlineChange(machine, step, id, host),
     mayTravel: () => false,
     forwardedChange: () => undefined,
-    migrated: async (_, { state = "", version }) => migrated(machine, state, version),
+    migrated: async (_, { state = "", version }, check) => migrateAndCheck(machine, state, version, check),
   };
 }
 

@@ -9,6 +9,7 @@ import {
   versionOf,
 } from "@quorate/machine";
 import { fingerprintOf } from "./fingerprint.ts";
+import { type StoredCheck, checkerOf, migrateAndCheck } from "./stored-check.ts";
 import type { Start } from "./transition-result.ts";
 
 /** The description of a machine whose code may run in another process. */
@@ -19,6 +20,8 @@ export interface MachineFacts {
   readonly transitions: Readonly<Record<string, boolean>>;
   /** The transitions that only alarms, messages and effect results may call. */
   readonly internal?: readonly string[];
+  /** Whether the machine can check stored states and pending calls against its code. */
+  readonly hasChecker?: true;
   readonly fingerprint: string;
   readonly version: number;
 }
@@ -67,7 +70,7 @@ export type CheckedText =
   | Exclude<CheckedTransition, { readonly kind: "ok" }>
   | { readonly kind: "ok"; readonly input: string | undefined };
 
-/** A step that only migrates the state to the current machine version. */
+/** A step that only migrates the state to the current machine version. It may have a {@link StoredCheck} as its input. */
 export const migration: Step = [""];
 
 /** Builds a transition call for a runner. JSON has no undefined, so a missing input is omitted or null. */
@@ -100,6 +103,9 @@ const invalidInput = { kind: "rejected", message: "invalid input", isInvalidInpu
 /** Runs a step of a `run` job on the instance `id`. */
 export function runStep(machine: AnyMachine, id: string, step: Step, { state, version }: Start): TransitionRun {
   const [transition, given, , , , , inputVersion] = step;
+  if (transition === migration[0] && state !== undefined) {
+    return migrateAndCheck(machine, state, version, given ? (JSON.parse(given) as StoredCheck) : undefined);
+  }
   let input = given ?? undefined;
   if (typeof inputVersion === "number") {
     const value: unknown = input === undefined ? undefined : JSON.parse(input);
@@ -142,6 +148,7 @@ export function describeMachine(machine: AnyMachine): MachineFacts {
     initial,
     transitions: Object.fromEntries(inputs) as Record<string, boolean>,
     internal: Object.keys(transitions).filter((transition) => transitions[transition]?.internal === true),
+    ...(checkerOf(machine) && { hasChecker: true }),
     fingerprint: fingerprintOf(machine),
     version: versionOf(machine),
   };

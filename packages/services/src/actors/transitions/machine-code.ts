@@ -54,6 +54,7 @@ export class MachineCode {
   readonly #source: MachineSource | undefined;
   readonly #published = new Map<string, HostedMachine>();
   readonly #waiters = new Set<() => void>();
+  readonly #subscribers = new Set<() => void>();
   #active: Machines;
   #activatedBy: readonly string[] = [];
   #staged: Staged | undefined;
@@ -119,6 +120,18 @@ export class MachineCode {
     this.#source?.release?.(previous);
     this.#node.log.info({ reloadId: id, machines: versionsOf(this.#active) }, "reloaded the state machines");
     this.onActivated();
+    for (const notify of this.#subscribers) notify();
+  }
+
+  /** Calls `notify` after each activation, until the returned function is called. */
+  subscribe(notify: () => void): () => void {
+    this.#subscribers.add(notify);
+    return () => void this.#subscribers.delete(notify);
+  }
+
+  /** Why the sandbox of the active code cannot start; undefined if it can, or if there is none. */
+  failure(): string | undefined {
+    return [...this.#active.values()].map((machine) => machine.failure?.()).find((cause) => cause !== undefined);
   }
 
   /** Ends a reload without activating its code. */

@@ -20,6 +20,7 @@ export function toTransitionError(
     const detail = `${rejection.message}; update this node's machine file and run \`quorate machines reload\`, or use another node`;
     return new ServiceError("MACHINE_OUTDATED", detail, { machine: site.machine });
   }
+  if ("isUnavailable" in rejection) return new ServiceError("NOT_READY", `${rejection.message}; use another node`);
   if ("isLate" in rejection && rejection.isLate) return runnerBusyError();
   // A transition that had to be killed has already been logged.
   if (!("isFinal" in rejection)) node.failureLog.report(site, rejection);

@@ -1,7 +1,7 @@
 import type { Rejection, TransitionRun } from "@quorate/machine";
 
 /** The result of a transition: its output as JSON, or the reason that it was not applied. */
-export type TransitionResult = Committed | Rejection | RunnerRejection | Outdated | Full;
+export type TransitionResult = Committed | Rejection | RunnerRejection | Outdated | Overdue | Full;
 
 interface Committed {
   readonly kind: "applied";
@@ -26,6 +26,11 @@ export interface Outdated {
   readonly message: string;
   readonly isOutdated: true;
   readonly isLevel?: true;
+}
+
+/** An alarm, message or effect result has waited too long for the update that it needs, and becomes a failure. */
+export interface Overdue extends Rejection {
+  readonly reason: "MACHINE_OUTDATED" | "MEMBER_OUTDATED";
 }
 
 export const levelTooLow: Outdated = {
@@ -68,4 +73,6 @@ export type RunnerRejection = Rejection & {
   readonly isFinal: true;
   readonly isLate: boolean;
   readonly isUntried: boolean;
+  /** The process of the runner cannot start, so another node must run the transition. */
+  readonly isUnavailable?: true;
 };

@@ -25,7 +25,7 @@ export interface ConditionContext extends BaseContext {
 export function conditionOf({ diskCheck, code, version }: ConditionContext): NodeCondition {
   return {
     disk: diskCheck.fault,
-    sandbox: undefined,
+    sandbox: code.failure(),
     machines: versionsOf(code.machines),
     fingerprintMethod: `${version} ${code.isReloadable ? "files" : "inline"}`,
   };
