@@ -21,5 +21,10 @@ it("etcdctl sees a stopped gateway until it removes it, and a full namespace, al
     expect(await Promise.all(paths.map(async (path) => (await fetch(first.url + path)).status))).toEqual([
       503, 200, 200,
     ]);
+    await first.waitFor(/alarm NOSPACE raised/);
+    await second.restart();
+    expect(await etcdctl(context, [second.url]).run("alarm", "list")).toContain("alarm:NOSPACE");
+    await client.run("alarm", "disarm");
+    await client.run("endpoint", "health", "--cluster");
   });
 });

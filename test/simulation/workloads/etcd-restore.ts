@@ -60,6 +60,7 @@ export class EtcdRestoreWorkload implements Workload {
     const revision = await gateway.enter(({ metrics }) => metrics.compactRevision);
     if (revision <= history.highest)
       report("a restore reuses no revision", "E6", `it starts at ${revision}, and ${history.highest} was issued`);
+    if (revision >= 1e14) report("a restored revision has at most 14 digits", "E6", `it starts at ${revision}`);
     const found = history.findRevisionWith((await gateway.call("range", { ...allKeys, revision })).kvs);
     if (found < floor)
       report("a backup holds one recent revision", "E4", `expected at least revision ${floor}, got ${found}`);

@@ -5,6 +5,7 @@ import { Counter, Registry, collectDefaultMetrics } from "prom-client";
 import type { Gateway, GatewayOptions } from "../gateway/api.ts";
 import { openGateway } from "../gateway/gateway.ts";
 import { loadCertificates } from "../server/certificates.ts";
+import type { Listener } from "../server/listener.ts";
 import { PeerTunnels } from "../server/peers.ts";
 import { Server } from "../server/server.ts";
 import { connectCluster } from "./cluster-flags.ts";
@@ -40,8 +41,8 @@ export async function serve(flags: ServeFlags): Promise<void> {
   signal.addEventListener("abort", () => stopped.resolve(undefined));
   let gateway: Gateway | undefined;
   try {
-    const urls = await Promise.all(flags.listenClientUrls.map((url) => server.clients.listen(url)));
-    const metricsUrls = await Promise.all((flags.listenMetricsUrls ?? []).map((url) => server.monitoring.listen(url)));
+    const urls = await listenInOrder(server.clients, flags.listenClientUrls);
+    const metricsUrls = await listenInOrder(server.monitoring, flags.listenMetricsUrls ?? []);
     const clientUrls = flags.advertiseClientUrls ?? urls;
     log.info({ urls, metricsUrls, endpoints: client.endpoints, namespace }, "loading the namespace");
     gateway = await openGateway({
@@ -55,6 +56,8 @@ export async function serve(flags: ServeFlags): Promise<void> {
       isBuildingResponse: () => server.isBuildingResponse,
       leavesOnStop: flags.leaveOnStop,
       onError: createErrorReporter(log, registry),
+      onAlarm: (cause) =>
+        cause === undefined ? log.info("alarm NOSPACE cleared") : log.warn(`alarm NOSPACE raised: ${cause}`),
       onFatal: stopped.resolve,
       signal,
       quotaBytes: flags.quotaBackendBytes || undefined,
@@ -77,6 +80,12 @@ export async function serve(flags: ServeFlags): Promise<void> {
     peers.close();
     client.close();
   }
+}
+
+async function listenInOrder(listener: Listener, urls: readonly string[]): Promise<readonly string[]> {
+  const bound: string[] = [];
+  for (const url of urls) bound.push(await listener.listen(url));
+  return bound;
 }
 
 function checkHeapLimit(quotaBytes: number, log: Logger): void {

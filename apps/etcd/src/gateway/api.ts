@@ -30,6 +30,8 @@ export interface GatewayOptions {
   readonly onError: (task: string, error: unknown) => void;
   /** Called at most once, after opening, if the cluster was replaced or the log is unreadable. The process must exit. */
   readonly onFatal: (error: Error) => void;
+  /** Called with the cause when the NOSPACE alarm is raised, and with undefined when it clears. */
+  readonly onAlarm?: ((cause: string | undefined) => void) | undefined;
   /** Cancels opening, which otherwise waits until the cluster is available. */
   readonly signal?: AbortSignal | undefined;
   /** Defaults to 2 GiB. */
@@ -100,6 +102,13 @@ export interface GatewayMetrics extends LogStatus {
   readonly watchers: number;
 }
 
+export interface HealthCheck {
+  /** Whether the check passes without a quorum. */
+  readonly serializable: boolean;
+  /** Whether the NOSPACE alarm fails the check. */
+  readonly needsSpace?: boolean;
+}
+
 /** etcd's services on decoded messages. `openGateway` creates one. */
 export interface Gateway {
   readonly calls: Calls;
@@ -113,7 +122,7 @@ export interface Gateway {
   onLeaderLost(listener: () => void): () => void;
   watch(sink: WatchSink): WatchStream;
   /** Resolves with the `reason` that `/health` reports, or with undefined if the gateway is healthy. */
-  checkHealth(options: { readonly serializable: boolean; readonly needsSpace?: boolean }): Promise<string | undefined>;
+  checkHealth(options: HealthCheck): Promise<string | undefined>;
   /** Answers a request from another gateway's transport. */
   servePeer(request: Uint8Array): Promise<Uint8Array>;
   /** Fails pending calls and watch streams. It does not close the client. */

@@ -2,7 +2,6 @@ import { beforeEach, describe, expect, it, vi } from "vitest";
 import { clientError, settle } from "../log/logs.test-support.ts";
 import { methods } from "../wire/methods.ts";
 import type { Gateway } from "./api.ts";
-import { restoredRevision } from "./restored-revision.ts";
 import { TestCluster, bytes, call, openWatch, put, unreachable } from "./gateways.test-support.ts";
 
 const key = bytes("k");
@@ -165,58 +164,6 @@ it("a long history is compacted in several log entries, unless the revision is i
   const { position, compactRevision } = b.metrics;
   await call(b, "compact", { revision: 131 });
   expect([compactRevision, b.metrics.compactRevision, b.metrics.position - position]).toEqual([-1, 131, 3]);
-});
-
-describe("the NOSPACE alarm", () => {
-  const reportsAt = async (gateway: Gateway) => [
-    (await call(gateway, "alarm", {})).alarms.length,
-    (await call(gateway, "status", {})).errors.length,
-    await settle(gateway.checkHealth({ serializable: false, needsSpace: true })),
-    await settle(gateway.checkHealth({ serializable: false })),
-  ];
-  const [raised, clear] = [
-    [1, 1, "ALARM NOSPACE", undefined],
-    [0, 0, undefined, undefined],
-  ];
-
-  it.each(["space is freed", "it is disarmed"])(
-    "is active at every gateway from a rejected put until %s",
-    async (end) => {
-      const onError = vi.fn<(task: string, error: unknown) => void>();
-      const [b, c] = [
-        await cluster.open("b", { quotaBytes: 50_000 }),
-        await cluster.open("c", { quotaBytes: 50_000, onError }),
-      ];
-      await put(b, "k", 30_000);
-      expect(await reportsAt(c)).toEqual(clear);
-      await expect(put(b, "other", 30_000)).rejects.toThrow("space exceeded");
-      await advance(2_000);
-      expect([await reportsAt(b), await reportsAt(c)]).toEqual([raised, raised]);
-      expect(onError.mock.calls).toMatchObject([["space", { message: expect.stringContaining("NOSPACE") }]]);
-      await (end === "space is freed" ? call(b, "deleteRange", { key }) : call(b, "alarm", { action: 2 }));
-      await advance(1_000);
-      expect([await reportsAt(b), await reportsAt(c)]).toEqual([clear, clear]);
-    },
-  );
-
-  it("is active while the disks of the cluster are full", async () => {
-    cluster.failure = failWrites(clientError("NOSPACE"));
-    await expect(put(a, "k")).rejects.toThrow("space exceeded");
-    expect(await reportsAt(a)).toEqual(raised);
-    cluster.failure = () => undefined;
-    await advance(1_000);
-    expect(await reportsAt(a)).toEqual(clear);
-  });
-});
-
-it.each([
-  [5, true, 3.1536e12],
-  [5e13, true, 5.31536e13],
-  [9.9e13, true, 1.7987616e15],
-  [1.7e15, true, 1.7987616e15],
-  [5, false, 1.7987616e15],
-])("a backup at revision %d (short revisions: %s) is restored at %d", (revision, allowsShort, expected) => {
-  expect(restoredRevision(revision, Date.UTC(2027, 0), allowsShort)).toBe(expected);
 });
 
 describe("availability", () => {

@@ -1,10 +1,10 @@
 import { QuorateError } from "@quorate/client";
-import { messageOf } from "@quorate/primitives";
 import { LogError } from "../log/api.ts";
 import { etcdError } from "../wire/errors.ts";
-import type { Calls, Gateway, GatewayMetrics, GatewayOptions, WatchSink, WatchStream } from "./api.ts";
+import type { Calls, Gateway, GatewayMetrics, GatewayOptions, HealthCheck, WatchSink, WatchStream } from "./api.ts";
 import { Compactor } from "./compactor.ts";
 import { countdownsRequest, encodeCountdowns, fetchCountdowns } from "./countdown-exchange.ts";
+import { Health } from "./health.ts";
 import { kvCalls } from "./kv.ts";
 import { LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
 import { leaseCalls } from "./leases.ts";
@@ -17,8 +17,7 @@ import { WatchHub } from "./watch-hub.ts";
 import { Stream } from "./watch-stream.ts";
 
 const checkIntervalMs = 500;
-/** The cluster is unreachable after this many checks without contact. A pause of this process counts as only one. */
-const missedChecksMax = 10;
+const alarmIntervalMs = 5_000;
 
 /** Loads a namespace and starts its services. Waits for an unavailable cluster, and rejects on any other error. */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
@@ -45,12 +44,10 @@ class Services implements Gateway {
   readonly #compactor: Compactor;
   readonly #compactNow: () => void;
   readonly #streams = new Set<Stream>();
-  readonly #leaderListeners = new Set<() => void>();
+  readonly #health: Health;
+  readonly #refreshAlarm: () => void;
   readonly #closing = new AbortController();
-  #contactAt = 0;
-  #missedChecks = 0;
   #hasFailed = false;
-  #wasFull = false;
 
   constructor(log: StoreLog, members: Members, options: GatewayOptions) {
     this.#options = options;
@@ -62,6 +59,7 @@ class Services implements Gateway {
       replica.store.leases.size === 0
         ? []
         : members.peerUrls.map((url) => fetchCountdowns(options.transport, url, request));
+    const health = (this.#health = new Health(replica, options));
     const expiry = (this.#expiry = new LeaseExpiry(replica, askPeers));
     const delaysReads = (): boolean => options.isBuildingResponse?.() === true || options.isCongested?.() === true;
     // Watches and reads have separate pacers, so that events do not wait behind large lists.
@@ -70,21 +68,22 @@ class Services implements Gateway {
     this.calls = {
       ...kvCalls(replica, new Pacer(delaysReads), options.maxTxnOps),
       ...leaseCalls(replica, expiry),
-      ...maintenanceCalls(replica, members, () => this.hasLeader),
+      ...maintenanceCalls(replica, members, health),
     };
     this.#compactNow = this.#repeat("compact", checkIntervalMs, () => this.#compactor.check());
     this.#repeat("expire", expiryIntervalMs, () => expiry.check());
-    this.#repeat("register", registrationIntervalMs, () => members.register(this.#closing.signal));
+    this.#repeat("register", registrationIntervalMs, () => this.#register());
     this.#repeat("progress", options.progressIntervalMs ?? 600_000, () => this.#notifyProgress());
     this.#repeat("evict", checkIntervalMs, () => {
       for (const stream of this.#streams) stream.failIfCompacted();
     });
-    this.#repeat("monitor", checkIntervalMs, () => this.#checkContact());
-    this.#repeat("space", checkIntervalMs, () => this.#reportAlarm());
+    this.#repeat("monitor", checkIntervalMs, () => health.monitor());
+    this.#refreshAlarm = this.#repeat("alarm", alarmIntervalMs, () => health.quota.refresh());
+    this.#refreshAlarm();
   }
 
   get hasLeader(): boolean {
-    return this.#missedChecks < missedChecksMax || this.#log.status.contactAt > this.#contactAt;
+    return this.#health.hasLeader;
   }
 
   get hasWatchers(): boolean {
@@ -106,8 +105,7 @@ class Services implements Gateway {
   }
 
   onLeaderLost(listener: () => void): () => void {
-    this.#leaderListeners.add(listener);
-    return () => this.#leaderListeners.delete(listener);
+    return this.#health.onLeaderLost(listener);
   }
 
   watch(sink: WatchSink): WatchStream {
@@ -116,11 +114,8 @@ class Services implements Gateway {
     return stream;
   }
 
-  async checkHealth({ serializable, needsSpace }: Parameters<Gateway["checkHealth"]>[0]): Promise<string | undefined> {
-    const findAlarm = () => (needsSpace === true && this.#replica.isFull ? "ALARM NOSPACE" : undefined);
-    if (serializable) return findAlarm();
-    if (!this.hasLeader) return "RAFT NO LEADER";
-    return await this.#replica.sync().then(findAlarm, (error: unknown) => `RANGE ERROR:${messageOf(error)}`);
+  checkHealth(options: HealthCheck): Promise<string | undefined> {
+    return this.#health.check(options);
   }
 
   servePeer(request: Uint8Array): Promise<Uint8Array> {
@@ -137,6 +132,7 @@ class Services implements Gateway {
   handleChange(): void {
     if (this.#replica.store.migration !== undefined) this.#stopStreams();
     this.#hub.dispatch();
+    if (this.#health.observe()) this.#refreshAlarm();
     if (this.#compactor.isUrgent) this.#compactNow();
   }
 
@@ -163,22 +159,11 @@ class Services implements Gateway {
     for (const stream of this.#streams) stream.notifyProgress();
   }
 
-  #reportAlarm(): void {
-    const { isFull, areDisksFull, store, quotaBytes } = this.#replica;
-    const isNew = isFull && !this.#wasFull;
-    this.#wasFull = isFull;
-    if (!isNew) return;
-    const cause = areDisksFull
-      ? "the disks of the cluster are full; free space on its voters"
-      : `the namespace uses ${store.sizeBytes} of ${quotaBytes} bytes; delete keys and compact, or raise --quota-backend-bytes`;
-    this.handleError("space", new Error(`alarm NOSPACE: ${cause}`));
-  }
-
-  #checkContact(): void {
-    const { contactAt } = this.#log.status;
-    this.#missedChecks = contactAt > this.#contactAt ? 0 : this.#missedChecks + 1;
-    this.#contactAt = contactAt;
-    if (this.#missedChecks === missedChecksMax) for (const listener of this.#leaderListeners) listener();
+  async #register(): Promise<void> {
+    await this.#members.register(this.#closing.signal).catch((error: unknown) => {
+      this.#replica.observeFailure(error);
+      throw error;
+    });
   }
 
   /** Runs a task periodically, never twice at once. Returns a function that starts it early. */

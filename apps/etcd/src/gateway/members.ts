@@ -24,7 +24,6 @@ export class Members {
   readonly #key: string;
   readonly #self: Member;
   readonly #leavesOnStop: boolean;
-  #isRegistered = false;
   #others: readonly Member[] = [];
   #refreshing: Promise<void> | undefined;
 
@@ -44,14 +43,10 @@ export class Members {
     return this.#others.flatMap(({ peerUrls }) => peerUrls);
   }
 
+  /** Writes even if the key exists, so that an idle gateway notices full disks. */
   async register(signal: AbortSignal | undefined): Promise<void> {
-    if (this.#leavesOnStop || !this.#isRegistered) {
-      await this.#client.put(this.#key, codec.encode({ members: [this.#self] }), {
-        signal,
-        ...(this.#leavesOnStop && { ttlMs }),
-      });
-      this.#isRegistered = true;
-    }
+    const options = { signal, ...(this.#leavesOnStop && { ttlMs }) };
+    await this.#client.put(this.#key, codec.encode({ members: [this.#self] }), options);
     await this.#refresh(signal);
   }
 
@@ -63,9 +58,7 @@ export class Members {
 
   /** A gateway that is still running registers again. */
   async remove(id: bigint): Promise<void> {
-    const { deleted } = await this.#client.delete(this.#prefix + id.toString(16)).catch((cause: unknown) => {
-      throw Object.assign(etcdError("timeout"), { cause });
-    });
+    const { deleted } = await this.#client.delete(this.#prefix + id.toString(16));
     // A read that began earlier may still find the key.
     await this.#refreshing?.catch(() => undefined);
     this.#others = this.#others.filter((member) => member.id !== id);
@@ -84,16 +77,13 @@ export class Members {
 
   async #read(signal: AbortSignal | undefined): Promise<void> {
     const others: Member[] = [];
-    let hasSelf = false;
     for await (const { key, value } of this.#client.list({ prefix: this.#prefix, signal })) {
       try {
-        if (key === this.#key) hasSelf = true;
-        else others.push(...codec.decode(value).members);
+        if (key !== this.#key) others.push(...codec.decode(value).members);
       } catch {
         // A stray key never expires, so failing on it would freeze the list.
       }
     }
     this.#others = others;
-    this.#isRegistered &&= hasSelf;
   }
 }

@@ -11,7 +11,7 @@ export function membersPrefix(namespace: string, clusterId: string): string {
   return `etcd/${namespace}/members/${clusterId}/`;
 }
 
-/** The native key whose presence in a backup allows a restore to use short revisions (E6). */
-export function shortRevisionsKey(namespace: string): string {
-  return `etcd/${namespace}/short-revisions`;
+/** The native key that exists while a namespace has the NOSPACE alarm. */
+export function alarmKey(namespace: string): string {
+  return `etcd/${namespace}/alarm`;
 }

@@ -6,7 +6,7 @@ import { timers } from "../log/timing.ts";
 import { encodeCommand, isLeaseRenewal } from "../store/commands.ts";
 import { Store } from "../store/store.ts";
 import type { GatewayOptions } from "./api.ts";
-import { logPrefix, shortRevisionsKey } from "./namespace.ts";
+import { logPrefix } from "./namespace.ts";
 import type { StoreLog } from "./replica.ts";
 import { restoredRevision } from "./restored-revision.ts";
 
@@ -59,13 +59,8 @@ async function tryOpen(options: GatewayOptions, observer: Observer): Promise<Sto
     sizes,
   });
   try {
-    const marker = shortRevisionsKey(options.namespace);
-    const allowsShort = (await client.get(marker, { signal })) !== undefined;
-    const adopt = { clusterId, revision: restoredRevision(log.machine.revision, Date.now(), allowsShort) };
+    const adopt = { clusterId, revision: restoredRevision(log.machine.revision, Date.now()) };
     if (log.machine.clusterId !== clusterId) await log.submit(encodeCommand({ adopt }));
-    // A gateway must also start on full disks.
-    if (!allowsShort)
-      await client.put(marker, "", { signal }).catch((error: unknown) => options.onError("open", error));
     return log;
   } catch (error) {
     await log.close();

@@ -41,11 +41,6 @@ export class Replica {
     return this.#log.status;
   }
 
-  /** Whether etcd's NOSPACE alarm is active. */
-  get isFull(): boolean {
-    return this.areDisksFull || this.store.isFull(this.quotaBytes);
-  }
-
   header(revision: number = this.store.revision): ResponseHeader {
     return { clusterId: this.#clusterId, memberId: this.memberId, revision, raftTerm };
   }
@@ -70,9 +65,13 @@ export class Replica {
     return this.withHeader(result as Message);
   }
 
+  /** Notes the error of a write to the cluster. */
+  observeFailure(error: unknown): void {
+    this.areDisksFull ||= error instanceof QuorateError && error.reason === "NOSPACE";
+  }
+
   readonly #failWrite = (error: unknown): never => {
-    const cause = error instanceof LogError && error.cause;
-    this.areDisksFull ||= cause instanceof QuorateError && cause.reason === "NOSPACE";
+    if (error instanceof LogError) this.observeFailure(error.cause);
     return throwEtcdError(error);
   };
 }

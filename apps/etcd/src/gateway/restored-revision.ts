@@ -1,16 +1,18 @@
-/** Lua's cjson, which APISIX uses, prints 14 digits. */
+/** Lua's cjson, which APISIX uses, prints only 14 digits. */
 const shortRevisionLimit = 1e14;
-const epochMs = Date.UTC(2026, 0);
-/** Above any namespace's write rate, and low enough to stay below the limit until 2057. */
-const revisionsPerMs = 100;
+/** This clock outruns the writes of a namespace, and stays below the limit until 2083. */
+const revisionsPerMs = 50;
+const epochMs = 1_577_836_800_000; // 2020-01-01
+const step = 1e12;
 
 /**
- * The first revision after a restore (E6). It exceeds every revision that the original or an earlier restore has issued.
- * Release 0.4.0 used the Unix time in microseconds, so a backup that it may have restored must not get a short revision.
+ * The first revision of a restored namespace (E6). It comes from a clock, because a backup knows neither the later
+ * writes nor the other restores.
  */
-export function restoredRevision(backupRevision: number, nowMs: number, allowsShort: boolean): number {
-  const clock = (nowMs - epochMs) * revisionsPerMs;
-  // A namespace that was migrated from etcd can be ahead of the clock.
-  const short = backupRevision < clock ? clock : backupRevision + clock;
-  return allowsShort && clock > 0 && short < shortRevisionLimit ? short : nowMs * 1_000;
+export function restoredRevision(backupRevision: number, nowMs: number): number {
+  // Release 0.4.0 restored to the time in microseconds, and may have done so with this backup too.
+  const clock = backupRevision < shortRevisionLimit ? (nowMs - epochMs) * revisionsPerMs : nowMs * 1_000;
+  if (clock > backupRevision) return clock;
+  // The revision was migrated, or a clock is wrong. With whole steps, the result still advances with time.
+  return clock + (Math.floor((backupRevision - clock) / step) + 1) * step;
 }

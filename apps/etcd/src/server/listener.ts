@@ -1,10 +1,10 @@
-import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";
 import net from "node:net";
 import type { Readable, Writable } from "node:stream";
 import tls from "node:tls";
+import { listenOnAllAddresses } from "@quorate/client/listen";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
 import type { Certificates } from "./certificates.ts";
@@ -59,6 +59,7 @@ export class Listener {
   readonly #certificates: Certificates;
   readonly #log: Logger;
   readonly #servers: net.Server[] = [];
+  readonly #bound = new Set<string>();
   readonly #sockets = new Set<net.Socket>();
   readonly #sessions = new Set<http2.ServerHttp2Session>();
   // The body of a watch never ends, and closing an idle connection can fail a write that is already on its way.
@@ -85,28 +86,22 @@ export class Listener {
     });
   }
 
-  /** Listens on every address of the host. Resolves with the URL, in which port 0 is replaced by the assigned port. */
+  /** Listens on all addresses of the host, one call at a time. Resolves with the URL, which has the assigned port. */
   async listen(url: string): Promise<string> {
     const { protocol, hostname, port } = new URL(url);
     const isSecure = protocol === "https:";
-    let bound = Number(port || (isSecure ? 443 : 80));
+    const place = { host: hostname, port: Number(port || (isSecure ? 443 : 80)) };
     try {
-      const addresses = await resolveAddresses(hostname.replaceAll(/[[\]]/g, ""));
-      let missing = 0;
-      for (const address of addresses) {
-        bound = await this.#bind(address, bound, isSecure).catch((error: NodeJS.ErrnoException) => {
-          // The host may lack an address, such as ::1 with IPv6 disabled.
-          if (!/^E(ADDRNOTAVAIL|AFNOSUPPORT)$/.test(error.code ?? "") || ++missing === addresses.length) throw error;
-          return bound;
-        });
-      }
+      const assigned = await listenOnAllAddresses(place, (...address) => this.#bind(isSecure, ...address));
+      return `${protocol}//${hostname}:${assigned}`;
     } catch (error) {
       throw new Error(`cannot listen on ${url}: ${messageOf(error)}`, { cause: error });
     }
-    return `${protocol}//${hostname}:${bound}`;
   }
 
-  async #bind(address: string, port: number, isSecure: boolean): Promise<number> {
+  async #bind(isSecure: boolean, address: string, port: number): Promise<number> {
+    // URLs can overlap, as localhost and 127.0.0.1 do.
+    if (this.#bound.has(`${isSecure} ${address} ${port}`)) return port;
     const server = net.createServer(socketOptions, (socket) => {
       this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
       if (isSecure) this.#tlsServer().emit("connection", socket);
@@ -117,7 +112,9 @@ export class Listener {
     await once(server.listen(port, address), "listening");
     server.on("error", (error) => this.#warn(error.message));
     server.on("drop", () => this.#warn(`${connectionsMax} connections are open`));
-    return (server.address() as net.AddressInfo).port;
+    const assigned = (server.address() as net.AddressInfo).port;
+    this.#bound.add(`${isSecure} ${address} ${assigned}`);
+    return assigned;
   }
 
   /** Stops accepting connections, and tells clients to send further requests elsewhere. Resolves when HTTP/2 clients have left. */
@@ -193,12 +190,6 @@ export class Listener {
     this.#warnedAt = performance.now();
     this.#log.warn(`rejected a connection: ${cause}`);
   }
-}
-
-async function resolveAddresses(host: string): Promise<readonly string[]> {
-  // Clients try both, regardless of the hosts file.
-  if (host === "localhost") return ["127.0.0.1", "::1"];
-  return [...new Set((await lookup(host, { all: true })).map(({ address }) => address))];
 }
 
 /** A failed connection or stream also emits `close`, which ends its calls. */

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";
-import { networkInterfaces } from "node:os";
 import type { Socket } from "node:net";
+import { networkInterfaces } from "node:os";
 import { buffer, text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { pino } from "pino";
@@ -94,14 +94,6 @@ async function start(limits?: CallLimits) {
   };
   return { ...fake, server, url, session, open, call, post };
 }
-
-it("listens on every address of localhost", async () => {
-  const { port } = new URL(await (await start()).server.clients.listen("http://localhost:0"));
-  const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === "::1"));
-  for (const host of hasIpv6 ? ["127.0.0.1", "[::1]"] : ["127.0.0.1"]) {
-    expect(await (await fetch(`http://${host}:${port}/livez`)).text()).toBe("ok\n");
-  }
-});
 
 describe("gRPC", () => {
   const gzip = { "grpc-encoding": "gzip" };
@@ -305,4 +297,17 @@ it("closes tunnels with partial requests when the buffers are full or time is up
   vi.advanceTimersByTime(60_000);
   await Promise.all(closings);
   expect(await echo()).toEqual([frame(key)]);
+});
+
+it("listens on every address of a name, which another URL may repeat", async () => {
+  const { server } = await start();
+  const { port } = new URL(await server.clients.listen("http://localhost:0"));
+  const hasIpv6 = Object.values(networkInterfaces())
+    .flat()
+    .some((each) => each?.address === "::1");
+  for (const host of hasIpv6 ? ["127.0.0.1", "[::1]"] : ["127.0.0.1"]) {
+    const url = `http://${host}:${port}`;
+    expect((await fetch(`${url}/livez`)).status).toBe(200);
+    expect(await server.clients.listen(url)).toBe(url);
+  }
 });

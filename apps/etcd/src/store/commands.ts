@@ -76,6 +76,3 @@ export function isLeaseRenewal(command: Uint8Array): boolean {
     return false;
   }
 }
-
-/** Clears the NOSPACE alarm. No lease has this ID, so the command changes no state, in any release. */
-export const disarmCommand: Pick<Command, "leaseExpire"> = { leaseExpire: { id: 0n, renewedAt: 0 } };

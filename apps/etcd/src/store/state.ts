@@ -27,6 +27,8 @@ export class State implements Metadata {
   compactRevision = -1;
   clusterId = "";
   migration = "";
+  /** The size of the last write that the quota rejected, or 0. It is not stored, and affects no command. */
+  rejectedBytes = 0;
   readonly index: KeyIndex = new KeyIndex();
   /** The changes at and after `compactRevision`, in order. */
   changes: Version[] = [];

@@ -1,11 +1,10 @@
 import type { StateMachine } from "../log/api.ts";
-import { EtcdError, isEtcdError } from "../wire/errors.ts";
+import { EtcdError } from "../wire/errors.ts";
 import * as wire from "../wire/messages.ts";
 import { decodeCommand } from "./commands.ts";
 import { execute } from "./execute.ts";
 import { type KeyRange, fromKey } from "./keys.ts";
 import { checkNotMigrating } from "./migration.ts";
-import { leaseBytes } from "./quota.ts";
 import { type Lease, type StoreRecord, recordCodec } from "./records.ts";
 import { State } from "./state.ts";
 import { Transaction } from "./transaction.ts";
@@ -21,8 +20,6 @@ export type Result = wire.Response | EtcdError;
 /** etcd's multi-version store as a deterministic state machine. Callers must not modify the bytes that it returns. */
 export class Store implements StateMachine<Result> {
   #state = new State(0);
-  /** The space that was left when a command last exceeded the quota. It affects no result, and is not stored. */
-  #freeBytesAtRejection = 0;
   readonly #onLease: ((id: bigint) => void) | undefined;
 
   /** `onLease` is called after a command or a restored record has granted, renewed or ended a lease. */
@@ -67,9 +64,11 @@ export class Store implements StateMachine<Result> {
     return this.#state.leases;
   }
 
-  /** Whether nothing fits any more, or a command has exceeded the quota and no space was freed since. */
-  isFull(quotaBytes: number): boolean {
-    return quotaBytes - this.sizeBytes <= Math.max(leaseBytes, this.#freeBytesAtRejection);
+  /** Returns the size of the last write that the quota has rejected since the previous call, or 0. */
+  takeRejectedBytes(): number {
+    const { rejectedBytes } = this.#state;
+    this.#state.rejectedBytes = 0;
+    return rejectedBytes;
   }
 
   leaseKeys(id: bigint): Uint8Array[] {
@@ -143,15 +142,11 @@ export class Store implements StateMachine<Result> {
       this.#applyRecord(record);
       emit(recordCodec.encode(record));
     };
-    let freeBytes = 0;
     try {
       const command = decodeCommand(encoded);
-      freeBytes = command.quotaBytes - state.sizeBytes;
-      if (freeBytes > this.#freeBytesAtRejection || command.leaseExpire?.id === 0n) this.#freeBytesAtRejection = 0;
       const response = execute({ state, position, quotaBytes: command.quotaBytes, isLocal, write }, command);
       return response ?? { header: { revision: this.revision } };
     } catch (error) {
-      if (isEtcdError(error, "noSpace")) this.#freeBytesAtRejection = freeBytes;
       if (error instanceof EtcdError) return error;
       // A failed allocation is not the same on every gateway, so it cannot be the command's result.
       throw error;

@@ -71,10 +71,13 @@ export class Transaction {
       this.#checkLease(request);
       return { key: request.key, value, version: 1 };
     });
-    if (puts.reduce((sum, put) => sum + sizeOf(put), this.#state.sizeBytes) <= this.#context.quotaBytes) return;
+    const addedBytes = puts.reduce((sum, put) => sum + sizeOf(put), 0);
+    if (this.#state.sizeBytes + addedBytes <= this.#context.quotaBytes) return;
     for (const put of puts) {
       const key = toKey(put.key);
-      if (!isExemptFromQuota(key, put.value, this.#state.index.get(key).length)) throw etcdError("noSpace");
+      if (isExemptFromQuota(key, put.value, this.#state.index.get(key).length)) continue;
+      this.#state.rejectedBytes = addedBytes;
+      throw etcdError("noSpace");
     }
   }
 

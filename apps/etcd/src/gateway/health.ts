@@ -1,0 +1,94 @@
+import { messageOf, withTimeout } from "@quorate/primitives";
+import { timers } from "../log/timing.ts";
+import { etcdError } from "../wire/errors.ts";
+import { type AlarmMember, AlarmType } from "../wire/messages.ts";
+import type { GatewayOptions, HealthCheck } from "./api.ts";
+import { QuotaAlarm } from "./quota-alarm.ts";
+import type { Replica } from "./replica.ts";
+
+/** The cluster is unreachable after this many checks without contact. A pause of this process counts as only one. */
+const missedChecksMax = 10;
+const statusTimeoutMs = 500;
+
+/** A gateway's health. The probes, the alarm list, the status and the log all report this state. */
+export class Health {
+  readonly quota: QuotaAlarm;
+  readonly #replica: Replica;
+  readonly #onAlarm: GatewayOptions["onAlarm"];
+  readonly #leaderListeners = new Set<() => void>();
+  #contactAt = 0;
+  #missedChecks = 0;
+  #recentCause: string | undefined;
+  #reportedCause: string | undefined;
+
+  constructor(replica: Replica, options: GatewayOptions) {
+    this.quota = new QuotaAlarm(replica, options);
+    this.#replica = replica;
+    this.#onAlarm = options.onAlarm;
+  }
+
+  get hasLeader(): boolean {
+    return this.#missedChecks < missedChecksMax || this.#replica.status.contactAt > this.#contactAt;
+  }
+
+  /** The last known alarms. */
+  get alarms(): readonly AlarmMember[] {
+    return this.#findAlarmCause() === undefined ? [] : [{ memberId: this.#replica.memberId, alarm: AlarmType.nospace }];
+  }
+
+  onLeaderLost(listener: () => void): () => void {
+    this.#leaderListeners.add(listener);
+    return () => this.#leaderListeners.delete(listener);
+  }
+
+  /** Like {@link QuotaAlarm.observe}. The next `monitor` reports the alarm even if it has cleared by then. */
+  observe(): boolean {
+    if (!this.quota.observe()) return false;
+    this.#recentCause = this.#findAlarmCause();
+    return true;
+  }
+
+  /** Reports changes to the listeners. Call it periodically. */
+  monitor(): void {
+    const { contactAt } = this.#replica.status;
+    this.#missedChecks = contactAt > this.#contactAt ? 0 : this.#missedChecks + 1;
+    this.#contactAt = contactAt;
+    if (this.#missedChecks === missedChecksMax) for (const listener of this.#leaderListeners) listener();
+    const cause = this.#findAlarmCause() ?? this.#recentCause;
+    this.#recentCause = undefined;
+    if (cause !== this.#reportedCause) this.#onAlarm?.(cause);
+    this.#reportedCause = cause;
+  }
+
+  /** Brings the alarms up to date. Rejects if the gateway cannot serve a linearizable read. */
+  async refresh(): Promise<void> {
+    await this.#replica.sync();
+    // The periodic refresh of the alarm reports its failures.
+    await this.quota.refresh().catch(() => undefined);
+  }
+
+  /** Resolves with the `reason` of etcd's `/health`, or with undefined if the check passes. */
+  async check({ serializable, needsSpace = false }: HealthCheck): Promise<string | undefined> {
+    const readError = serializable ? undefined : await this.#findReadError();
+    if (needsSpace && this.alarms.length > 0) return "ALARM NOSPACE";
+    if (readError === undefined) return undefined;
+    return this.hasLeader ? `RANGE ERROR:${readError}` : "RAFT NO LEADER";
+  }
+
+  /** Resolves with the `errors` of etcd's status, which does not wait for a quorum. */
+  async listErrors(): Promise<readonly string[]> {
+    const readError = await withTimeout(timers, statusTimeoutMs, this.#findReadError(), () => undefined);
+    const alarms = this.alarms.map(({ memberId }) => `memberID:${memberId} alarm:NOSPACE `);
+    return readError === undefined ? alarms : [readError, ...alarms];
+  }
+
+  async #findReadError(): Promise<string | undefined> {
+    return this.hasLeader ? await this.refresh().then(() => undefined, messageOf) : etcdError("noLeader").message;
+  }
+
+  #findAlarmCause(): string | undefined {
+    if (this.#replica.areDisksFull) return "the disks of the quorate nodes are full; free space on them";
+    if (!this.quota.isActive) return undefined;
+    return `the namespace has reached its quota of ${this.#replica.quotaBytes} bytes; delete keys and compact, or raise --quota-backend-bytes`;
+  }
+}
