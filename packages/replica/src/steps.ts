@@ -93,3 +93,4 @@ export {
 
 // The stored form of a transaction record, for tests that script the batches of a store.
 export { encodeRecord, recordName } from "./encoding/transaction-record.ts";
+export { newestPeerProtocol } from "./api/protocol.ts";

@@ -1,6 +1,7 @@
 import { fnv1a } from "@quorate/primitives";
 import type { Frame, Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
-import { OperationError, leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
+import { OperationError, leastPeerProtocol, openReplica } from "@quorate/replica";
+import { newestPeerProtocol } from "@quorate/replica/steps";
 import type { StoreId } from "@quorate/synod";
 import { type ConfigurationEntry, membersOf } from "@quorate/membership";
 import { includesStore } from "./invariants/cluster-observer.ts";
@@ -225,7 +226,7 @@ export class Cluster {
     const mayBeEarlier = !hasRecordsLevel(node.disk.image) && !hasRecordsLevel(watch.witness.latest);
     node.isEarlier = mayBeEarlier && stream.fork(`release ${owner.name}`).chance(plan.earlier);
     if (node.isEarlier) watch.witness.earlierNodes.add(node.name);
-    const protocol = node.isEarlier ? leastPeerProtocol : peerProtocol;
+    const protocol = node.isEarlier ? leastPeerProtocol : newestPeerProtocol;
     const clock = time.clockFor(owner, clockOffsetOf(owner));
     const { opened, ...ports } = guestOf?.(node.name, clock) ?? {};
     const replica = await openReplica({

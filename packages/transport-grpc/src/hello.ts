@@ -1,6 +1,6 @@
 import { Metadata } from "@grpc/grpc-js";
 import { helloType } from "@quorate/protos/contract";
-import { type ProposerId, type StoreId, leastPeerProtocol, peerProtocol } from "@quorate/replica";
+import { type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
 
 /** The identity of one end of a stream (R12). It changes when the node joins a cluster or its store is reformatted. */
 export interface PeerIdentity {
@@ -22,13 +22,16 @@ export interface Hello extends PeerIdentity {
   readonly speaks?: number | undefined;
 }
 
+/** The highest peer protocol version that the codec implements. A literal, because the replica may be a later release. */
+export const codecProtocol = 6;
+
 const helloKey = "quorate-hello-bin";
 
 /**
  * Builds this node's handshake. Release 0.1.0 rejects any other base version, so the highest one is sent separately.
  */
 export function handshakeMetadataOf(identity: PeerIdentity): Metadata {
-  return encodeHandshake({ ...identity, protocol: leastPeerProtocol, speaks: peerProtocol });
+  return encodeHandshake({ ...identity, protocol: leastPeerProtocol, speaks: codecProtocol });
 }
 
 /** Encodes the handshake metadata, which both ends send. */

@@ -2,7 +2,7 @@ import { Metadata, status } from "@grpc/grpc-js";
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { messageOf } from "@quorate/primitives";
 import type { Frame, PeerConnection, StoreId } from "@quorate/replica";
-import { type Hello, handshakeMetadataOf, readHello, highestProtocolOf, storeIdOf } from "./hello.ts";
+import { type Hello, codecProtocol, handshakeMetadataOf, readHello, highestProtocolOf, storeIdOf } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { SendQueue } from "./send-queue.ts";
 import { encodeWithinLimit } from "./codec/split.ts";
@@ -10,6 +10,7 @@ import { encodeWithinLimit } from "./codec/split.ts";
 /** A stream opened by a peer. Responses use the stream on which the request arrived. */
 export class IncomingLink implements PeerConnection {
   readonly address: string;
+  readonly localProtocol: number = codecProtocol;
   readonly protocol: number;
   store: StoreId | null;
   readonly #call: ServerDuplexStream<Buffer, Buffer>;

@@ -1,6 +1,6 @@
 import type { Frame, PeerConnection, Message, StoreId } from "@quorate/replica";
 import { Dialer, createEndpoint } from "./dialer.ts";
-import { type Hello, highestProtocolOf, storeIdOf } from "./hello.ts";
+import { type Hello, codecProtocol, highestProtocolOf, storeIdOf } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import type { StreamEnd, PeerStream } from "./peer-stream.ts";
 import { SendQueue } from "./send-queue.ts";
@@ -28,6 +28,7 @@ const lingerMs = 3_000;
  */
 export class OutgoingLink implements PeerConnection {
   readonly address: string;
+  readonly localProtocol: number = codecProtocol;
   /** The peer's protocol version on the current stream, or on the last one if there is none. */
   protocol: number | undefined;
   store: StoreId | null = null;

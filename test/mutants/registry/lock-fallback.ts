@@ -28,6 +28,22 @@ export const lockFallback: readonly Mutant[] = [
     killer: byTest("packages/replica/src/backup/rollbacks.test.ts", "on transports with peer protocol 5"),
   },
   {
+    name: "local-protocol-ignored",
+    rule: "M14, R26",
+    breaks: "a transport gets messages that its peer can decode, but that it cannot encode",
+    rewrites: [
+      { file: "packages/replica/src/api/protocol.ts", from: "Math.min(protocol, localProtocol)", to: "protocol" },
+    ],
+    killer: byTest("packages/replica/src/api/older-transports.test.ts", "gets only the messages"),
+  },
+  {
+    name: "backup-ignores-unread-records",
+    rule: "M11",
+    breaks: "a backup contains half of a transaction after a member lowers its protocol version",
+    rewrites: [{ file: "packages/replica/src/backup/snapshot-reader.ts", from: "page.recorded?.length", to: "false" }],
+    killer: byTest("packages/replica/src/backup/rollbacks.test.ts", "has recovered its transactions"),
+  },
+  {
     name: "no-locks-after-lost-ballots",
     rule: "M14",
     breaks: "a transaction never takes locks, however many ballots it loses",

@@ -35,6 +35,7 @@ interface OpenSnapshot {
   readonly snapshot: StoreSnapshot;
   readonly registers: number;
   readonly records: readonly TransactionRecord[];
+  readonly recordedKeys: ReadonlySet<string>;
   readonly sinceMs: number;
   lastReadAtMs: number;
 }
@@ -115,6 +116,7 @@ export class BackupSnapshots {
       snapshot: store.snapshot(),
       registers,
       records,
+      recordedKeys: new Set(records.flatMap(({ keys }) => keys)),
       sinceMs: now,
       lastReadAtMs: now,
     });
@@ -149,7 +151,9 @@ export class BackupSnapshots {
       pageBytesMax,
       total: () => open.registers,
     });
-    return isLost ? snapshotMissingRejection(epoch) : { kind: "scanned", page };
+    const recorded = page.keys.filter((key) => open.recordedKeys.has(key));
+    const flagged = recorded.length === 0 ? page : { ...page, recorded };
+    return isLost ? snapshotMissingRejection(epoch) : { kind: "scanned", page: flagged };
   }
 
   /** Returns a page of the transaction records that the store had when it took the snapshot (M11). */

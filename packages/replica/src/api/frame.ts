@@ -398,7 +398,7 @@ export interface RequestKind {
  *
  * 1. Add a `PeerMessage` field with an unused number to `peer.proto`, and regenerate the protobuf code.
  * 2. Add the kind here or to {@link responseKinds}, with a new protocol version if the current one has been released.
- * 3. Add its encoder and decoder in `packages/transport-grpc/src/codec`.
+ * 3. Add its encoder and decoder in `packages/transport-grpc/src/codec`, and set `codecProtocol` to its version.
  * 4. Handle it in `acceptor/store-requests.ts`, or in `vote.ts` and `acceptor-host.ts` if it changes registers.
  * 5. Add samples, with and without their optional fields, to `testing/sample-frames.ts`.
  */

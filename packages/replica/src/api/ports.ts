@@ -131,6 +131,11 @@ export interface PeerConnection {
    * not report it; {@link leastPeerProtocol} is then assumed.
    */
   readonly protocol?: number | undefined;
+  /**
+   * The highest peer protocol version that this end can encode and decode. Write it as a literal, and announce the same
+   * number to the peer. Default: {@link peerProtocol}.
+   */
+  readonly localProtocol?: number | undefined;
   /** The peer's store id. Null while disconnected, and undefined if the transport does not report it. */
   readonly store?: StoreId | null | undefined;
 }

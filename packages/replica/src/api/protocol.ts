@@ -1,4 +1,5 @@
 import { type Frame, type Message, type RequestBody, responseKinds, requestKinds } from "./frame.ts";
+import type { PeerConnection } from "./ports.ts";
 
 /** The body of a request or a reply. */
 type Body = Message["body"];
@@ -6,18 +7,32 @@ type Body = Message["body"];
 /** The oldest peer protocol version, that of release 0.1.0. Every node supports it, and every stream starts with it. */
 export const leastPeerProtocol = 3;
 
-/** The highest peer protocol version that this release supports. */
-export const peerProtocol: number = Math.max(
+/**
+ * The peer protocol version of a transport that does not set {@link PeerConnection.localProtocol}. It never changes,
+ * because transports announce it to their peers, and their codecs do not change when this package is upgraded.
+ */
+export const peerProtocol: number = 5;
+
+/** The highest peer protocol version that this release supports. It is not public, so that no codec can claim it. */
+export const newestPeerProtocol: number = Math.max(
   ...Object.values(requestKinds).map(({ since }) => since),
   ...Object.values(responseKinds),
 );
 
 /**
- * The protocol version that introduced a kind of message. Check `Peers.understands` before sending a request that is
+ * The protocol version that introduced a kind of message. Check `Peers.supports` before sending a request that is
  * newer than {@link leastPeerProtocol}: a node of release 0.1.0 drops the whole frame.
  */
 export function protocolOf(kind: Body["kind"]): number {
   return isRequestKind(kind) ? requestKinds[kind].since : responseKinds[kind];
+}
+
+/** The highest protocol version that both ends of a connection support. */
+export function commonProtocolOf({
+  protocol = leastPeerProtocol,
+  localProtocol = peerProtocol,
+}: PeerConnection): number {
+  return Math.min(protocol, localProtocol);
 }
 
 /** Returns whether a message body is a request rather than a reply. */
@@ -40,5 +55,5 @@ export function isReadableBy(protocol: number, { body }: Message): boolean {
  * drop the frame.
  */
 export function isFrameReadableBy(protocol: number, { messages }: Frame): boolean {
-  return protocol >= peerProtocol || messages.every((message) => isReadableBy(protocol, message));
+  return protocol >= newestPeerProtocol || messages.every((message) => isReadableBy(protocol, message));
 }

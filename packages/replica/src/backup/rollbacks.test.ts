@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import type { BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import type { Frame, Message } from "../api/frame.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
@@ -7,6 +7,7 @@ import { createMemoryStore } from "../memory/index.ts";
 import { BackupResolver } from "../restore/backup-resolver.ts";
 import { findUndecidedTransactions, mergeStoreRegisters } from "../restore/merge-stores.ts";
 import { type TestNode, formCluster } from "../test-support/cluster.test-support.ts";
+import { announcing } from "../test-support/older-transport.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
@@ -109,6 +110,21 @@ describe("backup of unfinished transactions (M11)", () => {
     await a.restart();
     expect(await backUp(a)).toEqual({ x: "old", y: "later" });
     expect(await recordsOn(a)).toEqual(["unmarked"]);
+  });
+
+  it("fails until a member that now announces peer protocol 5 has recovered its transactions", async () => {
+    await startCluster({ x: "old", y: "old" });
+    await abandonOnMinority([["x", "y"]]);
+    // Like a codec of version 6 that announces `peerProtocol`, the transport still carries every message.
+    const open = cluster.network.transport.bind(cluster.network);
+    vi.spyOn(cluster.network, "transport").mockImplementation((address) => announcing(open(address), 5));
+    b.crash();
+    c.crash();
+    for (const node of [a, b]) await node.restart();
+    await expect(backUp(b)).rejects.toThrow("a is still recovering transactions");
+    cluster.network.filter(undefined);
+    await cluster.pause(30_000);
+    expect(await backUp(b)).toEqual({ x: "old", y: "later" });
   });
 
   it("keeps an acknowledged transaction that no snapshot has marked committed", async () => {

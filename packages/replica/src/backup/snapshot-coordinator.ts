@@ -25,7 +25,7 @@ export interface SnapshotCoordinatorOptions extends Omit<WriteBarrierOptions, "o
   /** Returns the approximate number of registers. */
   readonly registers: () => number;
   readonly failpoint: Failpoint;
-  readonly peers: Pick<Peers, "supports">;
+  readonly peers: Pick<Peers, "mayUse">;
 }
 
 /** The failpoints that a node reaches while it takes a backup snapshot. */
@@ -94,7 +94,7 @@ export class SnapshotCoordinator {
 
   /** Transactions take locks below the format level of records, and on a transport that cannot carry them (M14). */
   #canHaveRecords(configuration: Stable, { store }: Member): boolean {
-    return supports(configuration, "transactionRecords") && this.#options.peers.supports(store, "records");
+    return supports(configuration, "transactionRecords") && this.#options.peers.mayUse(store, "records");
   }
 
   async #establishSnapshot(from: Stable, next: Stable): Promise<void> {

@@ -155,7 +155,14 @@ export class SnapshotReader implements BackupSnapshot {
   }
 
   async #page(member: Member, request: PageRequest): Promise<ScanPage> {
-    return (await this.#request(member, { kind: "cut", epoch: this.epoch, ...request }, "scanned")).page;
+    const { page } = await this.#request(member, { kind: "cut", epoch: this.epoch, ...request }, "scanned");
+    // A member that restarts with a lower protocol version keeps its records until it has recovered them (M9). Without
+    // them, the backup could contain half of a transaction.
+    if (page.recorded?.length && !this.#options.recordMembers.includes(member)) {
+      const detail = `${member.node} is still recovering transactions; retry the backup in a few seconds`;
+      throw notAppliedError("MEMBER_UNREACHABLE", detail);
+    }
+    return page;
   }
 
   async #request<Kind extends ResponseBody["kind"]>(

@@ -2,7 +2,7 @@ import type { ProposerId } from "@quorate/synod";
 import { useEventLoopClock } from "@quorate/harness/clock";
 import { describe, expect, it } from "vitest";
 import type { PeerConnection, Transport } from "../api/ports.ts";
-import { peerProtocol } from "../api/protocol.ts";
+import { newestPeerProtocol } from "../api/protocol.ts";
 import { realClock as clock } from "../test-support/real-clock.test-support.ts";
 import { frameWith } from "../testing/sample-frames.ts";
 import { type TransportBed, transportSuite } from "../testing/transport-suite.ts";
@@ -83,7 +83,7 @@ describe("the in-memory network", () => {
     const link = a.connect("old");
     expect([link.protocol, a.connect("b").protocol, a.connect("nobody").protocol]).toEqual([
       3,
-      peerProtocol,
+      newestPeerProtocol,
       undefined,
     ]);
     const newer = { kind: "refused", why: "unknown-message", detail: "" } as const;

@@ -1,7 +1,7 @@
 import type { StoreId } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
 import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
-import { isFrameReadableBy, peerProtocol } from "../api/protocol.ts";
+import { isFrameReadableBy, newestPeerProtocol } from "../api/protocol.ts";
 
 /** Decides whether to deliver or drop a frame between two addresses. */
 export type FrameFilter = (frame: Frame, from: string, to: string) => "deliver" | "drop";
@@ -46,7 +46,7 @@ class Network implements MemoryNetwork {
     this.#clock = clock;
   }
 
-  transport(address: string, { protocol = peerProtocol }: { readonly protocol?: number } = {}): Transport {
+  transport(address: string, { protocol = newestPeerProtocol }: { readonly protocol?: number } = {}): Transport {
     this.disconnect(address);
     const peer = new Peer(address, protocol, this);
     this.#peers.set(address, peer);
@@ -123,6 +123,7 @@ class Peer implements Transport {
     const network = this.#network;
     const connection: PeerConnection = {
       send: (frame) => this.#post(frame, address),
+      localProtocol: this.protocol,
       get protocol() {
         return network.protocolAt(address);
       },
@@ -155,7 +156,11 @@ class Peer implements Transport {
   #replyConnectionTo(peer: Peer): PeerConnection {
     const known = this.#replyConnections.get(peer);
     if (known !== undefined) return known;
-    const connection: PeerConnection = { send: (frame) => this.#post(frame, peer), protocol: peer.protocol };
+    const connection: PeerConnection = {
+      send: (frame) => this.#post(frame, peer),
+      protocol: peer.protocol,
+      localProtocol: this.protocol,
+    };
     this.#replyConnections.set(peer, connection);
     return connection;
   }

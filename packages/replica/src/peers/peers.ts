@@ -2,7 +2,7 @@ import { BoundedMap } from "@quorate/primitives";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { Message } from "../api/frame.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
-import { leastPeerProtocol, peerProtocol, protocolOf } from "../api/protocol.ts";
+import { leastPeerProtocol, newestPeerProtocol, protocolOf } from "../api/protocol.ts";
 
 /** The minimum sample of the current and the previous time window. */
 class WindowedMinimum {
@@ -29,6 +29,8 @@ class WindowedMinimum {
 interface Peer {
   process: ProposerId;
   protocol: number;
+  /** The version that the peer announced, which may be higher than the local transport supports. */
+  announced: number;
   lastFrameAtMs: number;
   /**
    * The id of the last request before the peer was marked unresponsive. Only a response to a later request clears the
@@ -63,17 +65,24 @@ export class Peers {
   }
 
   /** Records that a frame from the store arrived on a connection that supports versions up to `protocol`. */
-  recordFrame(store: StoreId, process: ProposerId, nowMs: number, protocol: number = leastPeerProtocol): void {
+  recordFrame(
+    store: StoreId,
+    process: ProposerId,
+    nowMs: number,
+    protocol: number = leastPeerProtocol,
+    announced: number = protocol,
+  ): void {
     const peer = this.#peers.get(store);
     if (peer !== undefined) {
       peer.process = process;
       peer.protocol = protocol;
+      peer.announced = announced;
       peer.lastFrameAtMs = nowMs;
       return;
     }
     const [distance, forwarded] = [new WindowedMinimum(), new WindowedMinimum()];
     const unknown = { unresponsiveSince: undefined, typicalMs: undefined };
-    this.#peers.set(store, { process, protocol, lastFrameAtMs: nowMs, distance, forwarded, ...unknown });
+    this.#peers.set(store, { process, protocol, announced, lastFrameAtMs: nowMs, distance, forwarded, ...unknown });
   }
 
   /** Records whether the store's last frame reported disk space for new data. */
@@ -140,8 +149,17 @@ export class Peers {
    * stream. False until a frame has been received.
    */
   supports(store: StoreId, kind: Message["body"]["kind"]): boolean {
-    const version = store === this.#self ? peerProtocol : (this.#peers.get(store)?.protocol ?? 0);
-    return version >= protocolOf(kind);
+    return this.protocolAt(store) >= protocolOf(kind);
+  }
+
+  /** Returns the protocol version in use with a store, or 0 until a frame has been received. */
+  protocolAt(store: StoreId): number {
+    return store === this.#self ? newestPeerProtocol : (this.#peers.get(store)?.protocol ?? 0);
+  }
+
+  /** Whether the store's process may use a message kind with other nodes, even if the local transport does not. */
+  mayUse(store: StoreId, kind: Message["body"]["kind"]): boolean {
+    return store === this.#self || (this.#peers.get(store)?.announced ?? 0) >= protocolOf(kind);
   }
 
   /** Returns the process of a store, according to its last frame. */

@@ -30,6 +30,7 @@ export function wrapConnections(
   const wrap = (connection: PeerConnection, peer: string): PeerConnection => {
     const wrapper = wrappers.get(connection) ?? {
       send: createSend(connection, peer),
+      localProtocol: connection.localProtocol,
       get protocol() {
         return connection.protocol;
       },

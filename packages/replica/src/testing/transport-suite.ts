@@ -1,6 +1,6 @@
 import type { Frame, Message } from "../api/frame.ts";
 import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
-import { isReadableBy, leastPeerProtocol, protocolOf } from "../api/protocol.ts";
+import { commonProtocolOf, isReadableBy, protocolOf } from "../api/protocol.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { TestRunner } from "./runner.ts";
 import { assertDeepEqual } from "./same.ts";
@@ -178,13 +178,13 @@ async function supportedSamples(link: PeerConnection, mailbox: Mailbox): Promise
   // When this frame arrives, the handshake is complete.
   link.send(probeFrame);
   await mailbox.next();
-  const { protocol = leastPeerProtocol } = link;
+  const protocol = commonProtocolOf(link);
   const readable = sampleMessages.filter((message) => isReadableBy(protocol, message));
   return supportsTransactions(link) ? readable : readable.filter((message) => !reportsRecords(message));
 }
 
-function supportsTransactions({ protocol = leastPeerProtocol }: PeerConnection): boolean {
-  return protocol >= protocolOf("acceptAll");
+function supportsTransactions(link: PeerConnection): boolean {
+  return commonProtocolOf(link) >= protocolOf("acceptAll");
 }
 
 /** Whether a response of an older kind has a field that was added for transactions. */

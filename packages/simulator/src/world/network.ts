@@ -5,8 +5,8 @@ import {
   type PeerConnection,
   type Transport,
   isFrameReadableBy,
-  peerProtocol,
 } from "@quorate/replica";
+import { newestPeerProtocol } from "@quorate/replica/steps";
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
@@ -106,7 +106,7 @@ export class Network {
    * Creates the transport of a new process, which takes over the address. A lower `protocol` simulates an earlier
    * release.
    */
-  connect(node: string, address: string, owner: Owner, protocol: number = peerProtocol): Transport {
+  connect(node: string, address: string, owner: Owner, protocol: number = newestPeerProtocol): Transport {
     const endpoint = new Endpoint(node, address, owner, protocol);
     const endpoints = this.#endpoints;
     endpoints.set(address, endpoint);
@@ -114,6 +114,7 @@ export class Network {
       connect: (to) =>
         getOrInsert(endpoint.links, to, () => ({
           send: (frame) => this.#send(frame, endpoint, to, undefined),
+          localProtocol: protocol,
           get protocol() {
             return negotiatedProtocol(endpoint, endpoints.get(to));
           },
@@ -242,6 +243,7 @@ export class Network {
     const replyLink = getOrInsert(to.waysBack, from, () => ({
       send: (response) => this.#send(response, to, from.address, from),
       protocol: negotiatedProtocol(to, from),
+      localProtocol: to.protocol,
     }));
     to.receive?.(frame, replyLink);
   }
