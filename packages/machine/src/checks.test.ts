@@ -229,6 +229,18 @@ describe("programs written for release 0.2.0", () => {
     expect(keyOf<typeof article>(nameOf<typeof article>("clear"))).toBe("clear");
   });
 
+  it("may read the fields of any transition's result without annotations", () => {
+    const transition: AnyTransition = { apply: () => ({ state: { n: 1 }, alarms: { a: { at: 1, transition: "t" } } }) };
+    const { state, alarms, effects, send } = transition.apply(1 as never, undefined as never);
+    const names = Object.values(alarms ?? {}).map((alarm) => alarm?.transition);
+    expectTypeOf(names).toEqualTypeOf<(string | undefined)[]>();
+    expectTypeOf(effects).toEqualTypeOf<TransitionStep["effects"]>();
+    expectTypeOf(send).toEqualTypeOf<TransitionStep["send"]>();
+    expectTypeOf(state).toBeAny();
+    const typed: { state: { n: number } } = transition.apply(1 as never, undefined as never);
+    expect([names, typed.state.n]).toEqual([["t"], 1]);
+  });
+
   it("may return custom fields whose names match fields added in later releases", () => {
     const machine = defineMachine({
       ...base,

@@ -59,20 +59,19 @@ export interface AnyTransition {
    * omit it.
    */
   readonly apply: {
-    (state: never, input: never, ...context: readonly never[]): UncheckedStep;
+    // Programs assign the result to `TransitionStep`, although a deleting transition may return no state. The compiler
+    // erases the type parameter of an overload when it checks a function, so only the second signature constrains one.
+    <Step = AppliedStep>(state: never, input: never, ...context: readonly never[]): Step;
     // Beside the first signature, `delete: true` is inferred as a boolean.
-    (state: never, input: never, ...context: readonly never[]): AnyStep | InferredDeletingStep;
+    <_Step = AppliedStep>(state: never, input: never, ...context: readonly never[]): AnyStep | InferredDeletingStep;
   };
 }
 
 type InferredDeletingStep = Omit<DeletingStep, "delete"> & { readonly delete: boolean };
 
-/**
- * The result of a call of {@link AnyTransition.apply}. Programs assign it to {@link TransitionStep}, although a transition
- * that deletes its instance may return no state. The second signature still checks what a function returns.
- */
-// oxlint-disable-next-line typescript/no-explicit-any -- no other type accepts both results and is a TransitionStep
-type UncheckedStep = any;
+/** The result of a call of {@link AnyTransition.apply}. */
+// oxlint-disable-next-line typescript/no-explicit-any -- programs read the state, output and custom fields without a cast
+type AppliedStep = TransitionStep<any> & { readonly output?: any; readonly [field: string]: any };
 
 /** Transitions by name. */
 export type AnyTransitions = Readonly<Record<string, AnyTransition>>;
