@@ -95,6 +95,9 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
   },
 };
 
+/** Release 0.4.0 added required members to interfaces of these releases, and its callers rely on them. Do not add to this list. */
+const releasesWithGrownInterfaces = ["0.1.0", "0.2.0", "0.3.0"];
+
 /** The examples that have passed. Most are the same in several releases, and all run with the current packages. */
 const passedExamples = new Set<string>();
 
@@ -161,8 +164,12 @@ describe.each(releases)("code written for release %s", (release) => {
     }
   });
 
-  it("can import every name that the release exported, with a compatible signature", async () => {
-    const { code, output } = await compileAgainstCurrent(old, extendedTypes[release] ?? {});
+  it("can import every name that the release exported, with a compatible signature and no new required member", async () => {
+    const { code, output } = await compileAgainstCurrent(
+      old,
+      extendedTypes[release] ?? {},
+      !releasesWithGrownInterfaces.includes(release),
+    );
     expect(code, output).toBe(0);
   });
 });

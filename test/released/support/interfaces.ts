@@ -37,11 +37,20 @@ export async function compile(project: string, files: readonly string[], paths: 
 
 /**
  * Compiles a program that imports every name exported by an old release from the current packages, and assigns every
- * value to its old type. `project` contains the old packages, and is modified.
+ * value to its old type. `project` contains the old packages, and is modified. With `areInterfacesFrozen`, an exported
+ * interface also must not have gained a required member, which a user's implementation or mock would lack.
  */
-export async function compileAgainstCurrent(project: string, extendedTypes: ExtendedTypes): Promise<RunResult> {
+export async function compileAgainstCurrent(
+  project: string,
+  extendedTypes: ExtendedTypes,
+  areInterfacesFrozen: boolean,
+): Promise<RunResult> {
   const paths: Record<string, readonly string[]> = {};
-  const lines: string[] = [];
+  const lines = [
+    "type RequiredKeys<T> = keyof { [K in keyof T as {} extends Pick<T, K> ? never : K]: 0 };",
+    "type NewRequired<Name extends string, Old, Now> = `${Name}.${Exclude<RequiredKeys<Now>, RequiredKeys<Old>> & string}`;",
+    "declare function expectNone<_ extends { mustBeOptionalOrOnADerivedType: never }>(): void;",
+  ];
   for (const { path, manifest } of publishedPackages()) {
     const folder = join(project, "node_modules", manifest.name);
     // This package was added after that release.
@@ -52,6 +61,8 @@ export async function compileAgainstCurrent(project: string, extendedTypes: Exte
       // Without its private members, a class is compared by its public ones.
       writeFileSync(file, withStrictMethods(readFileSync(file, "utf8").replaceAll(/^ *#private;\n/gm, "")));
     }
+    // A decoded message has every field of its `.proto` file.
+    const frozen = areInterfacesFrozen && manifest.name !== "@quorate/protos" ? declaredInterfaces(folder) : undefined;
     for (const type of extendedTypes[manifest.name] ?? []) replaceType(type, folder, join(root, path));
     for (const [entry, target] of Object.entries(readPackage(folder).exports ?? {})) {
       const { types } = target as { readonly types?: string };
@@ -61,17 +72,37 @@ export async function compileAgainstCurrent(project: string, extendedTypes: Exte
       const current = `today/${old}`;
       paths[current] = [join(root, path, now?.types ?? "gone")];
       const index = Object.keys(paths).length;
-      const names = [...exportedNames(join(folder, types))].map((name) => `${name} as ${name}${index}`);
+      const exported = [...exportedNames(join(folder, types))];
+      const names = exported.map((name) => `${name} as ${name}${index}`);
       lines.push(
         `import type * as old${index} from "${old}";`,
         `import type * as today${index} from "${current}";`,
         `import type { ${names.join(", ")} } from "${current}";`,
         `export const values${index}: typeof old${index} = {} as typeof today${index};`,
+        ...exported
+          .flatMap((name) => frozen?.get(name) ?? [])
+          .map((type) => `expectNone<NewRequired<"${old}: ${type}", old${index}.${type}, today${index}.${type}>>();`),
       );
     }
   }
   writeFileSync(join(project, "interfaces.ts"), lines.join("\n"));
   return await compile(project, ["interfaces.ts"], paths);
+}
+
+/** Maps the name of each interface in a package to a reference to it, with `any` for its type parameters. */
+function declaredInterfaces(folder: string): ReadonlyMap<string, string> {
+  const text = globSync("dist/**/*.d.ts", { cwd: folder }).map((file) => readFileSync(join(folder, file), "utf8"));
+  const declarations = text.join("\n").matchAll(/^export interface (\w+)(?:<(.*))?/gm);
+  return new Map(
+    declarations.map(([, name = "", rest]) => {
+      if (rest === undefined) return [name, name];
+      const nested = /=>|<[^<>]*>/;
+      let flat = rest;
+      while (nested.test(flat)) flat = flat.replace(nested, "");
+      const parameters = flat.replace(/>.*/, "").split(",");
+      return [name, `${name}<${parameters.map(() => "any").join(", ")}>`];
+    }),
+  );
 }
 
 /** Returns the names that a declaration file exports, including re-exports. */
