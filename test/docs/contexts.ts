@@ -90,13 +90,13 @@ export const contexts: Readonly<Record<string, PageContext>> = {
           import { addMember } from "@quorate/replica";
           import { openLevelStore } from "@quorate/store-level";
           import { deadlineIn, serveReplica } from "@quorate/transport-grpc";
-          const pem = (name) => readFileSync("certs/" + name);
+          const pem = (name: string) => readFileSync("certs/" + name);
           const tls = { ca: pem("ca.pem"), cert: pem("n2.pem"), key: pem("n2.key") };
           const n2 = await serveReplica({
             node: "n2", address: "https://10.0.0.2:4270", store: openLevelStore({ directory: "n2" }), tls,
           });`,
         epilogue: `
-          await n2.replica.change("key", () => ({ kind: "write", payload: new Uint8Array(1) }), deadlineIn(60_000));
+          await n2.replica.change("key", () => ({ kind: "write", payload: new Uint8Array(1), output: null }), deadlineIn(60_000));
           // A client without a certificate must not receive the server's first HTTP/2 frame.
           const anonymous = connect({ host: "10.0.0.1", port: 4270, ca, ALPNProtocols: ["h2"] });
           await assert.rejects(once(anonymous, "data"));

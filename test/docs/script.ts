@@ -21,14 +21,20 @@ export function buildScript(setup: string, steps: readonly Step[], directory: st
   return `source '${join(import.meta.dirname, "session.sh")}'\n${body}\n`;
 }
 
-function commandsOf(step: Step): string {
+/** The code of a step with its placeholder replaced and, for a program, with the code that surrounds it. */
+export function sourceOf(step: Step): string {
   const code = step.replace === undefined ? step.code : step.code.replace(...step.replace);
+  if (step.action !== "program") return code;
+  return [clientPrelude(code), step.prelude ?? "", code, step.epilogue ?? ""].join("\n");
+}
+
+function commandsOf(step: Step): string {
+  const code = sourceOf(step);
   if (step.file !== undefined) return saveFileCommand(step.file, code);
   if (step.action !== "program") return code.replaceAll(/(?<= )CLONE(?=\/)/g, '"$$CLONE"');
   const file = step.language === "ts" ? "example.mts" : "example.mjs";
-  const program = [clientPrelude(code), step.prelude ?? "", code, step.epilogue ?? ""].join("\n");
   const command = step.until === undefined ? `node ${file}` : `background_until '${step.until}' node ${file}`;
-  return `${saveFileCommand(file, program)}\n${command}`;
+  return `${saveFileCommand(file, code)}\n${command}`;
 }
 
 function saveFileCommand(file: string, text: string): string {
