@@ -1,6 +1,6 @@
 import { type AlarmChanges, type AlarmRun, type Schedule, parseSchedule } from "@quorate/machine";
 import { messageOf } from "@quorate/primitives";
-import { nextCronTime } from "./cron.ts";
+import { expandSteps, nextCronTime } from "./cron.ts";
 import { isSameSchedule } from "./tag.ts";
 import type { Outdated } from "./transition-result.ts";
 
@@ -28,11 +28,12 @@ export function hasSchedules(alarms: AlarmChanges | undefined): alarms is AlarmC
  */
 export function withFirstRuns(changes: AlarmChanges, pending: AlarmChanges): AlarmChanges | string {
   const resolved = new Map(Object.entries(changes));
-  for (const [name, alarm] of resolved) {
-    if (alarm?.schedule === undefined) continue;
+  for (const [name, given] of resolved) {
+    if (given?.schedule === undefined) continue;
     const earlier = pending[name];
     try {
-      const at = earlier && isSameSchedule(earlier, alarm) ? earlier.at : firstTime(alarm.schedule, alarm.at);
+      const alarm = { ...given, schedule: toStoredSchedule(given.schedule) };
+      const at = earlier && isSameSchedule(earlier, alarm) ? earlier.at : firstTime(given.schedule, alarm.at);
       resolved.set(name, { ...alarm, at });
     } catch (error) {
       return `the alarm ${JSON.stringify(name)} is invalid: ${messageOf(error)}`;
@@ -53,6 +54,10 @@ export function planRun(name: string, stored: Schedule, scheduledAt: number, now
   } catch (error) {
     return `the alarm ${JSON.stringify(name)} is invalid: ${messageOf(error)}`;
   }
+}
+
+function toStoredSchedule(schedule: Schedule): Schedule {
+  return "cron" in schedule ? parseSchedule({ ...schedule, cron: expandSteps(schedule.cron) }) : schedule;
 }
 
 function firstTime(schedule: Schedule, now: number): number {
