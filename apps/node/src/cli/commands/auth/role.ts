@@ -33,7 +33,25 @@ export async function applyAuthChange(
   await runWithClient(command, shell, WRITE, subject, async ({ client, writeOut }) => {
     await client.auth.change(change);
     writeReport(shell.stdout, writeOut, change, `${confirmation}\n`);
+    const affected = describeAffectedWork(change);
+    if (affected !== undefined) shell.stderr.write(`note: ${affected}; ${recoveryAdvice}\n`);
   });
+}
+
+const recoveryAdvice =
+  "see `quorate failures list`, and set each recurring alarm again as a user who may execute its transition";
+
+/** Pending work runs with the current permissions of the user who started it, so removing permissions can break it. */
+function describeAffectedWork(change: AuthChange): string | undefined {
+  const work = "schedules, alarms and messages";
+  if ("deleteUser" in change) {
+    return `any ${work} of user ${change.deleteUser} will fail on every run while authentication is enabled, even if the user is added again`;
+  }
+  const mayRemoveExecute =
+    "revoke" in change
+      ? ["execute", "admin"].includes(change.revoke.permission.right)
+      : "takeRole" in change || "deleteRole" in change;
+  return mayRemoveExecute ? `any ${work} that need the revoked permissions will fail on every run` : undefined;
 }
 
 function addOrDeleteCommand(shell: Shell, name: "add" | "delete"): Command {

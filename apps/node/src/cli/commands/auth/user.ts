@@ -76,7 +76,11 @@ function showCommand(shell: Shell): Command {
 }
 
 function deleteCommand(shell: Shell): Command {
-  const command = defineCommand("delete", "delete a user and revoke all its tokens", ["user delete bob"]);
+  const command = defineCommand(
+    "delete",
+    "delete a user and revoke all its tokens; its schedules and other pending work will fail",
+    ["user delete bob"],
+  );
   return command
     .argument("<name>", "the user name")
     .action((name: string) =>
