@@ -311,8 +311,8 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Depen
     isMember: () => stageOf(host.state).kind === "member" && currentConfiguration.role === "voter",
   });
   const waitForUnlock = transactions.waitForUnlock.bind(transactions);
-  const pendingMax = limits.pendingOperationsMax;
-  const reader = new Reader({ ...shared, proposer, pendingMax, isSpaceLow, waitForUnlock });
+  const { pendingOperationsMax: pendingMax, hasPriority } = limits;
+  const reader = new Reader({ ...shared, proposer, pendingMax, hasPriority, isSpaceLow, waitForUnlock });
   const estimateTailStart = (range: KeyRange, entriesMax: number) =>
     findTailStart(store, range, { entriesMax, bytesMax: limits.pageBytesMax });
   const lister = new Lister({ ...shared, reader, estimateTailStart });

@@ -1,6 +1,7 @@
 // What @quorate/node needs besides the public API. These exports may change in any release.
 
 export { freePermits, limiterRegister, nextExpiry } from "./actors/effects/limiter.ts";
+export { replacementCounts } from "./actors/effects/replaced.ts";
 export { waitingAges } from "./actors/effects/waiting-ages.ts";
 export {
   type RequestContext,

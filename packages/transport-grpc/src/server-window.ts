@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { flowControlWindowBytes } from "./options.ts";
 
 const created = "http2.server.stream.created";
+const widened = new WeakSet<object>();
 
 /**
  * Raises the HTTP/2 flow control window from 64 KiB to 1 MiB for each connection on which a server of this process
@@ -24,7 +25,8 @@ export function widenServerWindows(path: string): () => void {
 function raiseWindowSize({ session }: ServerHttp2Stream): void {
   if (session === undefined || session.destroyed) return;
   // Only once per connection: too many unacknowledged SETTINGS frames would close it.
-  if (session.state.effectiveLocalWindowSize === flowControlWindowBytes) return;
-  session.setLocalWindowSize(flowControlWindowBytes);
+  if (widened.has(session)) return;
+  widened.add(session);
+  session.setLocalWindowSize(Math.max(flowControlWindowBytes, session.state.effectiveLocalWindowSize ?? 0));
   session.settings({ initialWindowSize: flowControlWindowBytes });
 }

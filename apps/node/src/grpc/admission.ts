@@ -2,11 +2,14 @@ import type { ServerHttp2Stream } from "node:http2";
 import { Duplex } from "node:stream";
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import { type Services, deadlineOf, smallBytes } from "@quorate/services/internal";
+import { isPriorityCall } from "@quorate/services/values";
 import { toErrorResponse } from "./adapter.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 
 /** The prefix of a gRPC message: a compression flag and a four-byte length. */
 const prefixBytes = 5;
+
+const connectionWindowBytes = 16 * 1024 * 1024;
 
 /**
  * Admission control for unary calls. A large request is read only when the node has memory for it, and a large response
@@ -22,6 +25,7 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
       warnOfMissingField(node, "the HTTP/2 stream of a grpc-js call");
       return call as ServerInterceptingCall;
     }
+    widenConnectionWindow(stream);
     const { arriving, answering, clock, requestTimeoutMs } = node;
     stream.once("data", (first: Buffer) => {
       const bytes = parseMessageLength(first, node.valueBytesMax);
@@ -29,6 +33,7 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
       const admission = arriving.take(
         bytes,
         deadlineOf(clock, requestTimeoutMs, Number(call.getDeadline()) - Date.now()),
+        isPriorityCall(path),
       );
       const onAdmitted = (): void => {
         if (stream.closed || stream.destroyed) return arriving.give(bytes);
@@ -51,6 +56,16 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
     };
     return call as ServerInterceptingCall;
   };
+}
+
+/**
+ * Node.js clients send the data of their oldest stream first. If that stream can fill the connection's flow control
+ * window, a lease renewal waits until a busy session has nothing left to send. The streams' windows bound the memory.
+ */
+function widenConnectionWindow({ session }: ServerHttp2Stream): void {
+  if (session === undefined || session.destroyed) return;
+  if (session.state.effectiveLocalWindowSize !== connectionWindowBytes)
+    session.setLocalWindowSize(connectionWindowBytes);
 }
 
 function isStream(value: unknown): value is ServerHttp2Stream {

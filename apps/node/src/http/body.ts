@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FastifyRequest } from "fastify";
 import { type Services, smallBytes } from "@quorate/services/internal";
+import { isPriorityCall } from "@quorate/services/values";
 import { type Connection, connectionOf } from "./connection.ts";
 import { HttpError } from "./problem.ts";
 
@@ -16,7 +17,8 @@ export async function readBody(node: Services, request: FastifyRequest, payload:
   if (Number(contentLength ?? 0) > limit) throw bodyTooLargeError(contentLength ?? "", limit);
   const connection = connectionOf(payload.socket);
   const response = connection.responseTo(request.raw);
-  const admit = (bytes: number): Promise<void> | undefined => reserveMemory(node, bytes, response);
+  const admit = (bytes: number): Promise<void> | undefined =>
+    reserveMemory(node, bytes, response, isPriorityCall(`${request.method} ${request.routeOptions.url}`));
   if (Number(contentLength ?? 0) > smallBytes) await admit(Number(contentLength));
   return await collectBody(payload, connection, { limit, contentLength, admit });
 }
@@ -29,13 +31,14 @@ function reserveMemory(
   { arriving, clock, requestTimeoutMs }: Services,
   bytes: number,
   response: ServerResponse | undefined,
+  hasPriority: boolean,
 ): Promise<void> | undefined {
   const release = (): void => arriving.give(bytes);
   const releaseOnClose = (): void => {
     if (response === undefined || response.destroyed) release();
     else response.once("close", release);
   };
-  const admission = arriving.take(bytes, clock.now() + requestTimeoutMs);
+  const admission = arriving.take(bytes, clock.now() + requestTimeoutMs, hasPriority);
   if (admission !== undefined) return admission.then(releaseOnClose);
   releaseOnClose();
   return undefined;

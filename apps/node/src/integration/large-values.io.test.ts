@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { connect as connectHttp2 } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
 import { credentials } from "@grpc/grpc-js";
 import { connect } from "@quorate/client";
@@ -98,8 +100,18 @@ async function startNode(budgetClock = systemClock) {
       get: (key: string) => callRest(key),
     },
   };
-  return { node, replica, edges };
+  return { node, replica, edges, target };
 }
+
+it("gives a connection a flow control window that a busy session cannot fill, so that renewals pass it", async () => {
+  const connection = connectHttp2(`http://${(await startNode()).target}`);
+  cleanups.push(() => connection.destroy());
+  for (const method of ["Lease/KeepAlive", "Session/Operate"]) {
+    const headers = { ":method": "POST", ":path": `/quorate.v1.${method}`, "content-type": "application/grpc" };
+    await once(connection.request(headers).end(Buffer.alloc(5)).resume(), "close");
+  }
+  expect(connection.state.remoteWindowSize).toBeGreaterThan(2 * Number(connection.remoteSettings.initialWindowSize));
+});
 
 describe.each(["a call", "a session", "REST", "REST in chunks"] as const)(
   "memory admission for large values over %s",

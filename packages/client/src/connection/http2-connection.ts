@@ -88,7 +88,8 @@ export class Http2Connection implements Connection {
     session.on("error", ({ code }: NodeJS.ErrnoException) => (isProtocolError ||= code === "ERR_HTTP2_ERROR"));
     const ready = new Promise<Http2Connection | undefined>((resolve) => {
       session.once("remoteSettings", () => {
-        session.setLocalWindowSize(flowControlWindowBytes);
+        // A node sends its oldest stream first, so one that could fill the connection's window would delay renewals.
+        session.setLocalWindowSize(16 * flowControlWindowBytes);
         resolve(new Http2Connection(session, identity));
       });
       session.once("close", () => resolve(undefined));

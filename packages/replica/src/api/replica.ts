@@ -54,6 +54,8 @@ export interface ReplicaLimits {
   readonly waitingBytesMax?: number;
   /** The maximum number of pending operations. Further operations are rejected with OVERLOADED. */
   readonly pendingOperationsMax: number;
+  /** Selects the keys whose reads and changes are admitted up to twice `pendingOperationsMax`. Default: none. */
+  readonly hasPriority?: ((key: string) => boolean) | undefined;
   /** How long a round waits for a quorum before it is retried with a higher ballot. */
   readonly roundMs: number;
   /**

@@ -25,6 +25,7 @@ import {
   removeOperations,
 } from "../operations/key-queue.ts";
 import { type OperationCounter, KeyRounds } from "./key-rounds.ts";
+import { isAdmitted } from "./admission.ts";
 import { type Claim, claimKeys } from "./claims.ts";
 import { MultiKeyRounds } from "./multi-key-rounds.ts";
 import type { PromiseCache } from "./promise-cache.ts";
@@ -116,17 +117,17 @@ export class Proposer {
     deadline: number,
     codec?: ForwardingCodec,
   ): Promise<Applied<Output | LockedBy>> {
-    const rejection = this.checkOverload();
+    const rejection = this.checkOverload(0, key);
     return rejection === undefined
       ? this.#submit("change", key, change, { deadline, codec })
       : Promise.reject(rejection);
   }
 
   /** Returns an OVERLOADED error if too many operations are pending, here or `elsewhere` in this process. */
-  checkOverload(elsewhere = 0): OperationError | undefined {
-    const { pendingOperationsMax } = this.#options.limits;
+  checkOverload(elsewhere = 0, key?: string): OperationError | undefined {
+    const { pendingOperationsMax, hasPriority } = this.#options.limits;
     const pending = Math.max(this.pending, elsewhere);
-    if (pending < pendingOperationsMax) return undefined;
+    if (isAdmitted(pending, pendingOperationsMax, hasPriority, key)) return undefined;
     const detail = `too many pending operations (${pending}, limit ${pendingOperationsMax}); try again`;
     return notAppliedError("OVERLOADED", detail);
   }

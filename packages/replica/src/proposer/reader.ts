@@ -12,6 +12,7 @@ import type { InTime } from "../peers/phase.ts";
 import type { ReadOptions, Rounds } from "../peers/rounds.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import { LockedBy } from "../operations/operation.ts";
+import { isAdmitted } from "./admission.ts";
 
 export interface ReaderOptions {
   readonly host: Pick<AcceptorHost, "cachedRegisterOf">;
@@ -22,6 +23,8 @@ export interface ReaderOptions {
   readonly observe: Observer;
   /** The maximum number of pending reads. Further reads are rejected with OVERLOADED. */
   readonly pendingMax: number;
+  /** See `ReplicaLimits.hasPriority`. */
+  readonly hasPriority?: ((key: string) => boolean) | undefined;
   /** Whether any member is low on disk space. */
   readonly isSpaceLow: () => boolean;
   /** Resolves when the transaction that has locked a key has finished or been aborted (R23). */
@@ -58,8 +61,8 @@ export class Reader {
     delays?: Delays,
     readBehindLock?: (lock: Lock) => Promise<{ readonly current: Current | undefined } | undefined>,
   ): Promise<Current | undefined> {
-    const { pendingMax, clock } = this.#options;
-    if (this.#pending >= pendingMax) {
+    const { pendingMax, hasPriority, clock } = this.#options;
+    if (!isAdmitted(this.#pending, pendingMax, hasPriority, key)) {
       const detail = `too many pending reads (${this.#pending}, limit ${pendingMax}); try again`;
       throw notAppliedError("OVERLOADED", detail);
     }

@@ -1,9 +1,10 @@
 import type { SessionOperation } from "@quorate/protos/codecs";
 import type { RequestContext } from "../assembly/services.ts";
+import { isPriorityCall } from "../base/priority.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { Deployment } from "./operations/deployment.ts";
 import { Maintenance, registers } from "./operations/maintenance.ts";
-import { operationFor } from "./operations/session.ts";
+import { operationFor, requestSizeOf } from "./operations/session.ts";
 import { Standby } from "./operations/standby.ts";
 
 // Decides which operations a node that is not a voter proxies to a voter (G2).
@@ -47,9 +48,15 @@ export function proxyToVoter<Input, Output>(
   call: Call,
 ): Promise<Output> | undefined {
   if (!isProxied(context, operation, input)) return undefined;
-  const { caller } = context;
-  if (call.toRelayed !== undefined) return context.relay.call(caller, call.toRelayed(), call) as Promise<Output>;
+  const { caller, relay, bulk } = context;
+  // All clients share one connection to the voter, so large requests must queue before it.
+  const send = (bytes: number, task: () => Promise<unknown>) =>
+    (isPriorityCall(call.name) || operation.blocks
+      ? task()
+      : bulk.write(bytes, call.deadline, task)) as Promise<Output>;
+  const relayed = call.toRelayed?.();
+  if (relayed !== undefined) return send(relayed.request.length, () => relay.call(caller, relayed, call));
   const request = input as SessionOperation | undefined;
   if (request?.kind === undefined || operationFor(request) !== (operation as unknown)) return undefined;
-  return context.relay.operate(caller, request, call) as Promise<Output>;
+  return send(requestSizeOf(request), () => relay.operate(caller, request, call));
 }

@@ -13,6 +13,7 @@ import { type PeerProtocol, peerProtocol } from "../base/peer-protocols.ts";
 import { Autopilot } from "../cluster/autopilot/autopilot.ts";
 import { autopilotRegister } from "../cluster/autopilot/content.ts";
 import { serveSurvey } from "../cluster/health/survey.ts";
+import { BulkWindows } from "../base/bulk-window.ts";
 import { ByteBudget } from "../base/byte-budget.ts";
 import type { Logger, BaseContext } from "../base/context.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";
@@ -190,6 +191,7 @@ export function createServices(options: ServicesOptions): Services {
     inFlight: new InFlight(),
     router: new Router(),
     reservations: new Reservations(clock),
+    bulk: new BulkWindows(clock),
     arriving: new ByteBudget(clock, budgets?.arriving ?? defaultBudget),
     answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),
     tracing: options.tracing,

@@ -6,6 +6,9 @@ export const smallBytes: number = 16 * 1024;
 
 const chargeMsMax = 1_000;
 
+/** The fraction by which priority requests may exceed the budget. */
+const reserveShare = 1 / 8;
+
 interface Waiter {
   readonly bytes: number;
   readonly admit: () => void;
@@ -13,7 +16,7 @@ interface Waiter {
 
 /** Bounds the bytes that requests hold in memory. Requests over the limit wait in FIFO order. */
 export class ByteBudget {
-  readonly #bytesMax: number;
+  #bytesMax: number;
   readonly #waitingMax: number;
   readonly #clock: Clock;
   readonly #waiting = new Set<Waiter>();
@@ -28,10 +31,12 @@ export class ByteBudget {
 
   /**
    * Reserves bytes, which must be returned with {@link give}. Returns undefined if they are available now. Otherwise
-   * waits, and rejects with OVERLOADED at the deadline. A request larger than the whole budget runs alone.
+   * waits, and rejects with OVERLOADED at the deadline. A request larger than the whole budget runs alone. A priority
+   * request waits only if the reserve is exhausted too.
    */
-  take(bytes: number, deadline: number): Promise<void> | undefined {
-    if (this.#waiting.size === 0 && this.#fits(bytes)) {
+  take(bytes: number, deadline: number, hasPriority = false): Promise<void> | undefined {
+    const fitsReserve = hasPriority && this.#bytes + bytes <= (1 + reserveShare) * this.#bytesMax;
+    if (fitsReserve || (this.#waiting.size === 0 && this.#fits(bytes))) {
       this.#bytes += bytes;
       return undefined;
     }
@@ -72,6 +77,12 @@ export class ByteBudget {
 
   give(bytes: number): void {
     this.#bytes -= bytes;
+    this.#scheduleAdmission();
+  }
+
+  /** Changes the limit. Existing reservations may exceed it. */
+  resize(bytesMax: number): void {
+    this.#bytesMax = bytesMax;
     this.#scheduleAdmission();
   }
 

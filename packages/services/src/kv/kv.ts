@@ -1,6 +1,7 @@
 import { type Expected, compareAndSetChange, deleteChange, putChange } from "@quorate/machine";
 import { type Applied, type Change, type Current, copyShortLived } from "@quorate/replica";
 import { cutText } from "@quorate/protos/codecs";
+import type { BulkWindows } from "../base/bulk-window.ts";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
 import { changeWithTtl, commandWithTtl } from "./ttl.ts";
@@ -14,6 +15,8 @@ export interface KvContext extends BaseContext {
   readonly ttlBytesMax: number;
   /** Bounds the memory of large values between their read and the response. */
   readonly answering: ByteBudget;
+  /** Bounds the delay that large writes and lists cause for other work. */
+  readonly bulk: BulkWindows;
 }
 
 /** The result of a successful write. */

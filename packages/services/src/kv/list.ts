@@ -84,7 +84,7 @@ export async function listPage<Entry>(
   checkPageQuery(query);
   const { caller, clock } = node;
   const limit = query.limit || defaultEntries;
-  return await withPageMemory(node, deadline, async () => {
+  return await withPageAdmission(node, deadline, async () => {
     const readPart = (part: RangePart) => listPart(node, { ...query, limit, ...part }, deadline);
     const limits = { limit, bytesMax: pageBytesMax, softDeadline: (clock.now() + deadline) / 2 };
     const found = await listReadable(caller, { ...query, ...limits }, () => clock.now(), readPart);
@@ -131,6 +131,11 @@ function rangeOf({ namespace, prefix, after, reverse, range }: RegisterQuery & R
   // A position outside the prefix is clamped to it.
   if (!reverse) return { from: maxKey(from, keyAfter(namespace + after)), end };
   return { from, end: end === undefined || compareKeys(namespace + after, end) < 0 ? namespace + after : end };
+}
+
+/** Runs the scan for one page as bulk work. It reserves no memory while it is queued. */
+function withPageAdmission<T>(node: KvContext, deadline: number, run: () => Promise<T>): Promise<T> {
+  return node.bulk.pages.run(pageBytesMax, deadline, () => withPageMemory(node, deadline, run));
 }
 
 /** Reserves memory for one page while it is read. */

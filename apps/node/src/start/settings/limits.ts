@@ -1,6 +1,6 @@
 import { failoverLimits } from "@quorate/membership";
 import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
-import { payloadLimits } from "@quorate/services/values";
+import { isPriorityRegister, payloadLimits } from "@quorate/services/values";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
 import { fileDescriptorLimit } from "../../net/descriptors.ts";
@@ -24,6 +24,7 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
     ...defaultReplicaLimits,
     change: { ...change, probeMs: Math.min(change.probeMs, reconfigTimeoutMs), reachMs: reconfigTimeoutMs },
     ...payloadLimits(valueBytesMax),
+    hasPriority: isPriorityRegister,
     cachedRegistersBytesMax: cachedRegisters,
     cachedPromisesBytesMax: cachedPromises,
     packedRegistersBytesMax: packedRegisters,

@@ -8,6 +8,7 @@ import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
+import { requestSizeOf } from "./request-size.ts";
 import { invalidArgument } from "../../base/error.ts";
 
 export const get: Operation<InputOf<"get">, OutputOf<"get">> = {
@@ -23,7 +24,8 @@ export const put: Operation<writes.Put, OutputOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
   // This is not an `async` function, because that would cost several more allocations per put.
-  run: (context, input, { deadline }) => writes.put(context, input, deadline).then(toPutResponse),
+  run: (context, input, { deadline }) =>
+    context.bulk.write(input.value.length, deadline, () => writes.put(context, input, deadline)).then(toPutResponse),
 };
 
 /** A put whose condition comes from a `WriteRequest`. */
@@ -56,7 +58,9 @@ export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compar
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
       throw invalidArgument("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
     }
-    const { revision, version } = await writes.put(context, { key, value, condition: expected }, deadline);
+    const { revision, version } = await context.bulk.write(value.length, deadline, () =>
+      writes.put(context, { key, value, condition: expected }, deadline),
+    );
     return { kind: "compareAndSet", revision, version };
   },
 };
@@ -87,8 +91,10 @@ export const txn: Operation<InputOf<"txn">, OutputOf<"txn">> = {
       ),
     ]),
   acceptsIdempotencyKey: true,
-  run: (context, { idempotencyKey, ...input }, { deadline }) =>
-    writes.runTxn(context, { txn: { ...input, kind: "txn" }, idempotencyKey }, deadline),
+  run(context, { idempotencyKey, ...input }, { deadline }) {
+    const request = { txn: { ...input, kind: "txn" }, idempotencyKey } as const;
+    return context.bulk.write(requestSizeOf(request.txn), deadline, () => writes.runTxn(context, request, deadline));
+  },
 };
 
 export const KV: Service<"KV"> = {

@@ -1,0 +1,49 @@
+import { sleep } from "@quorate/primitives";
+import { expect, it, vi } from "vitest";
+import { BulkWindow } from "./bulk-window.ts";
+import { ManualClock } from "./manual-clock.test-support.ts";
+
+/** Runs 400 tasks on a FIFO server. Returns the longest wait in that server's queue, and the total time. */
+async function saturate(serviceMs: number, roundTripMs: number) {
+  const clock = new ManualClock();
+  const window = new BulkWindow(clock, 32);
+  let [freeAt, queuedMs] = [0, 0];
+  const task = (): Promise<void> => {
+    queuedMs = Math.max(queuedMs, freeAt - clock.now());
+    freeAt = Math.max(freeAt, clock.now()) + serviceMs;
+    return sleep(clock, freeAt - clock.now() + roundTripMs);
+  };
+  await clock.run(Promise.all(Array.from({ length: 400 }, () => window.run(1, 1e6, task))));
+  return { queuedMs, totalMs: clock.now() };
+}
+
+it("keeps a slow server busy and its queue short", async () => {
+  const { queuedMs, totalMs } = await saturate(50, 0);
+  expect(queuedMs).toBeLessThanOrEqual(300);
+  expect(totalMs).toBeLessThan(1.05 * 400 * 50);
+});
+
+it("grows to its maximum if the latency is due to distance", async () => {
+  expect((await saturate(0, 300)).totalMs).toBeLessThanOrEqual((400 / 32 + 4) * 300);
+});
+
+it("rejects a queued task as not applied after half of its time", async () => {
+  const clock = new ManualClock();
+  const window = new BulkWindow(clock, 32);
+  void window.run(32, 5_000, () => sleep(clock, 3_000));
+  const task = vi.fn<() => Promise<void>>();
+  const error = await clock.run(window.run(1, 5_000, task).catch((thrown: unknown) => thrown));
+  expect(error).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+  await clock.advance(5_000);
+  expect(task).not.toHaveBeenCalled();
+});
+
+it("frees the room of a task that throws or rejects", async () => {
+  const window = new BulkWindow(new ManualClock(), 32);
+  const fail = (): never => {
+    throw new Error("invalid");
+  };
+  expect(() => window.run(32, 0, fail)).toThrow("invalid");
+  await expect(window.run(32, 0, async () => fail())).rejects.toThrow("invalid");
+  expect(await window.run(32, 0, async () => "ran")).toBe("ran");
+});

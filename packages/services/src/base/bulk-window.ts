@@ -1,0 +1,109 @@
+import type { Clock } from "@quorate/replica";
+import { ByteBudget, smallBytes } from "./byte-budget.ts";
+import { ServiceError } from "./error.ts";
+
+const mebibyte = 1024 * 1024;
+/** A window starts at 1/`initialDivisor` of its maximum, and never shrinks below 1/`minimumDivisor`. */
+const initialDivisor = 8;
+const minimumDivisor = 32;
+/** The queueing delay that bulk work may cause before its window shrinks. */
+const delayMsMax = 100;
+/** An idle window starts over after this time, because the next load may be of another kind. */
+const idleMs = 1_000;
+const waitingMax = 10_000;
+/** The replica's limit on pending operations suffices for writes up to this size. */
+const tinyBytes = 1024;
+
+/**
+ * A congestion window in front of the replica. Peer streams, the acceptor and the event loop serve work in order of
+ * arrival, so bulk work must queue here, where it delays no lease renewal or health check. As in TCP, the window grows
+ * while that adds no delay, so that a distant quorum does not limit throughput.
+ */
+export class BulkWindow {
+  readonly #clock: Clock;
+  readonly #bytesMax: number;
+  readonly #budget: ByteBudget;
+  #bytes: number;
+  #running = 0;
+  #finishedAt = 0;
+  /** The estimated duration of a task without queueing. */
+  #fastestMs = Number.POSITIVE_INFINITY;
+
+  constructor(clock: Clock, bytesMax: number) {
+    this.#clock = clock;
+    this.#bytesMax = bytesMax;
+    this.#bytes = bytesMax / initialDivisor;
+    this.#budget = new ByteBudget(clock, { bytesMax: this.#bytes, waitingMax });
+  }
+
+  /**
+   * Runs a task when the window has room for it. Rejects with OVERLOADED after half of the time until the deadline,
+   * because a task that starts later would add load and then time out with an unknown outcome.
+   */
+  run<Result>(bytes: number, deadline: number, task: () => Promise<Result>): Promise<Result> {
+    const now = this.#clock.now();
+    if (this.#running === 0 && now - this.#finishedAt > idleMs) {
+      this.#fastestMs = Number.POSITIVE_INFINITY;
+      this.#resize(this.#bytesMax / initialDivisor);
+    }
+    const admission = this.#budget.take(bytes, (now + deadline) / 2);
+    if (admission === undefined) return this.#start(bytes, task, false);
+    return admission.then(() => this.#start(bytes, task, true), throwOverloaded);
+  }
+
+  #start<Result>(bytes: number, task: () => Promise<Result>, hasWaited: boolean): Promise<Result> {
+    const startedAt = this.#clock.now();
+    const finish = (hasSucceeded: boolean): void => {
+      this.#running--;
+      this.#finishedAt = this.#clock.now();
+      const tookMs = this.#finishedAt - startedAt;
+      // A failure may not have reached the other members.
+      if (hasSucceeded) this.#fastestMs = Math.min(this.#fastestMs, tookMs);
+      if (tookMs > this.#fastestMs + delayMsMax) this.#resize(this.#bytes - bytes);
+      else if (hasSucceeded && hasWaited) this.#resize(this.#bytes + bytes);
+      this.#budget.give(bytes);
+    };
+    this.#running++;
+    try {
+      const result = task();
+      result.then(
+        () => finish(true),
+        () => finish(false),
+      );
+      return result;
+    } catch (error) {
+      finish(false);
+      throw error;
+    }
+  }
+
+  #resize(bytes: number): void {
+    this.#bytes = Math.max(this.#bytesMax / minimumDivisor, Math.min(this.#bytesMax, bytes));
+    this.#budget.resize(this.#bytes);
+  }
+}
+
+/** The windows of a node. Each kind of bulk work has its own, so that it does not queue behind another kind. */
+export class BulkWindows {
+  /** Each page counts with its maximum size, which most pages do not reach. */
+  readonly pages: BulkWindow;
+  readonly #smallWrites: BulkWindow;
+  readonly #largeWrites: BulkWindow;
+
+  constructor(clock: Clock) {
+    this.pages = new BulkWindow(clock, 32 * mebibyte);
+    // Together these fit into the default send queue of a peer, which drops frames when it is full.
+    this.#smallWrites = new BulkWindow(clock, 8 * mebibyte);
+    this.#largeWrites = new BulkWindow(clock, 16 * mebibyte);
+  }
+
+  /** Runs a write of this size; see {@link BulkWindow.run}. The task must not call this method again. */
+  write<Result>(bytes: number, deadline: number, task: () => Promise<Result>): Promise<Result> {
+    if (bytes <= tinyBytes) return task();
+    return (bytes <= smallBytes ? this.#smallWrites : this.#largeWrites).run(bytes, deadline, task);
+  }
+}
+
+function throwOverloaded(): never {
+  throw new ServiceError("OVERLOADED", "too many large writes or lists are queued; retry, or send fewer concurrently");
+}
