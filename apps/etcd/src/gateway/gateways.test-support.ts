@@ -40,6 +40,8 @@ export class TestCluster {
   failure: (call: string) => Error | undefined = () => undefined;
   /** The speed of each write. */
   bytesPerMs: number = Number.POSITIVE_INFINITY;
+  /** Returns the extra time that a write of a register takes. */
+  writeDelayMs: (key: string) => number = () => 0;
   readonly #id = crypto.randomUUID();
   readonly #gateways: Map<string, Gateway>;
 
@@ -85,7 +87,7 @@ export class TestCluster {
           entries.set(key, entry);
           return entry;
         },
-        value.length,
+        value.length / this.bytesPerMs + this.writeDelayMs(key),
       );
     return {
       get: (key) => read(() => entries.get(key)),
@@ -102,8 +104,8 @@ export class TestCluster {
     };
   }
 
-  async #call<Result>(name: string, act: () => Result | Promise<Result>, size = 0): Promise<Result> {
-    await sleep(timers, 1 + size / this.bytesPerMs);
+  async #call<Result>(name: string, act: () => Result | Promise<Result>, delayMs = 0): Promise<Result> {
+    await sleep(timers, 1 + delayMs);
     const error = this.failure(name);
     if (error !== undefined) throw error;
     return await act();

@@ -7,6 +7,7 @@ import { timers } from "./timing.ts";
 
 /** Writes wait while the unsaved changes would fill more segments than this. It bounds a step, and thus that wait. */
 const unsavedSegmentsMax = 4;
+const reservedRingShare = 0.1;
 /** The size of the checkpoint relative to its live records at which a sweep starts. A new gateway reads all of it. */
 const sweepRatio = 1.5;
 /** Beyond this ratio, a sweep does not pause for a loading gateway, which could otherwise fill the disks. */
@@ -49,16 +50,17 @@ export class Checkpointer {
     return !this.#isSweepPaused && (this.#sweep !== undefined || this.#needsSweep);
   }
 
-  /**
-   * Whether the next entry may be written. It replaces an earlier one, which must be in a checkpoint (E4). Urgent
-   * commands have a reserve, because saving many large values takes longer than a lease may last.
-   */
-  hasRoom(isUrgent: boolean): boolean {
+  /** Whether the next entry may be written. It replaces an earlier one, which must be in a checkpoint (E4). */
+  get hasRoom(): boolean {
+    return this.#state.position - this.#state.checkpointPosition < this.#storage.sizes.ringSize;
+  }
+
+  /** Whether ordinary commands must wait for a checkpoint. They leave part of the ring to urgent ones. */
+  get isBehind(): boolean {
     const { position, checkpointPosition, unsavedBytes } = this.#state;
     const { ringSize, segmentBytes } = this.#storage.sizes;
-    return (
-      position - checkpointPosition < ringSize && unsavedBytes < (isUrgent ? 2 : 1) * unsavedSegmentsMax * segmentBytes
-    );
+    if (position - checkpointPosition >= ringSize * (1 - reservedRingShare)) return true;
+    return unsavedBytes >= unsavedSegmentsMax * segmentBytes;
   }
 
   /** Runs one step, or joins the one in progress. */

@@ -25,33 +25,23 @@ interface OwnProposal<Result> extends Proposal {
 }
 
 interface ForwardedProposal extends Proposal {
-  readonly hasUrgent: boolean;
   readonly finish: (isDeclined: boolean) => void;
 }
 
-/** The commands that wait for a log entry: this gateway's, and batches that others have forwarded. */
-export class Proposals<Result> {
-  readonly #gatewayId: string;
+/** The commands of one priority that wait for a log entry: this gateway's, and batches that others have forwarded. */
+export class Lane<Result> {
+  readonly #idPrefix: string;
   readonly #timeoutMs: number;
   readonly #entryBytes: number;
   /** This gateway's unanswered commands in order, with the proposal of those that have one. */
   readonly #submissions = new Map<Submission<Result>, Proposal | undefined>();
-  /** Those of the submissions that go first. They have their own limit, so that other commands cannot exclude them. */
-  readonly #urgent = new Set<Submission<Result>>();
-  readonly #isUrgent: (command: Uint8Array) => boolean;
   readonly #forwarded = new Map<string, ForwardedProposal>();
   #own: OwnProposal<Result> | undefined;
   #bytes = 0;
   #batches = 0;
 
-  constructor(
-    gatewayId: string,
-    timeoutMs: number,
-    entryBytes: number,
-    isUrgent: (command: Uint8Array) => boolean = () => false,
-  ) {
-    this.#isUrgent = isUrgent;
-    this.#gatewayId = gatewayId;
+  constructor(idPrefix: string, timeoutMs: number, entryBytes: number) {
+    this.#idPrefix = idPrefix;
     this.#timeoutMs = timeoutMs;
     this.#entryBytes = entryBytes;
   }
@@ -64,21 +54,14 @@ export class Proposals<Result> {
     return this.#submissions.size === 0 && this.#forwarded.size === 0;
   }
 
-  get hasUrgent(): boolean {
-    return this.#urgent.size > 0 || [...this.#forwarded.values()].some(({ hasUrgent }) => hasUrgent);
-  }
-
   submit(command: Uint8Array): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const isUrgent = this.#isUrgent(command);
-      const isFull = this.#submissions.size >= queuedCommandsMax || this.#bytes + command.length > queuedBytesMax;
-      if (isUrgent ? this.#urgent.size >= queuedCommandsMax : isFull) {
+      if (this.#submissions.size >= queuedCommandsMax || this.#bytes + command.length > queuedBytesMax) {
         throw new LogError("overloaded", "not-applied", "too many writes are waiting for the log");
       }
       const cancelTimer = timers.after(this.#timeoutMs, () => this.#expire(submission));
       const submission = { command, resolve, reject, cancelTimer };
       this.#submissions.set(submission, undefined);
-      if (isUrgent) this.#urgent.add(submission);
       this.#bytes += command.length;
     });
   }
@@ -87,28 +70,23 @@ export class Proposals<Result> {
   addForwarded(batch: Batch): Promise<boolean> {
     if (this.#forwarded.has(batch.id)) return Promise.resolve(false);
     if (this.#forwarded.size >= forwardedBatchesMax) return Promise.resolve(true);
-    const hasUrgent = batch.commands.some(this.#isUrgent);
-    return new Promise((finish) => this.#forwarded.set(batch.id, { ...batch, attemptsInDoubt: 0, hasUrgent, finish }));
+    return new Promise((finish) => this.#forwarded.set(batch.id, { ...batch, attemptsInDoubt: 0, finish }));
   }
 
   /** Returns this gateway's proposal. It has one at a time, and later commands form the next. */
-  own(isUrgentOnly: boolean): Proposal | undefined {
-    if (this.#own !== undefined || (isUrgentOnly ? this.#urgent : this.#submissions).size === 0) return this.#own;
-    // Half of a batch remains for the other commands, which could otherwise starve.
-    const urgent = [...this.#urgent].slice(0, batchCommandsMax / 2);
-    const others = isUrgentOnly ? [] : this.#takeFitting(this.#ordinary(), ({ command }) => command.length);
-    const submissions = [...urgent, ...others].slice(0, batchCommandsMax);
+  own(): Proposal | undefined {
+    if (this.#own !== undefined || this.#submissions.size === 0) return this.#own;
+    const submissions = this.#takeFitting(this.#submissions.keys(), ({ command }) => command.length);
     const commands = submissions.map(({ command }) => command);
-    this.#own = { id: `${this.#gatewayId}${++this.#batches}`, commands, submissions, attemptsInDoubt: 0 };
+    this.#own = { id: `${this.#idPrefix}${++this.#batches}`, commands, submissions, attemptsInDoubt: 0 };
     for (const submission of submissions) this.#submissions.set(submission, this.#own);
     return this.#own;
   }
 
   /** Returns the proposals for the next entry. Own and forwarded ones each have a share, so neither can starve. */
-  nextEntry(isUrgentOnly: boolean): readonly Proposal[] {
-    const own = this.own(isUrgentOnly);
-    const waiting = [...this.#forwarded.values()].filter(({ hasUrgent }) => hasUrgent || !isUrgentOnly);
-    const forwarded = this.#takeFitting(waiting, ({ commands }) => totalBytes(commands));
+  nextEntry(): readonly Proposal[] {
+    const own = this.own();
+    const forwarded = this.#takeFitting(this.#forwarded.values(), ({ commands }) => totalBytes(commands));
     return own === undefined ? forwarded : [...forwarded, own];
   }
 
@@ -148,10 +126,6 @@ export class Proposals<Result> {
     this.#own = undefined;
   }
 
-  *#ordinary(): Generator<Submission<Result>> {
-    for (const submission of this.#submissions.keys()) if (!this.#urgent.has(submission)) yield submission;
-  }
-
   #expire(submission: Submission<Result>): void {
     // A proposal that was never written is formed again without the command. Any other stays whole while a caller waits.
     if (this.#own?.attemptsInDoubt === 0) this.#own = undefined;
@@ -167,7 +141,6 @@ export class Proposals<Result> {
 
   #remove(submission: Submission<Result>): void {
     submission.cancelTimer();
-    this.#urgent.delete(submission);
     if (this.#submissions.delete(submission)) this.#bytes -= submission.command.length;
   }
 
@@ -181,5 +154,38 @@ export class Proposals<Result> {
       taken.push(item);
     }
     return taken;
+  }
+}
+
+/** Urgent and ordinary commands have separate queues, limits and batches, so a backlog of one never delays the other. */
+export class Proposals<Result> {
+  readonly urgent: Lane<Result>;
+  readonly ordinary: Lane<Result>;
+  readonly #lanes: readonly Lane<Result>[];
+
+  constructor(gatewayId: string, timeoutMs: number, entryBytes: number) {
+    this.urgent = new Lane(`${gatewayId}u`, timeoutMs, entryBytes);
+    this.ordinary = new Lane(gatewayId, timeoutMs, entryBytes);
+    this.#lanes = [this.urgent, this.ordinary];
+  }
+
+  get queuedCommands(): number {
+    return this.urgent.queuedCommands + this.ordinary.queuedCommands;
+  }
+
+  isOwn(batchId: string): boolean {
+    return this.#lanes.some((lane) => lane.isOwn(batchId));
+  }
+
+  complete(batchId: string, results: readonly Result[]): void {
+    for (const lane of this.#lanes) lane.complete(batchId, results);
+  }
+
+  dropInDoubt(): void {
+    for (const lane of this.#lanes) lane.dropInDoubt();
+  }
+
+  failAll(error: unknown): void {
+    for (const lane of this.#lanes) lane.failAll(error);
   }
 }

@@ -54,16 +54,11 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   #background: Promise<unknown> | undefined;
 
   constructor(options: LogOptions<Machine>) {
-    const { client, prefix, url, createMachine, transport, timeoutMs, sizes = defaultSizes } = options;
+    const { client, prefix, url, createMachine, transport, timeoutMs, isUrgent, sizes = defaultSizes } = options;
     this.#options = options;
     const self = (this.#self = { id: randomId(), url });
     const storage = new Storage(client, prefix, sizes, this.#closing.signal);
-    const proposals = (this.#proposals = new Proposals<Result>(
-      self.id,
-      timeoutMs,
-      sizes.segmentBytes,
-      options.isUrgent,
-    ));
+    const proposals = (this.#proposals = new Proposals<Result>(self.id, timeoutMs, sizes.segmentBytes));
     const recent = { entries: sizes.ringSize, bytes: 6 * sizes.segmentBytes };
     const state = (this.#state = new LocalState<Machine, Result>(createMachine(), recent, {
       isLocal: (batchId) => proposals.isOwn(batchId),
@@ -74,7 +69,17 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     const reader = (this.#reader = new Reader(state, storage, createMachine));
     const checkpointer = (this.#checkpointer = new Checkpointer(state, storage));
     const peers = (this.#peers = new PeerClient(state, { transport, timeoutMs, onError: this.#report }));
-    this.#sequencer = new Sequencer({ self, timeoutMs, state, storage, reader, checkpointer, peers, proposals });
+    this.#sequencer = new Sequencer({
+      self,
+      timeoutMs,
+      isUrgent,
+      state,
+      storage,
+      reader,
+      checkpointer,
+      peers,
+      proposals,
+    });
   }
 
   get machine(): Machine {

@@ -1,13 +1,13 @@
 import { QuorateError } from "@quorate/client";
-import { backoffMs, sleep, withJitter } from "@quorate/primitives";
+import { Semaphore, backoffMs, sleep, withJitter } from "@quorate/primitives";
 import type { Checkpointer } from "./checkpointer.ts";
-import { type Batch, type Peer, entryCodec } from "./format.ts";
+import { type Batch, type Peer, entryCodec, totalBytes } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
 import { type PeerClient, pollMs } from "./peer-client.ts";
-import type { Proposal, Proposals } from "./proposals.ts";
+import type { Lane, Proposal, Proposals } from "./proposals.ts";
 import type { Reader } from "./reader.ts";
 import type { Storage } from "./storage.ts";
-import { Condition, RoundTime, timers } from "./timing.ts";
+import { RoundTime, timers } from "./timing.ts";
 
 /** The shortest timeout of one attempt to write an entry. The next attempt can use another node. */
 const attemptMsMin = 1_000;
@@ -18,6 +18,7 @@ const lossesMax = 2;
 interface SequencerParts<Result> {
   readonly self: Peer;
   readonly timeoutMs: number;
+  readonly isUrgent: ((command: Uint8Array) => boolean) | undefined;
   readonly state: AnyState;
   readonly storage: Storage;
   readonly reader: Reader;
@@ -29,12 +30,13 @@ interface SequencerParts<Result> {
 /**
  * Gets proposals into the log. A gateway forwards them to the one that wrote last, and writes them itself if that fails.
  * The choice affects only speed: any gateway may try to write the next position at any time.
+ * The two lanes forward independently, and take turns to write.
  */
 export class Sequencer<Result> {
   readonly #parts: SequencerParts<Result>;
   readonly #roundTime = new RoundTime();
-  readonly #proposed = new Condition();
-  #isRunning = false;
+  readonly #running = new Set<Lane<Result>>();
+  readonly #writing = new Semaphore(1);
   /** The position at which the writer last returned a proposal without writing it. */
   #declinedAt = -1;
   #losses = 0;
@@ -49,21 +51,23 @@ export class Sequencer<Result> {
   }
 
   submit(command: Uint8Array): Promise<Result> {
-    const result = this.#parts.proposals.submit(command);
-    void this.#run();
+    const lane = this.#laneOf([command]);
+    const result = lane.submit(command);
+    void this.#run(lane);
     return result;
   }
 
   /** Writes another gateway's batch, which is in no entry up to `after`. Resolves with whether it is declined. */
   async accept(batch: Batch, after: number): Promise<boolean> {
-    const { state, proposals } = this.#parts;
+    const { state } = this.#parts;
     // The request may have been delayed while its sender wrote the batch itself (E2).
     const entries = state.entriesAfter(after);
     if (entries === undefined) return true;
     if (entries.some(({ batchIds }) => batchIds.includes(batch.id))) return false;
     if (!this.isWriter) return true;
-    const isDeclined = proposals.addForwarded(batch);
-    void this.#run();
+    const lane = this.#laneOf(batch.commands);
+    const isDeclined = lane.addForwarded(batch);
+    void this.#run(lane);
     return await isDeclined;
   }
 
@@ -72,42 +76,60 @@ export class Sequencer<Result> {
     if (await this.#parts.storage.takeRequest("turn")) this.#shouldPause = true;
   }
 
-  async #run(): Promise<void> {
-    const { proposals } = this.#parts;
-    if (proposals.hasUrgent) this.#proposed.notifyAll();
-    if (this.#isRunning) return;
-    this.#isRunning = true;
-    for (let failures = 0; !proposals.isEmpty; ) {
+  #laneOf(commands: readonly Uint8Array[]): Lane<Result> {
+    const { isUrgent, proposals } = this.#parts;
+    return commands.every((command) => isUrgent?.(command) === true) ? proposals.urgent : proposals.ordinary;
+  }
+
+  async #run(lane: Lane<Result>): Promise<void> {
+    if (this.#running.has(lane)) return;
+    this.#running.add(lane);
+    for (let failures = 0; !lane.isEmpty; ) {
       // Requests that have already arrived join the batch.
       await new Promise((resolve) => setImmediate(resolve));
       try {
-        await this.#step();
+        await this.#step(lane);
         failures = 0;
       } catch (error) {
         if (isTransient(error)) {
-          proposals.dropForwarded();
+          lane.dropForwarded();
           await sleep(timers, withJitter(backoffMs(retryMs, failures++, pollMs), 0.5, Math.random()));
-        } else proposals.failAll(error);
+        } else lane.failAll(error);
       }
     }
-    this.#isRunning = false;
+    this.#running.delete(lane);
   }
 
-  async #step(): Promise<void> {
-    const { state, proposals, peers, checkpointer, timeoutMs } = this.#parts;
-    if (!this.isWriter) proposals.dropForwarded();
-    if (proposals.isEmpty) return;
-    const { writer, position } = state;
-    const isUrgentOnly = proposals.hasUrgent && !checkpointer.hasRoom(false);
-    if (writer !== undefined && !this.isWriter && peers.isReachable(writer) && position !== this.#declinedAt) {
-      return await this.#forward(writer, proposals.own(isUrgentOnly) as Proposal);
-    }
+  async #step(lane: Lane<Result>): Promise<void> {
+    const { proposals, checkpointer } = this.#parts;
+    if (!this.isWriter) lane.dropForwarded();
+    if (lane.isEmpty) return;
+    const writer = this.#remoteWriter;
+    if (writer !== undefined) return await this.#forward(writer, lane.own() as Proposal);
+    const mustWait = lane === proposals.urgent ? !checkpointer.hasRoom : checkpointer.isBehind;
+    await (mustWait ? checkpointer.step() : this.#writing.run(() => this.#takeTurn(lane)));
+  }
+
+  /** The gateway to forward to, if any. */
+  get #remoteWriter(): Peer | undefined {
+    const { writer, position } = this.#parts.state;
+    if (writer === undefined || this.isWriter || position === this.#declinedAt) return undefined;
+    return this.#parts.peers.isReachable(writer) ? writer : undefined;
+  }
+
+  async #takeTurn(lane: Lane<Result>): Promise<void> {
+    const { proposals, checkpointer, storage, timeoutMs } = this.#parts;
+    // The other lane's turn may have changed any of these.
+    if (lane.isEmpty || this.#remoteWriter !== undefined || !checkpointer.hasRoom) return;
     if (this.#shouldPause) {
       this.#shouldPause = false;
       return await sleep(timers, this.#roundTime.boundMs(retryMs, timeoutMs / 3));
     }
-    if (checkpointer.hasRoom(isUrgentOnly)) return await this.#write(proposals.nextEntry(isUrgentOnly));
-    await Promise.race([checkpointer.step(), this.#proposed.wait(timeoutMs)]);
+    const ordinary = checkpointer.isBehind ? [] : proposals.ordinary.nextEntry();
+    // Urgent batches always come first, so that a renewal precedes an expiry. Only small batches may join their turn.
+    const isShared = totalBytes(ordinary.flatMap(({ commands }) => commands)) <= storage.sizes.chunkBytes;
+    const batches = [...proposals.urgent.nextEntry(), ...(isShared || lane === proposals.ordinary ? ordinary : [])];
+    if (batches.length > 0) await this.#write(batches);
   }
 
   async #forward(writer: Peer, proposal: Proposal): Promise<void> {

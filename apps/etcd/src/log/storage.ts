@@ -21,7 +21,8 @@ export class Storage {
   readonly #prefix: string;
   readonly #ring: Ring;
   readonly #options: CallOptions;
-  readonly #window = new ReadWindow();
+  /** Health checks and takeovers read entries, so these must not wait behind the segments of a sweep. */
+  readonly #windows = { entries: new ReadWindow(), segments: new ReadWindow() };
   /** The positions of the large entries that this gateway wrote. Listing them would make the nodes read their values. */
   readonly #largeEntries = new Map<BlobRef, number>();
   readonly #takenRequests = new Map<PauseRequest, string | undefined>();
@@ -144,9 +145,8 @@ export class Storage {
   }
 
   async #readChunks(blob: BlobRef, read: (key: string) => Promise<Entry | undefined>): Promise<Uint8Array | undefined> {
-    const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, (key) =>
-      this.#window.run(() => read(key)),
-    );
+    const window = this.#windows[blob.key.startsWith("entries/") ? "entries" : "segments"];
+    const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, (key) => window.run(() => read(key)));
     return chunks.every((chunk) => chunk !== undefined) ? Buffer.concat(chunks.map(({ value }) => value)) : undefined;
   }
 

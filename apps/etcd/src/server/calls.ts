@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import type { Logger } from "pino";
+import { Pacer } from "../gateway/pacer.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
+import { methods } from "../wire/methods.ts";
 import type { BufferBudget, BufferHolder } from "./buffer-budget.ts";
 import type { Rpc, StreamHandler, UnaryHandler } from "./rpcs.ts";
 import { Slicer } from "./slicer.ts";
@@ -43,6 +45,12 @@ interface Call extends BufferHolder {
   isEnded: boolean;
 }
 
+/** Keepalives and health checks may exceed the limit on calls by a tenth, so that other calls cannot lock them out. */
+const urgentPaths = new Set([methods.leaseKeepAlive.path, methods.status.path, methods.alarm.path]);
+const urgentCallsRatio = 1.1;
+/** A request of up to this size is read without waiting for larger ones. */
+const smallRequestBytes = 16 * 1_024;
+
 const cancelled = new EtcdError(1, "context canceled");
 const noLeader = etcdError("noLeader");
 const stopped = etcdError("stopped");
@@ -55,6 +63,7 @@ export class Calls {
   readonly #observe: CallObserver;
   readonly #log: Logger;
   readonly #open = new Set<Call>();
+  readonly #inputPacer = new Pacer();
   #onDrained: (() => void) | undefined;
 
   constructor(callsMax: number, budget: BufferBudget, observe: CallObserver, log: Logger) {
@@ -76,7 +85,8 @@ export class Calls {
       isEnded: false,
       evict: () => this.#evict(call),
     };
-    if (this.#open.size >= this.#callsMax) return this.#end(call, etcdError("tooManyRequests"));
+    const callsMax = this.#callsMax * (urgentPaths.has(path) ? urgentCallsRatio : 1);
+    if (this.#open.size >= callsMax) return this.#end(call, etcdError("tooManyRequests"));
     if (this.#onDrained !== undefined && call.isStream) return this.#end(call, stopped);
     if (channel.requiresLeader && !hasLeader) return this.#end(call, noLeader);
     this.#open.add(call);
@@ -127,6 +137,7 @@ export class Calls {
             request = message;
           }
           this.#account(call, request?.length);
+          if (channel.bufferedBytes > smallRequestBytes) this.#pace(channel.input, chunk.length);
         } catch (error) {
           this.#fail(call, error);
         }
@@ -136,6 +147,17 @@ export class Calls {
         if (request === undefined || channel.bufferedBytes > 0) this.#end(call, truncated());
         else resolve(request);
       });
+    });
+  }
+
+  /** Node.js reads megabytes from each connection in one turn, so many large requests could make a turn take seconds. */
+  #pace(input: Readable, bytes: number): void {
+    const pacer = this.#inputPacer;
+    if (pacer.hasBudget) return pacer.spend(bytes);
+    input.pause();
+    pacer.defer(() => {
+      pacer.spend(bytes);
+      input.resume();
     });
   }
 
