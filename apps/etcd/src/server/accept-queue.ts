@@ -1,0 +1,23 @@
+/** Bounds the delay, and thus the queue, while connections keep arriving. */
+const delayMsMax = 250;
+
+/**
+ * Delays the serving of new connections while more are waiting. Node.js accepts one per turn of the event loop, so a
+ * keepalive on a new connection would otherwise wait in the kernel's backlog for the requests of all earlier ones.
+ */
+export class AcceptQueue {
+  readonly #waiting: (() => void)[] = [];
+
+  /** Calls `serve` after the first turn in which no connection is added. */
+  add(serve: () => void): void {
+    if (this.#waiting.push(serve) === 1) this.#check(0, performance.now() + delayMsMax);
+  }
+
+  #check(previousCount: number, deadline: number): void {
+    setImmediate(() => {
+      const count = this.#waiting.length;
+      if (count > previousCount && performance.now() < deadline) this.#check(count, deadline);
+      else for (const serve of this.#waiting.splice(0)) serve();
+    });
+  }
+}
