@@ -140,3 +140,43 @@ it("a delayed event and an actor's input from an earlier machine version are mig
   const { state } = await cluster.client.machine(next, "1").get();
   expect([state.context, state.timers]).toEqual([{ type: "NEW", output: { cents: 1 } }, undefined]);
 });
+
+it.each(["root", "child"])(
+  "an unhandled promise error in the %s is a failure whose retry runs the promise again",
+  async (owner) => {
+    let runs = 0;
+    const load = fromPromise(async () => {
+      if (++runs === 1) throw new Error("down");
+    });
+    const invoking = (src: unknown) => ({
+      initial: "busy",
+      states: { busy: { invoke: { src, onDone: "ready" } }, ready: { type: "final" } },
+    });
+    const { cluster, state, failures } = await startMachine(
+      invoking(owner === "root" ? load : createMachine(invoking(load) as never)),
+    );
+    await cluster.settle();
+    const listed = await failures();
+    expect(listed).toMatchObject([
+      { kind: "effect", reason: "EFFECT_FAILED", message: "down", stack: expect.stringContaining("down") },
+    ]);
+    expect(await state()).toMatchObject({ status: "active", value: "busy" });
+    await cluster.client.failures.retry(listed[0]?.failureId ?? "");
+    await cluster.settle();
+    expect([await state(), await failures(), runs]).toMatchObject([{ status: "done" }, [], 2]);
+  },
+);
+
+it("an unhandled error in the timer of a child is a failure", async () => {
+  const actions = assign(() => {
+    throw new Error("broken");
+  });
+  const { cluster, state, failures } = await startMachine({
+    invoke: { src: createMachine({ after: { 1_000: { actions } } } as never) },
+  });
+  await cluster.advance("2s");
+  expect([await state(), await failures()]).toMatchObject([
+    { status: "active" },
+    [{ kind: "alarm", message: "broken" }],
+  ]);
+});

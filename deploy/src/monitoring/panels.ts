@@ -105,6 +105,7 @@ const dedicatedRows: readonly Row[] = [
         "Longest wait of an effect",
         "{{machine}} {{type}} {{waits_for}}",
       ),
+      gaugePanel("quorate_machine_effect_replacements", "Replacements of an effect", "{{machine}} {{type}}"),
       ratePanel("quorate_machine_failures_total", "New failures", "{{kind}}"),
       gaugePanel("quorate_machine_failures_stored", "Unresolved failures", "{{kind}}"),
       gaugePanel("quorate_machine_failures_expiring", "Rejected alarms"),

@@ -11,6 +11,8 @@ export interface PendingMessage {
   readonly transition: string;
   readonly input: Json | undefined;
   readonly sentAt: Date;
+  /** Why the state machine code of the responding node cannot deliver the message. */
+  readonly error?: string;
 }
 
 /** An effect that waits for a worker, or that a worker is running. */
@@ -31,6 +33,10 @@ export interface PendingEffect {
   readonly limit?: EffectLimit;
   /** The error of the previous attempt. */
   readonly error?: string;
+  /** The number of consecutive effects with this name and type that were replaced before they finished, if any. */
+  readonly replacements?: number;
+  /** With `replacements`: since when none of them has finished. */
+  readonly pendingSince?: Date;
 }
 
 /** The pending alarms, messages and effects of a state machine instance. */
@@ -61,19 +67,27 @@ export async function fetchPendingWork(
   );
   return {
     alarms: alarms.map(decodeAlarm),
-    messages: messages.map(({ inputJson, sentAtMs, ...others }) => ({
-      ...others,
+    messages: messages.map(({ inputJson, sentAtMs, error, ...message }) => ({
+      machine: message.machine,
+      id: message.id,
+      transition: message.transition,
       input: decodeInput(inputJson),
       sentAt: new Date(Number(sentAtMs)),
+      ...(error && { error }),
     })),
-    effects: effects.map(({ inputJson, running, atMs, queue, error, limitJson, ...others }) => ({
-      ...others,
+    effects: effects.map(({ inputJson, running, atMs, queue, error, limitJson, replacements, ...effect }) => ({
+      name: effect.name,
+      effectId: effect.effectId,
+      type: effect.type,
+      attempt: effect.attempt,
+      attempts: effect.attempts,
       input: decodeInput(inputJson),
       status: running ? "running" : "waiting",
       at: new Date(Number(atMs)),
       ...(queue !== "" && { queue }),
       ...(limitJson !== "" && { limit: JSON.parse(limitJson) as EffectLimit }),
       ...(error !== "" && { error }),
+      ...(replacements && { replacements, pendingSince: new Date(Number(effect.pendingSinceMs)) }),
     })),
   };
 }

@@ -81,6 +81,12 @@ export function createContext(machine: string, given: ContextSource | undefined)
   return Object.assign(context as InstanceContext, { effect });
 }
 
+/** The instance's ID if the caller has provided both an ID and a time, as a node does. Never throws. */
+export function hostedInstanceIdOf(context: TransitionContext): string | undefined {
+  const { id, now } = Object.getOwnPropertyDescriptors(context as InstanceContext);
+  return now.value === undefined ? undefined : id.value;
+}
+
 function createRandom(seed: number): () => number {
   let state = seed;
   return () => {

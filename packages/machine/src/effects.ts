@@ -28,6 +28,11 @@ export interface Effect {
   readonly queue?: string | undefined;
   /** JSON that `onDone` and `onError` receive as `effect.meta` in their context. The handler does not receive it. */
   readonly meta?: unknown;
+  /**
+   * What happens if an effect with the same name is pending. "keep" lets that one continue and does not start this one.
+   * Default: "replace".
+   */
+  readonly ifPending?: "replace" | "keep" | undefined;
 }
 
 /** A cluster-wide limit, which the effects with the same machine, type and key share. */
@@ -79,6 +84,8 @@ export interface StartedEffect {
   readonly queue?: string;
   /** The value of `effect.meta` in the context of `onDone` and `onError`, encoded as JSON. */
   readonly meta?: string;
+  /** Set if the effect starts only if none with its name is pending. It is not stored. */
+  readonly ifPending?: "keep";
 }
 
 /** The effects that a transition started, by name. `null` marks a cancelled effect. */
@@ -112,8 +119,8 @@ export const effectError: StandardSchema<EffectError> = {
 };
 
 const effectFields = ["type", "input", "onDone", "onError", "timeoutMs", "retry", "queue", "meta"];
-/** Listed separately, because `{ type, limit: 10 }` must remain unrelated data for `resemblesEffect`. */
-const laterFields = ["startTimeoutMs", "limit"];
+/** Listed separately, because a result with `{ type, limit: 10 }` must still commit; see `reportInvalidWork`. */
+const laterFields = ["startTimeoutMs", "limit", "ifPending"];
 const limitFields = ["key", "concurrency", "rate"];
 const retryFields = ["attempts", "delayMs", "maxDelayMs"];
 const nameLengthMax = 512;
@@ -160,6 +167,7 @@ function resemblesEffect(value: unknown): boolean {
 /** Release 0.3.0 ignored an object with these fields as unrelated data, so they count only if they have the right shape. */
 function isLaterField(field: string, value: unknown): boolean {
   if (value === undefined) return laterFields.includes(field);
+  if (field === "ifPending") return value === "keep" || value === "replace";
   if (field === "startTimeoutMs") return typeof value === "number";
   return (
     field === "limit" &&
@@ -188,7 +196,10 @@ function parseEffect(effect: unknown, where: string, machine: MachineNames): Sta
     throw new TypeError(`${where} must be an object or null, got ${describeValue(effect)}`);
   }
   checkExactFields(effect, [...effectFields, ...laterFields], where);
-  const { type, input, onDone, onError, queue, meta } = effect;
+  const { type, input, onDone, onError, queue, meta, ifPending = "replace" } = effect;
+  if (ifPending !== "replace" && ifPending !== "keep") {
+    throw new TypeError(`${where}.ifPending must be "replace" or "keep", got ${describeValue(ifPending)}`);
+  }
   return {
     type: checkName(`${where}.type`, type),
     ...(input === undefined ? {} : { input: encodeJsonOrThrow(input, `${where}.input`) }),
@@ -197,6 +208,7 @@ function parseEffect(effect: unknown, where: string, machine: MachineNames): Sta
     ...checkEffectTiming(effect, where),
     ...(queue === undefined ? {} : { queue: checkLabel(`${where}.queue`, queue) }),
     ...(meta === undefined ? {} : { meta: encodeJsonOrThrow(meta, `${where}.meta`) }),
+    ...(ifPending === "keep" && { ifPending }),
   };
 }
 

@@ -171,14 +171,21 @@ describe("a field whose name resembles that of a field added after release 0.2.0
     { effect: "fade" },
     { effect: { type: "fade" } },
     { send: "mail" },
-    { send: [{ to: "a@example.com", id: 1 }] },
-    { effects: [{ type: "log" }] },
-    { effects: { mail: { type: "mail", to: "a@example.com" } } },
     { effects: { sound: "beep", light: null } },
     { delete: ["a"] },
   ])("is ignored with a warning in %j, as in release 0.2.0", (fields) => {
     expect(run(fields)).toStrictEqual(expectedApplied({ state: undefined }));
     expect(warnings).toEqual([expect.stringContaining(`"${Object.keys(fields).join()}" in the result of`)]);
+  });
+
+  it.each([
+    { send: [{ to: "a@example.com", id: 1 }] },
+    { effects: [{ type: "log" }] },
+    { effects: { mail: { type: "mail", to: "a@example.com" } } },
+  ])("commits in %j, as in release 0.2.0, and is reported as invalid work", (fields) => {
+    const invalid = [expect.objectContaining({ id: "o-1", transition: `invalid/${Object.keys(fields).join()}` })];
+    expect(run(fields)).toStrictEqual(expectedApplied({ state: "0", invalid }));
+    expect(warnings).toHaveLength(1);
   });
 
   it("is accepted, rejected or ignored in a machine definition, depending on its value", () => {

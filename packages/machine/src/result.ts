@@ -1,7 +1,8 @@
 import { type AlarmChanges, parseAlarmChanges, resemblesAlarms } from "./alarms.ts";
-import type { TransitionContext } from "./context.ts";
+import { type TransitionContext, hostedInstanceIdOf } from "./context.ts";
 import { type EffectChanges, parseEffectChanges, hasOnlyCancellations, resemblesEffects } from "./effects.ts";
 import { type AddedFields, checkFields, isRecord, warnOnce } from "./fields.ts";
+import { reportInvalidWork } from "./invalid-work.ts";
 import { encodeJson } from "./json.ts";
 import { type AnyMachine, findTransition } from "./machine.ts";
 import { type SentMessage, resemblesMessages, parseMessages } from "./send.ts";
@@ -16,6 +17,8 @@ export interface TransitionWork {
   readonly send?: readonly SentMessage[];
   /** The effects that were started or cancelled. */
   readonly effects?: EffectChanges;
+  /** Reports of objects that were returned as work but cannot run. A node lists them as failures. */
+  readonly invalid?: readonly SentMessage[];
   /** Set if the transition deletes its instance. */
   readonly isDeleted?: true;
   /** How long the final state and output are kept. Positive, and only set with `isDeleted`. */
@@ -41,6 +44,7 @@ export interface Source {
 type Result = Readonly<Record<string, unknown>>;
 
 const resultFields = ["state", "output", "alarms"];
+const workFields = ["effects", "send", "alarms"] as const;
 
 const keepResultMsMax = 30 * 24 * 3_600_000;
 
@@ -106,6 +110,8 @@ export function encodeResult(
   if (output.kind === "not-json") return createBugRejection(output.message);
   const work = parseTransitionWork(result, source, context);
   if (typeof work === "string") return createBugRejection(work);
+  const invalid = findInvalidWork(result, source, context);
+  if (invalid.length > 0) return { kind: "applied", state: state.text, output: output.text, ...work, invalid };
   if (work !== undefined) return { kind: "applied", state: state.text, output: output.text, ...work };
   return { kind: "applied", state: state.text === before ? undefined : state.text, output: output.text };
 }
@@ -136,6 +142,19 @@ function parseTransitionWork(
   } catch (thrown) {
     return describeThrown(thrown);
   }
+}
+
+function findInvalidWork(result: Result, { machine, isReplay }: Source, context: TransitionContext): SentMessage[] {
+  const unparsed = workFields.filter((field) => {
+    const value = result[field];
+    // A Map or Set has no properties, so it is parsed as an empty object.
+    return (
+      isRecord(value) && (value instanceof Map || value instanceof Set || addedFields[field]?.accepts(value) === false)
+    );
+  });
+  if (unparsed.length === 0 || isReplay) return [];
+  const id = hostedInstanceIdOf(context);
+  return id === undefined ? [] : unparsed.flatMap((field) => reportInvalidWork(field, result[field], machine, id));
 }
 
 function parseActorWork(result: Result, machine: AnyMachine): TransitionWork {

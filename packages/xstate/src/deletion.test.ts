@@ -70,7 +70,9 @@ it.each([
 
 it("an instance that ended with an error is kept", async () => {
   const chart = createMachine({ invoke: { src: fromPromise(() => Promise.reject(new Error("no"))) } });
-  const instance = await new HostedInstance(fromXState(chart, { deleteWhenDone: true })).run("start").runEffects();
+  const instance = await new HostedInstance(fromXState(chart, { deleteWhenDone: true, unhandledErrors: "end" }))
+    .run("start")
+    .runEffects();
   expect(instance.state.status).toBe("error");
 });
 

@@ -171,6 +171,7 @@ it("randomly generated actor systems behave the same through the adapter as unde
       const { instance, world } = await expectSameWithWorker(build, steps, {
         input: { name: "root" },
         actions: "worker",
+        unhandledErrors: "end",
       });
       const text = JSON.stringify([instance.state, world.notes]);
       for (const mark of marks) if (text.includes(mark)) reached.add(mark);

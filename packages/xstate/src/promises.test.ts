@@ -99,10 +99,12 @@ describe("a durable promise actor behaves as under XState's createActor", () => 
     expect([instance.state.value, world.pending]).toEqual(["paid", []]);
   });
 
-  it("ends the machine and cancels the other promises if its error is not handled", async () => {
+  it('ends the machine and cancels the other promises with unhandledErrors: "end"', async () => {
     const machineWithoutOnError = (world: TestEnvironment) =>
       createMachine({ invoke: ["a", "b"].map((name) => ({ src: world.promise(), input: name })) });
-    const { instance } = await expectSameWithWorker(machineWithoutOnError, [{ settle: "a", error: new Error("no") }]);
+    const { instance } = await expectSameWithWorker(machineWithoutOnError, [{ settle: "a", error: new Error("no") }], {
+      unhandledErrors: "end",
+    });
     expect(instance.state).toMatchObject({ status: "error", error: { name: "Error", message: "no" } });
     expect(instance.effects.size).toBe(0);
   });

@@ -42,6 +42,8 @@ export function createStep(chart: Chart, policy: Policy, { name, onInert, ...def
       }
       const system = new System(chart, before.isStarted ? before : undefined, { id, input, random, work, onInert });
       act?.(system);
+      // A timer or a result has no caller who would see the error, so it must become a failure (R35).
+      if (isInternal && !policy.endsOnError) system.throwIfUnhandled();
       return system.finish();
     });
     if (policy.deletion === undefined || isPreview) return toTransitionStep(state, work, alarms);

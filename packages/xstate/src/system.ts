@@ -1,4 +1,4 @@
-import type { Alarm } from "@quorate/machine";
+import { type Alarm, reject } from "@quorate/machine";
 import {
   type AnyActorLogic,
   type AnyActorRef,
@@ -86,6 +86,8 @@ export class System {
   #fatal: { readonly error: unknown } | undefined;
   /** Whether the root ended because it did not handle a child's error. */
   #hasFailed = false;
+  /** Whether this transition delivers the error of a promise. */
+  #isRejection = false;
 
   /** Restores the actors of `stored`, or starts the machine with `input` if there is none. */
   constructor(chart: Chart, stored: StoredSystem | undefined, given: TransitionEnvironment) {
@@ -141,6 +143,7 @@ export class System {
   /** Delivers the encoded event with the result of a promise to its actor. */
   settlePromise(sessionId: string, event: AnyEventObject): void {
     this.#requireRunningActor(sessionId, "the result");
+    this.#isRejection = event.type === "xstate.promise.reject";
     this.sendTo({ sessionId }, event);
   }
 
@@ -151,6 +154,14 @@ export class System {
         ? this.#actors.get(String(to.sessionId))
         : this.#byActor.get(this.#root.actor.system.get(to.systemId));
     this.#deliver(record, this.#revive(event) as AnyEventObject);
+  }
+
+  /** Fails the transition if the root has ended because it did not handle a child's error. */
+  throwIfUnhandled(): void {
+    if (!this.#hasFailed) return;
+    // The node then lists the effect itself as failed, so that a retry runs the promise again.
+    if (this.#isRejection) reject("UNHANDLED_EFFECT_ERROR", undefined, "a promise failed, and no onError handles it");
+    throw this.#root.actor.getSnapshot().error;
   }
 
   /** Returns the new state and the alarm changes, and records the promises that started or were cancelled. */

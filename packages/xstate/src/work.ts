@@ -52,6 +52,8 @@ export interface Policy {
   readonly inline: InlineCode;
   /** Whether the effects of inline code are matched by its source, rather than by its position. */
   readonly matchesSource: boolean;
+  /** Whether an error that no actor handles ends the instance, even if no caller would see it. */
+  readonly endsOnError: boolean;
   readonly deletion: DeletionPolicy | undefined;
 }
 

@@ -886,15 +886,27 @@ export const schema: Namespace = {
               }
             },
             "PendingMessage": {
+              "oneofs": {
+                "_error": { "oneof": [ "error" ] }
+              },
               "fields": {
                 "machine": { "type": "string", "id": 1 },
                 "id": { "type": "string", "id": 2 },
                 "transition": { "type": "string", "id": 3 },
                 "inputJson": { "type": "string", "id": 4 },
-                "sentAtMs": { "type": "uint64", "id": 5 }
+                "sentAtMs": { "type": "uint64", "id": 5 },
+                "error": {
+                  "type": "string",
+                  "id": 6,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "PendingEffect": {
+              "oneofs": {
+                "_replacements": { "oneof": [ "replacements" ] },
+                "_pendingSinceMs": { "oneof": [ "pendingSinceMs" ] }
+              },
               "fields": {
                 "name": { "type": "string", "id": 1 },
                 "effectId": { "type": "string", "id": 2 },
@@ -906,7 +918,17 @@ export const schema: Namespace = {
                 "atMs": { "type": "uint64", "id": 8 },
                 "queue": { "type": "string", "id": 9 },
                 "error": { "type": "string", "id": 10 },
-                "limitJson": { "type": "string", "id": 11 }
+                "limitJson": { "type": "string", "id": 11 },
+                "replacements": {
+                  "type": "uint32",
+                  "id": 12,
+                  "options": { "proto3_optional": true }
+                },
+                "pendingSinceMs": {
+                  "type": "uint64",
+                  "id": 13,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "ListStatesRequest": {

@@ -10,10 +10,44 @@ const [call, commit, claims, results, resolve] = [
 ].map((name) => `${services}/${name}.ts`) as [string, string, string, string, string];
 const waiting = `${services}/actors/transitions/waiting.test.ts`;
 const alarms = "packages/testing/src/alarms.test.ts";
+const unreported = "packages/testing/src/unreported-work.test.ts";
 const test = "packages/testing/src/deployment.test.ts";
 
 /** Mutants of pending work during a deployment of new machine code. */
 export const deployments: readonly Mutant[] = [
+  {
+    name: "replacement-resets-wait",
+    rule: "R34",
+    breaks: "a replaced effect starts waiting again, so its start timeout never expires",
+    rewrites: [
+      {
+        file: `${services}/actors/transitions/replacement.ts`,
+        from: "isSameVersion ? beganAt : effect.at",
+        to: "false ? beganAt : effect.at",
+      },
+    ],
+    killer: byTest(unreported, "reaches its start timeout"),
+  },
+  {
+    name: "invalid-work-dropped",
+    rule: "R35",
+    breaks: "an invalid effect in a committed result is dropped",
+    rewrites: [{ file: `${services}/actors/transitions/commit.ts`, from: "[...send, ...invalid]", to: "[...send]" }],
+    killer: byTest(unreported, "runs only when it is retried"),
+  },
+  {
+    name: "work-waits-for-newer-state-forever",
+    rule: "R30",
+    breaks: "work for an instance with newer state never becomes a failure",
+    rewrites: [
+      {
+        file: `${services}/actors/transitions/internal-call.ts`,
+        from: "change : failIfOutdated(change)",
+        to: "change : change",
+      },
+    ],
+    killer: byTest(unreported, "newer state"),
+  },
   {
     name: "newer-work-run-by-older-code",
     rule: "R30",

@@ -288,3 +288,14 @@ it.each(["voter", "standby"] as const)(
     expect(await listFailures(voter)).toMatchObject([{ id: "hidden" }]);
   },
 );
+
+it("the replacements of an effect are shown through the client, REST, the CLI and the metrics", async () => {
+  const { client, rest, cli } = await setUp();
+  for (let count = 0; count < 3; count++) await client.machine(gate, "a").execute("mail");
+  const pending = await client.pending(gate, "a");
+  const [effect] = pending.effects;
+  expect(effect).toMatchObject({ replacements: 2, pendingSince: effect?.at });
+  expect((await rest("GET", "/v1/machines/gate/a/pending")).body).toEqual(JSON.parse(JSON.stringify(pending)));
+  expect((await cli("state", "gate", "a")).stderr).toContain(`replaced 2 times since ${effect?.at.toISOString()}`);
+  expect((await rest("GET", "/metrics")).text).toContain('effect_replacements{machine="gate",type="email"} 2');
+});

@@ -1,4 +1,4 @@
-import { type Services, waitingAges } from "@quorate/services/internal";
+import { type Services, replacementCounts, waitingAges } from "@quorate/services/internal";
 import type { MetricRegistry, Sample } from "./registry.ts";
 
 /** The sources of the metrics about messages, effects and failures. */
@@ -39,6 +39,12 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
       ]),
     ),
     ["machine", "type", "waits_for"],
+  );
+  registry.addGauge(
+    "quorate_machine_effect_replacements",
+    "The most consecutive times that a pending effect in this node's store was replaced before it finished",
+    createCollector(({ effects }) => replacementCounts(effects).map(({ count, ...labels }) => [labels, count])),
+    ["machine", "type"],
   );
   registry.addScrapedCounter(
     "quorate_machine_failures_total",

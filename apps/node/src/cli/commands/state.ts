@@ -100,13 +100,15 @@ function formatPendingWork({ alarms, messages, effects }: PendingWork): readonly
   return [
     ...alarms.map(formatAlarm),
     ...messages.map(
-      ({ machine, id, transition, sentAt }) =>
-        `message to ${machine} ${id}: ${transition}, sent at ${sentAt.toISOString()}`,
+      ({ machine, id, transition, sentAt, error }) =>
+        `message to ${machine} ${id}: ${transition}, sent at ${sentAt.toISOString()}${error === undefined ? "" : `, blocked: ${error}`}`,
     ),
-    ...effects.map(({ name, type, status, attempt, attempts, limit, error }) => {
+    ...effects.map(({ name, type, status, attempt, attempts, limit, error, replacements, pendingSince }) => {
+      const times = replacements === 1 ? "once" : `${replacements} times`;
+      const replaced = pendingSince === undefined ? "" : `, replaced ${times} since ${pendingSince.toISOString()}`;
       const limited = limit === undefined ? "" : `, limit ${JSON.stringify(limit)}`;
       const cause = error === undefined ? "" : `, last error: ${error}`;
-      return `effect ${name}: ${type}, ${status}, ${attempt} of ${attempts} attempts started${limited}${cause}`;
+      return `effect ${name}: ${type}, ${status}, ${attempt} of ${attempts} attempts started${limited}${replaced}${cause}`;
     }),
   ];
 }

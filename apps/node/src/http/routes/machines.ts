@@ -26,6 +26,7 @@ const message = v.object({
   transition: string(),
   input,
   sentAt: string("A time in ISO 8601."),
+  error: v.optional(string("Why the state machine code of this node cannot deliver the message.")),
 });
 const effect = v.object({
   name: string(),
@@ -39,6 +40,8 @@ const effect = v.object({
   queue: v.optional(string()),
   limit: v.optional(withDescription(v.unknown(), "The limit under which its attempts run: key, concurrency and rate.")),
   error: v.optional(string("The error of the previous attempt.")),
+  replacements: v.optional(integer("The number of consecutive effects that were replaced before they finished.")),
+  pendingSince: v.optional(string("With `replacements`: since when none of them has finished, in ISO 8601.")),
 });
 const pending = v.optional(v.object({ alarms: integer(), messages: integer(), effects: integer() }));
 
@@ -166,12 +169,13 @@ export const machineRoutes: readonly Route[] = [
       messages: messages.map(({ inputJson, sentAtMs, ...others }) => {
         return { ...others, input: parseOptionalJson(inputJson), sentAt: new Date(sentAtMs).toISOString() };
       }),
-      effects: effects.map(({ running, queue, error, limitJson, ...others }) => ({
+      effects: effects.map(({ running, queue, error, limitJson, pendingSinceMs, ...others }) => ({
         ...formatTimedWork(others),
         status: running ? ("running" as const) : ("waiting" as const),
         queue: queue || undefined,
         limit: limitJson === "" ? undefined : (JSON.parse(limitJson) as unknown),
         error: error || undefined,
+        pendingSince: pendingSinceMs === undefined ? undefined : new Date(pendingSinceMs).toISOString(),
       })),
     }),
   }),

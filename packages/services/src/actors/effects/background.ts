@@ -4,6 +4,7 @@ import { remainingRolloutMs } from "../transitions/internal-call.ts";
 import { announceEffects } from "./announcements.ts";
 import type { EffectContext } from "./context.ts";
 import type { EffectTasks } from "./effect-index.ts";
+import { logReplacements } from "./replaced.ts";
 import { expireAttempts } from "./results.ts";
 
 /** The background work that a node does for its pending effects. */
@@ -14,5 +15,6 @@ export function createEffectTasks(node: EffectContext): EffectTasks {
     rolloutLeftMs: (at) => remainingRolloutMs(node, at),
     expire: (register) => expireAttempts(node, register),
     announce: (offers) => announceEffects(node, offers),
+    onWritten: (register, effects) => logReplacements(node, register, effects),
   };
 }

@@ -6,6 +6,7 @@ import type { WorkCounters } from "../../base/work-counters.ts";
 import type { LeaseExpiry } from "../../leases/expiry.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
+import { replacementsOf } from "../transitions/replacement.ts";
 import { type PendingEffect, parseTag } from "../transitions/tag.ts";
 import { remainingBackoffMs, claimableEffects, isCrashSuspect, startDeadline, workerKeyOf } from "./attempts.ts";
 import { LimiterIndex } from "./limiter-index.ts";
@@ -37,6 +38,8 @@ export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
   readonly expire: (register: string) => Promise<number | undefined>;
   /** Notifies the other voters of effects that no worker has claimed. */
   readonly announce: (offers: readonly Offer[]) => Promise<void>;
+  /** Receives the effects of an instance that this node has written. */
+  readonly onWritten?: (register: string, effects: readonly PendingEffect[]) => void;
 }
 
 /** What the index keeps of an effect. The inputs of a backlog stay in the store. */
@@ -138,6 +141,7 @@ export class EffectIndex {
     const machine = this.#options.machines.get(instanceOf(register).machine);
     const summaries = effects.map((effect) => summarizeEffect(effect, decodeStamp(effect.code, machine).version));
     this.#updateEntry(register, summaries, isOwn);
+    if (isOwn) this.#tasks?.onWritten?.(register, effects);
   }
 
   /** Must be called when the local store writes a lease. */
@@ -185,6 +189,16 @@ export class EffectIndex {
     const time = this.#time();
     for (const { offers } of this.#entries.values()) {
       for (const offer of offers) if (offer.head.at <= time) yield [offer, time - offer.head.at];
+    }
+  }
+
+  /** Lists the effects that have replaced unfinished ones, and how many. */
+  *replaced(): Generator<{ readonly register: string; readonly type: string; readonly count: number }> {
+    for (const [register, { effects }] of this.#entries) {
+      for (const effect of effects) {
+        const count = replacementsOf(effect)?.count;
+        if (count !== undefined) yield { register, type: effect.type, count };
+      }
     }
   }
 

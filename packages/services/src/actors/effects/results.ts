@@ -1,4 +1,4 @@
-import type { EffectError } from "@quorate/machine";
+import { type EffectError, effectError } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
 import { requestDeadline } from "../../base/deadline.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
@@ -47,6 +47,8 @@ export interface AttemptError extends Omit<EffectError, "attempts"> {
 const timeoutCode = "EFFECT_TIMEOUT";
 const startTimeoutCode = "START_TIMEOUT";
 const lostCode = "WORKER_LOST";
+/** An `onError` transition rejects with this code to have the effect fail as if it had no `onError`. */
+const unhandledCode = "UNHANDLED_EFFECT_ERROR";
 
 /** The result cannot be applied yet, and the effect stays pending. */
 class Postponed extends ServiceError {
@@ -250,19 +252,22 @@ async function endAttempt(
     return isEnded;
   }
   const input = JSON.stringify({ ...error, attempts: effect.attempt } satisfies EffectError);
-  const cause =
-    code === timeoutCode
-      ? { reason: code, message }
-      : { reason: "EFFECT_FAILED", message, stack, ...(code && { code }) };
+  const cause = causeOfError(error, stack);
   // This is how a worker of release 0.3.0 reports that its handler succeeded with an output that cannot be stored.
   const onError = isPermanent && code === invalidOutputCode && error.data === undefined ? undefined : effect.onError;
-  const result = { effect, transition: onError, input, isCurrent, ...(!onError && { cause }) };
+  const result = { effect, transition: onError, input, isCurrent, stack, ...(!onError && { cause }) };
   // An expiry is not stored as a result, because the next check detects it again. Until then the effect must still
   // accept a late output.
   const apply = isExpiry ? applyResult : applyOrStoreResult;
   const isEnded = await apply(node, register, { ...result, mayHaveWaited: isExpiry }, deadline);
   if (isEnded) counts.failed++;
   return isEnded;
+}
+
+function causeOfError({ code, message }: Pick<EffectError, "code" | "message">, stack?: string): FailureCause {
+  return code === timeoutCode
+    ? { reason: code, message }
+    : { reason: "EFFECT_FAILED", message, stack, ...(code && { code }) };
 }
 
 /** The final result of an effect. */
@@ -274,6 +279,8 @@ interface Result {
   readonly isCurrent: (effect: PendingEffect) => boolean;
   /** Set if the effect is recorded as failed instead of running a transition. */
   readonly cause?: FailureCause;
+  /** The stack trace of the handler's error. */
+  readonly stack?: string | undefined;
   /**
    * Set if the voters retry the result until it can be applied. It is then evaluated on a plain read first, so that a
    * failed retry writes nothing.
@@ -340,7 +347,19 @@ async function applyResult(
   });
   if (output.kind !== "rejected") return output.kind !== "ended";
   if ("isInvalidInput" in output) return await applyResult(node, register, result, deadline, false);
-  const cause = rejection ?? causeOfRejectedResult(node, call as PendingMessage, output);
+  const cause: FailureCause = rejection ?? causeOfRejectedResult(node, call as PendingMessage, output);
+  if (cause.code === unhandledCode && call !== undefined && call.transition === effect.onError) {
+    const error = await effectError["~standard"].validate(JSON.parse(call.input ?? "null"));
+    // The failure has no result, so a retry runs the handler again.
+    if (error.issues === undefined)
+      return await recordFailure(
+        node,
+        register,
+        { kind: "effect", effect },
+        causeOfError(error.value, result.stack),
+        deadline,
+      );
+  }
   const work = { kind: "effect", effect, ...(call && { result: call }) } as const;
   return await recordFailure(node, register, work, cause, deadline);
 }
@@ -370,6 +389,7 @@ function causeOfRejectedResult(
   call: PendingMessage,
   rejection: Extract<TransitionResult, { kind: "rejected" }>,
 ): FailureCause {
+  if ("reason" in rejection) return rejection;
   if ("isOutdated" in rejection) throw new Postponed(outdatedRetryMs, rejection.message);
   if ("isFull" in rejection) {
     // The instance may be full of effects whose results all wait for space.

@@ -11,7 +11,7 @@ export interface WaitingAge {
 }
 
 /** Transitions choose the types, so their number is not bounded otherwise. */
-const groupsMax = 1_000;
+export const groupsMax = 1_000;
 
 /** Returns how long the due effects in the local store have waited, longest first. */
 export function waitingAges(effects: Pick<EffectIndex, "waiting" | "limiters">): readonly WaitingAge[] {

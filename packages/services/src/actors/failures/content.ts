@@ -1,5 +1,7 @@
-import type { Rejection } from "@quorate/machine";
+import { type Rejection, checkEffectTiming } from "@quorate/machine";
+import { invalidWorkOf } from "../transitions/invalid-work.ts";
 import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/tag.ts";
+import type { Overdue } from "../transitions/transition-result.ts";
 
 // The stored form of a failure record (a failed alarm, message or effect), and pure functions on it.
 
@@ -50,9 +52,24 @@ export interface StoredFailure {
 }
 
 /** The cause for a transition that was rejected, threw or was killed. Its message ends with the details, if any. */
-export function causeOfRejection({ message, code, details, isMistake, stack }: Rejection): FailureCause {
+export function causeOfRejection(rejection: Rejection | Overdue): FailureCause {
+  const { message, code, details, isMistake, stack } = rejection;
+  if ("reason" in rejection) return { reason: rejection.reason, message };
   const text = details === undefined ? message : `${message} ${JSON.stringify(details)}`;
   return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message: text, code, stack };
+}
+
+/**
+ * The work to list for a failed message. The report of an invalid effect is listed as that effect, with the default
+ * options. If it cannot run even with those, a retry repeats the report.
+ */
+export function failedWorkOf(message: PendingMessage): FailedWork {
+  const invalid = invalidWorkOf(message);
+  if (invalid?.isEffect !== true) return { kind: "message", message };
+  const [{ name, type, input }, { key, at, code, by }] = [invalid, message];
+  const optional = { ...(input !== undefined && { input }), ...(by !== undefined && { by }) };
+  const effect = { ...checkEffectTiming({}, name), name, id: `e${key}`, type: type ?? "unknown", attempt: 0, at, code };
+  return { kind: "effect", effect: { ...effect, ...optional }, result: type === undefined ? message : undefined };
 }
 
 /** How long a failure is kept if {@link isExpiring} is true for it. */

@@ -14,6 +14,7 @@ import {
   type StoredFailure,
   decodeFailure,
   encodeFailure,
+  failedWorkOf,
   isExpiring,
   failureBytesMax,
 } from "./content.ts";
@@ -55,22 +56,20 @@ export async function recordFailedMessages(
   messages: readonly (readonly [PendingMessage, FailureCause])[],
   deadline: number,
 ): Promise<boolean> {
-  const [first] = messages;
-  if (first === undefined) return false;
-  if (messages.length === 1)
-    return recordFailure(node, register, { kind: "message", message: first[0] }, first[1], deadline);
+  if (messages.length === 0) return false;
   const instance = await readRegister(node, register, deadline);
   const batch = messages.slice(0, batchMax);
   const failures = new Map(
-    batch.map(([message, cause], index) => [
-      failureRegister(register, "message", orderedKeySuffix(node, instance, index)),
-      createFailure(node, { kind: "message", message }, cause),
-    ]),
+    batch.map(([message, cause], index) => {
+      const work = failedWorkOf(message);
+      const target = failureRegister(register, work.kind, orderedKeySuffix(node, instance, index));
+      return [target, createFailure(node, work, cause)];
+    }),
   );
   try {
     return await moveToFailures(node, register, messageRemoval(batch.map(([message]) => message)), failures, deadline);
   } catch (error) {
-    if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") throw error;
+    if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE" || batch.length === 1) throw error;
     return await recordFailedMessages(node, register, messages.slice(0, batch.length >> 1), deadline);
   }
 }

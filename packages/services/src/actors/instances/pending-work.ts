@@ -2,13 +2,14 @@ import { clusterTime } from "../../base/cluster-time.ts";
 import { readRegister } from "../../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";
-import { type NamedAlarm, type PendingEffect, type PendingMessage, parseTag } from "../transitions/tag.ts";
+import { type NamedAlarm, type PendingEffect, parseTag } from "../transitions/tag.ts";
+import { type ExplainedMessage, explainMessages } from "./blocked-messages.ts";
 import { requireMachine, registerOfInstance } from "./execute.ts";
 
 /** The alarms, messages and effects that an instance has pending. */
 export interface PendingWork {
   readonly alarms: readonly NamedAlarm[];
-  readonly messages: readonly PendingMessage[];
+  readonly messages: readonly ExplainedMessage[];
   readonly effects: readonly (PendingEffect & { readonly isRunning: boolean })[];
 }
 
@@ -24,7 +25,7 @@ export async function readPendingWork(
   const now = clusterTime(node);
   return {
     alarms: alarmsInOrder(tag),
-    messages: outbox,
+    messages: await explainMessages(node, machine, outbox, deadline),
     effects: effects.map((effect) => ({
       ...effect,
       isRunning: effect.claim !== undefined && effect.result === undefined && now < effect.at,

@@ -6,6 +6,7 @@ import { peerProtocol } from "../../base/peer-protocols.ts";
 import { Scheduler } from "../../base/scheduler.ts";
 import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { outdatedRetryMs } from "../transitions/retry-delays.ts";
 import { parseTag } from "../transitions/tag.ts";
 import { isDeadlocked } from "./deadlock.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
@@ -258,6 +259,7 @@ export class MessageDispatcher {
 
   #handleOutcome(node: MachineContext, route: Route, outcome: Outcome): void {
     if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
+    if (outcome.kind === "later" && outcome.retryMs === outdatedRetryMs) logOutdated(node, route);
     route.isWaitingForReceiver = outcome.kind === "full" || outcome.kind === "later";
     if (!route.isOwn) return this.#retryAfter(route, this.#overdueMs());
     if (outcome.kind === "full") return this.#waitForSpace(node, route, outcome);
@@ -317,6 +319,13 @@ export class MessageDispatcher {
 function isDelivering(route: Route | undefined): boolean {
   if (route === undefined || route.isWaitingForReceiver || route.attempts > deliveryAttemptsMax) return false;
   return route.isOwn || route.isInquiring;
+}
+
+function logOutdated({ failureLog }: MachineContext, { sender, receiver }: Route): void {
+  failureLog.warn(
+    { sender, receiver },
+    "this node cannot deliver a message that needs other state machine code or a higher format level; see `quorate machines status`",
+  );
 }
 
 /** Logs an error unless it is a routine one, such as a timeout or a lost quorum, which is reported elsewhere. */

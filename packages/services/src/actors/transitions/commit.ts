@@ -9,6 +9,7 @@ import { finalResultOf, finishedRejection, rejectFinalResult } from "./final-res
 import type { TransitionHost } from "./hosted-machine.ts";
 import { type Step, authorOf, operationIdOf } from "./job.ts";
 import { hasSchedules, schedulesUnsupported, withFirstRuns } from "./recurrence.ts";
+import { inheritFromReplaced, resolveIfPending } from "./replacement.ts";
 import {
   type InstanceWrite,
   type PendingEffect,
@@ -52,11 +53,12 @@ export function payloadOf(result: RunnerResult): Uint8Array | undefined {
  * `payload` comes from {@link payloadOf}. Rejects the transition if the result exceeds a limit.
  */
 export function toDecision(
-  result: RunnerResult,
+  returned: RunnerResult,
   payload: Uint8Array | undefined,
   current: Stored | undefined,
   writer: Writer,
 ): Decision<TransitionResult> {
+  const result = returned.kind === "applied" ? selectWork(returned, current, writer) : returned;
   if (finalResultOf(current) !== undefined && conflictsWithResult(result)) {
     return { kind: "keep", output: finishedRejection };
   }
@@ -94,6 +96,17 @@ export function toDecision(
   return current === undefined && write.kind === "delete"
     ? { kind: "keep", output: absent }
     : { ...write, output: absent };
+}
+
+/** Returns a result with the effects and messages to store. Reports of invalid work pass through the outbox (R35). */
+function selectWork(result: Applied, current: Stored | undefined, { host }: Writer): Applied {
+  const { effects, invalid, send = [] } = result;
+  if (effects === undefined && invalid === undefined) return result;
+  return {
+    ...result,
+    ...(effects && { effects: resolveIfPending(effects, parseTag(current?.tag).effects ?? []) }),
+    ...(invalid && host && supportsPendingWork(host) && { send: [...send, ...invalid] }),
+  };
 }
 
 /** Sets the first run of each recurring alarm in a result. */
@@ -169,7 +182,8 @@ function createPendingWork({ send = [], effects = {} }: Applied, current: Stored
         ([name, effect], index): PendingEffect | null =>
           effect && Object.assign({}, effect, { name, id: `e${base.slice(16, 38)}${index}`, attempt: 0 }, origin),
       )
-      .filter((effect) => effect !== null),
+      .filter((effect) => effect !== null)
+      .map((effect) => inheritFromReplaced(effect, parseTag(current?.tag).effects ?? [])),
   };
 }
 

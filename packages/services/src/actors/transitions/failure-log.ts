@@ -39,8 +39,10 @@ export class FailureLog {
   }
 
   /** Logs a failed transition. A deliberate rejection is not logged. */
-  report(site: TransitionSite, { message, code, isMistake, stack }: Rejection): void {
-    if (code !== undefined) return;
+  report(site: TransitionSite, rejection: Rejection): void {
+    const { message, code, isMistake, stack } = rejection;
+    // A rejection with a reason comes from the node, not from the code of the machine.
+    if (code !== undefined || "reason" in rejection) return;
     const name = `${site.machine}.${site.transition}`;
     const fields = stack === undefined ? site : { ...site, err: Object.assign(new Error(message), { stack }) };
     if (isMistake === true) return this.error(fields, formatTransitionFailure(site, message));
@@ -53,9 +55,18 @@ export class FailureLog {
 
   /** Logs an error, unless the same message was logged within the last minute. */
   error(fields: object, message: string): void {
+    this.#logUnlessRecent("error", fields, message);
+  }
+
+  /** Logs a warning, unless the same message was logged within the last minute. */
+  warn(fields: object, message: string): void {
+    this.#logUnlessRecent("warn", fields, message);
+  }
+
+  #logUnlessRecent(level: "warn" | "error", fields: object, message: string): void {
     const now = this.#clock.now();
     if (now - (this.#loggedAt.get(message) ?? -repeatIntervalMs) < repeatIntervalMs) return;
     this.#loggedAt.set(message, now);
-    this.#log.error(fields, message);
+    this.#log[level](fields, message);
   }
 }

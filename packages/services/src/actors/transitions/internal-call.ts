@@ -7,6 +7,7 @@ import { type CodeStamp, decodeStamp } from "./code-stamp.ts";
 import { supportsPendingWork } from "./commit.ts";
 import type { MachineContext } from "./context.ts";
 import type { HostedMachine } from "./hosted-machine.ts";
+import { invalidWorkOf } from "./invalid-work.ts";
 import { stepOf, withUncheckedInput, type CheckedText } from "./job.ts";
 import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts";
 import type { EffectSource } from "./tag.ts";
@@ -61,6 +62,8 @@ export async function prepareCall(
   mayDeferCheck = false,
 ): Promise<PreparedCall> {
   const { machine: name, id, transition, by, effect } = call;
+  const invalid = invalidWorkOf(call);
+  if (invalid !== undefined) return { kind: "failed", reason: "INVALID_ARGUMENT", message: invalid.problem };
   const register = instanceRegister(name, id);
   if (by !== undefined && !(await node.access.mayExecute(by, register))) {
     const from = call.from ?? (effect === undefined ? "an alarm or message" : "an effect");
@@ -101,7 +104,8 @@ export async function prepareCall(
       call.trace === undefined ? undefined : node.tracing?.resume?.(`${name}.${transition}`, call.trace, register);
     const traced = withTrace(step, span?.traceparent ?? call.trace);
     const change = machine.change(id, isDeferred ? withUncheckedInput(traced, stamp.inputVersion) : traced, node);
-    return { kind: "ready", change: endingSpan(withStateSizeLimit(change, node.valueBytesMax), span) };
+    const bounded = remainingRolloutMs(node, call.at) > 0 ? change : failIfOutdated(change);
+    return { kind: "ready", change: endingSpan(withStateSizeLimit(bounded, node.valueBytesMax), span) };
   }
   if (check.kind === "rejected") {
     if (check.isUntried) return { kind: "later", retryMs: untriedRetryMs };
@@ -163,6 +167,20 @@ function withStateSizeLimit(change: Change<TransitionResult>, bytesMax: number):
       return decision;
     const message = `the state must be at most ${bytesMax} bytes, got ${decision.payload.length}`;
     return { kind: "keep", output: { kind: "rejected", message, isMistake: true } };
+  };
+}
+
+/** Wraps a change so that it fails instead of waiting for newer code or a higher format level. */
+function failIfOutdated(change: Change<TransitionResult>): Change<TransitionResult> {
+  return (current) => {
+    const decision = change(current);
+    if (decision instanceof PendingDecision || !("isOutdated" in decision.output)) return decision;
+    const { isLevel, message: cause } = decision.output;
+    const message = isLevel ? `${cause} and retry` : `${cause}; deploy the newer version and retry`;
+    return {
+      kind: "keep",
+      output: { kind: "rejected", message, reason: isLevel ? "MEMBER_OUTDATED" : "MACHINE_OUTDATED" },
+    };
   };
 }
 

@@ -1,3 +1,4 @@
+import { replacementsOf } from "../../actors/transitions/replacement.ts";
 import { type NamedAlarm, parseTag } from "../../actors/transitions/tag.ts";
 import { machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import * as machines from "../../actors/instances/execute.ts";
@@ -11,9 +12,13 @@ import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "
 type Instance = InputOf<"readState">;
 type Alarm = { name: string; atMs: number; transition: string; inputJson: string } & Recurrence;
 type Recurrence = { everyMs?: number; cron?: string; timeZone?: string | undefined };
-type Message = Instance & { transition: string; inputJson: string; sentAtMs: number };
+type Message = Instance & { transition: string; inputJson: string; sentAtMs: number; error?: string };
 type Effect = Record<"name" | "effectId" | "type" | "inputJson" | "queue" | "error" | "limitJson", string> &
-  Record<"attempt" | "attempts" | "atMs", number> & { running: boolean };
+  Record<"attempt" | "attempts" | "atMs", number> & {
+    running: boolean;
+    replacements?: number;
+    pendingSinceMs?: number;
+  };
 type WireState = Omit<StateEntry, "state" | "tag"> & { stateJson: string };
 type Counts = Record<"alarms" | "messages" | "effects", number>;
 
@@ -23,7 +28,9 @@ export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, Output
   async run(context, { machine, id, transition, inputJson, condition, idempotencyKey }, { deadline }) {
     const input = machines.parseInput(context, inputJson);
     const request = { machine, id, transition, input, condition, idempotencyKey };
-    const { output, revision, version } = await writes.executeTransition(context, request, deadline);
+    const { output, revision, version } = await context.bulk.write(inputJson.length, deadline, () =>
+      writes.executeTransition(context, request, deadline),
+    );
     return { kind: "execute", outputJson: JSON.stringify(output), revision: revision ?? "", version };
   },
 };
@@ -96,8 +103,8 @@ export const listPending: Operation<
     const { alarms, messages, effects } = await readPendingWork(context, instance.machine, instance.id, deadline);
     return {
       alarms: alarms.map(toWireAlarm),
-      messages: messages.map(({ machine, id, transition, input = "", at }) => {
-        return { machine, id, transition, inputJson: input, sentAtMs: at };
+      messages: messages.map(({ machine, id, transition, input = "", at, error }) => {
+        return { machine, id, transition, inputJson: input, sentAtMs: at, ...(error !== undefined && { error }) };
       }),
       effects: effects.map(toWireEffect),
     };
@@ -131,5 +138,7 @@ function toWireEffect(effect: PendingWork["effects"][number]): Effect {
   const { name, id: effectId, type, input: inputJson = "", isRunning: running, attempt, attempts, at: atMs } = effect;
   const { queue = "", error = "", limit } = effect;
   const limitJson = limit === undefined ? "" : JSON.stringify(limit);
-  return { name, effectId, type, inputJson, running, attempt, attempts, atMs, queue, error, limitJson };
+  const replaced = replacementsOf(effect);
+  const history = replaced && { replacements: replaced.count, pendingSinceMs: replaced.since };
+  return { name, effectId, type, inputJson, running, attempt, attempts, atMs, queue, error, limitJson, ...history };
 }

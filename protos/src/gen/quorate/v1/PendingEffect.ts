@@ -14,6 +14,10 @@ export interface PendingEffect {
   'queue'?: (string);
   'error'?: (string);
   'limitJson'?: (string);
+  'replacements'?: (number);
+  'pendingSinceMs'?: (number | string | Long);
+  '_replacements'?: "replacements";
+  '_pendingSinceMs'?: "pendingSinceMs";
 }
 
 export interface PendingEffect__Output {
@@ -28,4 +32,8 @@ export interface PendingEffect__Output {
   'queue': (string);
   'error': (string);
   'limitJson': (string);
+  'replacements'?: (number);
+  'pendingSinceMs'?: (string);
+  '_replacements'?: "replacements";
+  '_pendingSinceMs'?: "pendingSinceMs";
 }

@@ -8,6 +8,8 @@ export interface PendingMessage {
   'transition'?: (string);
   'inputJson'?: (string);
   'sentAtMs'?: (number | string | Long);
+  'error'?: (string);
+  '_error'?: "error";
 }
 
 export interface PendingMessage__Output {
@@ -16,4 +18,6 @@ export interface PendingMessage__Output {
   'transition': (string);
   'inputJson': (string);
   'sentAtMs': (string);
+  'error'?: (string);
+  '_error'?: "error";
 }
