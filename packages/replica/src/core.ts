@@ -28,6 +28,7 @@ import { Outbox } from "./peers/outbox.ts";
 import { Peers } from "./peers/peers.ts";
 import { NodePlacement } from "./placement/placement.ts";
 import type { StoreHead } from "./api/ports.ts";
+import { peerProtocol } from "./api/protocol.ts";
 import { PromiseCache } from "./proposer/promise-cache.ts";
 import { Proposer } from "./proposer/proposer.ts";
 import { Learner } from "./watch/learner.ts";
@@ -280,7 +281,11 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Depen
   const placement: NodePlacement = new NodePlacement({
     ...shared,
     isLockedElsewhere: (key) => transactions.isLockedElsewhere(key),
-    request: (member, request) => channelSender.ask(member, request, clock.now() + placement.windowMs),
+    // A transport that announces `peerProtocol` may predate the peer channel, unless the program itself uses the channel.
+    request: (member, request) =>
+      onRelay !== undefined || peers.protocolAt(member) > peerProtocol
+        ? channelSender.ask(member, request, clock.now() + placement.windowMs)
+        : Promise.resolve(undefined),
   });
   const channelSender: PeerChannelSender = new PeerChannelSender({ ...shared, placement });
   const forwarder = new Forwarder({ ...shared, placement, isEnabled: commands !== undefined, batchBytesMax });
