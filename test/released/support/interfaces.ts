@@ -49,7 +49,7 @@ export async function compileAgainstCurrent(
   const lines = [
     "type RequiredKeys<T> = keyof { [K in keyof T as {} extends Pick<T, K> ? never : K]: 0 };",
     "type NewRequired<Name extends string, Old, Now> = `${Name}.${Exclude<RequiredKeys<Now>, RequiredKeys<Old>> & string}`;",
-    "declare function expectNone<_ extends { mustBeOptionalOrOnADerivedType: never }>(): void;",
+    "declare function expectNone<_ extends 'a new member must be optional'>(): void;",
   ];
   for (const { path, manifest } of publishedPackages()) {
     const folder = join(project, "node_modules", manifest.name);
@@ -94,7 +94,7 @@ function declaredInterfaces(folder: string): ReadonlyMap<string, string> {
   const text = globSync("dist/**/*.d.ts", { cwd: folder }).map((file) => readFileSync(join(folder, file), "utf8"));
   const declarations = text.join("\n").matchAll(/^export interface (\w+)(?:<(.*))?/gm);
   return new Map(
-    declarations.map(([, name = "", rest]) => {
+    [...declarations].map(([, name = "", rest]) => {
       if (rest === undefined) return [name, name];
       const nested = /=>|<[^<>]*>/;
       let flat = rest;
