@@ -7,6 +7,7 @@ import tls from "node:tls";
 import { listenOnAllAddresses } from "@quorate/client/listen";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
+import { AcceptQueue } from "./accept-queue.ts";
 import type { Certificates } from "./certificates.ts";
 
 /** A request of either HTTP version. */
@@ -61,6 +62,7 @@ export class Listener {
   readonly #servers: net.Server[] = [];
   readonly #bound = new Set<string>();
   readonly #sockets = new Set<net.Socket>();
+  readonly #accepted = new AcceptQueue();
   readonly #sessions = new Set<http2.ServerHttp2Session>();
   // The body of a watch never ends, and closing an idle connection can fail a write that is already on its way.
   readonly #http1 = http.createServer({ requestTimeout: 0, headersTimeout: headersMs, keepAliveTimeout: 0 });
@@ -104,8 +106,12 @@ export class Listener {
     if (this.#bound.has(`${isSecure} ${address} ${port}`)) return port;
     const server = net.createServer(socketOptions, (socket) => {
       this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
-      if (isSecure) this.#tlsServer().emit("connection", socket);
-      else this.#detectVersion(socket);
+      socket.on("error", ignore);
+      this.#accepted.add(() => {
+        if (socket.destroyed) return;
+        if (isSecure) this.#tlsServer().emit("connection", socket);
+        else this.#detectVersion(socket);
+      });
     });
     server.maxConnections = connectionsMax;
     this.#servers.push(server);
@@ -166,7 +172,7 @@ export class Listener {
       socket.setTimeout(0).off("timeout", destroy).off("readable", peek).unshift(start);
       this.#serve(socket, start.toString("latin1") === "PRI");
     };
-    socket.setTimeout(headersMs, destroy).on("readable", peek).on("error", ignore);
+    socket.setTimeout(headersMs, destroy).on("readable", peek);
   }
 
   #serve(socket: net.Socket, isHttp2: boolean): void {

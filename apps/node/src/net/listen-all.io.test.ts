@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, createServer } from "node:net";
+import { listenOnAllAddresses } from "@quorate/client/listen";
 import { afterEach, describe, expect, it } from "vitest";
-import { listenOnAllAddresses } from "./listen-all.ts";
 import { Listener } from "./listener.ts";
 
 const opened: { close(): unknown }[] = [];

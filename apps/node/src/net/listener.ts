@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, createServer } from "node:net";
+import { listenOnAllAddresses } from "@quorate/client/listen";
 import type { NodeUrl } from "@quorate/services/values";
-import { listenOnAllAddresses } from "./listen-all.ts";
 
 /**
  * Listen options. The port is exclusive, because `node:cluster` workers share ports by default, and a connection to

@@ -1,1 +1,0 @@
-export { listenOnAllAddresses, resolveAddresses } from "@quorate/client/listen";
