@@ -7,6 +7,7 @@ import { denialReasonFor } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
+import { isPriorityCall } from "../base/priority.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
 import { toClientError } from "./failure.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
@@ -140,7 +141,7 @@ export class Pipeline {
     call: PendingCall<Output>,
   ): Promise<Output> {
     const { arriving } = this.#services;
-    const admission = arriving.take(call.bytes, call.deadline);
+    const admission = arriving.take(call.bytes, call.deadline, isPriorityCall(call.name));
     if (admission !== undefined) {
       call.waitsForMemory?.(admission);
       await admission;

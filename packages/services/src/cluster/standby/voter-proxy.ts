@@ -2,6 +2,7 @@ import { type SessionAnswer, type SessionOperation, services } from "@quorate/pr
 import type { Current } from "@quorate/replica";
 import type { Caller } from "../../auth/caller.ts";
 import { ServiceError, withUnknownOutcome } from "../../base/error.ts";
+import { isPriorityCall } from "../../base/priority.ts";
 import type { TraceHeaders } from "../../base/tracing.ts";
 import { ProxiedClient, proxyMetadata } from "./identity.ts";
 import type { Metadata } from "./port.ts";
@@ -11,7 +12,7 @@ import { type Downstream, pipeStream } from "./stream.ts";
 import { type Callee, type UnaryCall, callUnary, requestBytesMax, requestTooLargeError } from "./unary.ts";
 import { Voters, type RetryableCall } from "./voters.ts";
 
-/** The maximum number of proxied calls in progress, including streams. */
+/** The maximum number of proxied calls in progress, including streams. Priority calls may double it. */
 const proxiedCallsMax = 16_384;
 
 const readOnlyKinds: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
@@ -30,6 +31,7 @@ export interface ProxiedRequest<Output> {
 
 /** What the proxy needs to know about a unary call. */
 export interface ProxiedCall extends Partial<TraceHeaders> {
+  readonly name?: string;
   readonly deadline: number;
   readonly signal?: AbortSignal | undefined;
   isClosed(): boolean;
@@ -100,7 +102,7 @@ export class VoterProxy {
     };
     const isCancelled = (): boolean => signal?.aborted === true || call.isClosed();
     try {
-      return proxied.decode(await this.#run(caller, { deadline, isCancelled, attempt }));
+      return proxied.decode(await this.#run(caller, { deadline, isCancelled, attempt }, isPriorityCall(call.name)));
     } catch (error) {
       throw isInDoubt ? withUnknownOutcome(error) : error;
     }
@@ -150,11 +152,11 @@ export class VoterProxy {
     return proxyMetadata(this.#node.access(), caller);
   }
 
-  async #run<Result>(caller: Caller, call: RetryableCall<Result>): Promise<Result> {
+  async #run<Result>(caller: Caller, call: RetryableCall<Result>, hasPriority = false): Promise<Result> {
     // A call takes at most one hop, so nodes that disagree about their roles cannot pass it around.
     if (caller instanceof ProxiedClient) throw new ServiceError("NOT_READY", `${this.#node.name} is not a voter`);
     if (this.#isDraining) throw new ServiceError("DRAINING", `${this.#node.name} is shutting down`);
-    if (this.#pending >= proxiedCallsMax) {
+    if (this.#pending >= (hasPriority ? 2 : 1) * proxiedCallsMax) {
       const message = `${this.#node.name} is already relaying ${proxiedCallsMax} calls; send fewer at a time`;
       throw new ServiceError("OVERLOADED", message, { limit: String(proxiedCallsMax) });
     }
