@@ -1,5 +1,5 @@
-/** Bounds the delay, and thus the queue, while connections keep arriving. */
-const delayMsMax = 250;
+/** The kernel's backlog in Node.js. A time limit would start work that slows the accepting of the rest. */
+const waitingMax = 512;
 
 /**
  * Delays the serving of new connections while more are waiting. Node.js accepts one per turn of the event loop, so a
@@ -10,13 +10,13 @@ export class AcceptQueue {
 
   /** Calls `serve` after the first turn in which no connection is added. */
   add(serve: () => void): void {
-    if (this.#waiting.push(serve) === 1) this.#check(0, performance.now() + delayMsMax);
+    if (this.#waiting.push(serve) === 1) this.#check(0);
   }
 
-  #check(previousCount: number, deadline: number): void {
+  #check(previousCount: number): void {
     setImmediate(() => {
       const count = this.#waiting.length;
-      if (count > previousCount && performance.now() < deadline) this.#check(count, deadline);
+      if (count > previousCount && count < waitingMax) this.#check(count);
       else for (const serve of this.#waiting.splice(0)) serve();
     });
   }
