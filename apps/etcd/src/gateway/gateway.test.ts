@@ -63,7 +63,7 @@ describe("KV", () => {
 describe("leases", () => {
   it.each(["a", "b"])("survive large writes on a slow link, if they are renewed at %s", async (name) => {
     const sizes = { ringSize: 512, chunkBytes: 5_000, segmentBytes: 20_000 };
-    const gateways = [];
+    const gateways: Gateway[] = [];
     for (const each of "abc") gateways.push(await cluster.open(`${each}2`, { namespace: "slow", sizes }));
     const [busy, holder] = [gateways[0] as Gateway, gateways["ab".indexOf(name)] as Gateway];
     const { id } = await call(holder, "leaseGrant", { ttl: 3 });

@@ -18,6 +18,7 @@ export class Health {
   readonly #leaderListeners = new Set<() => void>();
   #contactAt = 0;
   #missedChecks = 0;
+  /** The cause of an alarm that was seen since the last `monitor`. */
   #recentCause: string | undefined;
   #reportedCause: string | undefined;
 
@@ -65,6 +66,7 @@ export class Health {
     await this.#replica.sync();
     // The periodic refresh of the alarm reports its failures.
     await this.quota.refresh().catch(() => undefined);
+    this.#recentCause ??= this.#findAlarmCause();
   }
 
   /** Resolves with the `reason` of etcd's `/health`, or with undefined if the check passes. */

@@ -185,6 +185,13 @@ describe("gRPC", () => {
     await eventually(() => expect(signal.aborted).toBe(true));
   });
 
+  it("admits a keepalive when other calls have reached the limit", async () => {
+    const { call, open, post } = await start({ calls: 1, bufferedBytes: 900_000 });
+    open(methods.watch.path);
+    expect(await call()).toBe("8 etcdserver: too many requests");
+    expect(await post("/v3/lease/keepalive", '{"ID":1}')).toMatch(/^200 .*"TTL":"5"/);
+  });
+
   it("overlaps a bounded number of keepalives, and answers them in order", async () => {
     const { call, open, leaseKeepAlive } = await start();
     const { path, request, response } = methods.leaseKeepAlive;
