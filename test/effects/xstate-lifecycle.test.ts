@@ -95,7 +95,7 @@ it("promise actors keep to their start timeout, their limit and the retryAfterMs
   const { client } = cluster;
   await client.machine(job, "early").execute("start");
   await cluster.advance("15s");
-  expect((await client.machine(job, "early").get()).state.error).toMatchObject({ code: "START_TIMEOUT" });
+  expect(await toArray(client.failures.list())).toMatchObject([{ code: "START_TIMEOUT" }]);
 
   client.work(job, {}, quiet);
   for (const id of ["acme-1", "acme-2", "busy-1"]) await client.machine(job, id).execute("start");

@@ -6,6 +6,9 @@ import { InFlight } from "@quorate/services/base/in-flight";
 import { createDaemonHost, stopOnSignals } from "./daemon.ts";
 import { ShutdownController, type ShutdownOptions } from "./shutdown-controller.ts";
 
+// The real function replaces the process.
+vi.mock("./exit.ts", () => ({ exitWithoutWaiting: (code: number) => process.exit(code) }));
+
 const signals = ["SIGTERM", "SIGINT"] as const;
 let codes: (number | string | null | undefined)[];
 let now: number;
@@ -26,7 +29,7 @@ afterEach(() => {
 
 function setUpRemovedNode(close: () => Promise<void>): void {
   const log = pino({ level: "silent" });
-  const clock = { now: () => now };
+  const clock = { now: () => now, after: () => () => {} };
   const exits = new ShutdownController({
     name: "n1",
     replica: () => undefined,
