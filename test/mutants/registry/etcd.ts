@@ -143,7 +143,7 @@ export const etcd: readonly Mutant[] = [
     rewrites: [
       {
         file: `${source}/gateway/open-log.ts`,
-        from: "restoredRevision(log.machine.revision, Date.now())",
+        from: "restoredRevision(log.machine.revision, Date.now(), allowsShort)",
         to: "0",
       },
     ],

@@ -15,3 +15,8 @@ export function membersPrefix(namespace: string, clusterId: string): string {
 export function alarmKey(namespace: string): string {
   return `etcd/${namespace}/alarm`;
 }
+
+/** The native key whose presence in a backup allows a restore to use short revisions (E6). Release 0.4.0 never wrote it. */
+export function shortRevisionsKey(namespace: string): string {
+  return `etcd/${namespace}/short-revisions`;
+}

@@ -6,7 +6,7 @@ import { timers } from "../log/timing.ts";
 import { encodeCommand, isLeaseRenewal } from "../store/commands.ts";
 import { Store } from "../store/store.ts";
 import type { GatewayOptions } from "./api.ts";
-import { logPrefix } from "./namespace.ts";
+import { logPrefix, shortRevisionsKey } from "./namespace.ts";
 import type { StoreLog } from "./replica.ts";
 import { restoredRevision } from "./restored-revision.ts";
 
@@ -59,13 +59,20 @@ async function tryOpen(options: GatewayOptions, observer: Observer): Promise<Sto
     sizes,
   });
   try {
-    const adopt = { clusterId, revision: restoredRevision(log.machine.revision, Date.now()) };
+    const marker = shortRevisionsKey(options.namespace);
+    const allowsShort = (await client.get(marker, { signal })) !== undefined;
+    const adopt = { clusterId, revision: restoredRevision(log.machine.revision, Date.now(), allowsShort) };
     if (log.machine.clusterId !== clusterId) await log.submit(encodeCommand({ adopt }));
+    if (!allowsShort) await client.put(marker, "", { signal }).catch(ignoreFullDisks);
     return log;
   } catch (error) {
     await log.close();
     throw error;
   }
+}
+
+function ignoreFullDisks(error: unknown): void {
+  if (!(error instanceof QuorateError && error.reason === "NOSPACE")) throw error;
 }
 
 function tagOf(clusterId: string): Buffer {

@@ -9,9 +9,10 @@ const step = 1e12;
  * The first revision of a restored namespace (E6). It comes from a clock, because a backup knows neither the later
  * writes nor the other restores.
  */
-export function restoredRevision(backupRevision: number, nowMs: number): number {
-  // Release 0.4.0 restored to the time in microseconds, and may have done so with this backup too.
-  const clock = backupRevision < shortRevisionLimit ? (nowMs - epochMs) * revisionsPerMs : nowMs * 1_000;
+export function restoredRevision(backupRevision: number, nowMs: number, allowsShort = true): number {
+  // Release 0.4.0 restored to the time in microseconds, and may have done so with this backup too. A client that saw
+  // such a revision would wait for it forever.
+  const clock = allowsShort && backupRevision < shortRevisionLimit ? (nowMs - epochMs) * revisionsPerMs : nowMs * 1_000;
   if (clock > backupRevision) return clock;
   // The revision was migrated, or a clock is wrong. With whole steps, the result still advances with time.
   return clock + (Math.floor((backupRevision - clock) / step) + 1) * step;
