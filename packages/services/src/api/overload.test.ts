@@ -58,7 +58,8 @@ it.for(["put", "compareAndSet", "txn"] as const)("renews leases promptly behind 
   const write: (key: string) => Promise<unknown> = {
     put: (key: string) => put.run(node, { key, value }, call),
     compareAndSet: (key: string) => compareAndSet.run(node, { key, value, expected: { kind: "absent" } }, call),
-    txn: (key: string) => txn.run(node, { compare: [], success: [{ kind: "put", key, value }], failure: [] }, call),
+    txn: (key: string) =>
+      txn.run(node, { compare: [], success: [{ kind: "put", key, value }], failure: [], preview: false }, call),
   }[kind];
   const load = Promise.allSettled(keys(300).map(write));
   await cluster.pause(100);
