@@ -15,9 +15,7 @@ describe("known liveness failures", () => {
   // The newest prepare always wins, and losing a ballot earns no priority. Distant nodes therefore preempt each other's
   // transactions and recoveries until a request times out.
   it("a contended transaction starves at round trips of 300 ms", async () => {
-    const checks = [47100148, 50000147, 50000499, 51000300, 56000958].map(
-      (seed): SeedCheck => ({ by: "client-simulation", seed }),
-    );
+    const checks = [50000147, 51000300].map((seed): SeedCheck => ({ by: "client-simulation", seed }));
     const invariant = "without faults, no contended transaction fails";
     const detail: unknown = expect.stringContaining(
       "with 300 ms round trips: QuorateError: no quorum answered in time",

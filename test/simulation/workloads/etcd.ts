@@ -1,5 +1,5 @@
 import { type Stream, streamOf } from "@quorate/simulator/services";
-import { logPrefix } from "../../../apps/etcd/src/gateway/namespace.ts";
+import { logPrefix, shortRevisionsKey } from "../../../apps/etcd/src/gateway/namespace.ts";
 import { LogError, type LogSizes } from "../../../apps/etcd/src/log/api.ts";
 import { manifestCodec } from "../../../apps/etcd/src/log/format.ts";
 import { EtcdError } from "../../../apps/etcd/src/wire/errors.ts";
@@ -97,7 +97,7 @@ export class EtcdWorkload implements Workload {
     if (floor === 1) return;
     const process = this.#createProcess("backup");
     const all = await process.spawn(() => takeBackup(this.#context, process).finally(() => process.client.close()));
-    const entries = all?.filter(({ key }) => key.includes(prefix));
+    const entries = all?.filter(({ key }) => key.includes(prefix) || key.endsWith(shortRevisionsKey(namespace)));
     this.backup = entries && { entries, floor, history, options: { namespace, sizes: this.#sizes } };
   }
 
