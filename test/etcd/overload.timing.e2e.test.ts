@@ -80,7 +80,7 @@ it("renewed leases survive saturating large lists and large writes", () =>
     { names: ["n1", "n2", "n3"], flags: [] },
     async (cluster) => {
       const urls = (await startGateways(cluster)).map(({ url }) => url);
-      const first = urls[0];
+      const first = urls.at(0) as string;
       const [connection, value] = [connectTo(first), Buffer.alloc(500)];
       for (let round = 0; round < 50; round++) {
         const writes = Array.from({ length: 20 }, (_, txn) => {

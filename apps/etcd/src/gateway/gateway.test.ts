@@ -65,7 +65,7 @@ describe("leases", () => {
     const sizes = { ringSize: 512, chunkBytes: 5_000, segmentBytes: 20_000 };
     const gateways: Gateway[] = [];
     for (const each of "abc") gateways.push(await cluster.open(`${each}2`, { namespace: "slow", sizes }));
-    const [busy, holder] = [gateways[0], gateways["ab".indexOf(name)]];
+    const [busy, holder] = [gateways.at(0) as Gateway, gateways.at("ab".indexOf(name)) as Gateway];
     const { id } = await call(holder, "leaseGrant", { ttl: 3 });
     cluster.bytesPerMs = 10;
     const { encode, decode } = methods.put.request;

@@ -27,7 +27,7 @@ describe.each([
   ])("%s renews a lease and passes its health check promptly", async (_, count, index) => {
     const gateways = [a];
     while (gateways.length < count) gateways.push(await cluster.open(`g${gateways.length}`, { sizes }));
-    const holder = gateways[index];
+    const holder = gateways.at(index) as Gateway;
     const { id } = await call(holder, "leaseGrant", { ttl: 3 });
     cluster.writeDelayMs = (name) => (name.includes(kind) ? delayMs : 0);
     const request = methods.put.request.decode(methods.put.request.encode({ key, value: new Uint8Array(900) }));

@@ -29,9 +29,12 @@ export class PeerClient {
     return url !== "" && this.#unreachable.get(id) === undefined;
   }
 
-  /** Resolves with undefined if the request fails. */
-  forward(peer: Peer, batch: Batch): Promise<PeerResponse | undefined> {
-    return this.#roundTime.measure(this.#exchange(peer, batch, false));
+  /**
+   * Resolves with undefined if the request fails. A batch that `mayQueue` waits for as long as the peer writes other
+   * entries: gateways that took over from a busy writer would race with it, and delay the urgent batches too.
+   */
+  forward(peer: Peer, batch: Batch, mayQueue: boolean): Promise<PeerResponse | undefined> {
+    return this.#roundTime.measure(this.#exchange(peer, batch, false, mayQueue));
   }
 
   async fetchEntries(peer: Peer, waits: boolean): Promise<void> {
@@ -43,14 +46,26 @@ export class PeerClient {
     for (const call of this.#calls) call.abort();
   }
 
-  async #exchange(peer: Peer, batch: Batch | undefined, waits: boolean): Promise<PeerResponse | undefined> {
+  async #exchange(
+    peer: Peer,
+    batch: Batch | undefined,
+    waits: boolean,
+    mayQueue = false,
+  ): Promise<PeerResponse | undefined> {
     const [after, startedAt, waitMs] = [this.#state.position, timers.now(), waits ? pollMs : 0];
     // A request must have time left for the takeover.
     const timeoutMsMax = this.#options.timeoutMs / 3;
-    const sending = this.#send(peer, { to: peer.id, after, batch, waits }, timeoutMsMax + waitMs);
+    const sending = this.#send(
+      peer,
+      { to: peer.id, after, batch, waits },
+      mayQueue ? 2 * this.#options.timeoutMs : timeoutMsMax + waitMs,
+    );
     let response: PeerResponse;
     try {
-      response = await awaitResponse(sending, this.#roundTime.boundMs(takeoverMsMin, timeoutMsMax) + waitMs);
+      const timeoutMs = this.#roundTime.boundMs(takeoverMsMin, timeoutMsMax) + waitMs;
+      response = await (mayQueue
+        ? this.#awaitWhileWriting(peer, sending, timeoutMs)
+        : awaitResponse(sending, timeoutMs));
     } catch (error) {
       if (this.isReachable(peer)) {
         this.#options.onError("forward", new Error(`cannot reach the gateway at ${peer.url}: ${messageOf(error)}`));
@@ -62,6 +77,15 @@ export class PeerClient {
     }
     for (const [index, entry] of response.entries.entries()) this.#state.apply(after + 1 + index, entry);
     return response;
+  }
+
+  async #awaitWhileWriting(peer: Peer, sending: Promise<PeerResponse>, timeoutMs: number): Promise<PeerResponse> {
+    for (;;) {
+      const { position } = this.#state;
+      const response = await withTimeout(timers, timeoutMs, sending);
+      if (response !== undefined) return response;
+      if (this.#state.position === position || this.#state.writer?.id !== peer.id) throw timeoutError(timeoutMs);
+    }
   }
 
   async #send(peer: Peer, request: PeerRequest, timeoutMs: number): Promise<PeerResponse> {
@@ -82,6 +106,9 @@ export class PeerClient {
 }
 
 function awaitResponse<Response>(response: Promise<Response>, timeoutMs: number): Promise<Response> {
-  const fail = (): Promise<never> => Promise.reject(new Error(`no response within ${Math.round(timeoutMs)}ms`));
-  return withTimeout(timers, timeoutMs, response, fail);
+  return withTimeout(timers, timeoutMs, response, (): Promise<never> => Promise.reject(timeoutError(timeoutMs)));
+}
+
+function timeoutError(timeoutMs: number): Error {
+  return new Error(`no response within ${Math.round(timeoutMs)}ms`);
 }

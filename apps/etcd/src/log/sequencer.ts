@@ -133,10 +133,15 @@ export class Sequencer<Result> {
   }
 
   async #forward(writer: Peer, proposal: Proposal): Promise<void> {
-    const { state, proposals, peers, reader } = this.#parts;
+    const { state, proposals, peers, reader, checkpointer, storage } = this.#parts;
     const { position } = state;
     proposal.attemptsInDoubt++;
-    const response = await peers.forward(writer, proposal);
+    const isBulk = checkpointer.isBehind || totalBytes(proposal.commands) > storage.sizes.chunkBytes;
+    const response = await peers.forward(
+      writer,
+      proposal,
+      isBulk && this.#laneOf(proposal.commands) === proposals.ordinary,
+    );
     if (response?.isDeclined === true) proposal.attemptsInDoubt--;
     if (response === undefined || !proposals.isOwn(proposal.id)) return;
     this.#declinedAt = position;
