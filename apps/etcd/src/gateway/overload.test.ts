@@ -50,3 +50,17 @@ it("continuous renewals do not starve a large write", async () => {
   expect(await put(a, "k", 900)).toBe(2);
   clearInterval(renewing);
 });
+
+it("a backlog that exceeds the timeout does not make the written commands time out", async () => {
+  cluster.writeDelayMs = (name) => (name.includes("entries") ? 500 : 0);
+  const request = methods.put.request.decode(methods.put.request.encode({ key, value: new Uint8Array(900) }));
+  let succeeded = 0;
+  for (let index = 0; index < 300; index++) {
+    a.calls.put(request).then(
+      () => succeeded++,
+      () => undefined,
+    );
+    await advance(100);
+  }
+  expect(succeeded).toBeGreaterThan(50);
+});

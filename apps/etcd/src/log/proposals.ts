@@ -15,6 +15,7 @@ export interface Proposal extends Batch {
 
 interface Submission<Result> {
   readonly command: Uint8Array;
+  readonly submittedAt: number;
   readonly resolve: (result: Result) => void;
   readonly reject: (error: LogError) => void;
   readonly cancelTimer: () => void;
@@ -60,7 +61,7 @@ export class Lane<Result> {
         throw new LogError("overloaded", "not-applied", "too many writes are waiting for the log");
       }
       const cancelTimer = timers.after(this.#timeoutMs, () => this.#expire(submission));
-      const submission = { command, resolve, reject, cancelTimer };
+      const submission = { command, submittedAt: timers.now(), resolve, reject, cancelTimer };
       this.#submissions.set(submission, undefined);
       this.#bytes += command.length;
     });
@@ -76,7 +77,7 @@ export class Lane<Result> {
   /** Returns this gateway's proposal. It has one at a time, and later commands form the next. */
   own(): Proposal | undefined {
     if (this.#own !== undefined || this.#submissions.size === 0) return this.#own;
-    const submissions = this.#takeFitting(this.#submissions.keys(), ({ command }) => command.length);
+    const submissions = this.#takeFitting(this.#candidates(), ({ command }) => command.length);
     const commands = submissions.map(({ command }) => command);
     this.#own = { id: `${this.#idPrefix}${++this.#batches}`, commands, submissions, attemptsInDoubt: 0 };
     for (const submission of submissions) this.#submissions.set(submission, this.#own);
@@ -124,6 +125,17 @@ export class Lane<Result> {
     this.dropForwarded();
     for (const submission of this.#submissions.keys()) this.#fail(submission, error);
     this.#own = undefined;
+  }
+
+  /**
+   * Behind a backlog, the oldest commands would be written just as they time out, and no caller would get a result.
+   * Those that have half of their time left therefore go first.
+   */
+  #candidates(): Iterable<Submission<Result>> {
+    if (this.#bytes <= this.#entryBytes) return this.#submissions.keys();
+    const [all, since] = [[...this.#submissions.keys()], timers.now() - this.#timeoutMs / 2];
+    const first = all.findIndex(({ submittedAt }) => submittedAt >= since);
+    return first <= 0 ? all : [...all.slice(first), ...all.slice(0, first)];
   }
 
   #expire(submission: Submission<Result>): void {
