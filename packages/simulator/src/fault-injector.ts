@@ -1,6 +1,7 @@
 import { membersOf } from "@quorate/membership";
+import { isQuorum } from "@quorate/synod";
 import type { ActorOptions } from "./cluster.ts";
-import { memberListsOf, survivorOf, voterStores } from "./invariants/layout.ts";
+import { expectedRegisterQuorum, memberListsOf, survivorOf, voterStores } from "./invariants/layout.ts";
 import type { SimNode } from "./world/node.ts";
 import { type Loss, copyImage } from "./world/disk.ts";
 import type { TimedFaults } from "./plan.ts";
@@ -165,13 +166,22 @@ export class FaultInjector {
 
   #canLoseDisk(node: SimNode): boolean {
     const { cluster, watch, asked } = this.#options;
-    const { latest, proposals } = watch.witness;
+    const { latest, proposals, links, stores } = watch.witness;
     const store = watch.witness.storeOn(node.disk);
     if (store === undefined || latest === undefined) return false;
     // A failover that this node has proposed may still be chosen, and would make it the sole voter.
     const pending = [...proposals.values()].filter(({ configuration }) => configuration.epoch > latest.epoch);
     if (pending.some(({ configuration }) => survivorOf(configuration) === store.id)) return false;
-    const keepsQuorum = memberListsOf(latest).every((members) => {
+    // The old members are needed until a majority of the new ones has switched (R11).
+    const switched = [...stores.values()].filter(({ configuration }) => configuration?.id === latest.id);
+    const previous = links.get(latest.epoch - 1)?.configuration;
+    const isComplete =
+      previous?.kind !== "joint" ||
+      isQuorum(
+        expectedRegisterQuorum(latest),
+        switched.map(({ id }) => id),
+      );
+    const keepsQuorum = memberListsOf(isComplete ? latest : previous).every((members) => {
       if (!members.some((member) => member.store === store.id)) return true;
       if (voterStores(members).every((voter) => voter === store.id)) return false;
       return members.length >= 3 && !members.some((member) => cluster.isLost(member.store));
