@@ -121,11 +121,20 @@ export const emptyEnvelope: Envelope = {
  * Suppose an operation was applied, and its register was deleted and collected. Two rounds of the same or consecutive
  * epochs share a store, regardless of membership changes. That store accepted the operation and now has no register, so
  * it collected it at a ballot above the operation's, which is above the operation's lower-bound ballot, and its floor
- * shows this. For epochs older than the previous one, no floor need remain. A new register must preserve this
+ * shows this. For epochs before `overlapsSince`, no floor need remain. A new register must preserve this
  * information, because a much later retry of the operation may find the register without an entry for it.
  */
-export function absentEnvelope({ floor, epoch }: { readonly floor: Ballot; readonly epoch: number }): Envelope {
-  const epochBefore: Ballot = { ...zeroBallot, epoch: epoch - 1 };
+export function absentEnvelope({
+  floor,
+  epoch,
+  overlapsSince = epoch - 1,
+}: {
+  readonly floor: Ballot;
+  readonly epoch: number;
+  /** The quorums of all epochs from this one on share a store with the round's. Default: the previous epoch. */
+  readonly overlapsSince?: number | undefined;
+}): Envelope {
+  const epochBefore: Ballot = { ...zeroBallot, epoch: overlapsSince };
   return { ...emptyEnvelope, forgotten: maxBallot(floor, epochBefore) };
 }
 

@@ -7,6 +7,7 @@ import {
   findMember,
   decidersOf,
   roleIn,
+  sameMembers,
   suspendedIn,
   votersOf,
   registerQuorum,
@@ -161,9 +162,18 @@ export class CurrentConfiguration {
       members: votersOf(configuration),
       quorum: dataQuorum(configuration),
       since: membersUnchangedSince(this.#options.host.state.history),
+      overlapsSince: this.#overlapsSince(configuration),
       ...(this.#gate === undefined ? {} : { gate: this.#gate }),
     };
     return this.#quorumContext;
+  }
+
+  /** The quorums of consecutive epochs overlap, and an aborted change restores those of the epoch before it. */
+  #overlapsSince(current: Configuration): number {
+    const earlier = this.entryAt(current.epoch - 2)?.configuration;
+    const isSame =
+      current.kind === "stable" && earlier?.kind === "stable" && sameMembers(earlier.members, current.members);
+    return current.epoch - (isSame ? 2 : 1);
   }
 
   /**

@@ -103,6 +103,8 @@ export interface OperationsInput {
   readonly envelope: Envelope | undefined;
   /** The highest promise floor in the round's promises. It is used for absent registers (R17). */
   readonly floor: Ballot;
+  /** See {@link absentEnvelope}. */
+  readonly overlapsSince?: number | undefined;
   /** The round's ballot. */
   readonly ballot: Ballot;
   /** The process that submitted the operations. */
@@ -118,7 +120,8 @@ export interface OperationsInput {
  */
 export function applyOperations(operations: readonly QueuedOperation[], input: OperationsInput): OperationsResult {
   const { ballot, origin } = input;
-  const found = input.envelope ?? absentEnvelope({ floor: input.floor, epoch: ballot.epoch });
+  const found =
+    input.envelope ?? absentEnvelope({ floor: input.floor, epoch: ballot.epoch, overlapsSince: input.overlapsSince });
   let envelope = found;
   let lastNumber = input.lastNumber;
   const applyOperation = (operation: QueuedOperation, index: number): Step | PendingDecision => {

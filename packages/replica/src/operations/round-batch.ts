@@ -10,6 +10,7 @@ export interface BaseState {
   readonly ballot: Ballot;
   readonly envelope: Envelope | undefined;
   readonly floor: Ballot;
+  readonly overlapsSince?: number | undefined;
 }
 
 /**
@@ -31,10 +32,17 @@ export function buildBatch(
   work: { readonly operations: readonly Operation[]; readonly batches: readonly ReceivedBatch[] },
   bounds: { readonly lastNumber: number; readonly resultsBytesMax: number },
 ): Batch {
-  const { ballot, envelope: found, floor } = base;
+  const { ballot, envelope: found, floor, overlapsSince } = base;
   const { operations } = work;
   const { lastNumber } = bounds;
-  const own = applyOperations(operations, { ballot, envelope: found, floor, origin: ballot.proposer, lastNumber });
+  const own = applyOperations(operations, {
+    ballot,
+    envelope: found,
+    floor,
+    overlapsSince,
+    origin: ballot.proposer,
+    lastNumber,
+  });
   if (own.pending !== undefined) {
     precomputeQueuedChanges(own.pending, remainingChanges(operations, own.steps.length + 1, work.batches));
     const ready = operations.slice(0, own.steps.length);

@@ -21,6 +21,8 @@ export interface QuorumContext {
   readonly quorum: Quorum;
   /** The first epoch with these members. A value chosen since then counts as chosen in the current epoch (R8). */
   readonly since: number;
+  /** The quorums of all epochs from this one on share a store with `quorum` (R17). Default: the previous epoch. */
+  readonly overlapsSince?: number;
   /** Delays rounds while a backup snapshot is being taken. Absent if rounds may start immediately. */
   readonly gate?: Gate;
 }

@@ -235,7 +235,8 @@ export class KeyRounds {
       this.#options.recover(unfinished, queue.losses);
       return "unfinished";
     }
-    return { ballot, envelope: value === undefined ? undefined : decodeEnvelope(value), floor };
+    const { overlapsSince } = quorumContext;
+    return { ballot, envelope: value === undefined ? undefined : decodeEnvelope(value), floor, overlapsSince };
   }
 
   /** Runs the accept phase. It is not `async`, to avoid extra promises on the hot path. */

@@ -100,7 +100,7 @@ export class MultiKeyRounds {
       return { kind: "unfinished", records, keys: missing.filter((_, at) => found[at]?.unfinished !== undefined) };
     const prepared = found.map(({ value, floor }) => ({
       ballot,
-      value: value ?? encodeEnvelope(absentEnvelope({ floor, epoch })),
+      value: value ?? encodeEnvelope(absentEnvelope({ floor, epoch, overlapsSince: quorumContext.overlapsSince })),
     }));
     let next = 0;
     return { kind: "promised", bases: bases.map((base) => base ?? (prepared[next++] as Base)) };
