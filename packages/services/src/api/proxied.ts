@@ -4,6 +4,7 @@ import { isPriorityCall } from "../base/priority.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { Deployment } from "./operations/deployment.ts";
 import { Maintenance, registers } from "./operations/maintenance.ts";
+import { runsMachineCode } from "./operations/request-size.ts";
 import { operationFor, requestSizeOf } from "./operations/session.ts";
 import { Standby } from "./operations/standby.ts";
 
@@ -50,13 +51,14 @@ export function proxyToVoter<Input, Output>(
   if (!isProxied(context, operation, input)) return undefined;
   const { caller, relay, bulk } = context;
   // All clients share one connection to the voter, so large requests must queue before it.
-  const send = (bytes: number, task: () => Promise<unknown>) =>
+  const send = (bytes: number, task: () => Promise<unknown>, runsCode: boolean) =>
     (isPriorityCall(call.name) || operation.blocks
       ? task()
-      : bulk.write(bytes, call.deadline, task)) as Promise<Output>;
+      : bulk.write(bytes, call, task, runsCode)) as Promise<Output>;
   const relayed = call.toRelayed?.();
-  if (relayed !== undefined) return send(relayed.request.length, () => relay.call(caller, relayed, call));
+  if (relayed !== undefined)
+    return send(relayed.request.length, () => relay.call(caller, relayed, call), "transition" in Object(input));
   const request = input as SessionOperation | undefined;
   if (request?.kind === undefined || operationFor(request) !== (operation as unknown)) return undefined;
-  return send(requestSizeOf(request), () => relay.operate(caller, request, call));
+  return send(requestSizeOf(request), () => relay.operate(caller, request, call), runsMachineCode(request));
 }

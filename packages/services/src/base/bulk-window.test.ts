@@ -1,6 +1,6 @@
 import { sleep } from "@quorate/primitives";
 import { expect, it, vi } from "vitest";
-import { BulkWindow } from "./bulk-window.ts";
+import { BulkWindow, BulkWindows } from "./bulk-window.ts";
 import { ManualClock } from "./manual-clock.test-support.ts";
 
 /** Runs 400 tasks on a FIFO server. Returns the longest wait in that server's queue, and the total time. */
@@ -46,4 +46,27 @@ it("frees the room of a task that throws or rejects", async () => {
   expect(() => window.run(32, 0, fail)).toThrow("invalid");
   await expect(window.run(32, 0, async () => fail())).rejects.toThrow("invalid");
   expect(await window.run(32, 0, async () => "ran")).toBe("ran");
+});
+
+it("grows again after the quorum has become distant", async () => {
+  const clock = new ManualClock();
+  const window = new BulkWindow(clock, 32);
+  const tasks = Array.from({ length: 400 }, (_, at) => window.run(1, 1e6, () => sleep(clock, at === 0 ? 5 : 300)));
+  await clock.run(Promise.all(tasks));
+  expect(clock.now()).toBeLessThan(2 * (400 / 32) * 300);
+});
+
+it("does not queue a put behind slow transitions", async () => {
+  const [windows, call] = [new BulkWindows(new ManualClock()), { deadline: 5_000, isClosed: () => false }];
+  for (let count = 0; count < 100; count++) void windows.write(16_000, call, () => new Promise(() => {}), true);
+  expect(await windows.write(2_000, call, async () => "written")).toBe("written");
+});
+
+it("does not start a write whose client left while it was queued", async () => {
+  const clock = new ManualClock();
+  const [windows, task] = [new BulkWindows(clock), vi.fn<() => Promise<void>>()];
+  const call = { deadline: 5_000, isClosed: () => clock.now() > 0 };
+  void windows.write(2 ** 21, call, () => sleep(clock, 100));
+  await expect(clock.run(windows.write(2 ** 21, call, task))).rejects.toThrow("deadline");
+  expect(task).not.toHaveBeenCalled();
 });

@@ -1,5 +1,6 @@
 import type { Clock } from "@quorate/replica";
 import { ByteBudget, smallBytes } from "./byte-budget.ts";
+import { deadlineExceededError } from "./deadline.ts";
 import { ServiceError } from "./error.ts";
 
 const mebibyte = 1024 * 1024;
@@ -53,12 +54,14 @@ export class BulkWindow {
 
   #start<Result>(bytes: number, task: () => Promise<Result>, hasWaited: boolean): Promise<Result> {
     const startedAt = this.#clock.now();
+    // The smallest window causes no queueing, so its tasks show whether the quorum has become slower.
+    const isSmallest = this.#bytes <= this.#bytesMax / minimumDivisor;
     const finish = (hasSucceeded: boolean): void => {
       this.#running--;
       this.#finishedAt = this.#clock.now();
       const tookMs = this.#finishedAt - startedAt;
       // A failure may not have reached the other members.
-      if (hasSucceeded) this.#fastestMs = Math.min(this.#fastestMs, tookMs);
+      if (hasSucceeded) this.#fastestMs = isSmallest ? tookMs : Math.min(this.#fastestMs, tookMs);
       if (tookMs > this.#fastestMs + delayMsMax) this.#resize(this.#bytes - bytes);
       else if (hasSucceeded && hasWaited) this.#resize(this.#bytes + bytes);
       this.#budget.give(bytes);
@@ -83,24 +86,33 @@ export class BulkWindow {
   }
 }
 
+interface BulkCall {
+  readonly deadline: number;
+  isClosed(): boolean;
+}
+
 /** The windows of a node. Each kind of bulk work has its own, so that it does not queue behind another kind. */
 export class BulkWindows {
   /** Each page counts with its maximum size, which most pages do not reach. */
   readonly pages: BulkWindow;
   readonly #smallWrites: BulkWindow;
   readonly #largeWrites: BulkWindow;
+  /** Writes that run state machine code, which may be slow and must not delay other keys (R30). */
+  readonly #transitions: BulkWindow;
 
   constructor(clock: Clock) {
     this.pages = new BulkWindow(clock, 32 * mebibyte);
     // Together these fit into the default send queue of a peer, which drops frames when it is full.
     this.#smallWrites = new BulkWindow(clock, 8 * mebibyte);
     this.#largeWrites = new BulkWindow(clock, 16 * mebibyte);
+    this.#transitions = new BulkWindow(clock, 4 * mebibyte);
   }
 
   /** Runs a write of this size; see {@link BulkWindow.run}. The task must not call this method again. */
-  write<Result>(bytes: number, deadline: number, task: () => Promise<Result>): Promise<Result> {
+  write<Result>(bytes: number, call: BulkCall, task: () => Promise<Result>, runsCode = false): Promise<Result> {
     if (bytes <= tinyBytes) return task();
-    return (bytes <= smallBytes ? this.#smallWrites : this.#largeWrites).run(bytes, deadline, task);
+    const window = runsCode ? this.#transitions : bytes <= smallBytes ? this.#smallWrites : this.#largeWrites;
+    return window.run(bytes, call.deadline, () => (call.isClosed() ? Promise.reject(deadlineExceededError()) : task()));
   }
 }
 

@@ -84,12 +84,14 @@ export async function listPage<Entry>(
   checkPageQuery(query);
   const { caller, clock } = node;
   const limit = query.limit || defaultEntries;
-  return await withPageAdmission(node, deadline, async () => {
+  const found = await withPageAdmission(node, deadline, () => {
     const readPart = (part: RangePart) => listPart(node, { ...query, limit, ...part }, deadline);
     const limits = { limit, bytesMax: pageBytesMax, softDeadline: (clock.now() + deadline) / 2 };
-    const found = await listReadable(caller, { ...query, ...limits }, () => clock.now(), readPart);
-    return { entries: await convert(found.entries), next: found.next?.slice(query.namespace.length), mark: found.mark };
+    return listReadable(caller, { ...query, ...limits }, () => clock.now(), readPart);
   });
+  // This may run state machine code, so it must not occupy the window (R30).
+  const entries = await withPageMemory(node, deadline, async () => await convert(found.entries));
+  return { entries, next: found.next?.slice(query.namespace.length), mark: found.mark };
 }
 
 async function listPart(node: KvContext, query: RegisterQuery & RangePart, deadline: number): Promise<MarkedListing> {

@@ -8,7 +8,7 @@ import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
-import { requestSizeOf } from "./request-size.ts";
+import { requestSizeOf, runsMachineCode } from "./request-size.ts";
 import { invalidArgument } from "../../base/error.ts";
 
 export const get: Operation<InputOf<"get">, OutputOf<"get">> = {
@@ -24,8 +24,8 @@ export const put: Operation<writes.Put, OutputOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
   // This is not an `async` function, because that would cost several more allocations per put.
-  run: (context, input, { deadline }) =>
-    context.bulk.write(input.value.length, deadline, () => writes.put(context, input, deadline)).then(toPutResponse),
+  run: (context, input, call) =>
+    context.bulk.write(input.value.length, call, () => writes.put(context, input, call.deadline)).then(toPutResponse),
 };
 
 /** A put whose condition comes from a `WriteRequest`. */
@@ -54,12 +54,12 @@ export const remove: Operation<DeleteOptions & { key: string }, OutputOf<"delete
 
 export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compareAndSet">> = {
   permission: ({ key }) => keyPermission("write", key),
-  async run(context, { key, expected, value }, { deadline }) {
+  async run(context, { key, expected, value }, call) {
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
       throw invalidArgument("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
     }
-    const { revision, version } = await context.bulk.write(value.length, deadline, () =>
-      writes.put(context, { key, value, condition: expected }, deadline),
+    const { revision, version } = await context.bulk.write(value.length, call, () =>
+      writes.put(context, { key, value, condition: expected }, call.deadline),
     );
     return { kind: "compareAndSet", revision, version };
   },
@@ -91,9 +91,10 @@ export const txn: Operation<InputOf<"txn">, OutputOf<"txn">> = {
       ),
     ]),
   acceptsIdempotencyKey: true,
-  run(context, { idempotencyKey, ...input }, { deadline }) {
+  run(context, { idempotencyKey, ...input }, call) {
     const request = { txn: { ...input, kind: "txn" }, idempotencyKey } as const;
-    return context.bulk.write(requestSizeOf(request.txn), deadline, () => writes.runTxn(context, request, deadline));
+    const run = () => writes.runTxn(context, request, call.deadline);
+    return context.bulk.write(requestSizeOf(request.txn), call, run, runsMachineCode(request.txn));
   },
 };
 

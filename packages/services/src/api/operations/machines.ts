@@ -25,12 +25,11 @@ type Counts = Record<"alarms" | "messages" | "effects", number>;
 export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, OutputOf<"execute">> = {
   permission: ({ machine, id }) => machinePermission("execute", machine, id),
   acceptsIdempotencyKey: true,
-  async run(context, { machine, id, transition, inputJson, condition, idempotencyKey }, { deadline }) {
+  async run(context, { machine, id, transition, inputJson, condition, idempotencyKey }, call) {
     const input = machines.parseInput(context, inputJson);
     const request = { machine, id, transition, input, condition, idempotencyKey };
-    const { output, revision, version } = await context.bulk.write(inputJson.length, deadline, () =>
-      writes.executeTransition(context, request, deadline),
-    );
+    const run = () => writes.executeTransition(context, request, call.deadline);
+    const { output, revision, version } = await context.bulk.write(inputJson.length, call, run, true);
     return { kind: "execute", outputJson: JSON.stringify(output), revision: revision ?? "", version };
   },
 };

@@ -12,3 +12,9 @@ export function requestSizeOf(operation: SessionOperation | TxnStep): number {
   if (operation.kind === "completeEffect") return operation.outputJson.length;
   return "value" in operation ? operation.value.length : 0;
 }
+
+/** Whether the cost of a request depends on state machine code, and not only on its size. */
+export function runsMachineCode(request: SessionOperation): boolean {
+  const steps = request.kind === "txn" ? [...request.success, ...request.failure] : [request];
+  return steps.some((step) => step?.kind === "execute");
+}
