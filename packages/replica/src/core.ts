@@ -47,6 +47,7 @@ import type { ReplicaOptions } from "./api/replica.ts";
 import { subscribeToLocalWrites } from "./watch/local-write-subscription.ts";
 import { hasQuorumWithFreeSpace } from "./acceptor/disk-space.ts";
 import { Rounds } from "./peers/rounds.ts";
+import { Tickets } from "./peers/tickets.ts";
 import { WallClocks } from "./peers/wall-clocks.ts";
 import { FailoverMonitor } from "./membership/failover-monitor.ts";
 import { MembershipMonitor } from "./membership/membership-monitor.ts";
@@ -254,7 +255,9 @@ function createVotingParts(
   });
   const { configuration } = currentConfiguration;
   if (configuration !== undefined) restartCheck.startChecking(configuration, currentConfiguration.context());
-  const rounds = new Rounds({ ...base, exchange });
+  const [latencyMs, quorumContext] = [() => rounds.latencyMs, () => currentConfiguration.dataQuorumContext()];
+  const tickets = new Tickets({ ...base, exchange, peers, reservations: host.reservations, quorumContext, latencyMs });
+  const rounds: Rounds = new Rounds({ ...base, exchange, tickets });
   currentConfiguration.onAdopted((entry) => rounds.endStalePhases(entry.configuration.id));
   return {
     ...base,
@@ -265,8 +268,9 @@ function createVotingParts(
     currentConfiguration,
     restartCheck,
     rounds,
+    tickets,
     phaseMs: () => rounds.phaseMs,
-    latencyMs: () => rounds.latencyMs,
+    latencyMs,
     isFull: (store, sinceMs) => (store === self ? host.isFull : peers.isFull(store, sinceMs)),
     newId: () => newId(random) as ConfigurationId,
     narrate: (detail) => observe({ kind: "change", detail }),

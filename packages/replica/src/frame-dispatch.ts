@@ -1,6 +1,6 @@
 import { zeroBallot } from "@quorate/synod";
 import { LostDataError } from "./api/error.ts";
-import type { ResponseBody, Frame, FrameHeader } from "./api/frame.ts";
+import type { ResponseBody, Frame, FrameHeader, TicketBody } from "./api/frame.ts";
 import type { PeerConnection } from "./api/ports.ts";
 import { commonProtocolOf, newestPeerProtocol } from "./api/protocol.ts";
 import type { Core } from "./core.ts";
@@ -49,6 +49,10 @@ export function dispatchFrame(core: Core, frame: Frame, inbound: PeerConnection)
       continue;
     }
     const { attempt, body } = message;
+    if (body.kind === "ticket") {
+      receiveTicket(core, frame, body, attempt);
+      continue;
+    }
     const { process } = frame.from;
     const createResponder = (connection: PeerConnection) => (response: ResponseBody) =>
       outbox.post(connection, replyHeader, { kind: "answer", attempt, process, body: response });
@@ -70,4 +74,15 @@ export function dispatchFrame(core: Core, frame: Frame, inbound: PeerConnection)
     const body = { kind: "refused", why: "unknown-message", detail: unknownMessage } as const;
     outbox.post(inbound, replyHeader, { kind: "answer", attempt, process: frame.from.process, body });
   }
+}
+
+/** Only members may reserve keys. Observing the ballot makes this node's later tickets younger (R39). */
+function receiveTicket(
+  { self, host, ballots, currentConfiguration }: Core,
+  frame: Frame,
+  body: TicketBody,
+  attempt: number,
+): void {
+  const isFromMember = frame.to === self && currentConfiguration.memberOf(frame.from.store) !== undefined;
+  if (isFromMember && ballots.observeBallot(body.ticket)) host.reservations.apply(body, attempt);
 }

@@ -63,3 +63,4 @@ export {
   prepareVerdict,
   readVerdict,
 } from "./round.ts";
+export { blockingTicket } from "./ticket.ts";

@@ -201,6 +201,7 @@ export type { StatusRequest, StatusRequest__Output as StatusRequestReceived } fr
 export type { StatusResponse, StatusResponse__Output as StatusResponseReceived } from "./quorate/v1/StatusResponse.ts";
 export type { StoredRegister, StoredRegister__Output as StoredRegisterReceived } from "./quorate/v1/StoredRegister.ts";
 export type { TargetMembers, TargetMembers__Output as TargetMembersReceived } from "./quorate/v1/TargetMembers.ts";
+export type { Ticket, Ticket__Output as TicketReceived } from "./quorate/v1/Ticket.ts";
 export type { TokenShown, TokenShown__Output as TokenShownReceived } from "./quorate/v1/TokenShown.ts";
 export type { Told, Told__Output as ToldReceived } from "./quorate/v1/Told.ts";
 export type { TxnCompare, TxnCompare__Output as TxnCompareReceived } from "./quorate/v1/TxnCompare.ts";

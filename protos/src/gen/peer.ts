@@ -73,6 +73,7 @@ import type { ScanPage as _quorate_v1_ScanPage, ScanPage__Output as _quorate_v1_
 import type { Sighting as _quorate_v1_Sighting, Sighting__Output as _quorate_v1_Sighting__Output } from './quorate/v1/Sighting.ts';
 import type { Standing as _quorate_v1_Standing, Standing__Output as _quorate_v1_Standing__Output } from './quorate/v1/Standing.ts';
 import type { TargetMembers as _quorate_v1_TargetMembers, TargetMembers__Output as _quorate_v1_TargetMembers__Output } from './quorate/v1/TargetMembers.ts';
+import type { Ticket as _quorate_v1_Ticket, Ticket__Output as _quorate_v1_Ticket__Output } from './quorate/v1/Ticket.ts';
 import type { Told as _quorate_v1_Told, Told__Output as _quorate_v1_Told__Output } from './quorate/v1/Told.ts';
 import type { UpgradeRequest as _quorate_v1_UpgradeRequest, UpgradeRequest__Output as _quorate_v1_UpgradeRequest__Output } from './quorate/v1/UpgradeRequest.ts';
 
@@ -155,6 +156,7 @@ export interface ProtoGrpcType {
       Sighting: MessageTypeDefinition<_quorate_v1_Sighting, _quorate_v1_Sighting__Output>
       Standing: MessageTypeDefinition<_quorate_v1_Standing, _quorate_v1_Standing__Output>
       TargetMembers: MessageTypeDefinition<_quorate_v1_TargetMembers, _quorate_v1_TargetMembers__Output>
+      Ticket: MessageTypeDefinition<_quorate_v1_Ticket, _quorate_v1_Ticket__Output>
       Told: MessageTypeDefinition<_quorate_v1_Told, _quorate_v1_Told__Output>
       UpgradeRequest: MessageTypeDefinition<_quorate_v1_UpgradeRequest, _quorate_v1_UpgradeRequest__Output>
     }

@@ -1438,7 +1438,7 @@ export const schema: Namespace = {
             },
             "PeerMessage": {
               "oneofs": {
-                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed", "prepareAll", "promisedAll", "acceptAll", "commit", "committed", "forget", "records", "recordPage" ] }
+                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed", "prepareAll", "promisedAll", "acceptAll", "commit", "committed", "forget", "records", "recordPage", "ticket" ] }
               },
               "fields": {
                 "attempt": { "type": "double", "id": 1 },
@@ -1499,7 +1499,8 @@ export const schema: Namespace = {
                 "committed": { "type": "Nothing", "id": 56 },
                 "forget": { "type": "Forget", "id": 57 },
                 "records": { "type": "ListRecords", "id": 58 },
-                "recordPage": { "type": "RecordPage", "id": 59 }
+                "recordPage": { "type": "RecordPage", "id": 59 },
+                "ticket": { "type": "Ticket", "id": 60 }
               }
             },
             "Nothing": {
@@ -1614,6 +1615,15 @@ export const schema: Namespace = {
             "Forget": {
               "fields": {
                 "ids": { "rule": "repeated", "type": "string", "id": 1 }
+              }
+            },
+            "Ticket": {
+              "fields": {
+                "epoch": { "type": "uint64", "id": 1 },
+                "counter": { "type": "uint64", "id": 2 },
+                "proposer": { "type": "uint32", "id": 3 },
+                "keyHashes": { "type": "bytes", "id": 4 },
+                "ttlMs": { "type": "uint64", "id": 5 }
               }
             },
             "ListRecords": {

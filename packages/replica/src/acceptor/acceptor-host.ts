@@ -28,6 +28,7 @@ import { SeenBatches } from "./seen-batches.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
 import { type AcceptorTables, PendingBatch } from "./pending-batch.ts";
+import { Reservations } from "./reservations.ts";
 import { RecordTable } from "./record-table.ts";
 import { type TransactionBody, voteOnTransaction } from "./transaction-vote.ts";
 import { VolatilePromises } from "./volatile-promises.ts";
@@ -101,6 +102,7 @@ const rangeCacheDivisor = 4;
 export class AcceptorHost {
   /** The recent deletions in this store. */
   readonly deletions: Deletions = new Deletions();
+  readonly reservations: Reservations;
   readonly #options: AcceptorHostOptions;
   readonly #cache: RegisterCache;
   readonly #ranges: RangeCache;
@@ -133,6 +135,7 @@ export class AcceptorHost {
     );
     this.#options = options;
     this.#state = options.state;
+    this.reservations = new Reservations(options.clock);
     this.#seen = new SeenBatches(options.state.seen, options.clock);
     this.#diskProbes = new DiskProbes(options.clock);
     this.#durable = options.head.sequence;
@@ -286,7 +289,9 @@ export class AcceptorHost {
     const cachedResponse = this.#running || this.#stopped ? undefined : this.#tryReadFromCache(header, body);
     if (cachedResponse !== undefined) return respond(cachedResponse);
     const bytes = estimateRequestBytes(body);
-    if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes });
+    // Reservations bypass the queue, so by the time of the vote the sender may have released its own.
+    const blocker = this.reservations.check(body);
+    if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes, blocker });
   }
 
   /** Durably changes the store's identity record, in order with the queued requests. */
@@ -349,6 +354,7 @@ export class AcceptorHost {
   /** Stops processing and replying. A batch that has not been handed to the store is discarded. */
   stop(): void {
     this.#stopped = true;
+    this.reservations.stop();
     this.#backupSnapshots.stop();
     this.#diskProbes.release();
     for (const entry of [...this.#batch, ...this.#queue.takeAll()]) if (entry.kind === "local") entry.abandon();
@@ -403,6 +409,7 @@ export class AcceptorHost {
       const [probes, isEmpty] = [this.#diskProbes.waiting, pending.isEmpty];
       await this.#commit(pending, batch.length);
       if (this.#stopped) return;
+      assert(pending.isDurable, "a reply must not precede the sync of its batch (rule R18)");
       this.#batch = [];
       respondToBatch(batch, votes);
       if (probes === 0) continue;
@@ -451,13 +458,14 @@ export class AcceptorHost {
     observe({ kind: "batch-synced", operations, durationMs: clock.now() - startedAt });
   }
 
-  #step(pending: PendingBatch, { header, body, from, respond }: QueuedPeerRequest): Vote {
+  #step(pending: PendingBatch, { header, body, from, respond, blocker }: QueuedPeerRequest): Vote {
     const rejection = this.#fence.check(header, body);
     // Two configurations have the same epoch, which is fatal (R3).
     if (rejection instanceof Error) throw rejection;
     if (rejection !== undefined) return rejection;
     const diskFull = checkDiskSpace(this.#options.store.room?.() ?? "ample", body, pending);
     if (diskFull !== undefined) return diskFull;
+    if (blocker !== undefined) return { kind: "conflict", highest: blocker };
     switch (body.kind) {
       case "adopt":
         return this.#adopt(pending, header.cluster, body.links);

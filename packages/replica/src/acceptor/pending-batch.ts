@@ -1,4 +1,13 @@
-import { type Ballot, type Register, type Slot, assert, compareBallots, sameBallot, zeroBallot } from "@quorate/synod";
+import {
+  type Ballot,
+  type Register,
+  type Slot,
+  assert,
+  compareBallots,
+  maxBallot,
+  sameBallot,
+  zeroBallot,
+} from "@quorate/synod";
 import { type MetaEntry, encodeCeilingMeta, encodeFloorMeta } from "../encoding/durable-state.ts";
 import type { StoreBatch } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
@@ -28,6 +37,7 @@ export class PendingBatch {
   readonly #floorBefore: Ballot;
   #floor: Ballot;
   #growth = 0;
+  #isDurable = false;
   #level: number | undefined;
   /** The last register looked up. A vote reads the same register several times. */
   #lastKey: string | undefined;
@@ -66,6 +76,11 @@ export class PendingBatch {
   get isEmpty(): boolean {
     const hasOtherChanges = this.records.hasChanges || this.#promises.ceiling !== this.#ceilingBefore;
     return this.#written.size === 0 && this.#meta.size === 0 && this.#level === undefined && !hasOtherChanges;
+  }
+
+  /** Whether the batch has been synced, or had nothing to sync. */
+  get isDurable(): boolean {
+    return this.#isDurable;
   }
 
   /** The net change in the number of stored registers. */
@@ -113,13 +128,20 @@ export class PendingBatch {
 
   /** Removes a register, and raises the minimum promise for absent keys to `floor` in the same batch (R14). */
   remove(key: string, floor: Ballot): void {
+    const promised = maxBallot(this.#floor, this.get(key)?.promised ?? zeroBallot);
+    assert(compareBallots(floor, promised) >= 0, "the floor must cover the promises of removed registers (rule R14)");
     this.put(key, undefined);
     this.#floor = floor;
   }
 
   /** Writes a register, or removes it if `register` is undefined. */
   put(key: string, register: Register | undefined): void {
-    const isNew = this.get(key) === undefined;
+    const before = this.get(key);
+    const isNew = before === undefined;
+    if (!isNew && register !== undefined) {
+      assert(compareBallots(register.promised, before.promised) >= 0, "a promise must never decrease");
+      assert(compareBallots(register.accepted, before.accepted) >= 0, "an accepted ballot must never decrease");
+    }
     this.#growth += (register === undefined ? 0 : 1) - (isNew ? 0 : 1);
     if (isNew && register !== undefined) this.#promises.delete(key);
     this.records.onRegisterWritten(key, register);
@@ -171,6 +193,7 @@ export class PendingBatch {
 
   /** Runs the callbacks registered with {@link PendingBatch.whenDurable}. */
   runDurableCallbacks(): void {
+    this.#isDurable = true;
     for (const task of this.#durableCallbacks) task();
   }
 }

@@ -1,4 +1,4 @@
-import type { Register } from "@quorate/synod";
+import type { Ballot, Register } from "@quorate/synod";
 import type { ResponseBody, ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import type { AcceptorStore } from "../api/ports.ts";
@@ -16,6 +16,8 @@ export interface QueuedPeerRequest {
   readonly body: FencedBody | ControlBody;
   readonly from: string;
   readonly respond: (body: ResponseBody) => void;
+  /** The ticket that had priority over the request when it arrived (R39). */
+  readonly blocker?: Ballot | undefined;
   /** The approximate memory that the request occupies while it is queued, in bytes. */
   readonly bytes: number;
 }

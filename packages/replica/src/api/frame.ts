@@ -291,8 +291,19 @@ export interface RelayReply {
   readonly response: Uint8Array | undefined;
 }
 
+/** Replaces the set of keys that a ticket has reserved (R39). It applies in any epoch, and there is no reply. */
+export interface TicketBody {
+  readonly kind: "ticket";
+  /** The ballot that the operation drew at its first conflict. A lower one has priority. */
+  readonly ticket: Ballot;
+  /** The unsigned 32-bit hashes of the keys. Empty for a release. */
+  readonly keyHashes: readonly number[];
+  /** The whole number of milliseconds after which the reservation expires. */
+  readonly ttlMs: number;
+}
+
 /** The body of any request in the peer protocol. */
-export type RequestBody = FencedBody | ControlBody | ForwardBody | RelayBody;
+export type RequestBody = FencedBody | ControlBody | ForwardBody | RelayBody | TicketBody;
 
 /** The body of any reply in the peer protocol. */
 export type ResponseBody =
@@ -430,6 +441,7 @@ export const requestKinds: Readonly<Record<RequestBody["kind"], RequestKind>> = 
   commit: { since: 6, isWritten: true },
   forget: { since: 6, isWritten: false },
   records: { since: 6, isWritten: false },
+  ticket: { since: 7, isWritten: false },
 };
 
 /** Every response kind, and the peer protocol version that introduced it. */

@@ -7,6 +7,7 @@ import type { ReplicaLimits, ReplicaOptions } from "../api/replica.ts";
 import type { Exchange } from "../peers/exchange.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { Rounds } from "../peers/rounds.ts";
+import type { Tickets } from "../peers/tickets.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
 
 /** What the components of a replica share. The options of each component pick the fields that it uses. */
@@ -23,6 +24,7 @@ export interface Dependencies
   readonly exchange: Exchange;
   readonly peers: Peers;
   readonly rounds: Rounds;
+  readonly tickets: Tickets;
   readonly currentConfiguration: CurrentConfiguration;
   readonly delays?: Delays | undefined;
   /** Returns the typical latency of a Paxos phase. */

@@ -4,12 +4,15 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import { decodeConfiguration, encodeConfiguration } from "../encoding/configuration-codec.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
 import { configurationKey } from "../encoding/keys.ts";
+import { type FailedVerdict, lacksQuorum } from "../peers/phase.ts";
 import type { Rounds } from "../peers/rounds.ts";
+import type { Ticket, Tickets } from "../peers/tickets.ts";
 
 export interface RegisterOptions {
   readonly currentConfiguration: Pick<CurrentConfiguration, "entryAt" | "registerQuorumContext">;
   readonly rounds: Pick<Rounds, "prepare" | "accept" | "read">;
   readonly ballots: Ballots;
+  readonly tickets: Pick<Tickets, "take" | "isBlocked">;
 }
 
 /** The outcome of a round on the configuration register. */
@@ -24,6 +27,8 @@ export type RegisterResult =
 export class ConfigurationRegister {
   readonly #options: RegisterOptions;
   #last: Promise<unknown> = Promise.resolve();
+  /** This node's priority, from a lost ballot until a round succeeds (R39). The callers decide when to retry. */
+  #ticket: Ticket | undefined;
 
   constructor(options: RegisterOptions) {
     this.#options = options;
@@ -62,6 +67,31 @@ export class ConfigurationRegister {
   }
 
   async #runRound(epoch: number, choose: (found: Configuration) => Configuration): Promise<RegisterResult> {
+    if (this.#options.tickets.isBlocked(configurationKey)) this.#takeTicket();
+    const ticket = this.#ticket;
+    ticket?.reserve([configurationKey]);
+    try {
+      // Each older ticket is released after one round.
+      while (ticket?.isBlocked === true) await ticket.wait();
+      const result = await this.#propose(epoch, choose);
+      if (result.kind === "chosen") this.#ticket = undefined;
+      return result;
+    } finally {
+      ticket?.release();
+    }
+  }
+
+  #takeTicket(): void {
+    const { tickets, currentConfiguration } = this.#options;
+    this.#ticket ??= tickets.take(() => currentConfiguration.registerQuorumContext());
+  }
+
+  #undecided(vote: "promised" | "accepted", verdict: FailedVerdict): RegisterResult {
+    if (!lacksQuorum(verdict)) this.#takeTicket();
+    return { kind: "undecided", detail: `no quorum ${vote} (${verdict.kind})` };
+  }
+
+  async #propose(epoch: number, choose: (found: Configuration) => Configuration): Promise<RegisterResult> {
     const { currentConfiguration, rounds, ballots } = this.#options;
     const adopted = currentConfiguration.entryAt(epoch + 1);
     // This node has adopted the next epoch already: its configuration replaced the one of `epoch`, and is known to be
@@ -78,7 +108,7 @@ export class ConfigurationRegister {
     }
     const ballot = ballots.draw(epoch);
     const prepared = await rounds.prepare(quorumContext, configurationKey, ballot);
-    if (prepared.kind !== "won") return { kind: "undecided", detail: `no quorum promised (${prepared.kind})` };
+    if (prepared.kind !== "won") return this.#undecided("promised", prepared);
     if (prepared.found.value === undefined) throw emptyRegisterError();
     const found = decodeConfiguration(prepared.found.value);
     // A store that adopted an epoch holds its configuration or a later one (R3).
@@ -89,7 +119,7 @@ export class ConfigurationRegister {
     const configuration = choose(found);
     const value = encodeConfiguration(configuration);
     const accepted = await rounds.accept(quorumContext, configurationKey, { ballot, value, next: undefined });
-    if (accepted.kind !== "won") return { kind: "undecided", detail: `no quorum accepted (${accepted.kind})` };
+    if (accepted.kind !== "won") return this.#undecided("accepted", accepted);
     return { kind: "chosen", link: { configuration, ballot } };
   }
 }

@@ -5,6 +5,7 @@ import type { Applied, Change, Current } from "../api/change.ts";
 import type { Command } from "../api/command.ts";
 import { OperationError, notAppliedError } from "../api/error.ts";
 import type { ForwardedOutput } from "../api/frame.ts";
+import type { Ticket } from "../peers/tickets.ts";
 import type { InDoubtState, TransactionStep } from "./operation.ts";
 
 /** The codec with which an operation is forwarded to another node. */
@@ -74,6 +75,8 @@ export interface KeyQueue {
   /** The number of consecutive failed rounds. `losses` counts those that failed because of a conflict. */
   failures: number;
   losses: number;
+  /** The priority that the queue has from a conflict until its next successful round (R39). */
+  ticket: Ticket | undefined;
   /** The tasks that wait for exclusive use of the key, oldest first (R15). */
   claims: WaitingClaim[] | undefined;
   /** Called when an operation, a claim or a forwarded batch is queued while a round or a `Proposer.runIfIdle` task runs. */
@@ -95,9 +98,18 @@ export function createKeyQueue(key: string, operations: Operation[], batches: Re
     awaitedBallot: undefined,
     failures: 0,
     losses: 0,
+    ticket: undefined,
     claims: undefined,
     onArrival: undefined,
   };
+}
+
+/** Forgets a queue's failed rounds, and ends its priority. */
+export function resetConflicts(queue: KeyQueue): void {
+  queue.ticket?.close();
+  queue.ticket = queue.competingBallot = queue.awaitedBallot = undefined;
+  queue.failures = queue.losses = 0;
+  queue.staysWithOwner = false;
 }
 
 /** The forwarding codec for reads: no command, and the value as the result. */

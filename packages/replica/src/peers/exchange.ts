@@ -11,6 +11,7 @@ import type {
   Message,
   RelayBody,
   PeerResponse,
+  TicketBody,
 } from "../api/frame.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
 import type { Outbox } from "./outbox.ts";
@@ -121,7 +122,7 @@ export class Exchange {
   }
 
   /** Sends a request to a member and ignores the reply. */
-  notify(member: Member, context: Context, body: FencedBody | ControlBody): void {
+  notify(member: Member, context: Context, body: FencedBody | ControlBody | TicketBody): void {
     const header = { ...context, to: member.store };
     const request = { kind: "question", attempt: ++this.#lastAttempt, body } as const;
     this.#sendToMember(member, header, request);

@@ -33,6 +33,11 @@ export type InTime<Verdict> = Exclude<Verdict, { readonly kind: "pending" }> | {
 /** The result of a prepare or accept phase that did not get a quorum of votes. */
 export type FailedVerdict = { readonly kind: "lost"; readonly highest: Ballot } | { readonly kind: "late" };
 
+/** Whether a phase failed for another reason than a competing proposer. */
+export function lacksQuorum(verdict: { readonly kind: string; readonly highest?: Ballot }): boolean {
+  return verdict.kind === "late" || (verdict.kind === "lost" && verdict.highest?.counter === 0);
+}
+
 /** Overrides of the defaults that client operations use. */
 export interface PhaseOptions {
   /** The phase's timeout. Default: the round timeout, extended while phases are slow. */

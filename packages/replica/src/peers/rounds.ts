@@ -31,8 +31,17 @@ import type { Exchange } from "./exchange.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { AdaptiveTimeout } from "./adaptive-timeout.ts";
-import { type QuorumContext, type Gate, type InTime, type PhaseRule, Phase, type PhaseOptions } from "./phase.ts";
+import {
+  type QuorumContext,
+  type Gate,
+  type InTime,
+  type PhaseRule,
+  Phase,
+  type PhaseOptions,
+  lacksQuorum,
+} from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
+import type { Tickets } from "./tickets.ts";
 import { Timer } from "./timer.ts";
 
 /** Whether every store has responded to a request to remove a tombstone. */
@@ -52,6 +61,7 @@ export class Rounds {
   readonly #timeouts: AdaptiveTimeout;
   readonly #rules: PhaseRules;
   readonly #delays: Delays | undefined;
+  readonly #tickets: Pick<Tickets, "onPhase" | "onNoQuorum"> | undefined;
   readonly #open = new ChurnMap<Pick<Phase<never, never>, "dueMs" | "quorumContext" | "timeOut" | "end">, true>();
   /** All phases share one timer, because nearly all end long before their timeout. */
   readonly #timer: Timer;
@@ -63,7 +73,9 @@ export class Rounds {
     readonly clock: Clock;
     readonly roundMs: number;
     readonly delays?: Delays | undefined;
+    readonly tickets?: Pick<Tickets, "onPhase" | "onNoQuorum">;
   }) {
+    this.#tickets = options.tickets;
     this.#delays = options.delays;
     this.#exchange = options.exchange;
     this.#clock = options.clock;
@@ -183,12 +195,14 @@ export class Rounds {
         cancel();
         this.#open.delete(ended);
         if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#reportSlowPhase(ended, body);
+        if (lacksQuorum(verdict)) this.#tickets?.onNoQuorum(body);
         resolve(verdict);
       });
       if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];
       this.#open.set(phase, true);
       this.#timer.fireBy(phase.dueMs);
       void options.until?.then(() => phase.end());
+      this.#tickets?.onPhase(body);
       cancel = this.#exchange.request(quorumContext.members, quorumContext.context, body, (from, reply) => {
         if (phase.recordResponse(from, reply)) this.#timer.fireBy(phase.dueMs);
       });

@@ -13,11 +13,13 @@ import {
   type KeyQueue,
   type Operation,
   hasUnknownOutcome,
+  isClaimed,
   moveInDoubtToFront,
   removeOperations,
   removeRoundOperations,
 } from "../operations/key-queue.ts";
 import type { QuorumContext, InTime, FailedVerdict } from "../peers/phase.ts";
+import type { PrepareOptions } from "../peers/rounds.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
 import type { Settlement } from "./settlement.ts";
 import type { PendingDecision } from "../api/pending-decision.ts";
@@ -37,7 +39,7 @@ export interface KeyRoundsOptions extends Dependencies {
   readonly dominantOwner: Pick<DominantOwner, "recordLocalRound">;
   readonly numbers: OperationCounter;
   /** Schedules the recovery of a transaction that a prepare phase found unfinished (M6). */
-  readonly recover: (record: RecordSummary, losses: number) => void;
+  readonly recover: (record: RecordSummary, queue: KeyQueue) => void;
   /** The size limit for the results of one forwarded batch. */
   readonly resultsBytesMax: number;
 }
@@ -129,7 +131,9 @@ export class KeyRounds {
       // After a long wait, restart the round. The register may have been garbage-collected, and an accept under the
       // stale promise would remain in doubt forever.
       return this.#waitUntilReady(queue, round.pending).then((isReadyInTime) =>
-        isReadyInTime ? this.#continueRound(queue, quorumContext, base, { arrived, fixed: next }) : chosen,
+        isReadyInTime
+          ? this.#continueRound(queue, quorumContext, base, { arrived, fixed: next })
+          : this.#endLateRound(queue),
       );
     }
     const { operations } = round;
@@ -154,6 +158,12 @@ export class KeyRounds {
     this.#failAmbiguous(queue, round);
     this.#declineAmbiguous(queue, round);
     return needsRound(round) ? this.#propose(queue, quorumContext, base, round) : chosen;
+  }
+
+  /** A slow change that another node has overtaken needs a ticket, although it has sent no accept that could lose. */
+  #endLateRound({ key }: KeyQueue): RoundEnd {
+    const { host, process } = this.#options;
+    return (host.cachedPromiseOf(key)?.proposer ?? process) === process ? "chosen" : "conflict";
   }
 
   /**
@@ -226,13 +236,12 @@ export class KeyRounds {
     // otherwise always win.
     const ballot = ballots.draw(epoch, countersToSkip(queue.losses));
     promises.drop(queue.key);
-    const needsAllMembers = queue.operations.some((operation) => operation.needsAllMembers);
-    const options = needsAllMembers ? { needsAllMembers } : undefined;
-    const verdict = await rounds.prepare(quorumContext, queue.key, ballot, options);
+    const verdict = await rounds.prepare(quorumContext, queue.key, ballot, prepareOptionsOf(queue));
+    queue.onArrival = undefined;
     if (verdict.kind !== "won") return this.#recordFailure(queue, "prepare", verdict);
     const { value, floor, unfinished } = verdict.found;
     if (unfinished !== undefined) {
-      this.#options.recover(unfinished, queue.losses);
+      this.#options.recover(unfinished, queue);
       return "unfinished";
     }
     const { overlapsSince } = quorumContext;
@@ -351,6 +360,14 @@ export class KeyRounds {
     const declined = new Set(batches.flatMap(({ kind, batch }) => (kind === "declined" ? [batch] : [])));
     if (declined.size > 0) this.#options.settlement.decline(queue, (batch) => declined.has(batch));
   }
+}
+
+/** Repair waits for all members only while no other work needs the key, for which a majority must suffice (R29). */
+function prepareOptionsOf(queue: KeyQueue): PrepareOptions | undefined {
+  const { operations, batches } = queue;
+  if (batches.length > 0 || isClaimed(queue) || !operations.every(({ needsAllMembers }) => needsAllMembers))
+    return undefined;
+  return { needsAllMembers: true, until: new Promise((resolve) => (queue.onArrival = resolve)) };
 }
 
 /**

@@ -1,5 +1,4 @@
 import { type ConfigurationId, supports, storesIn } from "@quorate/membership";
-import { backoffMs, sleep, withJitter } from "@quorate/primitives";
 import {
   type Ballot,
   type MultiProposal,
@@ -12,6 +11,7 @@ import {
 import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 import type { FailedVerdict, QuorumContext } from "../peers/phase.ts";
+import type { Ticket } from "../peers/tickets.ts";
 import { Timer } from "../peers/timer.ts";
 import { type RoundEnd, countersToSkip } from "./backoff.ts";
 import type { Claim } from "./claims.ts";
@@ -38,10 +38,6 @@ export type Promises =
 
 /** How long the ids of finished transactions are collected, so that one notice carries many. */
 const forgetDelayMs = 20;
-
-/** The number of Paxos phases that a recovery must run undisturbed, with a margin, and how often it is repeated. */
-const recoveryPhases = 4;
-const recoveryRetriesMax = 4;
 
 /** The maximum number of ids in one notice. */
 const forgetIdsMax = 1_024;
@@ -134,14 +130,16 @@ export class MultiKeyRounds {
   /**
    * Completes or rolls back an unfinished transaction (M6). It claims the transaction's keys, so a caller must release
    * its own claim before it waits for the result. The promises that it obtains are cached for the caller's next attempt.
+   * It runs under the caller's ticket, and does not start while that is blocked.
    */
-  recover(record: RecordName, losses: number): Promise<RoundEnd> {
+  recover(record: RecordName, losses: number, ticket: Ticket | undefined): Promise<RoundEnd> {
     const running = this.#recoveries.get(record.id);
     if (running !== undefined) return running;
-    const isResolved = this.#trackResolution(record.id);
+    ticket?.reserve(record.keys);
+    if (ticket?.isBlocked === true) return Promise.resolve("conflict");
     const recovery = this.#options.claim(record.keys).then(async (claim) => {
       try {
-        return claim === undefined ? "refused" : await this.#recoverWithRetries(record, losses, isResolved);
+        return claim === undefined ? "refused" : await this.#recover(record, losses);
       } finally {
         this.#recoveries.delete(record.id);
         claim?.release();
@@ -159,37 +157,6 @@ export class MultiKeyRounds {
 
   stop(): void {
     this.#forgetTimer.stop();
-  }
-
-  /**
-   * Returns a test for whether another node has resolved a transaction since this call, in which case a key has lost
-   * its record in the local store. This is a hint: callers prepare again.
-   */
-  #trackResolution(id: string): () => boolean {
-    const { records } = this.#options.host;
-    let keysMax = records.unfinishedKeysOf(id).length;
-    return () => {
-      const { length } = records.unfinishedKeysOf(id);
-      keysMax = Math.max(keysMax, length);
-      return length < keysMax;
-    };
-  }
-
-  /**
-   * Keeps the claim between attempts. Otherwise the operations on every key would prepare again at once, and preempt the
-   * recovery of the node that has just preempted this one.
-   */
-  async #recoverWithRetries(record: RecordName, losses: number, isResolved: () => boolean): Promise<RoundEnd> {
-    const { clock, random, limits, latencyMs } = this.#options;
-    for (let retries = 0; ; retries++) {
-      const end = await this.#recover(record, losses + retries);
-      if (end !== "conflict" || retries === recoveryRetriesMax) return end;
-      const phaseMs = Math.max(limits.backoffMinMs, latencyMs());
-      const delayMs = withJitter(backoffMs(recoveryPhases * phaseMs, retries), 1, random.uint32() / 2 ** 32);
-      for (let leftMs = delayMs; leftMs > 0 && !isResolved(); leftMs -= phaseMs)
-        await sleep(clock, Math.min(leftMs, phaseMs));
-      if (isResolved()) return end;
-    }
   }
 
   async #recover({ id, keys }: RecordName, losses: number): Promise<RoundEnd> {

@@ -23,6 +23,7 @@ import {
   createKeyQueue,
   readCodec,
   removeOperations,
+  resetConflicts,
 } from "../operations/key-queue.ts";
 import { type OperationCounter, KeyRounds } from "./key-rounds.ts";
 import { isAdmitted } from "./admission.ts";
@@ -31,6 +32,7 @@ import { MultiKeyRounds } from "./multi-key-rounds.ts";
 import type { PromiseCache } from "./promise-cache.ts";
 import type { LockedBy, TransactionStep } from "../operations/operation.ts";
 import { Settlement } from "./settlement.ts";
+import type { Ticket } from "../peers/tickets.ts";
 import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
@@ -95,8 +97,8 @@ export class Proposer {
     const shared = { settlement: this.#settlement, numbers: this.#numbers, resultsBytesMax };
     this.multiKey = new MultiKeyRounds({ ...options, claim: (keys) => this.claim(keys) });
     // The recovery claims the key, so the queue's next round follows it, and finds out whether it succeeded.
-    const recover = (record: RecordSummary, losses: number) =>
-      void this.multiKey.recover(record, losses).catch(() => undefined);
+    const recover = (record: RecordSummary, queue: KeyQueue) =>
+      void this.multiKey.recover(record, queue.losses, this.#reserve(queue)).catch(() => undefined);
     this.#rounds = new KeyRounds({ ...options, ...shared, recover, dominantOwner: this.#dominantOwner });
   }
 
@@ -231,7 +233,9 @@ export class Proposer {
 
   /** Waits before the next attempt, after this many consecutive failed rounds. */
   backOff(failures: number, end: RoundEnd): Promise<void> {
-    const { clock, random, limits, rounds } = this.#options;
+    const { clock, random, limits, rounds, tickets } = this.#options;
+    // Tickets order the competitors, so they need not make way for each other.
+    if (end !== "refused" && tickets.isAvailable) return sleep(clock, limits.backoffMinMs);
     return sleep(clock, backoffDelayMs(limits, random, failures, end, rounds.latencyMs));
   }
 
@@ -320,29 +324,45 @@ export class Proposer {
         queue.staysWithOwner = true;
         continue;
       }
-      const end = await this.#rounds.run(queue);
-      if (end === "chosen") {
-        [queue.failures, queue.losses, queue.competingBallot, queue.awaitedBallot] = [0, 0, undefined, undefined];
-        queue.staysWithOwner = false;
+      if (queue.ticket !== undefined || this.#options.tickets.isBlocked(queue.key)) this.#reserve(queue);
+      if (queue.ticket?.isBlocked === true) {
+        await queue.ticket.wait();
         continue;
       }
-      // The first recovery starts immediately. If another is needed, it probably competes with another node's.
-      if (end === "unfinished" && queue.failures++ === 0) continue;
-      // Forwarded batches are not retried here. Their senders determine the outcome.
-      this.#settlement.decline(queue, () => true);
-      if (end !== "unfinished") queue.failures++;
-      if (end !== "refused") {
-        queue.losses++;
-        this.#options.onLostBallot?.(queue.key);
-      }
-      // After a conflict, forward to the competing proposer immediately if possible, and otherwise back off.
-      if (end === "refused" || this.#planForward(queue) === undefined) await this.backOff(queue.failures, end);
+      const [oldest] = queue.operations;
+      const end = await this.#rounds.run(queue);
+      if (end !== "chosen") await this.#prepareRetry(queue, end);
+      // A round that has waited for a slow change is restarted, and still needs its ticket.
+      else if (oldest?.settled !== false || queue.ticket === undefined) resetConflicts(queue);
     }
     this.#passOn(queue);
   }
 
+  async #prepareRetry(queue: KeyQueue, end: RoundEnd): Promise<void> {
+    // The first recovery starts immediately. If another is needed, it probably competes with another node's.
+    if (queue.failures++ === 0 && end === "unfinished") return;
+    // Forwarded batches are not retried here. Their senders determine the outcome.
+    this.#settlement.decline(queue, () => true);
+    if (end !== "refused") {
+      queue.losses++;
+      this.#options.onLostBallot?.(queue.key);
+      // Forwarding to the competing proposer lets both nodes share its rounds, so it is tried before a ticket.
+      const mayForward = queue.losses === 1 || !this.#options.tickets.isAvailable;
+      if (mayForward && this.#planForward(queue) !== undefined) return;
+      this.#reserve(queue);
+    }
+    await this.backOff(queue.failures, end);
+  }
+
+  #reserve(queue: KeyQueue): Ticket | undefined {
+    queue.ticket ??= this.#options.tickets.take();
+    queue.ticket?.reserve([queue.key]);
+    return queue.ticket;
+  }
+
   /** Gives a key to its oldest claim. Without one, the queue must be empty, and is removed. */
   #passOn(queue: KeyQueue): void {
+    if (queue.ticket !== undefined && !hasWork(queue)) resetConflicts(queue);
     const claim = queue.claims?.shift();
     if (claim !== undefined) return claim.onTurn(queue);
     closeOpenForwards(queue);
@@ -355,6 +375,8 @@ export class Proposer {
    */
   #planForward(queue: KeyQueue): ForwardPlan | undefined {
     if (queue.operations.length === 0 || queue.batches.length > 0 || this.#stopped) return undefined;
+    // The reservation would block the other node.
+    if (queue.ticket?.hasReservation === true) return undefined;
     const { forwarder } = this.#options;
     const owner = forwarder.selectOwner(queue);
     if (owner === undefined) return undefined;
@@ -388,6 +410,7 @@ export class Proposer {
     observe({ kind: "forwarded", end: end.kind, operations: operations.length, durationMs });
     reportSlowStep(delays, { key: queue.key, step: "forward", tookMs: durationMs, last: owner.member.store });
     if (end.kind !== "chosen") return false;
+    [queue.losses, queue.ticket] = [0, undefined];
     if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.recordForwardedRound(owner.member);
     const results = new Map(operations.map((operation, index) => [operation, end.results[index]]));
     removeOperations(queue, (operation) => results.get(operation) !== undefined);

@@ -181,6 +181,10 @@ const requests: Samples<RequestBody> = {
     { kind: "forget", ids: [id, highTransaction.id] },
     { kind: "forget", ids: [] },
   ],
+  ticket: [
+    { kind: "ticket", ticket: ballot, keyHashes: [0, 7, 2 ** 32 - 1], ttlMs: 30 },
+    { kind: "ticket", ticket: highBallot, keyHashes: [], ttlMs: 0 },
+  ],
   records: [
     { kind: "records", epoch: 2 ** 33, offset: Number.MAX_SAFE_INTEGER },
     { kind: "records", epoch: 3, offset: 0 },

@@ -66,6 +66,8 @@ export class LockAttempt implements CommitAttempt {
 
   /** Locks the primary key first, because another node that found it unlocked would remove the other locks. */
   async acquire(keys: readonly string[], transactions: readonly PendingTransaction[], deadline: number): Promise<void> {
+    // A reservation would block the holder of a lock that this attempt waits for. Each step takes its own ticket.
+    for (const { ticket } of transactions) ticket?.release();
     const attempt = Math.max(...transactions.map((each) => Math.max(each.aborts, lockTimeoutDoublings(each.keys))));
     this.#ownLock = { ...this.#ownLock, attempt };
     await this.#lock(this.#ownLock.primaryKey, true, deadline);

@@ -1,5 +1,6 @@
 import type { Current } from "../api/change.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
+import type { Ticket } from "../peers/tickets.ts";
 import { isSameInput } from "./single-key.ts";
 import type { OnKey } from "./lock-resolver.ts";
 import { copyCurrent } from "../encoding/envelope.ts";
@@ -67,6 +68,8 @@ export class PendingTransaction {
   stage: TransactionStage = "queued";
   /** How often another node has preempted its proposal. */
   lostBallots = 0;
+  /** Its priority, from its first conflict (R39). */
+  ticket: Ticket | undefined;
   /** The id of the last transaction whose lock prevented its proposal. */
   lastBlocker: string | undefined;
   /** Whether it cannot commit in one accept (M14). */
@@ -125,6 +128,7 @@ export class PendingTransaction {
     const { stage } = this;
     if (stage === "done") return false;
     this.stage = "done";
+    this.ticket?.close();
     this.#onDone(this, stage);
     return true;
   }

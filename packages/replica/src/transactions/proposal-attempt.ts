@@ -1,5 +1,5 @@
 import { messageOf } from "@quorate/primitives";
-import type { Ballot, MultiProposal } from "@quorate/synod";
+import { type Ballot, type MultiProposal, compareBallots } from "@quorate/synod";
 import { proposalBytesMax } from "../acceptor/transaction-vote.ts";
 import { notAppliedError } from "../api/error.ts";
 import { type Envelope, currentOf, decodeEnvelope } from "../encoding/envelope.ts";
@@ -7,6 +7,7 @@ import { transactionBytes } from "../encoding/transaction-record.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 import type { QuorumContext } from "../peers/phase.ts";
+import type { Ticket } from "../peers/tickets.ts";
 import type { RoundEnd } from "../proposer/backoff.ts";
 import type { Claim } from "../proposer/claims.ts";
 import type { Base, Promises } from "../proposer/multi-key-rounds.ts";
@@ -24,6 +25,7 @@ export interface ProposalAttemptOptions
       | "process"
       | "ballots"
       | "rounds"
+      | "tickets"
       | "currentConfiguration"
       | "clock"
       | "latencyMs"
@@ -52,12 +54,6 @@ interface Promised {
   readonly envelopes: readonly Envelope[];
 }
 
-/** After this many lost ballots a transaction takes locks, because a slow one could otherwise starve (M14). */
-const lostBallotsMax = 3;
-
-/** Enough reads to outlast the round trips of a competing node: a prepare, and the prepare and accept of a recovery. */
-const outcomeReadsMax = 3;
-
 /** Commits a group with one accept for all its keys (M1 to M7). */
 export class ProposalAttempt implements CommitAttempt {
   readonly acquired: Map<string, Locked> = new Map();
@@ -76,7 +72,13 @@ export class ProposalAttempt implements CommitAttempt {
 
   /** Acquires all keys or none. If it fails, it resolves when another attempt may succeed. */
   async acquire(keys: readonly string[], transactions: readonly PendingTransaction[], deadline: number): Promise<void> {
-    const { proposer, currentConfiguration, clock, failpoint } = this.#options;
+    const { proposer, currentConfiguration, clock, failpoint, tickets, onConflict } = this.#options;
+    const isContended = transactions.some(({ ticket }) => ticket !== undefined) || tickets.isBlocked(keys);
+    const ticket = isContended ? this.#reserve(keys, transactions) : undefined;
+    if (ticket?.isBlocked === true) {
+      onConflict(keys.filter((key) => tickets.isBlocked(key)));
+      return await ticket.wait();
+    }
     this.#claim = await proposer.claim(keys);
     if (this.#claim === undefined) return requireLocks(transactions);
     await failpoint("txn-home-held" satisfies TransactionFailpoint);
@@ -137,7 +139,10 @@ export class ProposalAttempt implements CommitAttempt {
     this.#claim?.release();
     // A proposal that writes nothing has no effect even if it is chosen later, so it can simply be repeated.
     if (draft.isChanged) {
-      const observed = end === "conflict" ? await this.#readOutcome(name, proposal, deadline) : undefined;
+      const observed =
+        end === "conflict"
+          ? await this.#readOutcome(name, proposal, this.#reserve(keys, transactions), deadline)
+          : undefined;
       if (observed ?? (await this.#wasApplied(name, proposal, deadline))) return true;
     }
     for (const transaction of transactions) if (!transaction.isDone()) transaction.stage = "locking";
@@ -163,6 +168,17 @@ export class ProposalAttempt implements CommitAttempt {
     this.#claim?.release();
   }
 
+  /** Gives each transaction a ticket, and reserves the keys with the oldest, which stands for the whole group (R39). */
+  #reserve(keys: readonly string[], transactions: readonly PendingTransaction[]): Ticket | undefined {
+    const [oldest, ...others] = transactions
+      .filter((transaction) => !transaction.isDone())
+      .flatMap((transaction) => (transaction.ticket ??= this.#options.tickets.take()) ?? [])
+      .toSorted((a, b) => compareBallots(a.ballot, b.ballot));
+    oldest?.reserve(keys);
+    for (const other of others) other.release();
+    return oldest;
+  }
+
   #waitForUnlock(
     key: string,
     lock: Lock,
@@ -171,8 +187,9 @@ export class ProposalAttempt implements CommitAttempt {
   ): Promise<void> {
     // The unlock needs the key's queue.
     this.#claim?.release();
-    // A series of locks could starve a transaction like a series of higher ballots. One lock may be met several times.
-    countLostBallot(transactions.filter(({ lastBlocker }) => lastBlocker !== lock.transaction));
+    for (const { ticket } of transactions) ticket?.release();
+    // Tickets do not order locks, so a series of them could starve the transaction. One lock may be met several times.
+    requireLocks(transactions.filter(({ lastBlocker = lock.transaction }) => lastBlocker !== lock.transaction));
     for (const transaction of transactions) transaction.lastBlocker = lock.transaction;
     this.#options.onBlocked(key, lock.transaction);
     return this.#options.lockResolver.waitForUnlock(key, lock, deadline);
@@ -187,7 +204,8 @@ export class ProposalAttempt implements CommitAttempt {
     if (promises.kind !== "unfinished") return await this.#prepareRetry(promises.kind, promises.keys, transactions);
     const { multiKey } = this.#options.proposer;
     // Usually another node is in the middle of its transaction, so this counts as a conflict.
-    const recoveries = promises.records.map((record) => multiKey.recover(record, lostBallotsOf(transactions)));
+    const ticket = this.#reserve(promises.keys, transactions);
+    const recoveries = promises.records.map((record) => multiKey.recover(record, lostBallotsOf(transactions), ticket));
     await Promise.all(recoveries);
     await this.#prepareRetry("unfinished", promises.keys, transactions);
   }
@@ -200,8 +218,11 @@ export class ProposalAttempt implements CommitAttempt {
   ): Promise<void> {
     const { proposer, onConflict } = this.#options;
     if (end !== "refused") {
-      countLostBallot(transactions);
+      for (const transaction of transactions) transaction.lostBallots++;
       onConflict(keys);
+      // Beside an older member, only locks let a slow transaction finish (M14).
+      if (this.#reserve(keys, transactions) === undefined)
+        requireLocks(transactions.filter(({ lostBallots }) => lostBallots > 1));
     }
     const losses = lostBallotsOf(transactions);
     const isFirstRecovery = end === "unfinished" && losses === 1;
@@ -220,12 +241,13 @@ export class ProposalAttempt implements CommitAttempt {
   }
 
   /**
-   * Returns whether a preempted proposal was applied, if quorum reads can tell (M7). The competing node usually completes
-   * or overwrites the proposal, whereas a round would preempt that node in turn.
+   * Returns whether a preempted proposal was applied, if a quorum read can tell (M7). It first waits for the older
+   * tickets, whose operations usually complete or overwrite the proposal.
    */
   async #readOutcome(
     name: ProposalName,
     { keys, ballots }: MultiProposal,
+    ticket: Ticket | undefined,
     deadline: number,
   ): Promise<boolean | undefined> {
     const { rounds, cachedRegisterOf, currentConfiguration, clock } = this.#options;
@@ -235,12 +257,10 @@ export class ProposalAttempt implements CommitAttempt {
       if (verdict.kind !== "value") return "unknown";
       return findProposal(name, ballots[at] as Ballot, verdict.accepted, decodeEnvelope(verdict.value));
     };
-    for (let reads = 0; reads < outcomeReadsMax && clock.now() < deadline; reads++) {
-      // An error must not be reported as the outcome of a proposal that may still be chosen.
-      const found = await Promise.all(keys.map((key, at) => readKey(key, at).catch(() => "unknown")));
-      if (found.some((presence) => presence !== "unknown")) return found.includes("in");
-    }
-    return undefined;
+    while (ticket?.isBlocked === true && clock.now() < deadline) await ticket.wait();
+    // An error must not be reported as the outcome of a proposal that may still be chosen.
+    const found = await Promise.all(keys.map((key, at) => readKey(key, at).catch(() => "unknown")));
+    return found.some((presence) => presence !== "unknown") ? found.includes("in") : undefined;
   }
 
   /**
@@ -276,11 +296,6 @@ function decodeBase({ value }: Base): Envelope {
 
 function lostBallotsOf(transactions: readonly PendingTransaction[]): number {
   return transactions.reduce((most, { lostBallots }) => Math.max(most, lostBallots), 0);
-}
-
-function countLostBallot(transactions: readonly PendingTransaction[]): void {
-  for (const transaction of transactions)
-    if (++transaction.lostBallots >= lostBallotsMax) transaction.needsLocks = true;
 }
 
 function requireLocks(transactions: readonly PendingTransaction[]): void {

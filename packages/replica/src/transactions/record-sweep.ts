@@ -65,9 +65,9 @@ export class RecordSweep {
 
   async #remove(record: TransactionRecord): Promise<void> {
     const { host, proposer, clock } = this.#options;
-    if ((await proposer.multiKey.recover(record, 0)) !== "chosen") return;
-    // The record stays if the recovery's quorum did not include this store, or if others have already deleted theirs.
-    // Otherwise the notice to forget it is on its way.
+    if ((await proposer.multiKey.recover(record, 0, undefined)) === "refused") return;
+    // The record stays if the recovery was preempted, if its quorum did not include this store, or if others have already
+    // deleted theirs. Otherwise the notice to forget it is on its way. The rounds below take tickets if they need them.
     await sleep(clock, checkIntervalMs);
     const keys = host.records.unfinishedKeysOf(record.id);
     await mapConcurrently(keys, concurrencyMax, (key) =>

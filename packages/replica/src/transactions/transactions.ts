@@ -222,6 +222,9 @@ export class Transactions {
     if (transaction.stage === "committing") transaction.stage = "queued";
     if (transaction.deadline <= this.#options.clock.now()) return transaction.reject(this.#timeoutError(transaction));
     transaction.stage = "queued";
+    // The group ahead of it may be waiting for a ticket that this one blocks.
+    if (transaction.ticket !== undefined)
+      this.#options.clock.defer(() => void (transaction.stage === "queued" && transaction.ticket?.release()));
     this.#queue.add(transaction);
     this.#startGroups([transaction.keys[0]], true);
   }

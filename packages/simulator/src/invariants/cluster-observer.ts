@@ -108,6 +108,8 @@ export class ClusterObserver {
   });
   /** The nodes whose running process behaves like an earlier release. */
   readonly earlierNodes: Set<string> = new Set();
+  /** The tickets that have been announced, as formatted ballots (R39). */
+  readonly tickets: Set<string> = new Set();
   readonly #byDisk = new Map<Disk, StoreView>();
   /** The highest ballot of a tombstone that any store removed, by key. */
   readonly #collected = new Map<string, Ballot>();
@@ -190,6 +192,7 @@ export class ClusterObserver {
     for (const message of messages) {
       if (message.kind !== "question") continue;
       const { body } = message;
+      if (body.kind === "ticket") this.tickets.add(formatBallot(body.ticket));
       this.transactions.onRequest(body, from.store);
       if (body.kind === "accept" && body.key === configurationKey) this.#recordProposal(body.value, from.store);
       getOrInsert(this.#requests, from.process, () => [])[message.attempt] = body;

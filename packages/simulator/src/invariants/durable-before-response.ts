@@ -61,6 +61,8 @@ function findUnsyncedState(
     case "committed":
       return request.kind === "commit" ? findUnsyncedMark(store, request, observer) : undefined;
     case "conflict": {
+      // A reservation is not a promise, and stays in memory (R39).
+      if (observer.tickets.has(formatBallot(response.highest))) return undefined;
       // The reported promise may be that of any key of the request.
       const keys = "keys" in request ? request.keys : [key];
       const lacking = keys.map((each) => findUnsyncedPromise(store, each, response.highest));

@@ -7,6 +7,7 @@ import { proposalCodecs } from "./proposal-codec.ts";
 import { relayCodecs } from "./relay-codec.ts";
 import { replicationCodecs } from "./replication-codec.ts";
 import { roundCodecs } from "./round-codec.ts";
+import { ticketCodecs } from "./ticket-codec.ts";
 
 type Body = Message["body"];
 
@@ -15,7 +16,8 @@ type Codecs = typeof roundCodecs &
   typeof proposalCodecs &
   typeof forwardingCodecs &
   typeof replicationCodecs &
-  typeof relayCodecs;
+  typeof relayCodecs &
+  typeof ticketCodecs;
 
 /**
  * The codecs that write directly into the frame. Sequences of similar messages are encoded in run-codec.ts, and the
@@ -28,6 +30,7 @@ const codecs: Codecs = {
   ...forwardingCodecs,
   ...replicationCodecs,
   ...relayCodecs,
+  ...ticketCodecs,
 };
 
 /** The bodies that have a codec here. */

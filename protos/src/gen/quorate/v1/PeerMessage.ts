@@ -42,6 +42,7 @@ import type { Proposal as _quorate_v1_Proposal, Proposal__Output as _quorate_v1_
 import type { Forget as _quorate_v1_Forget, Forget__Output as _quorate_v1_Forget__Output } from '../../quorate/v1/Forget.ts';
 import type { ListRecords as _quorate_v1_ListRecords, ListRecords__Output as _quorate_v1_ListRecords__Output } from '../../quorate/v1/ListRecords.ts';
 import type { RecordPage as _quorate_v1_RecordPage, RecordPage__Output as _quorate_v1_RecordPage__Output } from '../../quorate/v1/RecordPage.ts';
+import type { Ticket as _quorate_v1_Ticket, Ticket__Output as _quorate_v1_Ticket__Output } from '../../quorate/v1/Ticket.ts';
 
 export interface PeerMessage {
   'attempt'?: (number | string);
@@ -103,7 +104,8 @@ export interface PeerMessage {
   'forget'?: (_quorate_v1_Forget | null);
   'records'?: (_quorate_v1_ListRecords | null);
   'recordPage'?: (_quorate_v1_RecordPage | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage";
+  'ticket'?: (_quorate_v1_Ticket | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket";
 }
 
 export interface PeerMessage__Output {
@@ -166,5 +168,6 @@ export interface PeerMessage__Output {
   'forget'?: (_quorate_v1_Forget__Output | null);
   'records'?: (_quorate_v1_ListRecords__Output | null);
   'recordPage'?: (_quorate_v1_RecordPage__Output | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage";
+  'ticket'?: (_quorate_v1_Ticket__Output | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket";
 }

@@ -1,0 +1,102 @@
+import { BoundedMap, MultiMap, fnv1a, waitForCallback } from "@quorate/primitives";
+import { type Ballot, type ProposerId, blockingTicket, formatBallot } from "@quorate/synod";
+import type { ControlBody, FencedBody, TicketBody } from "../api/frame.ts";
+import type { Clock } from "../api/ports.ts";
+import { requiredKeysOf } from "./vote.ts";
+
+/** The longest time for which one notice reserves its keys. */
+export const reservationMsMax = 4_000;
+
+/** The limit on the keys of all reservations. Further notices are ignored. */
+const keysMax = 65_536;
+const processesMax = 64;
+
+interface Reservation extends Pick<TicketBody, "ticket" | "keyHashes"> {
+  readonly cancelExpiry: () => void;
+  readonly waiters: Set<() => void>;
+}
+
+/** Reservations name keys by their hashes, which bounds their size. A collision only causes a needless wait. */
+export function hashKeys(keys: readonly string[]): number[] {
+  return keys.map(fnv1a);
+}
+
+/** The keys that tickets have reserved at this store (R39). Safety does not depend on them, so they stay in memory. */
+export class Reservations {
+  readonly #clock: Pick<Clock, "after">;
+  readonly #byTicket = new Map<string, Reservation>();
+  readonly #byKeyHash = new MultiMap<number, Ballot>();
+  readonly #lastSequences = new BoundedMap<ProposerId, number>(processesMax);
+  #keys = 0;
+  #isStopped = false;
+
+  constructor(clock: Pick<Clock, "after">) {
+    this.#clock = clock;
+  }
+
+  get isEmpty(): boolean {
+    return this.#keys === 0;
+  }
+
+  /** Replaces the reservation of a ticket. `sequence` orders the notices of its process. */
+  apply({ ticket, keyHashes, ttlMs }: TicketBody, sequence: number): void {
+    const id = formatBallot(ticket);
+    const isLatest = sequence >= (this.#lastSequences.get(ticket.proposer) ?? 0);
+    if (isLatest) this.#lastSequences.set(ticket.proposer, sequence);
+    if (keyHashes.length === 0) return this.#release(id);
+    const added = keyHashes.length - (this.#byTicket.get(id)?.keyHashes.length ?? 0);
+    // A notice that was overtaken may already have been released.
+    if (!isLatest || this.#keys + added > keysMax || this.#isStopped) return;
+    const waiters = this.#remove(id)?.waiters ?? new Set();
+    const cancelExpiry = this.#clock.after(Math.min(ttlMs, reservationMsMax), () => this.#release(id));
+    this.#byTicket.set(id, { ticket, keyHashes, cancelExpiry, waiters });
+    for (const hash of keyHashes) this.#byKeyHash.add(hash, ticket);
+    this.#keys += keyHashes.length;
+  }
+
+  /** Returns a ticket for which a process must wait before it uses these keys. */
+  blockerOf(keyHashes: Iterable<number>, proposer: ProposerId): Ballot | undefined {
+    for (const hash of keyHashes) {
+      const blocker = blockingTicket(this.#byKeyHash.get(hash), proposer);
+      if (blocker !== undefined) return blocker;
+    }
+    return undefined;
+  }
+
+  /** Returns the ticket for which a request must be refused. Only prepares and accepts ever are. */
+  check(body: FencedBody | ControlBody): Ballot | undefined {
+    if (this.isEmpty) return undefined;
+    const { kind } = body;
+    if (kind !== "prepare" && kind !== "prepareAll" && kind !== "accept" && kind !== "acceptAll") return undefined;
+    return this.blockerOf(hashKeys(requiredKeysOf(body)), (kind === "acceptAll" ? body.next : body.ballot).proposer);
+  }
+
+  /** Resolves when a ticket's reservation is released or expires, or after the timeout. */
+  waitForRelease(ticket: Ballot, timeoutMs: number): Promise<void> {
+    const waiters = this.#byTicket.get(formatBallot(ticket))?.waiters;
+    if (waiters === undefined) return Promise.resolve();
+    return waitForCallback<void>(this.#clock, timeoutMs, (wake) => {
+      waiters.add(wake);
+      return () => void waiters.delete(wake);
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const id of this.#byTicket.keys()) this.#release(id);
+  }
+
+  #release(id: string): void {
+    for (const wake of this.#remove(id)?.waiters ?? []) wake();
+  }
+
+  #remove(id: string): Reservation | undefined {
+    const reservation = this.#byTicket.get(id);
+    if (reservation === undefined) return undefined;
+    reservation.cancelExpiry();
+    this.#byTicket.delete(id);
+    for (const hash of reservation.keyHashes) this.#byKeyHash.delete(hash, reservation.ticket);
+    this.#keys -= reservation.keyHashes.length;
+    return reservation;
+  }
+}

@@ -1,0 +1,175 @@
+import type { Member } from "@quorate/membership";
+import { MultiMap } from "@quorate/primitives";
+import type { Ballot } from "@quorate/synod";
+import type { Ballots } from "../acceptor/ballots.ts";
+import { type Reservations, hashKeys, reservationMsMax } from "../acceptor/reservations.ts";
+import { requiredKeysOf } from "../acceptor/vote.ts";
+import type { FencedBody } from "../api/frame.ts";
+import { placementTuning } from "../api/placement-tuning.ts";
+import type { Clock } from "../api/ports.ts";
+import type { Exchange } from "./exchange.ts";
+import type { Peers } from "./peers.ts";
+import type { QuorumContext } from "./phase.ts";
+
+const { timeoutMsMin, timeoutFactor, slowFactor } = placementTuning;
+
+/** A ticket that has collected more keys than this starts over with those of its current attempt. */
+const keysMax = 4_096;
+
+export interface TicketsOptions {
+  readonly self: Member["store"];
+  readonly clock: Pick<Clock, "now">;
+  readonly ballots: Pick<Ballots, "draw" | "proposer">;
+  readonly exchange: Pick<Exchange, "notify">;
+  readonly peers: Pick<Peers, "supports" | "processOf">;
+  /** The reservations at the local store. */
+  readonly reservations: Reservations;
+  /** Returns the members that vote on the keys. */
+  readonly quorumContext: () => Pick<QuorumContext, "members" | "context">;
+  readonly latencyMs: () => number;
+}
+
+/** Issues the tickets of this process, and keeps their reservations alive while its rounds make progress (R39). */
+export class Tickets {
+  readonly #options: TicketsOptions;
+  readonly #byKeyHash = new MultiMap<number, Ticket>();
+
+  constructor(options: TicketsOptions) {
+    this.#options = options;
+  }
+
+  /** False while a member has no tickets, because reservations would starve it. */
+  get isAvailable(): boolean {
+    const { peers, quorumContext } = this.#options;
+    return quorumContext().members.every(
+      ({ store }) => peers.supports(store, "ticket") || peers.processOf(store) === undefined,
+    );
+  }
+
+  /** Draws a ticket, which is younger than all that this node has seen. Undefined if tickets are not available. */
+  take(quorumContext: TicketsOptions["quorumContext"] = this.#options.quorumContext): Ticket | undefined {
+    return this.isAvailable ? new Ticket({ ...this.#options, quorumContext }, this.#byKeyHash) : undefined;
+  }
+
+  /** Whether the local store shows that a round on the keys would be refused. */
+  isBlocked(keys: string | readonly string[]): boolean {
+    const { reservations, ballots } = this.#options;
+    if (reservations.isEmpty) return false;
+    return reservations.blockerOf(hashKeys(typeof keys === "string" ? [keys] : keys), ballots.proposer) !== undefined;
+  }
+
+  /** Called before a phase is sent. There is no renewal timer, so an operation that is stuck loses its keys. */
+  onPhase(body: FencedBody): void {
+    if (this.#byKeyHash.size > 0) for (const ticket of this.#ticketsFor(body)) ticket.renew();
+  }
+
+  /** Called when a phase has found no quorum. A node that cannot finish must not delay those that can. */
+  onNoQuorum(body: FencedBody): void {
+    if (this.#byKeyHash.size > 0) for (const ticket of this.#ticketsFor(body)) ticket.release();
+  }
+
+  #ticketsFor(body: FencedBody): ReadonlySet<Ticket> {
+    // Reads bypass the queues, so they would go on while the holder is stuck.
+    const keys = body.kind === "read" || body.kind === "confirm" ? [] : requiredKeysOf(body);
+    return new Set(hashKeys(keys).flatMap((hash) => [...this.#byKeyHash.get(hash)]));
+  }
+}
+
+/** The priority of one operation, from its first conflict until it ends. */
+export class Ticket {
+  readonly ballot: Ballot;
+  readonly #options: TicketsOptions;
+  readonly #index: MultiMap<number, Ticket>;
+  readonly #keyHashes = new Set<number>();
+  /** When the reservation was last announced. Undefined while there is none. */
+  #sentAtMs: number | undefined;
+  /** The longest time between two steps of the operation, for example because its function is slow. */
+  #stepMs = 0;
+  #isClosed = false;
+
+  constructor(options: TicketsOptions, index: MultiMap<number, Ticket>) {
+    this.#options = options;
+    this.#index = index;
+    this.ballot = options.ballots.draw(options.quorumContext().context.epoch);
+  }
+
+  get hasReservation(): boolean {
+    return this.#keyHashes.size > 0;
+  }
+
+  /** Whether the local store shows an older ticket of another process on one of the reserved keys. */
+  get isBlocked(): boolean {
+    return this.#blocker !== undefined;
+  }
+
+  /** Adds keys to the reservation. */
+  reserve(keys: readonly string[]): void {
+    if (this.#isClosed) return;
+    if (this.#keyHashes.size > keys.length + keysMax) this.release();
+    const { size } = this.#keyHashes;
+    for (const hash of hashKeys(keys)) {
+      this.#keyHashes.add(hash);
+      this.#index.add(hash, this);
+    }
+    this.renew(this.#keyHashes.size > size);
+  }
+
+  /** Extends the reservation, at most about once per phase unless it `hasChanged`. */
+  renew(hasChanged = false): void {
+    if (!this.hasReservation) return;
+    const nowMs = this.#options.clock.now();
+    const ageMs = nowMs - (this.#sentAtMs ?? nowMs);
+    if (!hasChanged && ageMs < this.#renewalMs) return;
+    if (ageMs >= this.#ttlMs) this.#stepMs = ageMs;
+    this.#sentAtMs = nowMs;
+    this.#announce();
+  }
+
+  /**
+   * Waits for the blocking ticket, but only until the next renewal is due. The caller must then let other local work use
+   * the keys, because the blocking operation may in turn be waiting for that work.
+   */
+  async wait(): Promise<void> {
+    const blocker = this.#blocker;
+    this.renew();
+    if (blocker !== undefined) await this.#options.reservations.waitForRelease(blocker, this.#renewalMs);
+  }
+
+  /** Gives up the keys, but keeps the priority. */
+  release(): void {
+    if (!this.hasReservation) return;
+    for (const hash of this.#keyHashes) this.#index.delete(hash, this);
+    this.#keyHashes.clear();
+    this.#sentAtMs = undefined;
+    this.#announce();
+  }
+
+  /** Must be called when the operation has ended. */
+  close(): void {
+    this.#isClosed = true;
+    this.release();
+  }
+
+  get #blocker(): Ballot | undefined {
+    return this.#options.reservations.blockerOf(this.#keyHashes, this.ballot.proposer);
+  }
+
+  /** The others wait this long if this node fails, as they do for a forwarded write. */
+  get #ttlMs(): number {
+    const ttlMs = Math.max(timeoutMsMin, timeoutFactor * this.#options.latencyMs(), slowFactor * this.#stepMs);
+    return Math.min(reservationMsMax, Math.ceil(ttlMs));
+  }
+
+  get #renewalMs(): number {
+    return Math.floor(this.#ttlMs / timeoutFactor);
+  }
+
+  #announce(): void {
+    const { self, exchange, peers, reservations, quorumContext } = this.#options;
+    const { members, context } = quorumContext();
+    const body = { kind: "ticket", ticket: this.ballot, keyHashes: [...this.#keyHashes], ttlMs: this.#ttlMs } as const;
+    reservations.apply(body, 0);
+    for (const member of members)
+      if (member.store !== self && peers.supports(member.store, "ticket")) exchange.notify(member, context, body);
+  }
+}
