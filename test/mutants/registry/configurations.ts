@@ -136,7 +136,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/membership/register.ts",
-        from: '    if (accepted.kind !== "won") return { kind: "undecided", detail: `no quorum accepted (${accepted.kind})` };\n',
+        from: '    if (accepted.kind !== "won") return this.#undecided("accepted", accepted);\n',
         to: "",
       },
     ],

@@ -9,8 +9,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/acceptor-host.ts",
-        from: "      await this.#commit(pending, batch.length);\n      if (this.#stopped) return;\n      this.#batch = [];\n      respondToBatch(batch, votes);",
-        to: "      const committed = this.#commit(pending, batch.length);\n      respondToBatch(batch, votes);\n      await committed;\n      if (this.#stopped) return;\n      this.#batch = [];",
+        from: "      await this.#commit(pending, batch.length);",
+        to: "      const committed = this.#commit(pending, batch.length);\n      respondToBatch(batch, votes.splice(0));\n      await committed;",
       },
     ],
     killer: bySimulator(1),

@@ -46,9 +46,9 @@ export const lockFallback: readonly Mutant[] = [
   {
     name: "no-locks-after-lost-ballots",
     rule: "M14",
-    breaks: "a transaction never takes locks, however many ballots it loses",
-    rewrites: [{ file: attempt, from: "const lostBallotsMax = 3;", to: "const lostBallotsMax = Infinity;" }],
-    killer: byTest(attemptTests, "after three lost ballots"),
+    breaks: "beside an older member, a transaction takes no locks, however many ballots it loses",
+    rewrites: [{ file: attempt, from: "lostBallots > 1", to: "lostBallots < 0" }],
+    killer: byTest("packages/replica/src/peers/tickets.test.ts", "with locks beside an older member"),
   },
   {
     name: "proposal-size-unbounded",

@@ -82,20 +82,6 @@ export const proposalRecovery: readonly Mutant[] = [
     killer: byTest("packages/replica/src/acceptor/transaction-vote.test.ts", "gets only the values of its transaction"),
   },
   {
-    name: "resolved-recovery-keeps-keys",
-    rule: "M6",
-    breaks: "a preempted recovery blocks its keys for its whole backoff, although another node has finished it",
-    rewrites: [{ file: rounds, from: "return length < keysMax;", to: "return false;" }],
-    killer: byTest("packages/replica/src/proposer/multi-key-rounds.test.ts", "releases its keys within a phase"),
-  },
-  {
-    name: "preempted-recovery-abandoned",
-    rule: "M6",
-    breaks: "a preempted recovery releases its keys, so the nodes that need them keep preempting each other",
-    rewrites: [{ file: rounds, from: "const recoveryRetriesMax = 4;", to: "const recoveryRetriesMax = 0;" }],
-    killer: byTest(attemptTests, "is recovered promptly"),
-  },
-  {
     name: "proposal-retried-unchecked",
     rule: "M7",
     breaks: "a transaction runs again after a failed accept without checking whether it was applied",
@@ -113,7 +99,7 @@ export const proposalRecovery: readonly Mutant[] = [
     name: "completed-proposal-repeated",
     rule: "M7",
     breaks: "a transaction runs again although a read showed that another node completed it",
-    rewrites: [{ file: attempt, from: 'return found.includes("in");', to: "return false;" }],
+    rewrites: [{ file: attempt, from: '? found.includes("in")', to: "? false" }],
     killer: byTest(attemptTests, "is acknowledged without a round"),
   },
   {

@@ -27,6 +27,7 @@ function createRegisterWith(
   const written: Configuration[] = [];
   const context = { cluster: "cluster", epoch: stable.epoch, configuration: stable.id };
   const register = new ConfigurationRegister({
+    tickets: { take: () => undefined, isBlocked: () => false },
     currentConfiguration: {
       entryAt: () => undefined,
       registerQuorumContext: () => ({ context, members: [memberOf("a")], quorum: { groups: [] }, since: stable.epoch }),
@@ -75,6 +76,7 @@ describe("configuration register (R9)", () => {
     const context = { cluster: "cluster", epoch: last.configuration.epoch, configuration: last.configuration.id };
     const rejectRound = () => Promise.reject(new Error("no round is expected"));
     const register = new ConfigurationRegister({
+      tickets: { take: () => undefined, isBlocked: () => false },
       currentConfiguration: {
         entryAt: (epoch) => (epoch === context.epoch ? last : undefined),
         registerQuorumContext: () => ({ context, members: [], quorum: { groups: [] }, since: context.epoch }),

@@ -77,6 +77,8 @@ export interface KeyQueue {
   losses: number;
   /** The priority that the queue has from a conflict until its next successful round (R39). */
   ticket: Ticket | undefined;
+  /** Whether the operations were forwarded in vain since the ticket was taken. */
+  hasTriedForwarding: boolean;
   /** The tasks that wait for exclusive use of the key, oldest first (R15). */
   claims: WaitingClaim[] | undefined;
   /** Called when an operation, a claim or a forwarded batch is queued while a round or a `Proposer.runIfIdle` task runs. */
@@ -99,6 +101,7 @@ export function createKeyQueue(key: string, operations: Operation[], batches: Re
     failures: 0,
     losses: 0,
     ticket: undefined,
+    hasTriedForwarding: false,
     claims: undefined,
     onArrival: undefined,
   };
@@ -109,7 +112,7 @@ export function resetConflicts(queue: KeyQueue): void {
   queue.ticket?.close();
   queue.ticket = queue.competingBallot = queue.awaitedBallot = undefined;
   queue.failures = queue.losses = 0;
-  queue.staysWithOwner = false;
+  queue.staysWithOwner = queue.hasTriedForwarding = false;
 }
 
 /** The forwarding codec for reads: no command, and the value as the result. */

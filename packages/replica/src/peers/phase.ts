@@ -55,6 +55,8 @@ export interface PhaseRule<Reply extends ResponseBody, Verdict extends { readonl
   /** Whether a body is a valid reply to the request. */
   readonly counts: (body: ResponseBody) => body is Reply;
   readonly verdict: (quorumContext: QuorumContext, responses: readonly Answer<Reply | Refused>[]) => Verdict;
+  /** Whether a verdict is valid but of little use, so that the phase waits briefly for the remaining members. */
+  readonly prefersMore?: (verdict: Verdict) => boolean;
 }
 
 /** The kinds of positive replies, which do not shorten the phase's timeout. */
@@ -135,6 +137,11 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
     this.responseTimesMs?.push(this.#clock.now() - this.#startedAtMs);
     this.#onResponse?.(from, counts);
     const verdict = this.#rule.verdict(this.quorumContext, this.#responses);
+    if (this.#rule.prefersMore?.(verdict) === true && this.#responses.length < this.quorumContext.members.length) {
+      this.#firstRejection = { atMs: this.#clock.now(), verdict };
+      this.dueMs = Math.min(this.dueMs, this.#clock.now() + this.#timeouts.conflictMs);
+      return true;
+    }
     if (verdict.kind !== "pending") {
       const now = this.#clock.now();
       this.tookMs = now - this.#startedAtMs;

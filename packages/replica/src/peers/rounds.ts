@@ -20,6 +20,7 @@ import {
   type Register,
   acceptVerdict,
   commitVerdict,
+  formatBallot,
   isZeroBallot,
   prepareAllVerdict,
   prepareVerdict,
@@ -58,6 +59,8 @@ const late = { kind: "late" } as const;
 export class Rounds {
   readonly #exchange: Pick<Exchange, "request">;
   readonly #clock: Clock;
+  readonly #ballots: Ballots;
+  readonly #onFatal: ((error: Error) => void) | undefined;
   readonly #timeouts: AdaptiveTimeout;
   readonly #rules: PhaseRules;
   readonly #delays: Delays | undefined;
@@ -74,7 +77,10 @@ export class Rounds {
     readonly roundMs: number;
     readonly delays?: Delays | undefined;
     readonly tickets?: Pick<Tickets, "onPhase" | "onNoQuorum">;
+    readonly onFatal?: (error: Error) => void;
   }) {
+    this.#ballots = options.ballots;
+    this.#onFatal = options.onFatal;
     this.#tickets = options.tickets;
     this.#delays = options.delays;
     this.#exchange = options.exchange;
@@ -111,6 +117,7 @@ export class Rounds {
     options: PhaseOptions = {},
   ): Promise<InTime<AcceptVerdict>> {
     const { ballot, value, next } = proposal;
+    this.#checkBallot(quorumContext, ballot, next);
     return this.#phase(quorumContext, { kind: "accept", key, ballot, value, next }, this.#rules.accept, options);
   }
 
@@ -126,6 +133,7 @@ export class Rounds {
   }
 
   acceptAll(quorumContext: QuorumContext, proposal: MultiProposal): Promise<InTime<AcceptVerdict>> {
+    for (const ballot of proposal.ballots) this.#checkBallot(quorumContext, ballot, proposal.next);
     return this.#phase(quorumContext, { kind: "acceptAll", ...proposal }, this.#rules.accept, {});
   }
 
@@ -174,6 +182,18 @@ export class Rounds {
    */
   endStalePhases(configuration: string): void {
     for (const phase of this.#open.keys()) if (phase.quorumContext.context.configuration !== configuration) phase.end();
+  }
+
+  /** Stops the node before it proposes a value under a ballot that may belong to another value (R1, R15). */
+  #checkBallot({ context }: QuorumContext, ballot: Ballot, next: Ballot | undefined): void {
+    const isOwn = ballot.proposer === this.#ballots.proposer && ballot.epoch === context.epoch;
+    if (isOwn && (next === undefined || next.counter > ballot.counter)) return;
+    this.stop();
+    this.#onFatal?.(
+      new Error(
+        `assertion failed: cannot propose under ballot ${formatBallot(ballot)} in epoch ${context.epoch} (rule R15)`,
+      ),
+    );
   }
 
   #phase<Reply extends ResponseBody, Verdict extends { readonly kind: string }>(
@@ -326,6 +346,9 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
             ballots.observeBallot(body.floor)
           : isConflict(body),
       verdict: ({ quorum }, responses) => prepareAllVerdict(quorum, responses, keyCount),
+      // If the quorum misses the one store that has the record, nothing is rolled back, and the next prepare meets it again.
+      prefersMore: (verdict) =>
+        isRecovery && verdict.kind === "won" && verdict.selected.every(({ record }) => record === undefined),
     }),
     commit: {
       counts: (body): body is Committed | Conflict => body.kind === "committed" || isConflict(body),

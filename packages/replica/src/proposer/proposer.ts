@@ -42,7 +42,7 @@ export interface ProposerOptions extends Dependencies {
   readonly placement: Pick<NodePlacement, "recordWrite">;
   /** Whether the members' latest reports leave no quorum with disk space for new data. */
   readonly lacksSpace?: () => boolean;
-  /** Called when another proposer's higher ballot has preempted a round. */
+  /** Called when another proposer's higher ballot has preempted a round, or its ticket delays one. */
   readonly onLostBallot?: (key: string) => void;
 }
 
@@ -326,6 +326,7 @@ export class Proposer {
       }
       if (queue.ticket !== undefined || this.#options.tickets.isBlocked(queue.key)) this.#reserve(queue);
       if (queue.ticket?.isBlocked === true) {
+        this.#options.onLostBallot?.(queue.key);
         await queue.ticket.wait();
         continue;
       }
@@ -346,9 +347,8 @@ export class Proposer {
     if (end !== "refused") {
       queue.losses++;
       this.#options.onLostBallot?.(queue.key);
-      // Forwarding to the competing proposer lets both nodes share its rounds, so it is tried before a ticket.
-      const mayForward = queue.losses === 1 || !this.#options.tickets.isAvailable;
-      if (mayForward && this.#planForward(queue) !== undefined) return;
+      queue.ticket ??= this.#options.tickets.take();
+      if (!queue.hasTriedForwarding && this.#planForward(queue) !== undefined) return;
       this.#reserve(queue);
     }
     await this.backOff(queue.failures, end);
@@ -375,8 +375,8 @@ export class Proposer {
    */
   #planForward(queue: KeyQueue): ForwardPlan | undefined {
     if (queue.operations.length === 0 || queue.batches.length > 0 || this.#stopped) return undefined;
-    // The reservation would block the other node.
-    if (queue.ticket?.hasReservation === true) return undefined;
+    // Sharing the competitor's rounds is faster than taking turns with it, but only a turn is certain to come.
+    if (queue.hasTriedForwarding && queue.ticket?.hasReservation === true) return undefined;
     const { forwarder } = this.#options;
     const owner = forwarder.selectOwner(queue);
     if (owner === undefined) return undefined;
@@ -392,6 +392,8 @@ export class Proposer {
     const { forwarder, clock, observe, delays } = this.#options;
     const { operations, lowerBound } = forwardedBatch;
     const startedAt = clock.now();
+    queue.ticket?.release();
+    queue.hasTriedForwarding = queue.ticket !== undefined;
     // Drop the local promise: any later round that carries the operations needs a ballot above their lower bound (R17).
     this.#options.promises.drop(queue.key);
     for (const operation of operations) {
@@ -410,7 +412,7 @@ export class Proposer {
     observe({ kind: "forwarded", end: end.kind, operations: operations.length, durationMs });
     reportSlowStep(delays, { key: queue.key, step: "forward", tookMs: durationMs, last: owner.member.store });
     if (end.kind !== "chosen") return false;
-    [queue.losses, queue.ticket] = [0, undefined];
+    [queue.ticket, queue.hasTriedForwarding] = [undefined, false];
     if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.recordForwardedRound(owner.member);
     const results = new Map(operations.map((operation, index) => [operation, end.results[index]]));
     removeOperations(queue, (operation) => results.get(operation) !== undefined);

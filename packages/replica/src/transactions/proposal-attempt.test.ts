@@ -261,13 +261,16 @@ describe("M7: a transaction whose accept phase is preempted", () => {
 
   it("is acknowledged without a round if a read shows that another node has completed it", async () => {
     const { cluster, n1, n2, n3, sent, network, read } = await start();
+    const preempted = Promise.withResolvers<void>();
     const transform = appendAfter(async () => {
       await preemptAtN1AndN3({ cluster, n2, n3, network });
-      // The first read times out, which gives n2 the time to recover the transaction. Repair could roll it back.
-      network.loses = (kind, from, to) => isRepair(kind, from, to) || (from === n1 && kind === "confirm");
+      // The accept phase waits for n3, which gives n2 the time to recover the transaction. Repair could roll it back.
+      network.loses = (kind, from, to) => isRepair(kind, from, to) || from === n3;
+      preempted.resolve();
     });
     const appended = n1.replica.transact(["a", "b"], transform, cluster.now() + 5_000);
-    await cluster.pause(20);
+    await preempted.promise;
+    await cluster.pause(1);
     // Without n3, the quorum of the write includes n2, which holds the proposal.
     network.loses = (_, from) => from === n3;
     await cluster.put(n2, "b", "w");
@@ -299,18 +302,6 @@ describe("M14: a transaction takes locks", () => {
     await append(n1, "ab", "1");
     expect(sent).not.toContain("acceptAll");
     expect((await read(n2, "ab")).map((text) => text?.length)).toEqual([80_001, 80_001]);
-  });
-
-  it("after three lost ballots, so that writes of another node cannot starve it", async () => {
-    const { cluster, n1, n2, sent, read } = await start();
-    let runs = 0;
-    const interrupted = async (contents: Contents) => {
-      if (++runs <= 3) await cluster.put(n2, "b", `w${runs}`);
-      return appendToAll("1")(contents);
-    };
-    await n1.replica.transact(["a", "b"], interrupted, cluster.now() + 5_000);
-    expect(sent.filter((kind) => kind === "acceptAll")).toHaveLength(3);
-    expect(await read(n2, "ab")).toEqual(["01", "w31"]);
   });
 
   it("if a slow change blocks one of its keys, which then does not block the others", async () => {
