@@ -5,6 +5,7 @@ import {
   snapshotSystem,
   engineSystem,
   explore,
+  exploreTickets,
   groupReadSystem,
   groupScopes,
   groupSystem,
@@ -15,6 +16,7 @@ import {
   shippedCore,
   teachingEngine,
   teachingScope,
+  ticketScopes,
   transactionScopes,
   transactionSystem,
 } from "@quorate/simulator/explorer";
@@ -63,6 +65,7 @@ export const runs: readonly ExploreRun[] = [
     ),
   ),
   ...snapshotScopes.map((scope) => productionRun(scope, (limits) => explore(snapshotSystem(scope), limits))),
+  ...ticketScopes.map((scope) => productionRun(scope, (limits) => exploreTickets(scope, limits))),
   {
     name: "2016",
     about:

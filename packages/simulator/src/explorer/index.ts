@@ -13,6 +13,8 @@ export { groupScopes } from "./scopes/groups.ts";
 export { type MultiKeyScope, multiKeySystem } from "./multi-key/system.ts";
 export type { MultiKeyState } from "./multi-key/state.ts";
 export { multiKeyScopes } from "./scopes/multi-key.ts";
+export { type TicketScope, exploreTickets } from "./tickets/system.ts";
+export { ticketScopes } from "./scopes/tickets.ts";
 export { transactionScopes } from "./scopes/transactions.ts";
 export type { Scope } from "./scopes/scope.ts";
 export { type TransactionScope, type TransactionModelState, transactionSystem } from "./transactions.ts";
