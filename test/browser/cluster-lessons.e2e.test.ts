@@ -7,6 +7,27 @@ import { expectText } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 
+it("the duel continues with the ticket lesson, in which both proposers finish", async () => {
+  const page = await browserFixture.visit("#lesson=duel");
+  for (let step = 0; step < 4; step++) await clickLessonButton(page, "Finish step");
+  await clickLessonButton(page, "Next lesson");
+
+  await clickLessonButton(page, "Increment through n1");
+  await clickLessonButton(page, "Increment through n2");
+  await clickLessonButton(page, "Deliver the accepts of n1");
+  await region(page, "Cluster diagram")
+    .getByRole("button", { name: /^n1 to n3: ticket/ })
+    .waitFor();
+  await clickLessonButton(page, "Deliver the ticket, then the accepts of n2");
+  await clickLessonButton(page, "Let n1 finish");
+  await clickLessonButton(page, "Deliver the release");
+  await expectText(page, "Lesson", "Goal reached");
+  expect(await latestResult(page)).toMatch(/n2\s+2$/);
+
+  await clickLessonButton(page, "Next lesson");
+  await expectText(page, "Lesson", "One round trip");
+});
+
 it("the witness lesson plays a failover and the suspended voter's return, and its run opens in cluster mode", async () => {
   const page = await browserFixture.visit("#lessons");
   await page.getByRole("link", { name: /^Two voters and a witness/ }).click();

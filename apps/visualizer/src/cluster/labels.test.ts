@@ -53,6 +53,17 @@ describe("cluster page labels", () => {
     expect(playback.view.nodes.map(describeNode)).toContain("n2: member, epoch 3, record: committed");
   });
 
+  it("show a frame as a ticket notice only if it carries nothing else", () => {
+    const ballot = { epoch: 3, counter: 6, by: "n1" };
+    const ticket = { isAnswer: false, what: "ticket", key: undefined, ballot, why: undefined };
+    const frames = [[ticket], [ticket, { ...ticket, what: "accept", key: "k" }]].map((messages) => ({
+      messages,
+      isCopy: false,
+    }));
+    expect(frames.map(frameStyleOf)).toEqual(["ticket", "accept"]);
+    expect(frames.map(describeFrame)).toEqual(["ticket 3.6 n1", "accept k 3.6 n1 and 1 more"]);
+  });
+
   it("include an explanation of every cited rule and every membership change phase", async () => {
     const playback = await runCommands([put]);
     await playback.do({ kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] });

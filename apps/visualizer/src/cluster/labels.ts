@@ -115,6 +115,7 @@ export const labels = {
     progress: (done: number, steps: number): string => `${done} of ${steps} steps done`,
     reached: "Goal reached",
     skip: "Skip the animation",
+    next: "Next lesson",
     again: "Start again",
     explore: "Open in cluster mode",
     playing: "A step is running.",
@@ -192,21 +193,40 @@ export const stageLabels: Readonly<Record<NodeView["stage"], string>> = {
 };
 
 /** Describes one message of a frame: its request or response type, keys and ballot. */
-export function describeMessage({ what, key, keys, ballot, why, isAnswer }: MessageView): string {
+export function describeMessage({ what, key, keys, ballot, why, isAnswer, isRelease }: MessageView): string {
   const names = (keys ?? (key === undefined ? [] : [key])).map(formatKey).join(", ");
-  const parts = [why === undefined ? what : `${what} as ${why}`, names, ballot && formatBallot(ballot)];
+  const parts = [
+    isRelease && "release",
+    why === undefined ? what : `${what} as ${why}`,
+    names,
+    ballot && formatBallot(ballot),
+  ];
   return `${isAnswer ? "↩ " : ""}${parts.filter(Boolean).join(" ")}`;
+}
+
+/** The message that stands for a frame: the first, unless that is a ticket notice which accompanies another. */
+function mainMessageOf(messages: readonly MessageView[]): MessageView | undefined {
+  return messages.find(({ what }) => what !== "ticket") ?? messages[0];
 }
 
 /** Describes a frame in one line. */
 export function describeFrame({ messages, isCopy }: Pick<FrameView, "messages" | "isCopy">): string {
-  const [first] = messages;
+  const main = mainMessageOf(messages);
   const more = messages.length > 1 ? ` and ${messages.length - 1} more` : "";
-  return `${isCopy ? "copy of " : ""}${first === undefined ? "an empty frame" : describeMessage(first)}${more}`;
+  return `${isCopy ? "copy of " : ""}${main === undefined ? "an empty frame" : describeMessage(main)}${more}`;
 }
 
 /** The category of a frame, which determines its colour and letter. */
-export type FrameStyle = "prepare" | "accept" | "commit" | "forget" | "read" | "answer" | "refusal" | "change";
+export type FrameStyle =
+  | "prepare"
+  | "accept"
+  | "commit"
+  | "forget"
+  | "ticket"
+  | "read"
+  | "answer"
+  | "refusal"
+  | "change";
 
 /** The style of each request kind that is not part of a membership change. */
 const requestStyles: Readonly<Record<string, FrameStyle>> = {
@@ -216,14 +236,16 @@ const requestStyles: Readonly<Record<string, FrameStyle>> = {
   acceptAll: "accept",
   commit: "commit",
   forget: "forget",
+  ticket: "ticket",
   read: "read",
   confirm: "read",
 };
 
-/** The style of a frame, determined by its first message. */
-export function frameStyleOf({ messages: [first] }: Pick<FrameView, "messages">): FrameStyle {
-  if (first === undefined) return "change";
-  const { what, isAnswer } = first;
+/** The style of a frame, determined by its main message. */
+export function frameStyleOf({ messages }: Pick<FrameView, "messages">): FrameStyle {
+  const main = mainMessageOf(messages);
+  if (main === undefined) return "change";
+  const { what, isAnswer } = main;
   if (isAnswer) return what === "refused" || what === "conflict" || what === "kept" ? "refusal" : "answer";
   return requestStyles[what] ?? "change";
 }
@@ -234,6 +256,7 @@ export const letters: Readonly<Record<FrameStyle, string>> = {
   accept: "A",
   commit: "C",
   forget: "F",
+  ticket: "T",
   read: "R",
   answer: "✓",
   refusal: "✕",
@@ -246,6 +269,7 @@ export const frameStyleLabels: Readonly<Record<FrameStyle, string>> = {
   accept: "accept",
   commit: "commit",
   forget: "forget",
+  ticket: "ticket",
   read: "read",
   answer: "response",
   refusal: "refusal",
@@ -307,7 +331,7 @@ export function describeEvent({ kind, where, detail }: FeedEntry): string {
     case "settled":
       return `${where}: ${detail}`;
     case "conflict":
-      return `${where}: ${detail} refused because of a higher promise`;
+      return `${where}: ${detail} refused because of a higher promise or an older ticket`;
     case "call":
       return `${where} requests: ${detail}`;
     case "return":

@@ -1,5 +1,5 @@
 import { type ReadonlySignal, type Signal, batch, computed, effect, signal } from "@preact/signals";
-import { type Instruction, type Lesson, type LessonView, lessons, instructionLabel } from "../lessons/index.ts";
+import { type Instruction, type Lesson, type LessonView, lessonAfter, instructionLabel } from "../lessons/index.ts";
 import { announce } from "../ui/announce.ts";
 import type { Verdict } from "../search/index.ts";
 import { findPreset } from "../texts/presets.ts";
@@ -33,9 +33,9 @@ export class LessonProgress {
     const steps = this.lesson.value?.steps.slice(0, this.done.value) ?? [];
     return steps.reduce((sum, { instructions }) => sum + instructions.length, this.followed.value);
   });
-  readonly next: ReadonlySignal<Lesson | undefined> = computed(() => {
+  readonly next: ReadonlySignal<Pick<Lesson, "id" | "title"> | undefined> = computed(() => {
     const { value } = this.lesson;
-    return value && lessons[lessons.indexOf(value) + 1];
+    return value && lessonAfter(value.id);
   });
 
   constructor(session: Session, violationSearch: ViolationSearch, verdict: ReadonlySignal<Verdict>) {

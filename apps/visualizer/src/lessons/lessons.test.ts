@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Instruction, findLesson, lessons } from "./index.ts";
+import { type Instruction, findLesson, lessonAfter, lessons } from "./index.ts";
 import { pressAcceptorButton } from "./instructions.ts";
 import { LessonRunner } from "./perform.test-support.ts";
 
@@ -18,6 +18,11 @@ describe("lessons", () => {
       expect(lesson.goal.isReached(learner.view)).toBe(true);
     },
   );
+
+  it("continue from the duel to tickets, and then return to the list's order", () => {
+    const following = ["duel", "tickets", "log", "witness"].map((id) => lessonAfter(id)?.id);
+    expect(following).toEqual(["tickets", "one-round-trip", undefined, undefined]);
+  });
 
   it("are listed in the expected order with unique ids", () => {
     expect(lessons.map(({ id }) => id)).toStrictEqual([

@@ -189,7 +189,7 @@ const duel: Lesson = {
       completedOperations(view, "Ross").length > 0,
   },
   takeaway:
-    "Paxos never loses a chosen value, but it does not guarantee progress under contention. Real proposers back off for a random time after a refusal.",
+    "Paxos never loses a chosen value, but it does not guarantee progress under contention. A random backoff helps, but a distant proposer can still lose every time. The next lesson shows how tickets end the duel.",
 };
 
 const oneRoundTrip: Lesson = {

@@ -87,6 +87,8 @@ export interface MessageView {
   /** Like `key`, for a request on all keys of a transaction. Absent for other requests. */
   readonly keys?: readonly string[];
   readonly ballot: BallotView | undefined;
+  /** Present if the message is a ticket notice that ends a reservation. */
+  readonly isRelease?: true;
   /** The reason, if the message is a rejection. */
   readonly why: string | undefined;
 }
@@ -180,13 +182,15 @@ export function frameView(flight: FrameInFlight, context: ViewContext): FrameVie
 export function messageView(message: Message, { observer, nodeOf }: ViewContext): MessageView {
   const { body } = message;
   const request = message.kind === "answer" ? observer.questionOf(message.process, message.attempt) : message.body;
-  const ballot = "ballot" in body ? body.ballot : "highest" in body ? body.highest : undefined;
+  const ballot =
+    "ballot" in body ? body.ballot : "highest" in body ? body.highest : "ticket" in body ? body.ticket : undefined;
   return {
     isAnswer: message.kind === "answer",
     what: body.kind,
     key: request !== undefined && "key" in request ? request.key : undefined,
     ...(request !== undefined && "keys" in request && { keys: request.keys }),
     ballot: ballot === undefined ? undefined : ballotView(ballot, nodeOf),
+    ...(body.kind === "ticket" && body.keyHashes.length === 0 && { isRelease: true }),
     why: body.kind === "refused" ? body.why : undefined,
   };
 }

@@ -3,7 +3,7 @@ import type { StageView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { messageOf } from "@quorate/primitives";
-import type { ClusterLessonEntry } from "../../lessons/index.ts";
+import { type ClusterLessonEntry, lessonAfter } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import { hashOf } from "../../ui/routes.ts";
 import type { Controller } from "../controller.ts";
@@ -12,8 +12,9 @@ import { FrameLegend, RingLegend, Stage } from "../panels/Stage.tsx";
 import { newPageState } from "../state.ts";
 import { labels } from "../labels.ts";
 import { playStep } from "./play.ts";
-import type { Script } from "./script.ts";
-import { TransactionDisks, WitnessDisks } from "./tables.tsx";
+import type { Script, Step } from "./script.ts";
+import { CounterDisks, TransactionDisks, WitnessDisks } from "./tables.tsx";
+import { ticketsScript } from "./tickets.ts";
 import { transactionsScript } from "./transactions.ts";
 import { witnessScript } from "./witness.ts";
 import "../../code/lesson/lesson.css";
@@ -29,6 +30,7 @@ interface LessonContent {
 }
 
 const contents: Readonly<Record<ClusterLessonEntry["id"], LessonContent>> = {
+  tickets: { script: ticketsScript, Disks: CounterDisks },
   witness: { script: witnessScript, Disks: WitnessDisks },
   transactions: { script: transactionsScript, Disks: TransactionDisks },
 };
@@ -78,11 +80,7 @@ export function ClusterLesson({ lesson }: { readonly lesson: ClusterLessonEntry 
             {view.violation?.detail ?? controller.message.value}
           </p>
           <div class="lesson-main">
-            <Button
-              kind="primary"
-              label={isPlaying ? text.skip : (step?.action ?? text.again)}
-              onPress={isPlaying ? progress.skip : step === undefined ? () => progress.goTo(0) : progress.next}
-            />
+            <Button kind="primary" {...mainActionOf(lesson, step, progress)} />
           </div>
           <div class="lesson-others">
             <Button
@@ -100,6 +98,18 @@ export function ClusterLesson({ lesson }: { readonly lesson: ClusterLessonEntry 
       </section>
     </main>
   );
+}
+
+function mainActionOf(
+  lesson: ClusterLessonEntry,
+  step: Step | undefined,
+  progress: LessonProgress,
+): { readonly label: string; readonly onPress: () => void } {
+  if (progress.isPlaying) return { label: text.skip, onPress: progress.skip };
+  if (step !== undefined) return { label: step.action, onPress: progress.next };
+  const following = lessonAfter(lesson.id);
+  if (following === undefined) return { label: text.again, onPress: () => progress.goTo(0) };
+  return { label: text.next, onPress: () => void (location.hash = hashOf({ kind: "lesson", id: following.id })) };
 }
 
 /** The position in the lesson, and the actions that change it. */

@@ -1,3 +1,4 @@
+import type { Command } from "@quorate/simulator/stage";
 import type { Controller } from "../controller.ts";
 import { isHeartbeat } from "../roles.ts";
 import type { Step } from "./script.ts";
@@ -16,15 +17,21 @@ const stepMsMax = 60_000;
 export async function playStep(controller: Controller, step: Step, draw: (ms: number) => Promise<void>): Promise<void> {
   const { playback } = controller;
   if (playback === undefined) throw new Error("the cluster has not started");
-  for (const { commands, isDone } of step.setup === undefined ? [step] : [step.setup, step]) {
-    for (const command of commands) {
-      if (!(await controller.execute(command))) throw new Error(controller.message.value);
-    }
+  const execute = async (command: Command): Promise<void> => {
+    if (!(await controller.execute(command))) throw new Error(controller.message.value);
+  };
+  for (const { commands, delivers, isDone } of step.setup === undefined ? [step] : [step.setup, step]) {
+    for (const command of commands) await execute(command);
     const startMs = playback.view.nowMs;
     for (let clockMs = startMs; !isDone(playback.view); ) {
       if (clockMs > startMs + stepMsMax) throw new Error(`the step "${step.action}" did not finish`);
       const isIdle = playback.view.frames.every(isHeartbeat);
       if (!isIdle) await draw(clockMs);
+      const held = playback.view.frames.find((frame) => !frame.isArriving && delivers?.(frame) === true);
+      if (held !== undefined) {
+        await execute({ kind: "deliver", frame: held.id });
+        continue;
+      }
       clockMs += isIdle ? idleSliceMs : sliceMs;
       await playback.advance({ kind: "time", ms: clockMs - playback.view.nowMs });
     }

@@ -1,8 +1,17 @@
-import type { Command, RegisterView, StageOperation, StageOptions, StageView } from "@quorate/simulator/stage";
+import type {
+  Command,
+  FrameView,
+  RegisterView,
+  StageOperation,
+  StageOptions,
+  StageView,
+} from "@quorate/simulator/stage";
 
 /** Commands for the simulated cluster, and the state at which the cluster is stopped again. */
 export interface Phase {
   readonly commands: readonly Command[];
+  /** Selects the frames to deliver while the network holds them. */
+  readonly delivers?: (frame: FrameView) => boolean;
   readonly isDone: (view: StageView) => boolean;
 }
 

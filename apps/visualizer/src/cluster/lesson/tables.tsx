@@ -4,6 +4,7 @@ import { describeRecord, formatBallot, labels } from "../labels.ts";
 import { RegisterTable } from "../panels/RegisterTable.tsx";
 import { roleOf } from "../roles.ts";
 import { registerOn } from "./script.ts";
+import { counterKey } from "./tickets.ts";
 import { accounts } from "./transactions.ts";
 import { lessonKey, storedValue } from "./witness.ts";
 
@@ -38,6 +39,24 @@ export function TransactionDisks({ view }: { readonly view: StageView }): JSX.El
           <td>{records?.map(describeRecord).join("; ") ?? labels.nothing}</td>
         </tr>
       ))}
+    </RegisterTable>
+  );
+}
+
+/** The promise and the accepted value of the counter on each node's disk. */
+export function CounterDisks({ view }: { readonly view: StageView }): JSX.Element {
+  return (
+    <RegisterTable label={text.disks} columns={[labels.node, labels.promised, labels.accepted]}>
+      {view.nodes.map(({ name }) => {
+        const register = registerOn(view, name, counterKey);
+        return (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            <td>{register?.promised === undefined ? labels.nothing : formatBallot(register.promised)}</td>
+            <AcceptedValue register={register} />
+          </tr>
+        );
+      })}
     </RegisterTable>
   );
 }

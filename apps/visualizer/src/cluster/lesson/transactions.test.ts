@@ -62,7 +62,9 @@ describe("transaction lesson", () => {
   });
 
   it("completes that transfer before another node's write, without waiting for a timeout", () => {
-    expect(messagesIn(5, "n2", "n3").filter((message) => message !== "forget")).toEqual([
+    const messages = messagesIn(5, "n2", "n3");
+    expect(messages.slice(0, messages.indexOf("prepareAll alice bob"))).toContain("ticket");
+    expect(messages.filter((message) => message !== "forget" && message !== "ticket")).toEqual([
       "prepare bob",
       "prepareAll alice bob",
       "acceptAll alice bob",

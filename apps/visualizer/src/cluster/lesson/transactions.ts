@@ -49,7 +49,7 @@ const steps: readonly Step[] = [
     ...crashAndIncrement,
   },
   {
-    text: "n2 prepared bob, found the record, and prepared both of its keys. The transfer had the highest ballot on both, so it might have been chosen: n2 proposed it again and committed it. Then n2 incremented bob. It waited for no lock or timeout.",
+    text: "n2 prepared bob, found the record, reserved both of its keys with a ticket, and prepared them. The transfer had the highest ballot on both, so it might have been chosen: n2 proposed it again and committed it. Then n2 incremented bob. It waited for no lock or timeout.",
     action: "Restart n1 and reset the accounts",
     setup: restartProposer,
     commands: resetAccounts,
