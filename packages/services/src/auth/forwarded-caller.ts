@@ -1,23 +1,25 @@
 import { Caller, noCredentials } from "./caller.ts";
-import type { Rights } from "./rights.ts";
+import { type Rights, allRights } from "./rights.ts";
 import { UserIndex } from "./user-index.ts";
 
 const noUsers = new UserIndex();
 
 /**
- * The principal of a request that another node has authorized and forwarded (R27). It has the user's id but no
- * permissions, so a request that needs a further check must not be forwarded.
+ * The principal of a request that another node has authorized and forwarded (R27). It has the user's id, which
+ * identifies the owner of a lease, but no permissions unless the sender states that the user is an administrator.
  */
 export class ForwardedCaller extends Caller {
   readonly #actor: string | undefined;
+  readonly #isAdministrator: boolean;
 
-  constructor(actor: string | undefined) {
+  constructor(actor: string | undefined, isAdministrator = false) {
     super(() => noUsers, noCredentials);
     this.#actor = actor;
+    this.#isAdministrator = isAdministrator;
   }
 
   override get rights(): Rights | undefined {
-    return undefined;
+    return this.#isAdministrator ? allRights : undefined;
   }
 
   override get actor(): string | undefined {

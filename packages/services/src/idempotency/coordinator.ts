@@ -5,10 +5,10 @@ import { ForwardedCaller } from "../auth/forwarded-caller.ts";
 import { withCaller } from "../auth/context.ts";
 import { ServiceError, toSessionFailure } from "../base/error.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
-import { type Plan, type TxnContext, planTransaction, registersOf } from "../txn/plan.ts";
+import { type Plan, type TxnContext, leaseRegistersOf, registersOf, validateTransaction } from "../txn/plan.ts";
 import { type ForwardingHeader, decodeRequest, encodeResult, forwardingStatus } from "../txn/forwarding-messages.ts";
 import { type Slot, recordInSlot } from "../txn/forwarding-session.ts";
-import { type Recorder, runLocally, type TxnOutcome } from "../txn/txn.ts";
+import { type Recorder, runLocally, type TxnOutcome, type TxnResult } from "../txn/txn.ts";
 import { isFinalError, withRecorder } from "./record.ts";
 
 /**
@@ -31,10 +31,10 @@ export async function runForwardedTxn(
   deadline: number,
 ): Promise<Uint8Array> {
   const { txn, ...header } = decodeRequest(request);
-  const node = withCaller(services, new ForwardedCaller(header.actor));
+  const node = withCaller(services, new ForwardedCaller(header.actor, header.leases?.isAdministrator));
   const hasSameCode = header.machines.every(([name, code]) => node.machines.get(name)?.fingerprint === code);
   // The sender has validated the request. If this node's limits differ, it declines, so that the sender's limits apply.
-  const validate = () => planTransaction(node, txn, deadline).catch(() => undefined);
+  const validate = () => validateTransaction(node, txn, deadline).catch(() => undefined);
   const [tracing, caller] = [
     header.trace === undefined ? undefined : node.tracing,
     { traceparent: header.trace, tracestate: undefined },
@@ -43,7 +43,8 @@ export async function runForwardedTxn(
     ? await (tracing?.serve("plan forwarded transaction", caller, validate) ?? validate())
     : undefined;
   if (plan === undefined) return Uint8Array.of(forwardingStatus.declined);
-  const sharing = node.replica().relay?.placement?.recordUse(registersOf(plan), origin) ?? "shared";
+  const registers = [...registersOf(plan), ...leaseRegistersOf(plan)];
+  const sharing = node.replica().relay?.placement?.recordUse(registers, origin) ?? "shared";
   const result = await runAndEncode(node, plan, header, deadline);
   if (typeof result === "number") return Uint8Array.of(result);
   if (result.length > resultBytesMax) return Uint8Array.of(forwardingStatus.declined);
@@ -54,16 +55,19 @@ export async function runForwardedTxn(
 async function runAndEncode(
   node: TxnContext,
   plan: Plan,
-  { slot, record }: ForwardingHeader,
+  { slot, record, leases }: ForwardingHeader,
   deadline: number,
 ): Promise<Buffer | number> {
   // A transaction is forwarded only once.
   const routed = { ...plan, shouldYield: () => false };
-  const run = (inner?: Recorder) => runLocally(node, routed, slot && createSessionRecorder(slot, inner), deadline);
+  const execute = leases?.needsRevisions === true ? runWithRevisions : runLocally;
+  const run = (inner?: Recorder) => execute(node, routed, slot && createSessionRecorder(slot, inner), deadline);
   // Only nodes that support idempotency records forward transactions, even if this node has not adopted that level yet.
   const level = Math.max(featureLevels.idempotencyRecords, node.replica().status().configuration?.level ?? 1);
   const options = { level, checkLimit: () => checkCountdownLimit(node) };
   try {
+    // The permissions of a lease's owner are checked against this node's copy of the users (R27).
+    if (leases !== undefined) await node.access.refreshIfStale();
     return encodeResult(await (record === undefined ? run() : withRecorder(record, options, run)));
   } catch (error) {
     if (isFinalError(error) && error.outcome === "not-applied") return encodeResult(toSessionFailure(error));
@@ -71,6 +75,21 @@ async function runAndEncode(
     if (!isKnown || error.outcome !== "not-applied") throw error;
     return unavailableReasons.has(error.reason) ? forwardingStatus.unavailable : forwardingStatus.declined;
   }
+}
+
+/** Runs a batch of puts, and adds the revisions to their results. A revision that is unknown stays empty. */
+async function runWithRevisions(
+  node: TxnContext,
+  plan: Plan,
+  recorder: Recorder | undefined,
+  deadline: number,
+): Promise<TxnResult> {
+  const pending = new Map(plan.success.map(({ register }) => [register, Promise.withResolvers<string | undefined>()]));
+  const onKey: Plan["onKey"] = (register, after) => pending.get(register)?.resolve(after?.revision);
+  const result = await runLocally(node, { ...plan, onKey }, recorder, deadline);
+  if (!result.succeeded) return result;
+  const revisions = await Promise.all([...pending.values()].map(({ promise }) => promise));
+  return { ...result, results: result.results.map((each, at) => each && { ...each, revision: revisions[at] ?? "" }) };
 }
 
 /** Stores the result in the sender's session, and in the idempotency record if the request has a key. */

@@ -17,9 +17,6 @@ export const pageBytesMax: number = 1024 * 1024;
 
 const noBytes = new Uint8Array(0);
 
-/** The maximum number of keys in one atomic read. */
-const keysMax = 128;
-
 /** Selects a page: a prefix, and the position that the previous page returned. */
 export type PageQuery = ListPart;
 
@@ -51,27 +48,6 @@ export function listKeys(
 export function toListedKey({ key, current }: ListedEntry, keysOnly: boolean): ListedKey {
   const { payload, revision, version } = current;
   return { key: key.slice(keyPrefix.length), value: keysOnly ? noBytes : payload, revision, version };
-}
-
-/** Reads the given keys atomically (R21). Keys that do not exist are omitted. */
-export async function readKeys(
-  node: KvContext,
-  { keys, keysOnly, ...others }: PageQuery & { readonly keys: readonly string[]; readonly keysOnly: boolean },
-  deadline: number,
-): Promise<Page<ListedKey>> {
-  const { prefix, after, limit, reverse, mark } = others;
-  if (prefix !== "" || after !== "" || limit !== 0 || reverse || mark !== "") {
-    throw invalidArgument("keys", "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse` or `mark`");
-  }
-  for (const key of keys) checkText("key", key, keyBytesMax);
-  const uniqueKeys = [...new Set(keys)];
-  if (uniqueKeys.length > keysMax)
-    throw invalidArgument("keys", `at most ${keysMax} keys can be read at once, got ${uniqueKeys.length}`);
-  return await withPageMemory(node, deadline, async () => {
-    const registers = uniqueKeys.map((key) => `${keyPrefix}${key}`);
-    const entries = await node.replica().readTogether(registers, pageBytesMax, deadline);
-    return { entries: entries.map((entry) => toListedKey(entry, keysOnly)), next: undefined };
-  });
 }
 
 /** Lists one page of the registers that start with `namespace`, limited to those that the caller may read. */

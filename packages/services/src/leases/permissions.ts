@@ -1,5 +1,6 @@
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission, type AuthContext } from "../auth/context.ts";
+import { ForwardedCaller } from "../auth/forwarded-caller.ts";
 import { type Rights, type Span, coversPrefix, covers } from "../auth/rights.ts";
 import { ServiceError } from "../base/error.ts";
 import { keyPrefix } from "../kv/list.ts";
@@ -37,7 +38,7 @@ export function isRestricted({ caller }: LeaseContext): boolean {
 
 /** Throws unless the lease has no owner, or the caller is its owner or an administrator. */
 export function checkOwner(node: LeaseContext, call: string, id: string, { owner }: Pick<Lease, "owner">): void {
-  if (owner === undefined || !isRestricted(node) || owner === node.caller.known?.id) return;
+  if (owner === undefined || !isRestricted(node) || owner === node.caller.actor) return;
   throw auditedDenialError(node, call, id, `lease ${id} belongs to another user`);
 }
 
@@ -92,6 +93,7 @@ function isWritable(rights: Rights, { on, isPrefix }: Span): boolean {
 
 function auditedDenialError({ access, caller }: LeaseContext, call: string, id: string, message: string): ServiceError {
   const auditEntry = { user: caller.known?.name, from: caller.from(), call, on: `lease ${id}` };
-  access.audit.refused(auditEntry, "PERMISSION_DENIED");
+  // A denied request returns to its sender, which checks it again and knows the caller's name and address.
+  if (!(caller instanceof ForwardedCaller)) access.audit.refused(auditEntry, "PERMISSION_DENIED");
   return new ServiceError("PERMISSION_DENIED", message, { lease: id });
 }

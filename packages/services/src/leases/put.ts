@@ -1,3 +1,4 @@
+import type { Expected } from "@quorate/machine";
 import { getOrInsert } from "@quorate/primitives";
 import { type Contents, OperationError, type Replica, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
@@ -24,9 +25,12 @@ export interface ExpiringPut {
   readonly value: Uint8Array;
   readonly expiry: Expiry;
   readonly condition?: Condition | undefined;
+  /** The same condition as data, if it has that form. Only then can another node check it. */
+  readonly expected?: Expected | undefined;
 }
 
-interface PendingPut extends Omit<ExpiringPut, "expiry"> {
+/** A validated put that has no result yet. */
+export interface PendingPut extends Omit<ExpiringPut, "expiry"> {
   readonly register: string;
   /** The request context of this put. Each put keeps its own, because puts of different users are batched together. */
   readonly context: LeaseContext;
@@ -34,6 +38,19 @@ interface PendingPut extends Omit<ExpiringPut, "expiry"> {
   readonly resolve: (written: WriteResult) => void;
   readonly reject: (error: unknown) => void;
 }
+
+/** Puts of different keys with the same lease, which one transaction writes. */
+export interface PutBatch {
+  readonly lease: LeaseTarget;
+  readonly puts: readonly PendingPut[];
+  readonly registers: readonly string[];
+  readonly deadline: number;
+  /** Writes the batch on this node, and returns the puts that do not fit in the lease. */
+  readonly runHere: (shouldYield?: () => boolean) => Promise<readonly PendingPut[]>;
+}
+
+/** Like `runHere`, but on any node. It is injected because transactions are built on leases. */
+type RouteBatch = (batch: PutBatch) => Promise<readonly PendingPut[]>;
 
 /** The revision and version of a key after the transaction. */
 interface Stored {
@@ -47,20 +64,23 @@ const queuesByReplica = new WeakMap<Replica, Map<string, PendingPut[]>>();
 /** Writes a key that is deleted when its lease or TTL expires, unless it has been overwritten by then. */
 export function putWithLease(
   node: LeaseContext,
-  { key, value, expiry, condition }: ExpiringPut,
+  { key, value, expiry, condition, expected }: ExpiringPut,
   deadline: number,
+  route: RouteBatch = ({ runHere }) => runHere(),
 ): Promise<WriteResult> {
   return new Promise((resolve, reject) => {
     const register = registerOfKey(key);
     const copy = validateAndCopyValue(node, value);
-    const put = { key, register, value: copy, condition, deadline, context: node, resolve, reject };
+    const put = { key, register, value: copy, condition, expected, deadline, context: node, resolve, reject };
     const lease = leaseFor(key, expiry);
-    (lease.ttlMs === undefined ? enqueuePut(node, lease, put) : writeBatch(node, lease, [put])).catch(reject);
+    (lease.ttlMs === undefined ? enqueuePut(node, lease, put, route) : writeBatch(node, lease, [put], route)).catch(
+      reject,
+    );
   });
 }
 
 /** Batches concurrent puts with the same lease. Each put also changes the lease, so they would otherwise run serially. */
-async function enqueuePut(node: LeaseContext, lease: LeaseTarget, put: PendingPut): Promise<void> {
+async function enqueuePut(node: LeaseContext, lease: LeaseTarget, put: PendingPut, route: RouteBatch): Promise<void> {
   const replica = node.replica();
   const queues = getOrInsert(queuesByReplica, replica, () => new Map());
   const running = queues.get(lease.id);
@@ -75,7 +95,7 @@ async function enqueuePut(node: LeaseContext, lease: LeaseTarget, put: PendingPu
     const [batch, nowMs] = [takeBatch(queue, replica), node.clock.now()];
     for (const { deadline, reject } of batch) if (deadline <= nowMs) reject(overloadedError(lease));
     const puts = batch.filter(({ deadline }) => deadline > nowMs);
-    if (puts.length > 0) await writeBatch(node, lease, puts);
+    if (puts.length > 0) await writeBatch(node, lease, puts, route);
   }
   queues.delete(lease.id);
 }
@@ -99,19 +119,25 @@ function takeBatch(queue: PendingPut[], replica: Replica): readonly PendingPut[]
 }
 
 /** Writes a batch of puts. Every put of the batch is eventually resolved or rejected. */
-async function writeBatch(node: LeaseContext, lease: LeaseTarget, puts: readonly PendingPut[]): Promise<void> {
+async function writeBatch(
+  node: LeaseContext,
+  lease: LeaseTarget,
+  puts: readonly PendingPut[],
+  route: RouteBatch,
+): Promise<void> {
   let unsettled = puts;
   try {
-    unsettled = await writePutsThatFit(node, lease, puts);
+    unsettled = await writePutsThatFit(node, lease, puts, route);
     if (unsettled.length === 0) return;
     const wanted = unsettled.map(({ register }) => register);
     await pruneLease(node, lease.id, wanted, latestDeadline(unsettled));
-    for (const { reject } of await writePutsThatFit(node, lease, unsettled)) reject(leaseFullError(node, lease.id));
+    for (const { reject } of await writePutsThatFit(node, lease, unsettled, route))
+      reject(leaseFullError(node, lease.id));
   } catch (error) {
     if (unsettled.length > 1 && error instanceof OperationError && error.reason === "VALUE_TOO_LARGE") {
       // The batch does not fit into a commit record together with a long list of keys, but each of its puts does.
       const half = unsettled.length >> 1;
-      for (const part of [unsettled.slice(0, half), unsettled.slice(half)]) await writeBatch(node, lease, part);
+      for (const part of [unsettled.slice(0, half), unsettled.slice(half)]) await writeBatch(node, lease, part, route);
       return;
     }
     // Only the unwritten puts are rejected. A written put may still be waiting for its revision, and must not be
@@ -124,30 +150,43 @@ async function writeBatch(node: LeaseContext, lease: LeaseTarget, puts: readonly
  * Writes the puts that fit in the lease, and returns the rest. The written ones are settled as soon as their revision
  * is known.
  */
-async function writePutsThatFit(
+function writePutsThatFit(
   node: LeaseContext,
   lease: LeaseTarget,
   puts: readonly PendingPut[],
+  route: RouteBatch,
 ): Promise<readonly PendingPut[]> {
-  const keys = [...puts.map(({ register }) => register), leasePrefix + lease.id];
-  const stored = new Map(keys.map((key) => [key, Promise.withResolvers<Stored | undefined>()]));
+  const registers = [...puts.map(({ register }) => register), leasePrefix + lease.id];
+  const runHere = (shouldYield?: () => boolean) => writeLocally(node, batch, shouldYield);
+  const batch: PutBatch = { lease, puts, registers, deadline: latestDeadline(puts), runHere };
+  return route(batch);
+}
+
+async function writeLocally(
+  node: LeaseContext,
+  { lease, puts, registers, deadline }: PutBatch,
+  shouldYield: (() => boolean) | undefined,
+): Promise<readonly PendingPut[]> {
+  const stored = new Map(registers.map((key) => [key, Promise.withResolvers<Stored | undefined>()]));
   const outcomes = await node.replica().transact(
-    keys,
+    registers,
     (contents) => resolveBatch(lease, puts, contents),
-    latestDeadline(puts),
+    deadline,
     undefined,
     (key, after) => stored.get(key)?.resolve(after),
+    shouldYield,
   );
   const full: PendingPut[] = [];
   for (const [put, outcome] of outcomes) {
     if (outcome === "full") full.push(put);
     else if (outcome instanceof ServiceError) put.reject(outcome);
-    else void stored.get(put.register)?.promise.then((after) => settle(put, outcome.created, after));
+    else void stored.get(put.register)?.promise.then((after) => settlePut(put, outcome.created, after));
   }
   return full;
 }
 
-function settle({ resolve, reject }: PendingPut, created: boolean, after: Stored | undefined): void {
+/** Reports the result of a put that was written. */
+export function settlePut({ resolve, reject }: PendingPut, created: boolean, after: Stored | undefined): void {
   if (after?.revision !== undefined) return resolve({ revision: after.revision, version: after.version, created });
   // The response to the round that wrote the key was lost, or another node completed the transaction.
   reject(new ServiceError("OUTCOME_UNKNOWN", "the key was written, but its revision is unknown", {}, "unknown"));

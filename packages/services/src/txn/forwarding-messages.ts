@@ -37,7 +37,22 @@ export interface ForwardingHeader {
   readonly record?: RecordName | undefined;
   /** The code fingerprint of each machine in the transaction, by name (R30). */
   readonly machines: readonly (readonly [name: string, fingerprint: string])[];
+  /** Present if the transaction attaches keys to leases, whose owners the coordinator must check. */
+  readonly leases?:
+    | {
+        /** Whether the caller may use the leases of users other than `actor`. */
+        readonly isAdministrator: boolean;
+        /** Set for a batch of puts, whose results must include their revisions. */
+        readonly needsRevisions?: boolean;
+      }
+    | undefined;
 }
+
+/**
+ * Releases up to 0.4.0 ignore `leases`, but decline a request for a machine that they lack, and no machine has an empty
+ * name. To an unknown format they give no definite response, so the sender would have to close its slot.
+ */
+const leasesMarker = ["", "leases"] as const;
 
 const format = peerProtocol.transaction;
 
@@ -66,7 +81,8 @@ export function sharingOf(status: number | undefined): KeySharing | undefined {
 const writer = new WireWriter();
 
 export function encodeRequest(header: ForwardingHeader, txn: Txn<TxnStep>): Buffer {
-  const json = encodeJson(header);
+  const machines = header.leases === undefined ? header.machines : [leasesMarker, ...header.machines];
+  const json = encodeJson({ ...header, machines });
   const prefix = Buffer.of(format, 0, 0, 0, 0);
   prefix.writeUInt32BE(json.length, 1);
   writer.reset();
@@ -81,7 +97,8 @@ export function decodeRequest(request: Uint8Array): ForwardingHeader & { readonl
   const end = 5 + bytes.readUInt32BE(1);
   const txn = readRequests(bytes.subarray(end))[0]?.operation;
   if (txn?.kind !== "txn") throw new TypeError(`a relayed request must be a transaction, got ${txn?.kind}`);
-  return { ...decodeJson<ForwardingHeader>(bytes.subarray(5, end)), txn };
+  const header = decodeJson<ForwardingHeader>(bytes.subarray(5, end));
+  return { ...header, machines: header.leases === undefined ? header.machines : header.machines.slice(1), txn };
 }
 
 export function encodeResult(result: SessionResult): Buffer {

@@ -1,7 +1,7 @@
 import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { type Moment, decodeState } from "@quorate/machine";
 import { getOrInsert } from "@quorate/primitives";
-import type { Current } from "@quorate/replica";
+import type { Current, Replica } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../actors/transitions/job.ts";
 import { awaitDecision } from "../actors/transitions/preview.ts";
@@ -27,6 +27,7 @@ import {
   resolveExpiry,
   leaseFullError,
 } from "../leases/attach.ts";
+import { leasePrefix } from "../leases/content.ts";
 import type { Reservations } from "./reservations.ts";
 import type { Router } from "./router.ts";
 
@@ -47,7 +48,9 @@ export interface Plan {
    * Whether to withdraw the transaction after a conflict with another node, so that it can be forwarded. See
    * `Replica.transact`.
    */
-  readonly shouldYield?: () => boolean;
+  readonly shouldYield?: (() => boolean) | undefined;
+  /** Receives the new revision and version of each register. See `Replica.transact`. */
+  readonly onKey?: Parameters<Replica["transact"]>[4];
   /** The original request, if the plan corresponds to it exactly. Only then can another node run it. */
   readonly txn?: Txn<TxnStep>;
   readonly compare: readonly Comparison[];
@@ -83,8 +86,15 @@ export interface StepOutcome {
  */
 export type DeferredError = () => ServiceError;
 
-/** Validates everything that does not depend on stored values. Throws a ServiceError. */
+/** Validates a transaction, and frees space in the leases that it attaches keys to. Throws a ServiceError. */
 export async function planTransaction(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
+  const plan = await validateTransaction(node, txn, deadline);
+  await Promise.all([plan.success, plan.failure].map((operations) => pruneLeases(node, operations, deadline)));
+  return plan;
+}
+
+/** Validates everything that does not depend on stored values. Throws a ServiceError. */
+export async function validateTransaction(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
   const lists = [["compare", txn.compare] as const, ["then", txn.success] as const, ["else", txn.failure] as const];
   for (const [name, parts] of lists) {
     if (parts.length <= partsMax) continue;
@@ -102,13 +112,17 @@ export async function planTransaction(node: TxnContext, txn: Txn<TxnStep>, deadl
   const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
     Promise.all(steps.map((step) => planOperation(node, step, deadline, txn.preview)));
   const [success, failure] = await Promise.all([planOperations(txn.success), planOperations(txn.failure)]);
-  await Promise.all([success, failure].map((operations) => pruneLeases(node, operations, deadline)));
   return { txn, compare, success, failure };
 }
 
 /** The registers of the keys and instances that a transaction names. */
 export function registersOf({ compare, success, failure }: Plan): readonly string[] {
   return [...new Set([...compare, ...success, ...failure].map(({ register }) => register))];
+}
+
+/** The registers of the leases that a transaction attaches keys to. */
+export function leaseRegistersOf({ success, failure }: Plan): readonly string[] {
+  return [...new Set([...success, ...failure].flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : [])))];
 }
 
 /** Frees space in each shared lease for the keys that these operations attach to it. */

@@ -4,7 +4,6 @@ import { streamOf } from "@quorate/simulator/services";
 import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { getKey } from "../kv/kv.ts";
-import { grantLease } from "../leases/lease.ts";
 import { type RoutedCluster, startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { put, runTxn } from "../writes/write.ts";
 import { sessionTtlMs } from "./forwarding-session.ts";
@@ -340,18 +339,5 @@ describe("a forwarded transaction", () => {
     expect(results[0]).toMatchObject({ value: { length: 2_000 } });
     expect(ranLocally).toHaveBeenCalledOnce();
     expect(await countWrites(cluster, sender)).toEqual([1, 1]);
-  });
-
-  it("stays local if it attaches a key to a lease, which needs the caller's permissions", async () => {
-    const { clock, sender, coordinator } = await startForwardingCluster();
-    const ranThere = vi.spyOn(coordinator.replica(), "transact");
-    await clock.run(grantLease(sender, { id: "l", ttlMs: 60_000 }, deadlineOf(sender)));
-    await clock.run(
-      send(
-        sender,
-        txnOf([...putBoth, { kind: "expiringPut", key: "c", value, expiry: { kind: "lease", lease: "l" } }]),
-      ),
-    );
-    expect(ranThere).not.toHaveBeenCalled();
   });
 });

@@ -1,5 +1,5 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
-import { type PeerChannel, placementTuning } from "@quorate/replica";
+import { OperationError, type PeerChannel, placementTuning } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "../base/context.ts";
 import { phaseLatencyMs } from "../base/deadline.ts";
@@ -23,6 +23,16 @@ export interface ForwardedTxn {
   readonly header: Omit<ForwardingHeader, "slot">;
   readonly registers: readonly string[];
   readonly mayWrite: boolean;
+}
+
+/** An operation that either this node or the owner of its registers can run. */
+export interface RoutedOperation<Result> extends Pick<ForwardedTxn, "registers" | "mayWrite"> {
+  /** Whether to forward it even if no register is contended. */
+  readonly followsOwner: boolean;
+  /** See `Replica.transact` for `shouldYield`. */
+  readonly runHere: (shouldYield?: () => boolean) => Promise<Result>;
+  /** Resolves with undefined if the operation had no effect at the coordinator, and never will. */
+  readonly forward: (coordinator: StoreId) => Promise<Result | undefined>;
 }
 
 interface OpenSession {
@@ -58,6 +68,26 @@ export class Router {
   /** When a coordinator last ran a transaction of this node, and when one last declined. */
   #forwardedAtMs = Number.NEGATIVE_INFINITY;
   #declinedAtMs = Number.NEGATIVE_INFINITY;
+
+  /** Runs an operation on the member that placement chooses, or on this node if that member does not run it. */
+  async route<Result>(node: BaseContext, operation: RoutedOperation<Result>, deadline: number): Promise<Result> {
+    const { registers, mayWrite, followsOwner, runHere, forward } = operation;
+    const runAt = <Output>(store: StoreId | undefined, run: () => Promise<Output>): Promise<Output> =>
+      mayWrite ? this.runAt(node, store, registers, deadline, run) : run();
+    let coordinator = this.coordinatorFor(node, registers, followsOwner, deadline);
+    if (coordinator === undefined) {
+      // Yield to the coordinator on contention: it commits in groups, whereas competing nodes take turns.
+      const shouldYield = () => (coordinator = this.coordinatorIfContended(node, registers)) !== undefined;
+      try {
+        return await runAt(undefined, () => runHere(shouldYield));
+      } catch (error) {
+        const hasYielded = error instanceof OperationError && error.outcome === "not-applied";
+        if (coordinator === undefined || !hasYielded) throw error;
+      }
+    }
+    const store = coordinator;
+    return (await runAt(store, () => forward(store))) ?? (await runAt(undefined, runHere));
+  }
 
   /**
    * Returns the member that should run a transaction on these registers; undefined for this node. Unless `followsOwner`

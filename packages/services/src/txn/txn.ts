@@ -1,5 +1,5 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer, SessionResult } from "@quorate/protos/codecs";
-import { type Contents, type Current, OperationError, type Resolution, type Transform } from "@quorate/replica";
+import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { type DueBy, runAfterDueAlarms, throwIfAlarmsDue } from "../actors/alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
@@ -11,11 +11,12 @@ import {
   type Plan,
   type DeferredError,
   type TxnContext,
+  leaseRegistersOf,
   planTransaction,
   registersOf,
 } from "./plan.ts";
 import type { RecordName, ForwardingHeader } from "./forwarding-messages.ts";
-import { leasePrefix } from "../leases/content.ts";
+import { isRestricted } from "../leases/permissions.ts";
 import { LeaseChanges } from "../leases/attach.ts";
 
 /** The size limit of the results. Standard gRPC clients reject messages above 4 MiB. */
@@ -56,36 +57,23 @@ export async function runPlan(
   deadline: number,
 ): Promise<TxnResult> {
   const { txn } = plan;
-  const registers = registersOf(plan);
+  const leaseRegisters = leaseRegistersOf(plan);
+  const registers = [...registersOf(plan), ...leaseRegisters];
   const mayWrite = !isReadOnly(plan, recorder);
-  const runAt = <Result>(store: StoreId | undefined, run: () => Promise<Result>): Promise<Result> =>
-    mayWrite ? node.router.runAt(node, store, registers, deadline, run) : run();
-  const runOnThisNode = (local: Plan) => runAt(undefined, () => runLocally(node, local, recorder, deadline));
-  // Attaching a key to a lease needs the caller's permissions, which are not forwarded.
-  if (txn === undefined || operationsOf(plan).some(({ lease }) => lease !== undefined))
-    return await runOnThisNode(plan);
+  const runHere = (shouldYield?: () => boolean) => runLocally(node, { ...plan, shouldYield }, recorder, deadline);
+  if (txn === undefined)
+    return await (mayWrite ? node.router.runAt(node, undefined, registers, deadline, runHere) : runHere());
+  const leases = leaseRegisters.length > 0 ? { isAdministrator: !isRestricted(node) } : undefined;
   // A read needs no promises. Group commit evaluates transactions one by one, so state machine code would delay
-  // unrelated transactions.
-  const followsOwner = mayWrite && ![...txn.success, ...txn.failure].some(isMachineStep);
-  let coordinator = node.router.coordinatorFor(node, registers, followsOwner, deadline);
-  if (coordinator === undefined) {
-    // Yield to the coordinator on contention, because nodes that compete for the keys preempt each other's ballots.
-    const shouldYield = () => (coordinator = node.router.coordinatorIfContended(node, registers)) !== undefined;
-    try {
-      return await runOnThisNode({ ...plan, shouldYield });
-    } catch (error) {
-      const hasYielded = error instanceof OperationError && error.outcome === "not-applied";
-      if (coordinator === undefined || !hasYielded) throw error;
-    }
-  }
-  const machines = machineFingerprintsOf(node, txn);
-  const trace = machines.length > 0 ? node.tracing?.current?.() : undefined;
-  const header = { actor: node.caller.actor, record: recorder?.record, machines, trace };
-  const store = coordinator;
-  const result = await runAt(store, () =>
-    node.router.send(node, store, { txn, header, registers, mayWrite }, deadline),
-  );
-  return result ?? (await runOnThisNode(plan));
+  // unrelated transactions. An older coordinator declines leases.
+  const followsOwner = mayWrite && leases === undefined && ![...txn.success, ...txn.failure].some(isMachineStep);
+  const forward = (coordinator: StoreId) => {
+    const machines = machineFingerprintsOf(node, txn);
+    const trace = machines.length > 0 ? node.tracing?.current?.() : undefined;
+    const header = { actor: node.caller.actor, record: recorder?.record, machines, trace, leases };
+    return node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
+  };
+  return await node.router.route(node, { registers, mayWrite, followsOwner, runHere, forward }, deadline);
 }
 
 /**
@@ -155,12 +143,8 @@ async function runAttempt(
   dueBy: DueBy,
   recorder?: Recorder,
 ): Promise<TxnOutcome> {
-  const operations = operationsOf(plan);
   const namedRegisters = registersOf(plan);
-  const registers = [
-    ...namedRegisters,
-    ...new Set(operations.flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : []))),
-  ];
+  const registers = [...namedRegisters, ...leaseRegistersOf(plan)];
   if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
   const replica = node.replica();
   const bytes = namedRegisters.reduce(
@@ -178,7 +162,7 @@ async function runAttempt(
     };
     const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
     const recorded = recorder?.around(transform) ?? transform;
-    return await replica.transact(keys, recorded, deadline, undefined, undefined, plan.shouldYield);
+    return await replica.transact(keys, recorded, deadline, undefined, plan.onKey, plan.shouldYield);
   } finally {
     if (isLarge) node.answering.give(bytes);
   }

@@ -13,6 +13,7 @@ import { deleteState } from "../actors/instances/delete-state.ts";
 import { type ExecutionResult, type Execution, execute } from "../actors/instances/execute.ts";
 import { type TxnResult, transact } from "../txn/txn.ts";
 import type { TxnContext } from "../txn/plan.ts";
+import { routePuts } from "./route-puts.ts";
 
 // The entry points of all writes. Each accepts any combination of options and picks the cheapest way to apply them.
 
@@ -44,7 +45,9 @@ async function putExpiring(node: TxnContext, request: Put, expiry: Expiry, deadl
   const { key, value, condition } = request;
   const ttlMs = ttlForTag(node, key, expiry);
   if (ttlMs === undefined) {
-    return await putWithLease(node, { key, value, expiry, condition: toPrecondition(condition) }, deadline);
+    const expected = condition === undefined || "holds" in condition ? undefined : condition;
+    const expiring = { key, value, expiry, condition: toPrecondition(condition), expected };
+    return await putWithLease(node, expiring, deadline, (batch) => routePuts(node, batch));
   }
   return await (condition === undefined
     ? putKey(node, key, value, deadline, ttlMs)

@@ -2,8 +2,9 @@ import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf }
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission } from "../../auth/rights.ts";
 import { type WriteResult, getKey } from "../../kv/kv.ts";
-import { listKeys, readKeys } from "../../kv/list.ts";
+import { listKeys } from "../../kv/list.ts";
 import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
+import { readKeys } from "../../txn/read-keys.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
