@@ -71,7 +71,7 @@ export class Bank {
   /** Reads the balances of all accounts through a node. */
   async readBalances(node: SimNode): Promise<BankOutput | undefined> {
     const timeoutMs = 10_000 * this.#options.plan.timeScale;
-    return await this.#runAndRecord(`auditor at ${node.name}`, node, { kind: "sum" }, timeoutMs);
+    return await this.runAndRecord(`auditor at ${node.name}`, node, { kind: "sum" }, timeoutMs);
   }
 
   async #runClient(index: number, stream: Stream): Promise<void> {
@@ -84,7 +84,7 @@ export class Bank {
         if (stream.chance(0.1)) await this.#listAccounts(client, node);
         else if (stream.chance(0.06)) await this.#sumFromSnapshot(client, node);
         else if (stream.chance(0.3)) await this.#runBurst(client, node, stream);
-        else await this.#runAndRecord(client, node, randomOperation(stream), 2 * plan.deadlineMs);
+        else await this.runAndRecord(client, node, randomOperation(stream), 2 * plan.deadlineMs);
       }
       await time.sleep(stream.between(1, 2 * plan.thinkMs));
     }
@@ -100,7 +100,7 @@ export class Bank {
     const calls = Array.from({ length: burstSize }, (_, index) => {
       const timeoutMs = stream.chance(0.3) ? stream.between(5, 100) : 2 * plan.deadlineMs;
       const delayMs = stream.chance(0.3) ? stream.between(1, 60) : undefined;
-      return this.#runAndRecord(`${client}.${index}`, node, randomOperation(stream), timeoutMs, delayMs);
+      return this.runAndRecord(`${client}.${index}`, node, randomOperation(stream), timeoutMs, delayMs);
     });
     await Promise.all(calls);
   }
@@ -141,7 +141,8 @@ export class Bank {
       watch.reach("a snapshot of the accounts was taken after a proposal");
   }
 
-  async #runAndRecord(
+  /** Runs an operation through a node, and adds it to the history. Resolves with undefined if it fails. */
+  async runAndRecord(
     client: string,
     node: SimNode,
     input: BankInput,

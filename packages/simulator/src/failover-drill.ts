@@ -1,6 +1,6 @@
 import { type Member, canFailOver, membersOf } from "@quorate/membership";
 import type { ActorOptions } from "./cluster.ts";
-import { waitForStableCluster } from "./liveness.ts";
+import { waitForQuietCluster, waitForStableCluster } from "./liveness.ts";
 import type { Workload } from "./workload.ts";
 import { copyImage } from "./world/disk.ts";
 import type { SimNode } from "./world/node.ts";
@@ -51,10 +51,8 @@ export class FailoverDrill {
 
   /** Waits for the cluster to recover. Resolves with undefined unless it has two voters and a witness, all with a disk. */
   async #waitForHealthyMembers(): Promise<readonly SimNode[] | undefined> {
-    const { cluster, time } = this.#options;
-    // A pause can outlast the fault injection, and would be a second failure.
-    while (cluster.nodes.some(({ owner }) => owner.alive && owner.paused)) await time.sleep(pollMs);
-    const [voter] = await waitForStableCluster(this.#options);
+    const { cluster } = this.#options;
+    const [voter] = await waitForQuietCluster(this.#options);
     const configuration = voter?.replica?.status().configuration;
     const members: readonly Member[] = configuration === undefined ? [] : membersOf(configuration);
     if (!canFailOver(members) || members.some(({ store }) => cluster.isLost(store))) return undefined;
@@ -74,7 +72,7 @@ export class FailoverDrill {
       watch.reach("a voter failed again during its return");
       this.#healFailure(members);
     }
-    await waitForStableCluster(this.#options);
+    await waitForQuietCluster(this.#options);
   }
 
   /** Restores a voter's disk from the time when it was the sole voter. It must not serve from that disk (R19). */

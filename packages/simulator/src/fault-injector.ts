@@ -2,6 +2,7 @@ import { membersOf } from "@quorate/membership";
 import { isQuorum } from "@quorate/synod";
 import type { ActorOptions } from "./cluster.ts";
 import { expectedRegisterQuorum, memberListsOf, survivorOf, voterStores } from "./invariants/layout.ts";
+import { MessageFaults } from "./world/message-faults.ts";
 import type { SimNode } from "./world/node.ts";
 import { type Loss, copyImage } from "./world/disk.ts";
 import type { TimedFaults } from "./plan.ts";
@@ -28,7 +29,16 @@ export class FaultInjector {
   }
 
   start(): void {
-    this.#options.cluster.setFaultsEnabled(true);
+    const { cluster, plan, stream, time, watch } = this.#options;
+    cluster.setFaultsEnabled(true);
+    if (plan.messageFaults) {
+      cluster.network.messageFaults = new MessageFaults({
+        time,
+        stream: stream.fork("message faults"),
+        timeScale: plan.timeScale,
+        onFault: (kind) => watch.fault(kind, "network"),
+      });
+    }
     this.#powerCuts.start();
     this.#scheduleNextFault();
   }
@@ -39,6 +49,7 @@ export class FaultInjector {
     this.#isOver = true;
     this.#powerCuts.stop();
     cluster.setFaultsEnabled(false);
+    cluster.network.messageFaults = undefined;
     cluster.network.heal();
     this.#keepRestartingNodes();
   }

@@ -1,9 +1,9 @@
 import { canFailOver, membersOf, supports } from "@quorate/membership";
 import { type Configuration, isReserved } from "@quorate/replica";
-import { hasTransactionState, isTombstone } from "@quorate/replica/steps";
+import { decodeConfiguration, hasTransactionState, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
 import type { ActorOptions, Cluster } from "./cluster.ts";
-import type { ClusterObserver } from "./invariants/cluster-observer.ts";
+import { type ClusterObserver, configurationKey } from "./invariants/cluster-observer.ts";
 import type { LargeTransactions } from "./large-transactions.ts";
 import { heldDeliveryMsMax } from "./world/network.ts";
 import type { SimNode } from "./world/node.ts";
@@ -67,6 +67,25 @@ export async function waitForStableCluster({ cluster, time }: ActorOptions): Pro
     if (members !== undefined) return members;
     await time.sleep(pollMs);
   }
+}
+
+/**
+ * Like {@link waitForStableCluster}, but also waits for what can outlast a fault: a pause, and a failover or membership
+ * change that a voter has accepted but not adopted. A failure during either would be a second failure.
+ */
+export async function waitForQuietCluster(options: ActorOptions): Promise<readonly SimNode[]> {
+  const { cluster, time } = options;
+  for (;;) {
+    const voters = await waitForStableCluster(options);
+    const isPaused = cluster.nodes.some(({ owner }) => owner.alive && owner.paused);
+    if (!isPaused && !voters.some(hasPendingConfiguration)) return voters;
+    await time.sleep(pollMs);
+  }
+}
+
+function hasPendingConfiguration({ disk, replica }: SimNode): boolean {
+  const accepted = disk.image.registers.get(configurationKey)?.value;
+  return accepted !== undefined && decodeConfiguration(accepted).epoch > (replica?.status().configuration?.epoch ?? 0);
 }
 
 /**

@@ -80,6 +80,8 @@ const fieldsAddedLater: ReadonlySet<string> = new Set([
   "timeScale",
   "volatilePromiseBytes",
   "powerCuts",
+  "messageFaults",
+  "contention",
 ] satisfies (keyof Plan)[]);
 
 /**
@@ -102,6 +104,8 @@ export function validatePlan(generated: CompletePlan, plan: Plan): CompletePlan 
     largeKeys: 0,
     timeScale: 1,
     powerCuts: 0,
+    messageFaults: false,
+    contention: false,
   };
   return planWith(generated, { ...absent, ...parts });
 }

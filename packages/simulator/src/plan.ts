@@ -155,6 +155,10 @@ export interface Plan {
   readonly volatilePromiseBytes?: number;
   /** The probability that all nodes lose power shortly after a step of a transaction. */
   readonly powerCuts?: number;
+  /** Whether links drop, delay or duplicate all messages of one kind for a while. */
+  readonly messageFaults?: boolean;
+  /** Whether the run ends with a phase without faults, in which contending operations must finish in time (R39). */
+  readonly contention?: boolean;
   readonly pageEntries: number;
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
@@ -228,6 +232,8 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     timeScale: 1,
     volatilePromiseBytes: defaultVolatilePromiseBytes,
     powerCuts: 0,
+    messageFaults: false,
+    contention: false,
     pageEntries: shape.pick([1, 2, 3, 100]),
     cachedRegisters: shape.pick([1, 2, 1000]),
     cachedPromises: shape.pick([0, 1, 1000]),
@@ -298,6 +304,13 @@ export function addTransactionConditions(generated: CompletePlan, stream: Stream
   if (roll >= 80) return crashing;
   const readers = roll < 45 && { lists: 0.1, watches: Math.max(1, plan.watches), cuts: 3 };
   return { ...crashing, upgrades: 0, earlier: 0, ...readers };
+}
+
+/** Adds faults of single messages, and the contention phase, to a fraction of the plans. */
+export function addContentionConditions(plan: CompletePlan, stream: Stream): CompletePlan {
+  // Most of the affected kinds of message belong to transactions.
+  const messageFaults = stream.chance(plan.transfers > 0 ? 0.12 : 0.03);
+  return { ...plan, messageFaults, contention: plan.earlier === 0 && stream.chance(0.2) };
 }
 
 function withIsolation(plan: CompletePlan, stream: Stream): CompletePlan {

@@ -8,6 +8,8 @@ const calm = {
   drills: 0,
   isolation: false,
   powerCuts: 0,
+  messageFaults: false,
+  contention: false,
   faults: Object.fromEntries(Object.keys(planOfSeed(0).faults).map((kind) => [kind, 0])),
   storm: Object.fromEntries(Object.keys(planOfSeed(0).storm).map((kind) => [kind, 0])),
   stormMs: 60,
@@ -55,7 +57,7 @@ describe("runSeed", () => {
 
   it("traces each call and return with the logical timestamps that the linearizability check uses", async () => {
     // Lists and watches are disabled because each is traced as one line, however many reads it represents.
-    const plan = planWith(planOfSeed(firstSeed), { lists: 0, watches: 0 });
+    const plan = planWith(planOfSeed(firstSeed), { lists: 0, watches: 0, contention: false });
     const { trace } = await runSeed(firstSeed, { plan, traceEvents: 100_000 });
     const traceDetailsOf = (wanted: string) => trace.flatMap(({ kind, detail }) => (kind === wanted ? [detail] : []));
     const calls = traceDetailsOf("call").map((text) => /^#(\d+) n\d+ \S+: /.exec(text)?.[1]);
@@ -120,6 +122,15 @@ describe("regressions found by simulation", () => {
   });
 });
 
+describe("the contention phase", () => {
+  it("finishes every operation and a membership change in time", async () => {
+    const plan = planWith(planOfSeed(firstSeed), { ...calm, changes: 0, earlier: 0, upgrades: 0, contention: true });
+    const result = await runSeed(firstSeed, { plan });
+    expect(describeViolations([result])).toEqual([]);
+    expect(result.situations).toContain("the members changed under contention");
+  });
+});
+
 describe("fault injection", () => {
   it.each([
     ["faults", "loss", 0.2, ["loss"]],
@@ -167,6 +178,17 @@ describe("fault injection", () => {
     expect(Object.keys(results.find(hasLongIsolation)?.faults ?? {}).toSorted(compareCodeUnits)).toEqual([
       "cut-frame",
       "isolation",
+    ]);
+  });
+
+  it("drops, delays and duplicates single messages", async () => {
+    const plan = planWith(planOfSeed(firstSeed), { ...calm, messageFaults: true });
+    const result = await runSeed(firstSeed, { plan });
+    expect(describeViolations([result])).toEqual([]);
+    expect(Object.keys(result.faults).toSorted(compareCodeUnits)).toEqual([
+      "message-delay",
+      "message-duplicate",
+      "message-loss",
     ]);
   });
 

@@ -5,6 +5,7 @@ import { BackupChecker } from "./backup-checker.ts";
 import { Bank } from "./bank.ts";
 import { bootstrapCluster, bootstrapMsMax } from "./bootstrap.ts";
 import { type ActorOptions, actorOptionsFor, createRun } from "./cluster.ts";
+import { Contention } from "./contention.ts";
 import { FailoverDrill } from "./failover-drill.ts";
 import { Isolation } from "./isolation.ts";
 import { LargeTransactions } from "./large-transactions.ts";
@@ -16,6 +17,7 @@ import {
   type Plan,
   type CompletePlan,
   generatePlan,
+  addContentionConditions,
   addEarlierReleases,
   addExtremeConditions,
   addTransactionConditions,
@@ -70,12 +72,16 @@ export function planOfSeed(seed: number): CompletePlan {
   const plan = votersOnlyPlanOf(seed);
   const stream = streamOf(seed);
   const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
-  return addTransactionConditions(addExtremeConditions(layout, stream.fork("extremes")), stream.fork("transactions"));
+  const extreme = addExtremeConditions(layout, stream.fork("extremes"));
+  return addContentionConditions(
+    addTransactionConditions(extreme, stream.fork("transactions")),
+    stream.fork("contention"),
+  );
 }
 
 /**
- * Generates the plan for a seed without a witness, long isolations, a slow network, power cuts or transactions at the
- * size limit.
+ * Generates the plan for a seed without a witness, long isolations, a slow network, power cuts, faults of single
+ * messages, transactions at the size limit or a contention phase.
  */
 export function votersOnlyPlanOf(seed: number): CompletePlan {
   if (!Number.isSafeInteger(seed) || seed < 0) {
@@ -134,14 +140,15 @@ class SeedRun {
 
   async execute(): Promise<SeedResult> {
     const options = this.#options;
-    const { calmAtMs, drills, timeScale } = options.plan;
+    const { calmAtMs, drills, contention, timeScale } = options.plan;
     const limitMs = recoveryMsMax * timeScale;
     const isDone =
       (await runPhase(options, "birth", bootstrapMsMax * timeScale, () =>
         bootstrapCluster(actorOptionsFor(options, "birth")),
       )) &&
       (await runPhase(options, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
-      (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills())));
+      (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills()))) &&
+      (!contention || (await runPhase(options, "contention", 2 * limitMs, () => this.#runContention())));
     if (isDone) this.#checkHistories();
     return this.#buildResult();
   }
@@ -180,6 +187,11 @@ class SeedRun {
 
   async #runDrills(): Promise<void> {
     if (await this.#drill.run()) await this.#checkLiveness();
+  }
+
+  async #runContention(): Promise<void> {
+    const contention = new Contention({ ...actorOptionsFor(this.#options, "contention"), bank: this.#bank });
+    if (await contention.run()) await this.#checkLiveness();
   }
 
   #checkLiveness(): Promise<void> {

@@ -220,6 +220,16 @@ export class ClusterObserver {
     return this.#requests.get(process)?.[attempt];
   }
 
+  /** Whether a process of this store drew the ballot, and has sent no request to promise or accept it. */
+  isUnsentBallotOf(store: StoreId, ballot: Ballot): boolean {
+    if (this.#proposerStores.get(ballot.proposer) !== store) return false;
+    const usesBallot = (request: RequestBody | undefined) =>
+      request !== undefined &&
+      (("ballot" in request && sameBallot(request.ballot, ballot)) ||
+        ("next" in request && sameBallot(request.next ?? zeroBallot, ballot)));
+    return !(this.#requests.get(ballot.proposer) ?? []).some(usesBallot);
+  }
+
   /** Records that a store accepted a ballot of a key. The ballot is chosen once a quorum has accepted it. */
   accepted(key: string, ballot: Ballot, store: StoreId): void {
     if (!this.links.has(ballot.epoch)) return;

@@ -66,7 +66,9 @@ function findUnsyncedState(
       // The reported promise may be that of any key of the request.
       const keys = "keys" in request ? request.keys : [key];
       const lacking = keys.map((each) => findUnsyncedPromise(store, each, response.highest));
-      return lacking.includes(undefined) ? undefined : lacking[0];
+      if (lacking.includes(undefined)) return undefined;
+      // A process also reserves keys at its own store when none of its notices is sent.
+      return observer.isUnsentBallotOf(store.id, response.highest) ? undefined : lacking[0];
     }
     case "observed":
       return lacksAccepted(response.accepted);

@@ -17,6 +17,7 @@ import { promisesNeverDecrease } from "./promises-never-decrease.ts";
 import { reportedPromisesAreKept } from "./reported-promises-are-kept.ts";
 import { revisionsIncrease } from "./revisions-increase.ts";
 import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
+import { ticketsBlockOnlyCompetitors } from "./tickets.ts";
 import {
   commitsFollowTheChoice,
   keysAreReusedOnlyWhenFinished,
@@ -72,5 +73,6 @@ export function allInvariants(retainedLinks: number): readonly Invariant[] {
     valuesBuildOnFinishedTransactions(),
     rolledBackTransactionsAreNotChosen(),
     recordsNeedTheirFormatLevel(),
+    ticketsBlockOnlyCompetitors(),
   ];
 }

@@ -186,6 +186,8 @@ export class CoverageTracker {
         this.markReached("a read was confirmed");
         if (request.kind === "confirm") this.#recordReadBallot(`${process} ${attempt}`, request.ballot, frame.epoch);
         return;
+      case "conflict":
+        return this.#onConflict(request, body.highest);
       case "kept":
         this.markReached("a collection was refused");
         return;
@@ -209,6 +211,12 @@ export class CoverageTracker {
         return;
       default:
     }
+  }
+
+  #onConflict({ kind }: RequestBody, highest: Ballot): void {
+    if (!this.#observer.tickets.has(formatBallot(highest))) return;
+    if (kind === "prepare" || kind === "prepareAll") this.markReached("a prepare was refused for a ticket");
+    if (kind === "accept" || kind === "acceptAll") this.markReached("an accept was refused for a ticket");
   }
 
   /** Records the last accepted ballot that a store returned to a reader. */

@@ -156,9 +156,17 @@ function describeFrame({ epoch, messages }: Frame): string {
     const key = "key" in body ? ` ${printableKey(body.key)}` : "";
     const ballot = "ballot" in body ? ` ${body.ballot.epoch}.${body.ballot.counter}` : "";
     const why = body.kind === "refused" ? ` ${body.why}` : "";
-    return `${body.kind}#${attempt}${key}${describeTransaction(body)}${ballot}${why}`;
+    return `${body.kind}#${attempt}${key}${describeTransaction(body)}${describeTicket(body)}${ballot}${why}`;
   });
   return `@${epoch} ${texts.join(", ")}`;
+}
+
+function describeTicket(body: Message["body"]): string {
+  if (body.kind === "conflict") return ` ${body.highest.epoch}.${body.highest.counter}`;
+  if (body.kind !== "ticket") return "";
+  const { ticket, keyHashes, ttlMs } = body;
+  const reservation = keyHashes.length === 0 ? "released" : `${keyHashes.length} keys for ${ttlMs} ms`;
+  return ` ${ticket.epoch}.${ticket.counter} ${reservation}`;
 }
 
 function describeTransaction(body: Message["body"]): string {

@@ -124,6 +124,9 @@ const situations = [
   "all nodes lost power during a transaction",
   "a watcher received the writes of a proposal",
   "a snapshot of the accounts was taken after a proposal",
+  "a prepare was refused for a ticket",
+  "an accept was refused for a ticket",
+  "the members changed under contention",
 ] as const;
 
 /** A coverage point: a rare situation that a long simulation must reach at least once. */

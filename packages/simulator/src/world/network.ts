@@ -9,6 +9,7 @@ import {
 import { newestPeerProtocol } from "@quorate/replica/steps";
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
+import type { MessageFaults } from "./message-faults.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
 
 /** One process on the network. */
@@ -87,6 +88,8 @@ export const heldDeliveryMsMax = 100;
  * they are not copied.
  */
 export class Network {
+  /** While set, single messages of a frame are dropped, delayed or duplicated too. */
+  messageFaults: MessageFaults | undefined;
   readonly #options: NetworkOptions;
   readonly #endpoints = new Map<string, Endpoint>();
   /** The partitioned directions, as `from>to`. */
@@ -181,10 +184,17 @@ export class Network {
     if (stream.chance(loss)) return onFault("loss");
     const receiver = process ?? this.#endpoints.get(address);
     if (receiver === undefined || !receiver.owner.alive) return;
-    this.#deliver(frame, from, address, receiver, this.#delayOf(direction));
+    const rest =
+      this.messageFaults === undefined
+        ? frame
+        : this.messageFaults.apply(frame, direction, (part, delayMs) =>
+            this.#deliver(part, from, address, receiver, delayMs),
+          );
+    if (rest === undefined) return;
+    this.#deliver(rest, from, address, receiver, this.#delayOf(direction));
     if (!stream.chance(duplicate)) return;
     onFault("duplicate");
-    this.#deliver(frame, from, address, receiver, this.#delayOf(direction) + stream.below(50));
+    this.#deliver(rest, from, address, receiver, this.#delayOf(direction) + stream.below(50));
   }
 
   /**
