@@ -1,6 +1,8 @@
 import type { Client } from "@quorate/client";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
+import { startContention } from "../cluster/support/contention.ts";
 import { install, openClient } from "./support/fixture.ts";
 import { timeoutFlags } from "./support/release.ts";
 
@@ -30,5 +32,20 @@ it("nodes of release 0.2.0 and current nodes commit concurrent transactions on t
       expect([a?.version, b?.version]).toEqual([version, version]);
       expect(a?.value).toEqual(b?.value);
     }
+  });
+});
+
+it("a rolling upgrade from release 0.4.0 loses no contended transaction", async () => {
+  const { script } = await install("0.4.0");
+  await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
+    await cluster.form(...names.map((name) => ({ name, script })));
+    const clients = names.map((name) => openClient({ endpoints: cluster.endpoints(name), timeoutMs: hangMs }));
+    const load = startContention(clients);
+    for (const name of names) {
+      await load.progress();
+      await restartNode(cluster, name);
+    }
+    await load.progress();
+    await load.stopAndVerify();
   });
 });

@@ -1,3 +1,4 @@
+import { findMember } from "@quorate/membership";
 import { zeroBallot } from "@quorate/synod";
 import { LostDataError } from "./api/error.ts";
 import type { ResponseBody, Frame, FrameHeader, TicketBody } from "./api/frame.ts";
@@ -76,13 +77,15 @@ export function dispatchFrame(core: Core, frame: Frame, inbound: PeerConnection)
   }
 }
 
-/** Only members may reserve keys. Observing the ballot makes this node's later tickets younger (R39). */
+/** Only current members may reserve keys. Observing the ballot makes this node's later tickets younger (R39). */
 function receiveTicket(
   { self, host, ballots, currentConfiguration }: Core,
   frame: Frame,
   body: TicketBody,
   attempt: number,
 ): void {
-  const isFromMember = frame.to === self && currentConfiguration.memberOf(frame.from.store) !== undefined;
+  const { configuration } = currentConfiguration;
+  const isFromMember =
+    frame.to === self && configuration !== undefined && findMember(configuration, frame.from.store) !== undefined;
   if (isFromMember && ballots.observeBallot(body.ticket)) host.reservations.apply(body, attempt);
 }

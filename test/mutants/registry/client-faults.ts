@@ -43,20 +43,4 @@ export const clientFaults: readonly Mutant[] = [
     ],
     killer: byClientSimulation(32),
   },
-  {
-    name: "contention-ignores-distance",
-    rule: "R23",
-    breaks:
-      "lost ballots do not count as contention, and its window and backoff are fixed, so distant nodes starve each other",
-    rewrites: [
-      { file: proposer, from: "this.#options.onLostBallot?.(queue.key);", to: "" },
-      { file: proposer, from: "end, rounds.latencyMs)", to: "end, 0)" },
-      {
-        file: "packages/replica/src/placement/placement.ts",
-        from: "windowPhases * this.#options.latencyMs()",
-        to: "0",
-      },
-    ],
-    killer: byClientSimulation(24),
-  },
 ];

@@ -28,6 +28,7 @@ import { lifecycle } from "./lifecycle.ts";
 import { limits } from "./limits.ts";
 import { listing } from "./listing.ts";
 import { lockFallback } from "./lock-fallback.ts";
+import { tickets } from "./tickets.ts";
 import { lockFreeReads } from "./lock-free-reads.ts";
 import { locks } from "./locks.ts";
 import { machines } from "./machines.ts";
@@ -94,6 +95,7 @@ export const mutants: readonly Mutant[] = [
   ...transactionRecords,
   ...volatilePromises,
   ...lockFallback,
+  ...tickets,
   ...recurringAlarms,
   ...relay,
   ...busyReads,

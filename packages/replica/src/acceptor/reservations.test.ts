@@ -47,10 +47,13 @@ it("limits the lifetime of a reservation", async () => {
   expect(reservations.isEmpty).toBe(true);
 });
 
-it("ignores a notice that its release has overtaken", () => {
+it("ignores a notice that a later one has overtaken", () => {
   reserve(older, [], { sequence: 2 });
   reserve(older, ["a"], { sequence: 1 });
   expect(reservations.isEmpty).toBe(true);
+  reserve(older, ["a"], { sequence: 3 });
+  reserve(older, [], { sequence: 2 });
+  expect(blockerOf("p")).toBe(older);
 });
 
 it("ignores new reservations while it is full", () => {

@@ -9,7 +9,8 @@ export const reservationMsMax = 4_000;
 
 /** The limit on the keys of all reservations. Further notices are ignored. */
 const keysMax = 65_536;
-const processesMax = 64;
+/** The number of tickets, including released ones, whose overtaken notices can be recognized. */
+const sequencesMax = 1_024;
 
 interface Reservation extends Pick<TicketBody, "ticket" | "keyHashes"> {
   readonly cancelExpiry: () => void;
@@ -26,7 +27,7 @@ export class Reservations {
   readonly #clock: Pick<Clock, "after">;
   readonly #byTicket = new Map<string, Reservation>();
   readonly #byKeyHash = new MultiMap<number, Ballot>();
-  readonly #lastSequences = new BoundedMap<ProposerId, number>(processesMax);
+  readonly #lastSequences = new BoundedMap<string, number>(sequencesMax);
   #keys = 0;
   #isStopped = false;
 
@@ -38,15 +39,14 @@ export class Reservations {
     return this.#keys === 0;
   }
 
-  /** Replaces the reservation of a ticket. `sequence` orders the notices of its process. */
+  /** Replaces the reservation of a ticket. `sequence` orders its notices. */
   apply({ ticket, keyHashes, ttlMs }: TicketBody, sequence: number): void {
     const id = formatBallot(ticket);
-    const isLatest = sequence >= (this.#lastSequences.get(ticket.proposer) ?? 0);
-    if (isLatest) this.#lastSequences.set(ticket.proposer, sequence);
+    if (sequence < (this.#lastSequences.get(id) ?? 0)) return;
+    this.#lastSequences.set(id, sequence);
     if (keyHashes.length === 0) return this.#release(id);
     const added = keyHashes.length - (this.#byTicket.get(id)?.keyHashes.length ?? 0);
-    // A notice that was overtaken may already have been released.
-    if (!isLatest || this.#keys + added > keysMax || this.#isStopped) return;
+    if (this.#keys + added > keysMax || this.#isStopped) return;
     const waiters = this.#remove(id)?.waiters ?? new Set();
     const cancelExpiry = this.#clock.after(Math.min(ttlMs, reservationMsMax), () => this.#release(id));
     this.#byTicket.set(id, { ticket, keyHashes, cancelExpiry, waiters });

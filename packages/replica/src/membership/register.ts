@@ -87,7 +87,8 @@ export class ConfigurationRegister {
   }
 
   #undecided(vote: "promised" | "accepted", verdict: FailedVerdict): RegisterResult {
-    if (!lacksQuorum(verdict)) this.#takeTicket();
+    if (lacksQuorum(verdict)) this.#ticket = undefined;
+    else this.#takeTicket();
     return { kind: "undecided", detail: `no quorum ${vote} (${verdict.kind})` };
   }
 

@@ -205,6 +205,7 @@ export class Rounds {
     if (this.#stopped) return Promise.resolve<InTime<Verdict>>(late);
     const { gate } = quorumContext;
     if (gate?.isOpen === false) {
+      this.#tickets?.onNoQuorum(body);
       return this.#runWhenUnblocked(gate, Number.POSITIVE_INFINITY, () =>
         this.#phase(quorumContext, body, rule, options),
       );

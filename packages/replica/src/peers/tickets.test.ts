@@ -119,6 +119,8 @@ describe("the oldest ticket goes first (R39)", () => {
     if (failure === "crashes") n3.crash();
     else cluster.network.filter((_frame, _from, to) => (to === n3.address ? "drop" : "deliver"));
     await cluster.pause(3_000);
+    // Only the first reservation may delay a write, although the holder keeps trying.
+    expect(latencies.slice(50).filter((ms) => ms >= 30)).toEqual([]);
     expect(latencies.length).toBeGreaterThan(250);
     expect(Math.max(...latencies)).toBeLessThan(100);
   });

@@ -63,7 +63,7 @@ export class Tickets {
     if (this.#byKeyHash.size > 0) for (const ticket of this.#ticketsFor(body)) ticket.renew();
   }
 
-  /** Called when a phase has found no quorum. A node that cannot finish must not delay those that can. */
+  /** Releases the keys of a phase until their next conflict: a node that cannot finish must not delay those that can. */
   onNoQuorum(body: FencedBody): void {
     if (this.#byKeyHash.size > 0) for (const ticket of this.#ticketsFor(body)) ticket.release();
   }

@@ -324,7 +324,7 @@ export class Proposer {
         queue.staysWithOwner = true;
         continue;
       }
-      if (queue.ticket !== undefined || this.#options.tickets.isBlocked(queue.key)) this.#reserve(queue);
+      if (this.#options.tickets.isBlocked(queue.key)) this.#reserve(queue);
       if (queue.ticket?.isBlocked === true) {
         this.#options.onLostBallot?.(queue.key);
         await queue.ticket.wait();

@@ -73,7 +73,7 @@ export class ProposalAttempt implements CommitAttempt {
   /** Acquires all keys or none. If it fails, it resolves when another attempt may succeed. */
   async acquire(keys: readonly string[], transactions: readonly PendingTransaction[], deadline: number): Promise<void> {
     const { proposer, currentConfiguration, clock, failpoint, tickets, onConflict } = this.#options;
-    const isContended = transactions.some(({ ticket }) => ticket !== undefined) || tickets.isBlocked(keys);
+    const isContended = transactions.some(({ ticket }) => ticket?.hasReservation === true) || tickets.isBlocked(keys);
     const ticket = isContended ? this.#reserve(keys, transactions) : undefined;
     if (ticket?.isBlocked === true) {
       onConflict(keys.filter((key) => tickets.isBlocked(key)));

@@ -1,0 +1,72 @@
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
+
+const holder = "packages/replica/src/peers/tickets.ts";
+const keyRounds = "packages/replica/src/proposer/key-rounds.ts";
+const tests = "packages/replica/src/peers/tickets.test.ts";
+
+/** Mutants that let one operation delay another indefinitely (R39, R29). */
+export const tickets: readonly Mutant[] = [
+  {
+    name: "no-tickets",
+    rule: "R39",
+    breaks: "losing a ballot earns no priority",
+    rewrites: [
+      {
+        file: holder,
+        from: "return quorumContext().members.every(",
+        to: "return peers === undefined && quorumContext().members.every(",
+      },
+    ],
+    killer: bySimulator(1),
+  },
+  {
+    name: "youngest-ticket-first",
+    rule: "R39",
+    breaks: "a new ticket overtakes the waiting ones",
+    rewrites: [{ file: "packages/synod/src/ticket.ts", from: "oldest) < 0", to: "oldest) > 0" }],
+    killer: byTest(tests, "three nodes take turns"),
+  },
+  {
+    name: "reservation-never-expires",
+    rule: "R39",
+    breaks: "a failed holder blocks its keys forever",
+    rewrites: [
+      { file: "packages/replica/src/acceptor/reservations.ts", from: "Math.min(ttlMs, reservationMsMax)", to: "1e9" },
+    ],
+    killer: byTest(tests, "delays the others briefly"),
+  },
+  {
+    name: "reservation-kept-without-quorum",
+    rule: "R39",
+    breaks: "a holder that gets no responses keeps renewing its reservation",
+    rewrites: [
+      {
+        file: holder,
+        from: "this.#ticketsFor(body)) ticket.release();",
+        to: "this.#ticketsFor(body)) ticket.renew();",
+      },
+    ],
+    killer: byTest(tests, "delays the others briefly"),
+  },
+  {
+    name: "reservation-never-grows",
+    rule: "R39",
+    breaks: "a reservation always expires before a slow function returns",
+    rewrites: [{ file: holder, from: "slowFactor * this.#stepMs", to: "0" }],
+    killer: byTest(tests, "commits with tickets"),
+  },
+  {
+    name: "overtaken-change-takes-no-ticket",
+    rule: "R39",
+    breaks: "a slow change starts again whenever another node has written its key",
+    rewrites: [{ file: keyRounds, from: '? "chosen" : "conflict"', to: '? "chosen" : "chosen"' }],
+    killer: byTest(tests, "a slow change finishes"),
+  },
+  {
+    name: "repair-lends-its-quorum",
+    rule: "R29",
+    breaks: "a write that shares a round with repair waits for all members",
+    rewrites: [{ file: keyRounds, from: "!operations.every(", to: "!operations.some(" }],
+    killer: byTest("packages/replica/src/repair/client-quorum.test.ts", "while repair fetches"),
+  },
+];
