@@ -47,6 +47,11 @@ export class Contention {
     const voters = stream.shuffled(await waitForQuietCluster(this.#options));
     const configuration = watch.witness.latest;
     if (configuration === undefined || voters.length < 2 || !this.#isCovered(configuration)) return false;
+    // A preempted first write can have an unknown outcome while other keys are being garbage-collected (M13).
+    for (const to of [0, 1]) {
+      const limitMs = roundTripsMax.operation * this.#roundTripMs;
+      await this.#options.bank.runAndRecord("setup", voters[0] as SimNode, { kind: "deposit", to, amount: 1 }, limitMs);
+    }
     const joining = cluster.add();
     this.#drawDistances(voters);
     const loaded = voters.slice(0, stream.between(1, 3));

@@ -1,7 +1,5 @@
 import { type Mutant, byClientSimulation } from "../mutant.ts";
 
-const proposer = "packages/replica/src/proposer/proposer.ts";
-
 /** Defects with large data, distance or deployments that the general client simulation must find. */
 export const clientFaults: readonly Mutant[] = [
   {

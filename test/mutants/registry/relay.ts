@@ -99,14 +99,27 @@ export const relay: readonly Mutant[] = [
     ),
   },
   {
+    name: "lease-put-relayed-to-older-node",
+    rule: "R26, R27",
+    breaks: "a coordinator that cannot check the owner of a lease runs a forwarded put",
+    rewrites: [
+      {
+        file: `${services}/txn/forwarding-messages.ts`,
+        from: "[leasesMarker, ...header.machines]",
+        to: "header.machines",
+      },
+    ],
+    killer: byTest(`${services}/api/routed-operations.test.ts`, "is declined by a coordinator"),
+  },
+  {
     name: "one-key-transaction-never-relayed",
     rule: "R23",
     breaks: "transactions on one key bypass the coordinator's reservations, and starve a slow transaction function",
     rewrites: [
       {
         file: `${services}/txn/txn.ts`,
-        from: "let coordinator = node.router",
-        to: "if (registers.length === 1) return await runOnThisNode(plan);\n  let coordinator = node.router",
+        from: "return await node.router.route(",
+        to: "if (registers.length === 1) return await runHere();\n  return await node.router.route(",
       },
     ],
     killer: byTest(

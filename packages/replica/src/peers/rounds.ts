@@ -216,7 +216,9 @@ export class Rounds {
         cancel();
         this.#open.delete(ended);
         if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#reportSlowPhase(ended, body);
-        if (lacksQuorum(verdict)) this.#tickets?.onNoQuorum(body);
+        // Background work that makes way for an operation must not release that operation's keys.
+        const isInterrupted = options.until !== undefined && ended.tookMs === 0;
+        if (lacksQuorum(verdict) && !isInterrupted) this.#tickets?.onNoQuorum(body);
         resolve(verdict);
       });
       if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];

@@ -8,6 +8,7 @@ import {
   prepareAll,
   zeroBallot,
 } from "@quorate/synod";
+import { bytesOf, textOf } from "../../text.ts";
 import type { Bounds, Exploration } from "../explore.ts";
 import { type Step, exploreFairly } from "../starvation.ts";
 import {
@@ -46,7 +47,6 @@ export interface TicketCore {
 type Steps = Generator<Step<TicketState>>;
 
 const [processNames, storeNames, keyNames] = ["PQR", "abc", "xyz"];
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 const idle = { phase: "idle", pending: [], votes: 0, ballot: 0, found: [] } as const;
 const initialProcess: Process = { ...idle, ticket: 0, seen: 0, hasLost: false, rounds: 0 };
 
@@ -150,7 +150,7 @@ class TicketModel {
     const [store, keys, ballot] = [state.stores[at] as Store, this.#keys[who] ?? [], ballotAt(process.ballot)];
     const slots = keys.map((key) => slotOf(store.cells[key] as Cell));
     const accept = () => {
-      const values = keys.map((_, index) => encoder.encode(proposedValue(process, who, index)));
+      const values = keys.map((_, index) => bytesOf(proposedValue(process, who, index)));
       const { registers = [], reply } = this.#core.acceptAll(slots, {
         ballots: keys.map(() => ballot),
         values,
@@ -163,7 +163,9 @@ class TicketModel {
     // Only promises decide whether a request succeeds, so the starvation check omits the values.
     const written = result.map(
       ({ promised, accepted, value }): Cell =>
-        this.#checksSafety ? [promised.counter, accepted.counter, decoder.decode(value)] : [promised.counter, 0, ""],
+        this.#checksSafety
+          ? [promised.counter, accepted.counter, value === undefined ? "" : textOf(value)]
+          : [promised.counter, 0, ""],
     );
     const cells = store.cells.map((cell, key) => written[keys.indexOf(key)] ?? cell);
     const next = observeAt({ ...state, stores: state.stores.with(at, { ...store, cells }) }, at, process.ballot);
@@ -256,7 +258,7 @@ function proposedValue({ found, rounds }: Process, who: number, index: number): 
 }
 
 function slotOf([promised, accepted, text]: Cell): Slot {
-  const value = accepted === 0 ? undefined : encoder.encode(text);
+  const value = accepted === 0 ? undefined : bytesOf(text);
   return { register: { promised: ballotAt(promised), accepted: ballotAt(accepted), value }, floor: zeroBallot };
 }
 
