@@ -6,7 +6,8 @@ import type { CurrentConfiguration } from "./current-configuration.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import { type FailedVerdict, lacksQuorum } from "../peers/phase.ts";
 import type { Rounds } from "../peers/rounds.ts";
-import type { Ticket, Tickets } from "../peers/tickets.ts";
+import type { Ticket } from "../operations/ticket.ts";
+import type { Tickets } from "../peers/tickets.ts";
 
 export interface RegisterOptions {
   readonly currentConfiguration: Pick<CurrentConfiguration, "entryAt" | "registerQuorumContext">;

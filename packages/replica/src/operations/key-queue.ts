@@ -5,7 +5,7 @@ import type { Applied, Change, Current } from "../api/change.ts";
 import type { Command } from "../api/command.ts";
 import { OperationError, notAppliedError } from "../api/error.ts";
 import type { ForwardedOutput } from "../api/frame.ts";
-import type { Ticket } from "../peers/tickets.ts";
+import type { Ticket } from "./ticket.ts";
 import type { InDoubtState, TransactionStep } from "./operation.ts";
 
 /** The codec with which an operation is forwarded to another node. */

@@ -7,6 +7,7 @@ import { requiredKeysOf } from "../acceptor/vote.ts";
 import type { FencedBody } from "../api/frame.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
 import type { Clock } from "../api/ports.ts";
+import type { Ticket } from "../operations/ticket.ts";
 import type { Exchange } from "./exchange.ts";
 import type { Peers } from "./peers.ts";
 import type { QuorumContext } from "./phase.ts";
@@ -32,7 +33,7 @@ export interface TicketsOptions {
 /** Issues the tickets of this process, and keeps their reservations alive while its rounds make progress (R39). */
 export class Tickets {
   readonly #options: TicketsOptions;
-  readonly #byKeyHash = new MultiMap<number, Ticket>();
+  readonly #byKeyHash = new MultiMap<number, IssuedTicket>();
 
   constructor(options: TicketsOptions) {
     this.#options = options;
@@ -48,7 +49,7 @@ export class Tickets {
 
   /** Draws a ticket, which is younger than all that this node has seen. Undefined if tickets are not available. */
   take(quorumContext: TicketsOptions["quorumContext"] = this.#options.quorumContext): Ticket | undefined {
-    return this.isAvailable ? new Ticket({ ...this.#options, quorumContext }, this.#byKeyHash) : undefined;
+    return this.isAvailable ? new IssuedTicket({ ...this.#options, quorumContext }, this.#byKeyHash) : undefined;
   }
 
   /** Whether the local store shows that a round on the keys would be refused. */
@@ -68,18 +69,17 @@ export class Tickets {
     if (this.#byKeyHash.size > 0) for (const ticket of this.#ticketsFor(body)) ticket.release();
   }
 
-  #ticketsFor(body: FencedBody): ReadonlySet<Ticket> {
+  #ticketsFor(body: FencedBody): ReadonlySet<IssuedTicket> {
     // Reads bypass the queues, so they would go on while the holder is stuck.
     const keys = body.kind === "read" || body.kind === "confirm" ? [] : requiredKeysOf(body);
     return new Set(hashKeys(keys).flatMap((hash) => [...this.#byKeyHash.get(hash)]));
   }
 }
 
-/** The priority of one operation, from its first conflict until it ends. */
-export class Ticket {
+class IssuedTicket implements Ticket {
   readonly ballot: Ballot;
   readonly #options: TicketsOptions;
-  readonly #index: MultiMap<number, Ticket>;
+  readonly #index: MultiMap<number, IssuedTicket>;
   readonly #keyHashes = new Set<number>();
   /** When the reservation was last announced. Undefined while there is none. */
   #sentAtMs: number | undefined;
@@ -87,7 +87,7 @@ export class Ticket {
   #stepMs = 0;
   #isClosed = false;
 
-  constructor(options: TicketsOptions, index: MultiMap<number, Ticket>) {
+  constructor(options: TicketsOptions, index: MultiMap<number, IssuedTicket>) {
     this.#options = options;
     this.#index = index;
     this.ballot = options.ballots.draw(options.quorumContext().context.epoch);
@@ -97,12 +97,10 @@ export class Ticket {
     return this.#keyHashes.size > 0;
   }
 
-  /** Whether the local store shows an older ticket of another process on one of the reserved keys. */
   get isBlocked(): boolean {
     return this.#blocker !== undefined;
   }
 
-  /** Adds keys to the reservation. */
   reserve(keys: readonly string[]): void {
     if (this.#isClosed) return;
     if (this.#keyHashes.size > keys.length + keysMax) this.release();
@@ -125,17 +123,12 @@ export class Ticket {
     this.#announce();
   }
 
-  /**
-   * Waits for the blocking ticket, but only until the next renewal is due. The caller must then let other local work use
-   * the keys, because the blocking operation may in turn be waiting for that work.
-   */
   async wait(): Promise<void> {
     const blocker = this.#blocker;
     this.renew();
     if (blocker !== undefined) await this.#options.reservations.waitForRelease(blocker, this.#renewalMs);
   }
 
-  /** Gives up the keys, but keeps the priority. */
   release(): void {
     if (!this.hasReservation) return;
     for (const hash of this.#keyHashes) this.#index.delete(hash, this);
@@ -144,7 +137,6 @@ export class Ticket {
     this.#announce();
   }
 
-  /** Must be called when the operation has ended. */
   close(): void {
     this.#isClosed = true;
     this.release();

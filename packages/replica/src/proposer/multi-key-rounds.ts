@@ -11,7 +11,7 @@ import {
 import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 import type { FailedVerdict, QuorumContext } from "../peers/phase.ts";
-import type { Ticket } from "../peers/tickets.ts";
+import type { Ticket } from "../operations/ticket.ts";
 import { Timer } from "../peers/timer.ts";
 import { type RoundEnd, countersToSkip } from "./backoff.ts";
 import type { Claim } from "./claims.ts";

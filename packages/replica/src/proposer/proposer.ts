@@ -32,7 +32,7 @@ import { MultiKeyRounds } from "./multi-key-rounds.ts";
 import type { PromiseCache } from "./promise-cache.ts";
 import type { LockedBy, TransactionStep } from "../operations/operation.ts";
 import { Settlement } from "./settlement.ts";
-import type { Ticket } from "../peers/tickets.ts";
+import type { Ticket } from "../operations/ticket.ts";
 import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 

@@ -1,6 +1,6 @@
 import type { Current } from "../api/change.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
-import type { Ticket } from "../peers/tickets.ts";
+import type { Ticket } from "../operations/ticket.ts";
 import { isSameInput } from "./single-key.ts";
 import type { OnKey } from "./lock-resolver.ts";
 import { copyCurrent } from "../encoding/envelope.ts";

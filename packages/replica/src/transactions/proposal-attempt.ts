@@ -7,7 +7,7 @@ import { transactionBytes } from "../encoding/transaction-record.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 import type { QuorumContext } from "../peers/phase.ts";
-import type { Ticket } from "../peers/tickets.ts";
+import type { Ticket } from "../operations/ticket.ts";
 import type { RoundEnd } from "../proposer/backoff.ts";
 import type { Claim } from "../proposer/claims.ts";
 import type { Base, Promises } from "../proposer/multi-key-rounds.ts";
