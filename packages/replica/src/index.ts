@@ -37,6 +37,7 @@ export type {
   RequestBody,
   Rejection,
   RelayBody,
+  TicketBody,
   RelayReply,
   PeerResponse,
 } from "./api/frame.ts";

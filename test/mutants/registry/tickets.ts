@@ -63,6 +63,19 @@ export const tickets: readonly Mutant[] = [
     killer: byTest(tests, "a slow change finishes"),
   },
   {
+    name: "blocked-recovery-keeps-priority",
+    rule: "R39, M6",
+    breaks: "a node that cannot recover a transaction keeps the others from doing so",
+    rewrites: [
+      {
+        file: "packages/replica/src/proposer/multi-key-rounds.ts",
+        from: "ticket?.requeue();",
+        to: "ticket?.release();",
+      },
+    ],
+    killer: byTest(tests, "lets another do it"),
+  },
+  {
     name: "repair-lends-its-quorum",
     rule: "R29",
     breaks: "a write that shares a round with repair waits for all members",

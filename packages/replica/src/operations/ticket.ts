@@ -15,6 +15,8 @@ export interface Ticket {
   wait(): Promise<void>;
   /** Gives up the keys, but keeps the priority. */
   release(): void;
+  /** Gives up the keys and the priority, so that the tickets that are waiting now go first. */
+  requeue(): void;
   /** Must be called when the operation has ended. */
   close(): void;
 }

@@ -99,6 +99,16 @@ describe("the oldest ticket goes first (R39)", () => {
     expect(sent.has("ticket")).toBe(usesTickets);
   });
 
+  it("writes with short deadlines do not abort every attempt of a transaction that takes locks", async () => {
+    const { cluster, n1, n3, write, timeOf } = await start(() => 4, 6);
+    const slow = { isDone: false };
+    const committing = timeOf(write(n3, (contents) => cluster.pause(300).then(() => writeAll(contents))));
+    void Promise.allSettled([committing]).then(() => (slow.isDone = true));
+    const put: Change<undefined> = () => ({ kind: "write", payload, output: undefined });
+    while (!slow.isDone) await Promise.allSettled([cluster.change(n1, "a", put, 50), cluster.pause(20)]);
+    expect(await committing).toBeLessThan(3_000);
+  });
+
   it("a slow change finishes although another node keeps changing its input", async () => {
     const { cluster, n1, n3, timeOf, keepWriting } = await start(() => 4);
     keepWriting(n1);
@@ -123,6 +133,24 @@ describe("the oldest ticket goes first (R39)", () => {
     expect(latencies.slice(50).filter((ms) => ms >= 30)).toEqual([]);
     expect(latencies.length).toBeGreaterThan(250);
     expect(Math.max(...latencies)).toBeLessThan(100);
+  });
+
+  it("a node that cannot recover a transaction lets another do it", async () => {
+    const { cluster, n1, n2, n3, write, timeOf } = await start(() => 4);
+    await write(n1);
+    const pending = new PendingDecision<undefined>(cluster.pause(3_000));
+    void cluster.change(n1, "b", () => pending, 2_000).catch(() => undefined);
+    await cluster.pause(100);
+    cluster.network.filter(({ messages }) =>
+      messages.some(({ body }) => body.kind === "commit") ? "drop" : "deliver",
+    );
+    await write(n3);
+    n3.crash();
+    await cluster.pause(10);
+    cluster.network.filter(undefined);
+    const blocked = cluster.put(n1, "a", "w");
+    await cluster.pause(50);
+    expect(await timeOf(Promise.all([write(n2), blocked]))).toBeLessThan(200);
   });
 
   it("operations that do not overlap in time take no ticket", async () => {

@@ -77,7 +77,7 @@ export class Tickets {
 }
 
 class IssuedTicket implements Ticket {
-  readonly ballot: Ballot;
+  ballot: Ballot;
   readonly #options: TicketsOptions;
   readonly #index: MultiMap<number, IssuedTicket>;
   readonly #keyHashes = new Set<number>();
@@ -90,7 +90,7 @@ class IssuedTicket implements Ticket {
   constructor(options: TicketsOptions, index: MultiMap<number, IssuedTicket>) {
     this.#options = options;
     this.#index = index;
-    this.ballot = options.ballots.draw(options.quorumContext().context.epoch);
+    this.ballot = this.#draw();
   }
 
   get hasReservation(): boolean {
@@ -137,9 +137,18 @@ class IssuedTicket implements Ticket {
     this.#announce();
   }
 
+  requeue(): void {
+    this.release();
+    this.ballot = this.#draw();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.release();
+  }
+
+  #draw(): Ballot {
+    return this.#options.ballots.draw(this.#options.quorumContext().context.epoch);
   }
 
   get #blocker(): Ballot | undefined {

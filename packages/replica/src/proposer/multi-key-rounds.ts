@@ -138,6 +138,8 @@ export class MultiKeyRounds {
     ticket?.reserve(record.keys);
     if (ticket?.isBlocked === true) return Promise.resolve("conflict");
     const recovery = this.#options.claim(record.keys).then(async (claim) => {
+      // A slow change blocks one of the keys here, but another node may be able to recover the transaction.
+      if (claim === undefined) ticket?.requeue();
       try {
         return claim === undefined ? "refused" : await this.#recover(record, losses);
       } finally {

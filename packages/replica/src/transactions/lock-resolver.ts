@@ -111,12 +111,15 @@ export class LockResolver {
     const waitMs = backoffMs(Math.max(timeoutMs, phases * phaseMs()), Math.min(attempt, doublingsMax), timeoutMsMax);
     const untilMs = Math.min(firstBlockedAtMs + waitMs, deadline);
     if (await this.#waitForLocalUnlock(key, isFree, firstBlockedAtMs, untilMs)) return;
-    // Errors are ignored here, because the caller's next attempt reports them.
-    const resolution = resolve().catch(() => undefined);
-    await withDeadline(clock, deadline, resolution, () => {
+    const timeoutError = () => {
       const detail = `timed out waiting for the transaction that has locked ${JSON.stringify(key)}; it is safe to try again`;
       return notAppliedError("NO_QUORUM", detail);
-    });
+    };
+    // Waiters with short deadlines would otherwise abort every attempt of a slow transaction.
+    if (deadline < firstBlockedAtMs + waitMs) throw timeoutError();
+    // Errors are ignored here, because the caller's next attempt reports them.
+    const resolution = resolve().catch(() => undefined);
+    await withDeadline(clock, deadline, resolution, timeoutError);
   }
 
   /** Resolves a lock's transaction according to its primary key, and unlocks the key. */
