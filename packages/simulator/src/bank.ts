@@ -24,6 +24,7 @@ interface CallOptions {
   /** Makes the transform asynchronous and slow. */
   readonly delay: (() => Promise<void>) | undefined;
   readonly onRevision: (report: RevisionReport) => void;
+  readonly progress: { hasRun: boolean };
 }
 
 /** Clients that move money between accounts, using both transactions and single-key operations (R23). */
@@ -155,15 +156,23 @@ export class Bank {
     trace.note("call", client, call, () => `#${call} ${node.name} bank: ${JSON.stringify(input)}`);
     const delay = delayMs === undefined ? undefined : () => time.sleep(delayMs);
     const onRevision = (report: RevisionReport) => this.#checkRevision(report);
+    const progress = { hasRun: false };
     const result = await cluster
       .call(node, (replica, nowMs) =>
-        runBankOperation(replica, input, { name: `#${call}`, deadline: nowMs + timeoutMs, delay, onRevision }),
+        runBankOperation(replica, input, {
+          name: `#${call}`,
+          deadline: nowMs + timeoutMs,
+          delay,
+          onRevision,
+          progress,
+        }),
       )
       .catch(outcomeOf);
     this.#inFlight--;
     trace.note("return", client, call, () => `#${call} bank: ${String(result)}`);
     if (typeof result === "string") {
-      this.history.push({ client, input, call, outcome: result });
+      // An operation whose function never ran has no effect. Each unknown outcome doubles the checker's search.
+      this.history.push({ client, input, call, outcome: progress.hasRun ? result : "not-applied" });
       return undefined;
     }
     this.history.push({ client, input, output: result, call, return: this.#timestamp++, outcome: "applied" });
@@ -199,7 +208,7 @@ function randomOperation(stream: Stream): BankInput {
 async function runBankOperation(
   replica: Replica,
   input: BankInput,
-  { name, deadline, delay, onRevision }: CallOptions,
+  { name, deadline, delay, onRevision, progress }: CallOptions,
 ): Promise<BankOutput> {
   const indexes = accountIndexesOf(input, accounts.length);
   const keys = indexes.map((accountIndex) => accounts[accountIndex] as string);
@@ -209,6 +218,7 @@ async function runBankOperation(
     const { output } = await replica.change(
       first,
       (current) => {
+        progress.hasRun = true;
         const before = amountOf(current);
         return { kind: "write", payload: bytesOf(String(before + input.amount)), output: before };
       },
@@ -219,6 +229,7 @@ async function runBankOperation(
   const wrote = input.kind === "sum" ? [] : indexes;
   const tags = new Map(keys.map((key) => [key, name]));
   const computeUpdates = (contents: Contents): Resolution<Contents> => {
+    progress.hasRun = true;
     const next = balancesAfter(
       accounts.map((key) => amountOf(contents.get(key))),
       input,
