@@ -66,7 +66,7 @@ function startLoad(cluster: Cluster) {
       const polled = await rest("effects/tally/poll", { types: ["echo"], limit: 100, waitMs: 200 }).catch(
         (error: Error) => {
           // A claim has a fixed limit of two seconds, which a busy host can exceed. Workers then poll again.
-          if (!error.message.includes("no quorum answered in time")) throw error;
+          if (!error.message.includes("problems/no-quorum")) throw error;
           return { effects: [] };
         },
       );
