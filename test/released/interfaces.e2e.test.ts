@@ -90,8 +90,10 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/client": ["ExecuteArguments"],
     "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
-    "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner"],
-    "@quorate/protos": ["WireReader", "WireWriter"],
+    // The peer protocol gained the message `ticket`, and the simulator gained situations for it.
+    "@quorate/replica": ["RequestBody"],
+    "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner", "Situation"],
+    "@quorate/protos": ["WireReader", "WireWriter", "PeerMessage__Output"],
   },
 };
 
