@@ -24,6 +24,14 @@ describe("a transition that a runner evaluates", () => {
     }
   });
 
+  it("runs with its own code after a reload that changes the version but not the fingerprint", async () => {
+    const reloaded: Run = async () => [{ kind: "applied", state: "7", output: "null" }];
+    const first = remoteChange({ run, isForwarded: false, version: 1, fingerprint: "f" }, ["add"]);
+    const second = remoteChange({ run: reloaded, isForwarded: false, version: 2, fingerprint: "f" }, ["add"]);
+    await (second(first(registerWith("1")) as PendingDecision) as PendingDecision).ready;
+    expect(second(registerWith("2"))).toMatchObject({ kind: "write", payload: Buffer.from("7") });
+  });
+
   it("can use the output of a finished evaluation as its input, even if another transition already does", async () => {
     const [first, second, third] = [0, 1, 2].map(() =>
       remoteChange({ run, isForwarded: false, version: 1, fingerprint: "f" }, ["add"]),

@@ -147,7 +147,9 @@ class Evaluation {
   }
 
   #canAccept({ machine }: RemoteTransition): boolean {
-    const { isForwarded, fingerprint } = this.#evaluator;
+    const { isForwarded, fingerprint, version } = this.#evaluator;
+    // Code with one fingerprint can compute its version when it is loaded.
+    if (machine.version !== version) return false;
     // A reload replaces the code while operations are pending.
     return this.#isOpen && machine.isForwarded === isForwarded && machine.fingerprint === fingerprint;
   }
