@@ -3,7 +3,7 @@ import type { RequestContext } from "../assembly/services.ts";
 import { isPriorityCall } from "../base/priority.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { Deployment } from "./operations/deployment.ts";
-import { Maintenance, registers } from "./operations/maintenance.ts";
+import { Maintenance, registers, status } from "./operations/maintenance.ts";
 import { runsMachineCode } from "./operations/request-size.ts";
 import { operationFor, requestSizeOf } from "./operations/session.ts";
 import { Standby } from "./operations/standby.ts";
@@ -23,6 +23,7 @@ const nodeLocalOperations: ReadonlySet<unknown> = new Set([
   Maintenance.Examine,
   Maintenance.Inspect,
   registers,
+  status,
   ...Object.values(Deployment),
   Standby.Heartbeat,
 ]);
