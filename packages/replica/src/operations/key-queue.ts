@@ -77,7 +77,7 @@ export interface KeyQueue {
   losses: number;
   /** The priority that the queue has from a conflict until its next successful round (R39). */
   ticket: Ticket | undefined;
-  /** Whether the operations were forwarded in vain since the ticket was taken. */
+  /** Whether forwarding has been attempted since the ticket was taken. */
   hasTriedForwarding: boolean;
   /** The tasks that wait for exclusive use of the key, oldest first (R15). */
   claims: WaitingClaim[] | undefined;
