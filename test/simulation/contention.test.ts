@@ -2,7 +2,7 @@
 import type { Client } from "@quorate/client";
 import { Simulation, type Stream } from "@quorate/simulator/services";
 import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { ClientProcess } from "./context.ts";
 import { VirtualGlobals, runInProcess } from "./globals.ts";
 import { Nodes, urlOf } from "./nodes.ts";
@@ -29,13 +29,14 @@ const likeProduction = {
 async function measureLatencies(
   callers: readonly Work[],
   forMs: number,
-  { seed = 5, roundTripMs = 0 } = {},
+  { seed = 5, roundTripMs = 0, isSlowFromStart = false } = {},
 ): Promise<readonly (readonly number[])[]> {
   const plan = { ...generatePlan(5), delayMs: 1, lateResponses: 0, sandboxMs: 0, requestTimeoutMs: 5_000 };
   const simulation: Simulation = new Simulation(seed, {
     plan: { ...plan.cluster, ...(roundTripMs > 0 && likeProduction), changes: 0, forwarding: true, faults: noFaults },
     guestOf: (name, clock) => nodes.start(name, clock, network, (replica) => replica),
     addressOf: urlOf,
+    ...(isSlowFromStart && { latencyOf: () => roundTripMs / 2 }),
     settle: drainMicrotasks,
   });
   const { time, stream, cluster } = simulation;
@@ -48,7 +49,7 @@ async function measureLatencies(
     await simulation.bootstrap();
     await simulation.run("workload", 60_000, async () => {
       await time.sleep(2_000);
-      for (const from of cluster.nodes) {
+      for (const from of isSlowFromStart ? [] : cluster.nodes) {
         for (const to of cluster.nodes) cluster.network.slow(from.address, to.address, roundTripMs / 2);
       }
       const processes = cluster.nodes.map(({ name }) => new ClientProcess(`at ${name}`, network, [urlOf(name)]));
@@ -102,7 +103,14 @@ it("a slow transaction commits while single-key transactions keep writing its ke
   expect(slow.length).toBeGreaterThan(1);
 });
 
-it("a slow transaction that plain puts starve until its deadline reports its conflicts", async () => {
+it("a slow transaction commits while plain puts at all nodes keep writing its key", async () => {
+  const puts = Array<Work>(3).fill((client) => client.put("k0", "v"));
+  const [slow = [], ...others] = await measureLatencies([rewriteKeys(1, 1, 200), ...puts], 3_000);
+  expect(slow.length).toBeGreaterThan(1);
+  expect(Math.max(...others.flat())).toBeLessThan(1_000);
+});
+
+it("a slow transaction whose deadline passes before its turn reports its conflicts", async () => {
   const errors: unknown[] = [];
   const slowTransaction: Work = (client, _, sleep) =>
     client
@@ -112,15 +120,15 @@ it("a slow transaction that plain puts starve until its deadline reports its con
           await sleep(200);
           await transaction.put("k0", "slow");
         },
-        { timeoutMs: 700 },
+        { timeoutMs: 600 },
       )
       .catch((error: unknown) => errors.push(error));
-  const [[tookMs] = []] = await measureLatencies([slowTransaction, (client) => client.put("k0", "v")], 700);
-  expect(tookMs).toBeLessThanOrEqual(700);
+  const [[tookMs] = []] = await measureLatencies([slowTransaction, (client) => client.put("k0", "v")], 600);
+  expect(tookMs).toBeLessThanOrEqual(600);
   expect(errors[0]).toMatchObject({
     reason: "DEADLINE",
     outcome: "not-applied",
-    message: expect.stringMatching(/\d attempts conflicted with concurrent writes/),
+    message: expect.stringMatching(/\d attempts? conflicted with concurrent writes/),
   });
 });
 
@@ -140,3 +148,24 @@ it.each([
     }
   },
 );
+
+const options = { timeoutMs: 30_000 };
+const transfer = rewriteKeys(2, 10, 0, options.timeoutMs);
+const get: Work = (client, stream) => client.get(stream.pick(keysOf(10)), options);
+const put: Work = (client, stream) => client.put(stream.pick(keysOf(10)), "v", options);
+const snapshot: Work = (client) => client.snapshot(keysOf(10), options);
+const repeat = (count: number, work: Work) => Array<Work>(count).fill(work);
+
+describe.each([80, 300])("12 callers on 10 keys with round trips of %i ms", (roundTripMs) => {
+  it.each([
+    ["transfers", repeat(12, transfer)],
+    ["transfers, gets and puts", [...repeat(6, transfer), ...repeat(3, get), ...repeat(3, put)]],
+    ["transfers and snapshots", [...repeat(9, transfer), ...repeat(3, snapshot)]],
+  ])("%s end within 40 round trips", async (_, callers) => {
+    for (let seed = 1; seed <= 5; seed++) {
+      const latencies = await measureLatencies(callers, 40 * roundTripMs, { seed, roundTripMs, isSlowFromStart: true });
+      expect(latencies.every((each) => each.length > 0)).toBe(true);
+      expect(Math.max(...latencies.flat())).toBeLessThan(40 * roundTripMs);
+    }
+  });
+});

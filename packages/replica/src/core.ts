@@ -47,6 +47,7 @@ import type { ReplicaOptions } from "./api/replica.ts";
 import { subscribeToLocalWrites } from "./watch/local-write-subscription.ts";
 import { hasQuorumWithFreeSpace } from "./acceptor/disk-space.ts";
 import { Rounds } from "./peers/rounds.ts";
+import { TicketIntents } from "./peers/intents.ts";
 import { Tickets } from "./peers/tickets.ts";
 import { WallClocks } from "./peers/wall-clocks.ts";
 import { FailoverMonitor } from "./membership/failover-monitor.ts";
@@ -61,6 +62,7 @@ interface VotingParts extends Dependencies {
   readonly startHistory: StartHistory;
   /** Notifies subscribers of a local write to a register. */
   readonly onLocalWrite: (key: string, register: Register | undefined) => void;
+  readonly intents: TicketIntents;
   readonly outbox: Outbox;
   readonly wallClocks: WallClocks;
   readonly restartCheck: RestartCheck;
@@ -256,7 +258,8 @@ function createVotingParts(
   const { configuration } = currentConfiguration;
   if (configuration !== undefined) restartCheck.startChecking(configuration, currentConfiguration.context());
   const [latencyMs, quorumContext] = [() => rounds.latencyMs, () => currentConfiguration.dataQuorumContext()];
-  const tickets = new Tickets({ ...base, exchange, peers, reservations: host.reservations, quorumContext, latencyMs });
+  const ticketsOptions = { ...base, exchange, peers, reservations: host.reservations, quorumContext, latencyMs };
+  const tickets = new Tickets(ticketsOptions);
   const rounds: Rounds = new Rounds({ ...base, exchange, tickets });
   currentConfiguration.onAdopted((entry) => rounds.endStalePhases(entry.configuration.id));
   return {
@@ -269,6 +272,7 @@ function createVotingParts(
     restartCheck,
     rounds,
     tickets,
+    intents: new TicketIntents(ticketsOptions, () => currentConfiguration.configuration !== undefined),
     phaseMs: () => rounds.phaseMs,
     latencyMs,
     isFull: (store, sinceMs) => (store === self ? host.isFull : peers.isFull(store, sinceMs)),
@@ -278,13 +282,13 @@ function createVotingParts(
 }
 
 /** Builds the components that run rounds for the clients of this node and of other nodes. */
-function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Dependencies): ServingParts {
+function createServingParts({ commands, onRelay }: ReplicaOptions, shared: VotingParts): ServingParts {
   const { store, clock, limits, host, ballots, currentConfiguration, peers, isFull } = shared;
   const promises = new PromiseCache(limits.cachedPromisesBytesMax, ballots);
   const batchBytesMax = limits.frameBytesMax / batchSizeDivisor;
   const placement: NodePlacement = new NodePlacement({
     ...shared,
-    isLockedElsewhere: (key) => transactions.isLockedElsewhere(key),
+    isUsedElsewhere: (key) => transactions.isLockedElsewhere(key) || shared.intents.isDeclaredElsewhere(key),
     // A transport that announces `peerProtocol` may predate the peer channel, unless the program itself uses the channel.
     request: (member, request) =>
       onRelay !== undefined || peers.protocolAt(member) > peerProtocol

@@ -1,5 +1,7 @@
 import { type Ballot, compareBallots } from "@quorate/synod";
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { hashKeys } from "./acceptor/reservations.ts";
+import { Tickets } from "./peers/tickets.ts";
 import type { ForwardReply } from "./api/frame.ts";
 import {
   type Forwarding,
@@ -134,6 +136,18 @@ describe("operations forwarded by another node", () => {
       node.respondTo(sent, { kind: "conflict", highest: node.ballotOfB(90) });
     expect((await takeReplies()).map(({ kind }) => kind)).toEqual(["attempted", "declined"]);
     await node.clock.advance(1_000);
+    expect(await node.take("prepare", "accept")).toEqual([]);
+  });
+
+  it("are declined at once if they would wait for their sender's ticket", async () => {
+    const takesTickets = vi.spyOn(Tickets.prototype, "isAvailable", "get").mockReturnValue(true);
+    onTestFinished(() => takesTickets.mockRestore());
+    await takeOwnership();
+    const ticket = node.ballotOfB(1);
+    node.request(node.b, node.last, { kind: "ticket", ticket, keyHashes: hashKeys(["k"]), ttlMs: 1_000 });
+    await node.clock.settle();
+    await node.forward();
+    expect(await takeReplies()).toEqual([{ kind: "declined" }]);
     expect(await node.take("prepare", "accept")).toEqual([]);
   });
 

@@ -4,6 +4,7 @@ export type { BackupSnapshot, BackupSnapshotEntry } from "./api/backup-snapshot.
 export type { Delays, SlowOperation, SlowStep } from "./api/delays.ts";
 export type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
 export type { PeerChannel, PeerChannelHandler } from "./api/peer-channel.ts";
+export type { Intent, Intents } from "./api/intents.ts";
 export type { KeySharing, Placement } from "./api/placement.ts";
 export { placementTuning } from "./api/placement-tuning.ts";
 export type { Contents, Resolution, Transform } from "./api/transaction.ts";

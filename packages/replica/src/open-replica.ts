@@ -22,6 +22,7 @@ import {
 import { probeAddress } from "./membership/requests.ts";
 import type { Applied, Change, Current } from "./api/change.ts";
 import type { Command } from "./api/command.ts";
+import type { Intents } from "./api/intents.ts";
 import type { PeerChannel } from "./api/peer-channel.ts";
 import type { BackupSnapshot } from "./api/backup-snapshot.ts";
 import { reportSlowOperation } from "./api/delays.ts";
@@ -224,9 +225,14 @@ class OpenReplica implements Replica {
     return await this.#core.snapshots.list(query, deadline);
   }
 
-  async readTogether(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
+  async readTogether(
+    keys: readonly string[],
+    bytesMax: number,
+    deadline: number,
+    shouldYield?: () => boolean,
+  ): Promise<readonly ListedEntry[]> {
     this.#checkServing(keys);
-    return await this.#core.snapshots.readKeys(keys, bytesMax, deadline);
+    return await this.#core.snapshots.readKeys(keys, bytesMax, deadline, shouldYield);
   }
 
   async readWithoutLocks(
@@ -262,6 +268,10 @@ class OpenReplica implements Replica {
     onPrimary?.(applied);
     onKey?.(firstKey, applied);
     return unwrapTransformed(applied.output);
+  }
+
+  get intents(): Intents {
+    return this.#core.intents;
   }
 
   get relay(): PeerChannel {

@@ -224,7 +224,7 @@ export const collection: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/peers/rounds.ts",
-        from: "      void options.until?.then(() => phase.end());\n",
+        from: "      void options.until?.then(() => phase.interrupt());\n",
         to: "",
       },
     ],

@@ -27,7 +27,7 @@ export const lockFreeReads: readonly Mutant[] = [
     rule: "R23",
     breaks: "a single read of each key is treated as an atomic read of all keys",
     rewrites: [{ file, from: "keys.every(isConfirmed)", to: "keys.some(isConfirmed)" }],
-    killer: byTest(tests, "reads again if a transaction commits between"),
+    killer: byTest(tests, "gives up if a transaction commits between"),
   },
   {
     name: "draft-revision-read-before-level",

@@ -63,6 +63,52 @@ export const tickets: readonly Mutant[] = [
     killer: byTest(tests, "a slow change finishes"),
   },
   {
+    name: "puts-ignore-intents",
+    rule: "R39",
+    breaks: "plain puts invalidate every run of a slow transaction function",
+    rewrites: [
+      {
+        file: "packages/services/src/api/operations/after-intents.ts",
+        from: "context.delayedWrites.isIdle",
+        to: "context.delayedWrites !== undefined",
+      },
+    ],
+    killer: byTest("test/simulation/contention.test.ts", "plain puts at all nodes"),
+  },
+  {
+    name: "delayed-write-overtaken",
+    rule: "R39",
+    breaks: "the writes that wait for an intent start out of order",
+    rewrites: [
+      {
+        file: "packages/services/src/writes/delayed-writes.ts",
+        from: "of queue.starts)",
+        to: "of queue.starts.toReversed())",
+      },
+    ],
+    killer: byTest("packages/services/src/writes/delayed-writes.test.ts", "in order"),
+  },
+  {
+    name: "recovery-waits-for-younger-ticket",
+    rule: "R39, M6",
+    breaks: "two nodes wait for each other until a reservation expires",
+    rewrites: [{ file: holder, from: "oldest?.reserve(keys);", to: "oldest?.reserve([]);" }],
+    killer: byTest(tests, "overlapping keys"),
+  },
+  {
+    name: "blocked-queue-keeps-forwarded-writes",
+    rule: "R39",
+    breaks: "a ticket's holder waits for a write that it has forwarded to a node that waits for the ticket",
+    rewrites: [
+      {
+        file: "packages/replica/src/proposer/proposer.ts",
+        from: "!this.#options.tickets.isBlocked(queue.key, origin)",
+        to: "origin === undefined",
+      },
+    ],
+    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are declined at once"),
+  },
+  {
     name: "blocked-recovery-keeps-priority",
     rule: "R39, M6",
     breaks: "a node that cannot recover a transaction keeps the others from doing so",

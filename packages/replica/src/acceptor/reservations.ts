@@ -39,6 +39,10 @@ export class Reservations {
     return this.#keys === 0;
   }
 
+  get isHalfFull(): boolean {
+    return this.#keys >= keysMax / 2;
+  }
+
   /** Replaces the reservation of a ticket. `sequence` orders its notices. */
   apply({ ticket, keyHashes, ttlMs }: TicketBody, sequence: number): void {
     const id = formatBallot(ticket);
@@ -52,6 +56,10 @@ export class Reservations {
     this.#byTicket.set(id, { ticket, keyHashes, cancelExpiry, waiters });
     for (const hash of keyHashes) this.#byKeyHash.add(hash, ticket);
     this.#keys += keyHashes.length;
+  }
+
+  ticketsOn(keyHashes: readonly number[]): readonly Ballot[] {
+    return [...new Set(keyHashes.flatMap((hash) => [...this.#byKeyHash.get(hash)]))];
   }
 
   /** Returns a ticket for which a process must wait before it uses these keys. */

@@ -18,6 +18,7 @@ import type { BackupSnapshot } from "./backup-snapshot.ts";
 import type { Delays } from "./delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./listing.ts";
 import type { AcceptorStore, Clock, Failpoint, Observer, Random, FreeSpace, Transport } from "./ports.ts";
+import type { Intents } from "./intents.ts";
 import type { PeerChannel, PeerChannelHandler } from "./peer-channel.ts";
 import type { MemberReplicationLag } from "./replication-lag.ts";
 import type { Contents, Transform } from "./transaction.ts";
@@ -341,10 +342,16 @@ export interface Replica {
   /**
    * Reads several keys atomically, and omits absent ones. Busy keys are read in a read-only transaction; below
    * format level 2, it rejects with RANGE_CHANGED instead. Rejects with VALUE_TOO_LARGE if several values together exceed `bytesMax`.
+   * See `transact` for `shouldYield`.
    */
-  readTogether(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]>;
+  readTogether(
+    keys: readonly string[],
+    bytesMax: number,
+    deadline: number,
+    shouldYield?: () => boolean,
+  ): Promise<readonly ListedEntry[]>;
   /**
-   * Reads several keys atomically without locking them (R23). Resolves with undefined if they keep changing, if more
+   * Reads several keys atomically without locking them (R23). Resolves with undefined if they change meanwhile, if more
    * than one is absent, or if `isWanted` returns false. `isWanted` is first given this node's unconfirmed copies, so that
    * an unwanted read sends no messages. It must not modify them.
    */
@@ -375,6 +382,8 @@ export interface Replica {
   ): Promise<Output>;
   /** Sends requests to the member that coordinates conflicting transactions. */
   readonly relay?: PeerChannel;
+  /** Orders writes behind the read-modify-writes that they would starve. */
+  readonly intents?: Intents;
   /**
    * Requests the identity and stage of the node at an address, which need not be a member. Resolves with undefined if
    * it does not respond by the deadline.

@@ -4,7 +4,13 @@ import type { Contents, Transform } from "../api/transaction.ts";
 
 export interface LockedReaderOptions {
   readonly transactions: {
-    run(keys: readonly string[], transform: Transform<Contents>, deadline: number): Promise<Contents>;
+    run(
+      keys: readonly string[],
+      transform: Transform<Contents>,
+      deadline: number,
+      onKey: undefined,
+      shouldYield?: () => boolean,
+    ): Promise<Contents>;
   };
   readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
 }
@@ -16,13 +22,23 @@ export interface LockedReaderOptions {
 export function createLockedReader({
   transactions,
   reader,
-}: LockedReaderOptions): (keys: readonly string[], deadline: number) => Promise<Contents | undefined> {
-  return async (keys, deadline) => {
+}: LockedReaderOptions): (
+  keys: readonly string[],
+  deadline: number,
+  shouldYield?: () => boolean,
+) => Promise<Contents | undefined> {
+  return async (keys, deadline, shouldYield) => {
     const [firstKey, ...others] = keys;
     if (firstKey !== undefined && others.length === 0)
       return new Map([[firstKey, await reader.read(firstKey, deadline)]]);
     try {
-      return await transactions.run(keys, (output) => ({ writes: new Map(), output }), deadline);
+      return await transactions.run(
+        keys,
+        (output) => ({ writes: new Map(), output }),
+        deadline,
+        undefined,
+        shouldYield,
+      );
     } catch (error) {
       if (error instanceof OperationError && error.reason === "MEMBER_OUTDATED") return undefined;
       throw error;

@@ -17,7 +17,11 @@ export interface SnapshotReadsOptions {
   readonly deletions: Pick<Deletions, "count" | "mayHaveDeletedIn">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext" | "role">;
   /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
-  readonly readLocked: (keys: readonly string[], deadline: number) => Promise<Contents | undefined>;
+  readonly readLocked: (
+    keys: readonly string[],
+    deadline: number,
+    shouldYield?: () => boolean,
+  ) => Promise<Contents | undefined>;
   readonly process: string;
   readonly clock: Clock;
 }
@@ -103,7 +107,12 @@ export class SnapshotReads {
   }
 
   /** Reads several keys atomically, and omits absent ones. */
-  async readKeys(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
+  async readKeys(
+    keys: readonly string[],
+    bytesMax: number,
+    deadline: number,
+    shouldYield?: () => boolean,
+  ): Promise<readonly ListedEntry[]> {
     const ranges = keys.map((key) => ({ from: key, end: keyAfter(key) }));
     const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
     for (let attempt = 1; ; attempt++) {
@@ -111,9 +120,12 @@ export class SnapshotReads {
       const first = await this.#readEachKey(ranges, { bytesMax, keysOnly: false }, deadline);
       const second = await this.#readEachKey(ranges, { bytesMax, keysOnly: true }, deadline);
       if (first.sum === second.sum && this.#hasNoHiddenChanges(token, ranges)) return first.entries;
+      if (shouldYield?.() === true) throw rangeChangedError();
       const isLate = this.#options.clock.now() > partialResultAtMs;
       const isLocking = attempt >= unlockedAttempts || isLate;
-      const contents = isLocking ? await this.#options.readLocked(keys.toSorted(compareKeys), deadline) : undefined;
+      const contents = isLocking
+        ? await this.#options.readLocked(keys.toSorted(compareKeys), deadline, shouldYield)
+        : undefined;
       if (contents !== undefined) return checkSizeLimit(entriesOf(keys, contents), bytesMax);
       if (attempt === attemptsMax || isLate) throw rangeChangedError();
     }

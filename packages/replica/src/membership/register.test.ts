@@ -28,6 +28,7 @@ function createRegisterWith(
   const context = { cluster: "cluster", epoch: stable.epoch, configuration: stable.id };
   const register = new ConfigurationRegister({
     tickets: { take: () => undefined, isBlocked: () => false },
+    clock: { now: () => 0 },
     currentConfiguration: {
       entryAt: () => undefined,
       registerQuorumContext: () => ({ context, members: [memberOf("a")], quorum: { groups: [] }, since: stable.epoch }),
@@ -77,6 +78,7 @@ describe("configuration register (R9)", () => {
     const rejectRound = () => Promise.reject(new Error("no round is expected"));
     const register = new ConfigurationRegister({
       tickets: { take: () => undefined, isBlocked: () => false },
+      clock: { now: () => 0 },
       currentConfiguration: {
         entryAt: (epoch) => (epoch === context.epoch ? last : undefined),
         registerQuorumContext: () => ({ context, members: [], quorum: { groups: [] }, since: context.epoch }),

@@ -1,6 +1,8 @@
 import type { Configuration, ConfigurationId, ConfigurationEntry } from "@quorate/membership";
 import { assert } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
+import { reservationMsMax } from "../acceptor/reservations.ts";
+import type { Clock } from "../api/ports.ts";
 import { decodeConfiguration, encodeConfiguration } from "../encoding/configuration-codec.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
 import { configurationKey } from "../encoding/keys.ts";
@@ -13,6 +15,7 @@ export interface RegisterOptions {
   readonly currentConfiguration: Pick<CurrentConfiguration, "entryAt" | "registerQuorumContext">;
   readonly rounds: Pick<Rounds, "prepare" | "accept" | "read">;
   readonly ballots: Ballots;
+  readonly clock: Pick<Clock, "now">;
   readonly tickets: Pick<Tickets, "take" | "isBlocked">;
 }
 
@@ -68,12 +71,14 @@ export class ConfigurationRegister {
   }
 
   async #runRound(epoch: number, choose: (found: Configuration) => Configuration): Promise<RegisterResult> {
-    if (this.#options.tickets.isBlocked(configurationKey)) this.#takeTicket();
+    const { tickets, clock } = this.#options;
+    if (tickets.isBlocked(configurationKey)) this.#takeTicket();
     const ticket = this.#ticket;
     ticket?.reserve([configurationKey]);
     try {
-      // Each older ticket is released after one round.
-      while (ticket?.isBlocked === true) await ticket.wait();
+      // Each older ticket is released after one round. If one remains, the stores refuse this round.
+      const untilMs = clock.now() + reservationMsMax;
+      while (ticket?.isBlocked === true && clock.now() < untilMs) await ticket.wait();
       const result = await this.#propose(epoch, choose);
       if (result.kind === "chosen") this.#ticket = undefined;
       return result;

@@ -33,6 +33,11 @@ export type InTime<Verdict> = Exclude<Verdict, { readonly kind: "pending" }> | {
 /** The result of a prepare or accept phase that did not get a quorum of votes. */
 export type FailedVerdict = { readonly kind: "lost"; readonly highest: Ballot } | { readonly kind: "late" };
 
+/** Returns the ballot or ticket of the proposer to which a phase lost, or undefined if it failed for another reason. */
+export function competitorOf(verdict: FailedVerdict): Ballot | undefined {
+  return verdict.kind === "late" || lacksQuorum(verdict) ? undefined : verdict.highest;
+}
+
 /** Whether a phase failed for another reason than a competing proposer. */
 export function lacksQuorum(verdict: { readonly kind: string; readonly highest?: Ballot }): boolean {
   return verdict.kind === "late" || (verdict.kind === "lost" && verdict.highest?.counter === 0);
@@ -79,6 +84,8 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
   dueMs: number;
   /** The time to the verdict or the timeout. It stays 0 if the phase is ended for another reason. */
   tookMs = 0;
+  /** Whether the phase ended because `until` resolved. */
+  isInterrupted = false;
   /** The latency of each reply, if detailed reporting is enabled. */
   responseTimesMs: number[] | undefined;
   readonly #rule: PhaseRule<Reply, Verdict>;
@@ -94,7 +101,8 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
   readonly #confirmed: PhaseOptions["confirmed"];
   readonly #onResponse: PhaseOptions["onResponse"];
   readonly #responses: Answer<Reply | Refused>[] = [];
-  #firstRejection: { readonly atMs: number; readonly verdict: Verdict | undefined } | undefined;
+  /** When a reply shortened the timeout, and the verdict that applies if the remaining members stay silent. */
+  #earlyEnd: { readonly atMs: number; readonly verdict: Verdict | undefined } | undefined;
   /** Called once with the verdict. Undefined afterwards. */
   #end: ((phase: Phase<Reply, Verdict>, verdict: InTime<Verdict>) => void) | undefined;
 
@@ -138,24 +146,24 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
     this.#onResponse?.(from, counts);
     const verdict = this.#rule.verdict(this.quorumContext, this.#responses);
     if (this.#rule.prefersMore?.(verdict) === true && this.#responses.length < this.quorumContext.members.length) {
-      this.#firstRejection = { atMs: this.#clock.now(), verdict };
+      this.#earlyEnd = { atMs: this.#clock.now(), verdict };
       this.dueMs = Math.min(this.dueMs, this.#clock.now() + this.#timeouts.conflictMs);
       return true;
     }
     if (verdict.kind !== "pending") {
       const now = this.#clock.now();
       this.tookMs = now - this.#startedAtMs;
-      this.#timeouts.recordVerdict(this.#startedAtMs, this.#firstRejection?.atMs, now);
+      this.#timeouts.recordVerdict(this.#startedAtMs, this.#earlyEnd?.atMs, now);
       this.#finish(verdict as InTime<Verdict>);
       return false;
     }
-    if (positiveKinds.has(body.kind) || this.#firstRejection !== undefined) return false;
+    if (positiveKinds.has(body.kind) || this.#earlyEnd !== undefined) return false;
     // One store rejected the request and the others may be down, so retrying soon is better than waiting for them.
     const atMs = this.#clock.now();
     const isConflict = body.kind === "conflict" && counts;
     // After a conflict the same store will promise a higher ballot, so the phase can end as lost without the others.
     const lost = isConflict ? ({ kind: "lost", highest: body.highest } as unknown as Verdict) : undefined;
-    this.#firstRejection = { atMs, verdict: lost };
+    this.#earlyEnd = { atMs, verdict: lost };
     this.dueMs =
       atMs + Math.min(this.#timeoutMs, isConflict ? this.#timeouts.conflictMs : this.#timeouts.rejectionWaitMs);
     return true;
@@ -164,10 +172,14 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
   /** Ends the phase because its timeout has expired. */
   timeOut(): void {
     this.tookMs = this.#clock.now() - this.#startedAtMs;
-    if (this.#firstRejection?.verdict !== undefined)
-      return this.#finish(this.#firstRejection.verdict as InTime<Verdict>);
-    if (this.#firstRejection !== undefined) this.#timeouts.extendRejectionWait();
+    if (this.#earlyEnd?.verdict !== undefined) return this.#finish(this.#earlyEnd.verdict as InTime<Verdict>);
+    if (this.#earlyEnd !== undefined) this.#timeouts.extendRejectionWait();
     else if (this.#isAdaptive) this.#timeouts.recordTimeout(this.#timeoutMs);
+    this.end();
+  }
+
+  interrupt(): void {
+    this.isInterrupted = !this.isOver;
     this.end();
   }
 

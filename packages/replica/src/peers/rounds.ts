@@ -217,14 +217,13 @@ export class Rounds {
         this.#open.delete(ended);
         if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#reportSlowPhase(ended, body);
         // Background work that makes way for an operation must not release that operation's keys.
-        const isInterrupted = options.until !== undefined && ended.tookMs === 0;
-        if (lacksQuorum(verdict) && !isInterrupted) this.#tickets?.onNoQuorum(body);
+        if (lacksQuorum(verdict) && !ended.isInterrupted) this.#tickets?.onNoQuorum(body);
         resolve(verdict);
       });
       if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];
       this.#open.set(phase, true);
       this.#timer.fireBy(phase.dueMs);
-      void options.until?.then(() => phase.end());
+      void options.until?.then(() => phase.interrupt());
       this.#tickets?.onPhase(body);
       cancel = this.#exchange.request(quorumContext.members, quorumContext.context, body, (from, reply) => {
         if (phase.recordResponse(from, reply)) this.#timer.fireBy(phase.dueMs);

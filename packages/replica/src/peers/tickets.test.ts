@@ -6,7 +6,7 @@ import { newestPeerProtocol } from "../api/protocol.ts";
 import type { Contents, Transform } from "../api/transaction.ts";
 import { defaultReplicaLimits } from "../default-limits.ts";
 import { encodeText } from "../encoding/text.ts";
-import { type TestNode, formCluster, reconfigure } from "../test-support/cluster.test-support.ts";
+import { type TestNode, formCluster, reconfigure, seededRandom } from "../test-support/cluster.test-support.ts";
 import { withOneWayLatency } from "../test-support/latency.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
@@ -67,6 +67,29 @@ describe("the oldest ticket goes first (R39)", () => {
       expect(ofNode.length).toBeGreaterThan(20);
       expect(Math.max(...ofNode)).toBeLessThan(20 * roundTripMs);
     }
+  });
+
+  it("transactions on overlapping keys never make all nodes wait for a reservation to expire", async () => {
+    const { cluster } = await start(() => 80);
+    const random = seededRandom(1);
+    let [lastPhaseAtMs, longestPauseMs] = [0, 0];
+    cluster.network.filter(({ messages }) => {
+      if (messages.some(({ body }) => /^(prepare|accept|commit|read|confirm)/.test(body.kind))) {
+        longestPauseMs = Math.max(longestPauseMs, cluster.now() - lastPhaseAtMs);
+        lastPhaseAtMs = cluster.now();
+      }
+      return "deliver";
+    });
+    for (let burst = 0; burst < 100; burst++) {
+      lastPhaseAtMs = cluster.now();
+      const drawKeys = () => Array.from({ length: 3 }, () => `${burst}/${random.uint32() % 6}`);
+      const write = async ({ replica }: TestNode) => {
+        await cluster.pause(random.uint32() % 160);
+        await replica.transact(drawKeys(), writeAll, cluster.now() + 10_000);
+      };
+      await Promise.all(cluster.nodes.map(write));
+    }
+    expect(longestPauseMs).toBeLessThan(2 * 80);
   });
 
   it("a distant node finishes each kind of operation while a near one keeps writing", async () => {
@@ -161,5 +184,36 @@ describe("the oldest ticket goes first (R39)", () => {
       await cluster.pause(50);
     }
     expect([sent.has("acceptAll"), sent.has("ticket")]).toEqual([true, false]);
+  });
+});
+
+describe("intents (R39)", () => {
+  async function declareAtN3(ttlMs: number) {
+    const { cluster, n1, n3, timeOf } = await start(() => 4);
+    const intent = n3.replica.intents?.create();
+    intent?.declare(["a"], ttlMs);
+    await cluster.pause(10);
+    const waitAtN1 = (key: string, timeoutMs = 10_000) =>
+      timeOf(Promise.resolve(n1.replica.intents?.waitFor([key], timeoutMs)));
+    return { cluster, n1, n3, intent, timeOf, waitAtN1 };
+  }
+
+  it("delay only those who ask about their keys, until the timeout or the withdrawal", async () => {
+    const { cluster, n1, intent, timeOf, waitAtN1 } = await declareAtN3(1_000);
+    expect(await timeOf(cluster.put(n1, "a", "w"))).toBeLessThan(20);
+    expect([await waitAtN1("b"), await waitAtN1("a", 50)]).toEqual([0, 50]);
+    void cluster.pause(100).then(() => intent?.withdraw());
+    expect(await waitAtN1("a")).toBeCloseTo(100, -1);
+  });
+
+  it("mark their keys as contended at the other nodes", async () => {
+    const { n1, n3 } = await declareAtN3(1_000);
+    expect([n1, n3].map(({ replica }) => replica.relay?.placement?.isContended("a"))).toEqual([true, false]);
+  });
+
+  it("expire within 4 s if their node crashes", async () => {
+    const { n3, waitAtN1 } = await declareAtN3(60_000);
+    n3.crash();
+    expect(await waitAtN1("a")).toBeCloseTo(4_000, -2);
   });
 });

@@ -1,6 +1,6 @@
 import type { Member } from "@quorate/membership";
 import { MultiMap } from "@quorate/primitives";
-import type { Ballot } from "@quorate/synod";
+import { type Ballot, type ProposerId, compareBallots } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { type Reservations, hashKeys, reservationMsMax } from "../acceptor/reservations.ts";
 import { requiredKeysOf } from "../acceptor/vote.ts";
@@ -52,11 +52,20 @@ export class Tickets {
     return this.isAvailable ? new IssuedTicket({ ...this.#options, quorumContext }, this.#byKeyHash) : undefined;
   }
 
-  /** Whether the local store shows that a round on the keys would be refused. */
-  isBlocked(keys: string | readonly string[]): boolean {
-    const { reservations, ballots } = this.#options;
+  /** Whether the local store shows that a round of a process, by default this one, on the keys would be refused. */
+  isBlocked(keys: string | readonly string[], process: ProposerId = this.#options.ballots.proposer): boolean {
+    const { reservations } = this.#options;
     if (reservations.isEmpty) return false;
-    return reservations.blockerOf(hashKeys(typeof keys === "string" ? [keys] : keys), ballots.proposer) !== undefined;
+    return reservations.blockerOf(hashKeys(typeof keys === "string" ? [keys] : keys), process) !== undefined;
+  }
+
+  /**
+   * Adds the keys of a recovery to the oldest ticket of this process that has one of them. Its operation needs the
+   * recovery too, which must therefore not wait for a ticket that this one blocks.
+   */
+  extendOldest(keys: readonly string[]): void {
+    const [oldest] = [...this.#ticketsOn(keys)].toSorted((a, b) => compareBallots(a.ballot, b.ballot));
+    oldest?.reserve(keys);
   }
 
   /** Called before a phase is sent. There is no renewal timer, so an operation that is stuck loses its keys. */
@@ -71,7 +80,10 @@ export class Tickets {
 
   #ticketsFor(body: FencedBody): ReadonlySet<IssuedTicket> {
     // Reads bypass the queues, so they would go on while the holder is stuck.
-    const keys = body.kind === "read" || body.kind === "confirm" ? [] : requiredKeysOf(body);
+    return this.#ticketsOn(body.kind === "read" || body.kind === "confirm" ? [] : requiredKeysOf(body));
+  }
+
+  #ticketsOn(keys: readonly string[]): ReadonlySet<IssuedTicket> {
     return new Set(hashKeys(keys).flatMap((hash) => [...this.#byKeyHash.get(hash)]));
   }
 }
@@ -90,7 +102,7 @@ class IssuedTicket implements Ticket {
   constructor(options: TicketsOptions, index: MultiMap<number, IssuedTicket>) {
     this.#options = options;
     this.#index = index;
-    this.ballot = this.#draw();
+    this.ballot = drawTicket(this.#options);
   }
 
   get hasReservation(): boolean {
@@ -139,16 +151,12 @@ class IssuedTicket implements Ticket {
 
   requeue(): void {
     this.release();
-    this.ballot = this.#draw();
+    this.ballot = drawTicket(this.#options);
   }
 
   close(): void {
     this.#isClosed = true;
     this.release();
-  }
-
-  #draw(): Ballot {
-    return this.#options.ballots.draw(this.#options.quorumContext().context.epoch);
   }
 
   get #blocker(): Ballot | undefined {
@@ -166,11 +174,20 @@ class IssuedTicket implements Ticket {
   }
 
   #announce(): void {
-    const { self, exchange, peers, reservations, quorumContext } = this.#options;
-    const { members, context } = quorumContext();
-    const body = { kind: "ticket", ticket: this.ballot, keyHashes: [...this.#keyHashes], ttlMs: this.#ttlMs } as const;
-    reservations.apply(body, 0);
-    for (const member of members)
-      if (member.store !== self && peers.supports(member.store, "ticket")) exchange.notify(member, context, body);
+    announce(this.#options, this.ballot, [...this.#keyHashes], this.#ttlMs);
   }
+}
+
+export function drawTicket({ ballots, quorumContext }: TicketsOptions): Ballot {
+  return ballots.draw(quorumContext().context.epoch);
+}
+
+/** Replaces the reservation of a ticket at the local store, and sends it to the others. */
+export function announce(options: TicketsOptions, ticket: Ballot, keyHashes: readonly number[], ttlMs: number): void {
+  const { self, exchange, peers, reservations, quorumContext } = options;
+  const { members, context } = quorumContext();
+  const body = { kind: "ticket", ticket, keyHashes, ttlMs } as const;
+  reservations.apply(body, 0);
+  for (const member of members)
+    if (member.store !== self && peers.supports(member.store, "ticket")) exchange.notify(member, context, body);
 }

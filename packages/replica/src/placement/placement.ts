@@ -13,8 +13,8 @@ import { rendezvousRank } from "./rendezvous.ts";
 const { historyMs, windowMsMin, windowPhases, timeoutMsMin, transactionPhases } = placementTuning;
 
 export interface NodePlacementOptions extends DistancesOptions, Pick<Dependencies, "process" | "host" | "latencyMs"> {
-  /** Whether the local store shows the lock of another node's transaction on a key. */
-  readonly isLockedElsewhere: (key: string) => boolean;
+  /** Whether the local store shows the lock or intent of another node's transaction on a key. */
+  readonly isUsedElsewhere: (key: string) => boolean;
 }
 
 /** Why a member is avoided. */
@@ -45,8 +45,8 @@ export class NodePlacement implements Placement {
   readonly #avoided = new BoundedMap<StoreId, { newKeysUntilMs: number; allUntilMs: number }>(peersMax);
   #configuration: Configuration | undefined;
   #voters: ReadonlyMap<StoreId, Member> = new Map();
-  /** When another node last wrote a key that this node had written twice in a row. */
-  #interruptedAtMs = Number.NEGATIVE_INFINITY;
+  /** When this node last had a conflict, or another node wrote a key that this one had written twice in a row. */
+  #competedAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(options: NodePlacementOptions) {
@@ -73,7 +73,7 @@ export class NodePlacement implements Placement {
   }
 
   isContended(key: string, sinceMs: number = this.#options.clock.now() - this.windowMs): boolean {
-    if (this.#options.isLockedElsewhere(key)) this.recordConflict(key);
+    if (this.#options.isUsedElsewhere(key)) this.recordConflict(key);
     return this.#keys.isContended(key, sinceMs);
   }
 
@@ -100,11 +100,8 @@ export class NodePlacement implements Placement {
     if (holder === undefined || holder === self) return undefined;
     const timing = this.#timing();
     if (this.#keys.isSoleUser(key, true, timing)) return undefined;
-    const sinceMs = timing.nowMs - timing.windowMs;
     // Among many shared keys, this node rarely writes the same one twice within a window.
-    const isContended = this.distances.isNear(holder)
-      ? this.#competesFor(key, sinceMs)
-      : this.#keys.isContended(key, sinceMs);
+    const isContended = this.#competesFor(key, timing.nowMs - timing.windowMs);
     let owner = this.distances.isWorthForwardingTo(holder) ? holder : self;
     if (isContended && (owner === self || !staysWithHolder)) owner = this.#ownerOfSharedKeys([holder]);
     const member = owner === self ? undefined : this.#currentVoters().get(owner);
@@ -143,6 +140,7 @@ export class NodePlacement implements Placement {
 
   recordReport(keys: readonly string[], sharing: KeySharing): void {
     const nowMs = this.#options.clock.now();
+    if (sharing === "contended") this.#competedAtMs = nowMs;
     for (const key of keys) this.#keys.record(key, sharing, nowMs);
   }
 
@@ -152,7 +150,7 @@ export class NodePlacement implements Placement {
    */
   recordWriteReport(key: string, isAlone: boolean): void {
     const nowMs = this.#options.clock.now();
-    if (!isAlone && this.#keys.wasAlone(key)) this.#interruptedAtMs = nowMs;
+    if (!isAlone && this.#keys.wasAlone(key)) this.#competedAtMs = nowMs;
     const competes = this.#competesFor(key, nowMs - this.windowMs);
     this.#keys.record(key, isAlone ? "alone" : competes ? "contended" : "shared", nowMs);
   }
@@ -164,7 +162,7 @@ export class NodePlacement implements Placement {
 
   /** Records that this node lost a ballot on a key, or encountered another node's transaction on it. */
   recordConflict(key: string): void {
-    this.#keys.record(key, "contended", this.#options.clock.now());
+    this.recordReport([key], "contended");
   }
 
   /** Avoids a member for a time. */
@@ -184,9 +182,9 @@ export class NodePlacement implements Placement {
     this.#isClosed = true;
   }
 
-  /** Whether this node has competed for this key, or for the keys of its single-key writes in general. */
+  /** Whether this node has competed for this key, or for keys in general. */
   #competesFor(key: string, sinceMs: number): boolean {
-    return this.#interruptedAtMs >= sinceMs || this.#keys.isContended(key, sinceMs);
+    return this.#competedAtMs >= sinceMs || this.#keys.isContended(key, sinceMs);
   }
 
   #ownerOfUncontended(keys: readonly string[], holders: readonly (StoreId | undefined)[]): StoreId {

@@ -18,7 +18,7 @@ import {
   removeOperations,
   removeRoundOperations,
 } from "../operations/key-queue.ts";
-import type { QuorumContext, InTime, FailedVerdict } from "../peers/phase.ts";
+import { type QuorumContext, type InTime, type FailedVerdict, competitorOf } from "../peers/phase.ts";
 import type { PrepareOptions } from "../peers/rounds.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
 import type { Settlement } from "./settlement.ts";
@@ -297,8 +297,8 @@ export class KeyRounds {
   }
 
   #recordFailure(queue: KeyQueue, phase: "prepare" | "accept", verdict: FailedVerdict): "conflict" | "refused" {
-    if (verdict.kind === "late" || verdict.highest.counter === 0) return "refused";
-    const { highest } = verdict;
+    const highest = competitorOf(verdict);
+    if (highest === undefined) return "refused";
     queue.competingBallot = highest;
     this.#options.observe({ kind: "conflict", phase, highest });
     return "conflict";

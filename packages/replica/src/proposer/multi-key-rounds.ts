@@ -10,7 +10,7 @@ import {
 } from "@quorate/synod";
 import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
-import type { FailedVerdict, QuorumContext } from "../peers/phase.ts";
+import { type FailedVerdict, type QuorumContext, competitorOf } from "../peers/phase.ts";
 import type { Ticket } from "../operations/ticket.ts";
 import { Timer } from "../peers/timer.ts";
 import { type RoundEnd, countersToSkip } from "./backoff.ts";
@@ -136,6 +136,7 @@ export class MultiKeyRounds {
     const running = this.#recoveries.get(record.id);
     if (running !== undefined) return running;
     ticket?.reserve(record.keys);
+    if (ticket?.isBlocked === true) this.#options.tickets.extendOldest(record.keys);
     if (ticket?.isBlocked === true) return Promise.resolve("conflict");
     const recovery = this.#options.claim(record.keys).then(async (claim) => {
       // A slow change blocks one of the keys here, but another node may be able to recover the transaction.
@@ -227,8 +228,9 @@ export class MultiKeyRounds {
   }
 
   #recordFailure(phase: "prepare" | "accept", verdict: FailedVerdict): "conflict" | "refused" {
-    if (verdict.kind === "late" || verdict.highest.counter === 0) return "refused";
-    this.#options.observe({ kind: "conflict", phase, highest: verdict.highest });
+    const highest = competitorOf(verdict);
+    if (highest === undefined) return "refused";
+    this.#options.observe({ kind: "conflict", phase, highest });
     return "conflict";
   }
 

@@ -327,6 +327,8 @@ export class Proposer {
       if (this.#options.tickets.isBlocked(queue.key)) this.#reserve(queue);
       if (queue.ticket?.isBlocked === true) {
         this.#options.onLostBallot?.(queue.key);
+        // A sender cannot use its turn on the key until its batch has a response.
+        this.#settlement.decline(queue, ({ origin }) => !this.#options.tickets.isBlocked(queue.key, origin));
         await queue.ticket.wait();
         continue;
       }

@@ -107,7 +107,7 @@ describe("an atomic read of several keys without locks", () => {
     expect(found).toBe("1");
   });
 
-  it("reads again if a transaction commits between the reads of two keys", async () => {
+  it("gives up if a transaction commits between the reads of two keys", async () => {
     const { n1, deadline, write, read } = await start();
     await write("ab", "1");
     expect(await read("ab")).toBe("11");
@@ -120,6 +120,7 @@ describe("an atomic read of several keys without locks", () => {
       await n1.replica.transact(["a", "b"], writeAll("2"), deadline());
       return await readFromN1(...args);
     });
+    expect(await read("ab")).toBeUndefined();
     expect(await read("ab")).toBe("22");
   });
 });

@@ -46,9 +46,6 @@ export interface LockFreeReaderOptions {
   readonly clock: Clock;
 }
 
-/** The number of times that keys are read again before the lock-free read gives up. */
-const rereadsMax = 3;
-
 /** A healthy group commit succeeds or fails within this many Paxos phase latencies. */
 const decisionPhases = 6;
 
@@ -83,7 +80,7 @@ export class LockFreeReader {
     const draft = uncommitted.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
     if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimateContents(keys)))
       return undefined;
-    const contents = draft === undefined ? await this.#readUntilStable(keys, deadline) : copyContents(draft, keys);
+    const contents = draft === undefined ? await this.#readTwice(keys, deadline) : copyContents(draft, keys);
     return contents !== undefined && isWanted?.(contents) !== false ? contents : undefined;
   }
 
@@ -93,25 +90,22 @@ export class LockFreeReader {
   }
 
   /**
-   * Reads the keys until two consecutive results agree: a key that has the same revision at two times also has it in
+   * Returns the contents if two consecutive reads agree: a key that has the same revision at two times also has it in
    * between. Cached revisions serve as the first result. An absent key may have existed in between, so only one can be
-   * checked, by reading it between two reads of the others.
+   * checked, by reading it between two reads of the others. Further reads of busy keys would each wait for a turn (R39),
+   * whereas a transaction needs only one.
    */
-  async #readUntilStable(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
+  async #readTwice(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
     const cachedRevisions = keys.map((key) => this.#revisions.get(key));
-    let before = await this.#readEach(keys, deadline);
+    const before = await this.#readEach(keys, deadline);
     const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (cachedRevisions[index] ?? "");
     if (keys.length === 1 || keys.every(isConfirmed)) return before;
-    for (let rereads = 0; rereads < rereadsMax; rereads++) {
-      const absent = keys.filter((key) => before.get(key) === undefined);
-      if (absent.length > 1) return undefined;
-      const between = await this.#readEach(absent, deadline);
-      const present = keys.filter((key) => !absent.includes(key));
-      const after = new Map([...(await this.#readEach(present, deadline)), ...between]);
-      if (keys.every((key) => before.get(key)?.revision === after.get(key)?.revision)) return before;
-      before = after;
-    }
-    return undefined;
+    const absent = keys.filter((key) => before.get(key) === undefined);
+    if (absent.length > 1) return undefined;
+    const between = await this.#readEach(absent, deadline);
+    const present = keys.filter((key) => !absent.includes(key));
+    const after = new Map([...(await this.#readEach(present, deadline)), ...between]);
+    return keys.every((key) => before.get(key)?.revision === after.get(key)?.revision) ? before : undefined;
   }
 
   async #readEach(keys: readonly string[], deadline: number): Promise<Contents> {

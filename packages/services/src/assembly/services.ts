@@ -61,6 +61,7 @@ import type { Machines, TransitionHost } from "../actors/transitions/hosted-mach
 import { MachineCode, type MachineSource } from "../actors/transitions/machine-code.ts";
 import type { TxnContext } from "../txn/plan.ts";
 import { Reservations } from "../txn/reservations.ts";
+import { DelayedWrites } from "../writes/delayed-writes.ts";
 import { Router } from "../txn/router.ts";
 import type { WatchContext } from "../watch/watch.ts";
 import { Watchers } from "../watch/watchers.ts";
@@ -121,6 +122,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly failureIndex: FailureIndex;
   readonly messages: MessageDispatcher;
   readonly inFlight: InFlight;
+  readonly delayedWrites: DelayedWrites;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
   readonly tracing: Tracing | undefined;
@@ -190,7 +192,8 @@ export function createServices(options: ServicesOptions): Services {
     workCounters,
     inFlight: new InFlight(),
     router: new Router(),
-    reservations: new Reservations(clock),
+    reservations: new Reservations(clock, () => attached?.intents),
+    delayedWrites: new DelayedWrites(clock, () => attached?.intents),
     bulk: new BulkWindows(clock),
     arriving: new ByteBudget(clock, budgets?.arriving ?? defaultBudget),
     answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),

@@ -25,7 +25,8 @@ export async function readKeys(
   if (uniqueKeys.length > keysMax)
     throw invalidArgument("keys", `at most ${keysMax} keys can be read at once, got ${uniqueKeys.length}`);
   const registers = uniqueKeys.map((key) => keyPrefix + key);
-  const runHere = () => node.replica().readTogether(registers, pageBytesMax, deadline);
+  const runHere = (shouldYield?: () => boolean) =>
+    node.replica().readTogether(registers, pageBytesMax, deadline, shouldYield);
   const forward = (coordinator: StoreId) => forwardRead(node, coordinator, registers, deadline);
   const operation = { registers, mayWrite: false, followsOwner: false, runHere, forward };
   const entries = await withPageMemory(node, deadline, () => node.router.route(node, operation, deadline));

@@ -76,3 +76,26 @@ describe("a reservation for a retried transaction", () => {
     expect(reservations.size).toBe(0);
   });
 });
+
+it("a retry declares an intent only on the registers that it both compares and writes", async () => {
+  const clock = new ManualClock();
+  const declared: (readonly string[])[] = [];
+  const intent = { declare: (keys: readonly string[]) => void declared.push(keys), withdraw: () => intent.declare([]) };
+  const reservations = new Reservations(clock, () => ({
+    create: () => intent,
+    waitFor: () => undefined,
+    isEmpty: true,
+  }));
+  const footprint = { compared: ["read", "both"], written: ["both", "written"] };
+  const retry = { id: "retry", ageMs: 0, reserveMs: 50 };
+  await clock.run(
+    reservations.run(
+      footprint,
+      retry,
+      5_000,
+      () => clock.sleep(1),
+      () => false,
+    ),
+  );
+  expect(declared).toEqual([["both"], []]);
+});

@@ -1,6 +1,6 @@
 import { waitForCallback } from "@quorate/primitives";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
-import { type Clock, placementTuning } from "@quorate/replica";
+import { type Clock, type Intent, type Intents, placementTuning } from "@quorate/replica";
 
 /** Identifies the attempts of one read-modify-write. */
 export type Retry = NonNullable<Txn<TxnStep>["retry"]>;
@@ -16,34 +16,50 @@ interface Reservation {
   /** When the first attempt began. */
   readonly beganAtMs: number;
   registers: readonly string[];
+  /** Announces the registers that it both compares and writes to all nodes. */
+  intent?: Intent | undefined;
   /** Stops the expiry timer, which runs only between attempts. */
   cancelExpiry: () => void;
   readonly waiters: Set<(isReleased: true) => void>;
 }
 
-const { windowMsMin, windowPhases, waitFraction, slowFactor } = placementTuning;
+const { windowMsMin, windowPhases, waitFraction, slowFactor, transactionPhases } = placementTuning;
 
 /** The maximum number of reservations. Further retries run without one. */
 const reservationsMax = 4_096;
 
+/** How long a write may wait for retries. It needs time to run before its deadline, and before its sender gives up. */
+export function delayLimitMs(phaseMs: number, remainingMs: number): number {
+  return Math.min(
+    Math.max(windowMsMin, waitFraction * windowPhases * phaseMs),
+    waitFraction * Math.max(0, remainingMs),
+  );
+}
+
 /**
- * Gives a retried read-modify-write priority over the transactions that run on this node. Its compared registers are
- * reserved until an attempt succeeds, and younger transactions that write them wait.
- * A transaction waits only for older ones, so waits form no cycle.
- * Reservations are local and advisory: they change the order of transactions, never their results.
+ * Gives a retried read-modify-write priority over younger writes (R39). Its compared registers are reserved until an
+ * attempt succeeds. A retry waits only for older ones on this node, so waits form no cycle. Other writes also wait for
+ * the intents of all nodes. Reservations are advisory: they change the order of writes, never their results.
  */
 export class Reservations {
   readonly #clock: Clock;
+  readonly #intents: () => Intents | undefined;
   readonly #byId = new Map<string, Reservation>();
   /** The reservations of each register, in ascending order of `beganAtMs`. */
   readonly #byRegister = new Map<string, Reservation[]>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, intents: () => Intents | undefined = () => undefined) {
     this.#clock = clock;
+    this.#intents = intents;
   }
 
   get size(): number {
     return this.#byId.size;
+  }
+
+  /** Whether it is certain that no write has to wait. */
+  get isEmpty(): boolean {
+    return this.#byId.size === 0 && this.#intents()?.isEmpty !== false;
   }
 
   /**
@@ -60,19 +76,24 @@ export class Reservations {
   ): Promise<Result> {
     const nowMs = this.#clock.now();
     const own = retry && this.#reserve(retry, compared, nowMs);
-    // The delay must leave time to run the transaction before its deadline, or before its sender stops waiting.
-    const waitMsMax = Math.max(windowMsMin, waitFraction * windowPhases * phaseMs);
-    const untilMs = nowMs + Math.min(waitMsMax, waitFraction * (deadline - nowMs));
+    const untilMs = nowMs + delayLimitMs(phaseMs, deadline - nowMs);
+    // A forwarded retry also needs a round trip between this node and its sender.
+    const retryMs = Math.min(windowMsMin, retry?.reserveMs ?? 0) + slowFactor * phaseMs;
+    const declareIntent = () => own && this.#declare(own, written, retryMs + transactionPhases * phaseMs);
     let keepMs = 0;
     try {
+      if (own === undefined) await this.#intents()?.waitFor(written, untilMs - nowMs);
+      else declareIntent();
       for (;;) {
         const older = this.#findYoungestBlocker(own?.beganAtMs ?? nowMs, written);
         if (older === undefined || !(await this.#waitForRelease(older, untilMs))) break;
+        declareIntent();
       }
       const result = await attempt();
-      // A forwarded retry also needs a round trip between this node and its sender.
-      if (retry !== undefined && hasConflicted(result))
-        keepMs = Math.min(windowMsMin, retry.reserveMs) + slowFactor * phaseMs;
+      if (own !== undefined && hasConflicted(result)) {
+        keepMs = retryMs;
+        declareIntent();
+      }
       return result;
     } finally {
       if (own !== undefined) this.#retainFor(own, keepMs);
@@ -92,6 +113,13 @@ export class Reservations {
     this.#byId.set(id, own);
     this.#indexByRegister(own, [...new Set(registers)]);
     return own;
+  }
+
+  #declare(reservation: Reservation, written: readonly string[], ttlMs: number): void {
+    // The permission to read a key must not be enough to delay its writers on all nodes.
+    const registers = reservation.registers.filter((register) => written.includes(register));
+    if (registers.length === 0 || this.#byId.get(reservation.id) !== reservation) return;
+    (reservation.intent ??= this.#intents()?.create())?.declare(registers, ttlMs);
   }
 
   #indexByRegister(reservation: Reservation, registers: readonly string[]): void {
@@ -139,6 +167,7 @@ export class Reservations {
 
   #release(reservation: Reservation): void {
     reservation.cancelExpiry();
+    reservation.intent?.withdraw();
     this.#byId.delete(reservation.id);
     this.#indexByRegister(reservation, []);
     for (const wake of reservation.waiters) wake(true);

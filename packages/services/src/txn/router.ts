@@ -52,7 +52,7 @@ interface OpenSession {
  */
 const windowMax = 128;
 
-const { requestBytesMax, transactionPhases, waitFraction, windowMsMin } = placementTuning;
+const { requestBytesMax, transactionPhases, waitFraction, windowMsMin, windowPhases } = placementTuning;
 
 /**
  * Sends transactions to the owner of their registers, the coordinator, where they commit in groups and on cached
@@ -68,25 +68,33 @@ export class Router {
   /** When a coordinator last ran a transaction of this node, and when one last declined. */
   #forwardedAtMs = Number.NEGATIVE_INFINITY;
   #declinedAtMs = Number.NEGATIVE_INFINITY;
+  /** The period in which a coordinator has reported only timeouts. */
+  #timeouts: { readonly coordinator: StoreId; readonly sinceMs: number; readonly untilMs: number } | undefined;
 
   /** Runs an operation on the member that placement chooses, or on this node if that member does not run it. */
   async route<Result>(node: BaseContext, operation: RoutedOperation<Result>, deadline: number): Promise<Result> {
     const { registers, mayWrite, followsOwner, runHere, forward } = operation;
-    const runAt = <Output>(store: StoreId | undefined, run: () => Promise<Output>): Promise<Output> =>
-      mayWrite ? this.runAt(node, store, registers, deadline, run) : run();
+    const runAt = <Output>(
+      store: StoreId | undefined,
+      run: (hasWaited: boolean) => Promise<Output>,
+    ): Promise<Output> => (mayWrite ? this.runAt(node, store, registers, deadline, run) : run(false));
     let coordinator = this.coordinatorFor(node, registers, followsOwner, deadline);
     if (coordinator === undefined) {
       // Yield to the coordinator on contention: it commits in groups, whereas competing nodes take turns.
       const shouldYield = () => (coordinator = this.coordinatorIfContended(node, registers)) !== undefined;
       try {
-        return await runAt(undefined, () => runHere(shouldYield));
+        // The registers may become contended while the operation waits for its predecessors.
+        const result = await runAt<Result | undefined>(undefined, (hasWaited) =>
+          hasWaited && shouldYield() ? Promise.resolve(undefined) : runHere(shouldYield),
+        );
+        if (coordinator === undefined || result !== undefined) return result as Result;
       } catch (error) {
         const hasYielded = error instanceof OperationError && error.outcome === "not-applied";
         if (coordinator === undefined || !hasYielded) throw error;
       }
     }
     const store = coordinator;
-    return (await runAt(store, () => forward(store))) ?? (await runAt(undefined, runHere));
+    return (await runAt(store, () => forward(store))) ?? (await runAt(undefined, () => runHere()));
   }
 
   /**
@@ -126,12 +134,13 @@ export class Router {
     coordinator: StoreId | undefined,
     registers: readonly string[],
     deadline: number,
-    transaction: () => Promise<Result>,
+    transaction: (hasWaited: boolean) => Promise<Result>,
   ): Promise<Result> {
     const placement = node.replica().relay?.placement;
-    if (placement === undefined) return transaction();
-    if (coordinator === undefined) placement.recordUse(registers);
     const nowMs = node.clock.now();
+    // A transaction that has expired fails at once, and must not make later ones wait for a change of owner.
+    if (placement === undefined || nowMs >= deadline) return transaction(false);
+    if (coordinator === undefined) placement.recordUse(registers);
     const untilMs = nowMs + Math.min(placement.transactionMs, waitFraction * (deadline - nowMs));
     return this.#running.run(node.clock, coordinator, registers, untilMs, transaction);
   }
@@ -167,21 +176,33 @@ export class Router {
     const relay = node.replica().relay as PeerChannel;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
-    const forwardedBefore = this.forwarded;
-    const timeoutMs = deadline - node.clock.now();
+    const sentAtMs = node.clock.now();
     const response = await relay.send(coordinator, request, deadline);
     const status = response?.[0];
-    // A timeout at the coordinator shows a fault only if it had enough time, and completed no other request either.
-    const isStalled = this.forwarded === forwardedBefore && timeoutMs >= transactionPhases * phaseLatencyMs(node);
-    if (status === forwardingStatus.unavailable && (node.clock.now() < deadline || isStalled)) relay.avoid(coordinator);
+    if (
+      status === forwardingStatus.unavailable &&
+      (node.clock.now() < deadline || this.#recordTimeout(node, coordinator, sentAtMs))
+    )
+      relay.avoid(coordinator);
     if (status === forwardingStatus.declined) this.#declinedAtMs = node.clock.now();
     if (status === forwardingStatus.unavailable || status === forwardingStatus.declined) return undefined;
     const sharing = sharingOf(status);
     if (response === undefined || sharing === undefined) return slot && (await this.#takeOver(node, slot, deadline));
     relay.placement?.recordReport(registers, sharing);
     this.#forwardedAtMs = node.clock.now();
+    if (this.#timeouts?.coordinator === coordinator) this.#timeouts = undefined;
     this.forwarded++;
     return parseResult(response.subarray(1));
+  }
+
+  /** Returns whether a timeout shows a fault: no request has completed for longer than contention can explain. */
+  #recordTimeout(node: BaseContext, coordinator: StoreId, sentAtMs: number): boolean {
+    const [nowMs, phaseMs] = [node.clock.now(), phaseLatencyMs(node)];
+    if (this.#forwardedAtMs > sentAtMs || nowMs - sentAtMs < transactionPhases * phaseMs) return false;
+    const last = this.#timeouts;
+    const continues = last?.coordinator === coordinator && sentAtMs - last.untilMs < windowPhases * phaseMs;
+    this.#timeouts = { coordinator, sinceMs: continues ? last.sinceMs : sentAtMs, untilMs: nowMs };
+    return nowMs - this.#timeouts.sinceMs >= windowPhases * phaseMs;
   }
 
   /** Resolves with the result if the coordinator applied the transaction. Otherwise ensures that it never will. */

@@ -23,9 +23,11 @@ export class RunningTransactions {
     store: StoreId | undefined,
     registers: readonly string[],
     untilMs: number,
-    transaction: () => Promise<Result>,
+    transaction: (hasWaited: boolean) => Promise<Result>,
   ): Promise<Result> {
+    let hasWaited = false;
     for (let other = this.#findElsewhere(store, registers); other; other = this.#findElsewhere(store, registers)) {
+      hasWaited = true;
       if (!(await waitForEnd(clock, other, untilMs))) break;
     }
     for (const register of registers) {
@@ -34,7 +36,7 @@ export class RunningTransactions {
       users.count++;
     }
     try {
-      return await transaction();
+      return await transaction(hasWaited);
     } finally {
       for (const register of registers) this.#release(register);
     }

@@ -62,7 +62,7 @@ export async function runPlan(
   const mayWrite = !isReadOnly(plan, recorder);
   const runHere = (shouldYield?: () => boolean) => runLocally(node, { ...plan, shouldYield }, recorder, deadline);
   if (txn === undefined)
-    return await (mayWrite ? node.router.runAt(node, undefined, registers, deadline, runHere) : runHere());
+    return await (mayWrite ? node.router.runAt(node, undefined, registers, deadline, () => runHere()) : runHere());
   const leases = leaseRegisters.length > 0 ? { isAdministrator: !isRestricted(node) } : undefined;
   // A read needs no promises. Group commit evaluates transactions one by one, so state machine code would delay
   // unrelated transactions. An older coordinator declines leases.
@@ -91,7 +91,7 @@ export async function runLocally(
   const runAfterAlarms = () =>
     hasWriteOperation(plan) ? runAfterDueAlarms(node, deadline, attempt) : attempt(() => undefined);
   const retry = plan.txn?.retry;
-  if (retry === undefined && node.reservations.size === 0) return unwrapResult(await runAfterAlarms());
+  if (retry === undefined && node.reservations.isEmpty) return unwrapResult(await runAfterAlarms());
   const compared = plan.compare.map(({ register }) => register);
   const changed = readsOnly ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
   const footprint = { compared, written: changed.map(({ register }) => register) };

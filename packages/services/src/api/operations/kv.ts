@@ -7,6 +7,7 @@ import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
 import { readKeys } from "../../txn/read-keys.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
+import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
 import { requestSizeOf, runsMachineCode } from "./request-size.ts";
@@ -25,8 +26,9 @@ export const put: Operation<writes.Put, OutputOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
   // This is not an `async` function, because that would cost several more allocations per put.
-  run: (context, input, call) =>
+  run: afterIntents((context, input, call) =>
     context.bulk.write(input.value.length, call, () => writes.put(context, input, call.deadline)).then(toPutResponse),
+  ),
 };
 
 /** A put whose condition comes from a `WriteRequest`. */
@@ -48,14 +50,14 @@ function toPutResponse({ revision, version, created }: WriteResult): OutputOf<"p
 export const remove: Operation<DeleteOptions & { key: string }, OutputOf<"delete">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
-  async run(context, input, { deadline }) {
+  run: afterIntents(async (context, input, { deadline }) => {
     return { kind: "delete", deleted: await writes.remove(context, withCondition(input), deadline) };
-  },
+  }),
 };
 
 export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compareAndSet">> = {
   permission: ({ key }) => keyPermission("write", key),
-  async run(context, { key, expected, value }, call) {
+  run: afterIntents(async (context, { key, expected, value }, call) => {
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
       throw invalidArgument("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
     }
@@ -63,7 +65,7 @@ export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compar
       writes.put(context, { key, value, condition: expected }, call.deadline),
     );
     return { kind: "compareAndSet", revision, version };
-  },
+  }),
 };
 
 export const list: Operation<InputOf<"list">, OutputOf<"list">> = {

@@ -7,6 +7,7 @@ import { readPendingWork, type PendingWork } from "../../actors/instances/pendin
 import { type MatchedState, type WaitRequest, waitForState, waitMsMax } from "../../watch/wait.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
+import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
 
 type Instance = InputOf<"readState">;
@@ -25,13 +26,13 @@ type Counts = Record<"alarms" | "messages" | "effects", number>;
 export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, OutputOf<"execute">> = {
   permission: ({ machine, id }) => machinePermission("execute", machine, id),
   acceptsIdempotencyKey: true,
-  async run(context, { machine, id, transition, inputJson, condition, idempotencyKey }, call) {
+  run: afterIntents(async (context, { machine, id, transition, inputJson, condition, idempotencyKey }, call) => {
     const input = machines.parseInput(context, inputJson);
     const request = { machine, id, transition, input, condition, idempotencyKey };
     const run = () => writes.executeTransition(context, request, call.deadline);
     const { output, revision, version } = await context.bulk.write(inputJson.length, call, run, true);
     return { kind: "execute", outputJson: JSON.stringify(output), revision: revision ?? "", version };
-  },
+  }),
 };
 
 export const readState: Operation<Instance, OutputOf<"readState">> = {
@@ -54,9 +55,9 @@ export const wait: Operation<WaitRequest, MatchedState> = {
 export const deleteState: Operation<Instance & DeleteOptions, OutputOf<"deleteState">> = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
   acceptsIdempotencyKey: true,
-  async run(context, input, { deadline }) {
+  run: afterIntents(async (context, input, { deadline }) => {
     return { kind: "deleteState", deleted: await writes.removeState(context, withCondition(input), deadline) };
-  },
+  }),
 };
 
 export const listStates: Operation<InputOf<"listStates">, OutputOf<"listStates">> = {
