@@ -248,7 +248,7 @@ export class Network {
   }
 
   #arrive(frame: Frame, from: Endpoint, to: Endpoint): void {
-    if (!isFrameReadableBy(to.protocol, frame)) return this.#options.onFault("unreadable-frame");
+    if (!canRead(to, frame)) return this.#options.onFault("unreadable-frame");
     if (!this.#options.onArrival(frame, to)) return;
     const replyLink = getOrInsert(to.waysBack, from, () => ({
       send: (response) => this.#send(response, to, from.address, from),
@@ -262,4 +262,13 @@ export class Network {
 /** The protocol version that an endpoint sees in another. An earlier release knows no version above its own. */
 function negotiatedProtocol(self: Endpoint, other: Endpoint | undefined): number | undefined {
   return other && Math.min(self.protocol, other.protocol);
+}
+
+/**
+ * A simulated earlier release runs the current code, so it waits for backup snapshots, and needs the responses to its
+ * polls. A real one cannot be a member at their format level.
+ */
+function canRead({ protocol }: Endpoint, frame: Frame): boolean {
+  if (isFrameReadableBy(protocol, frame)) return true;
+  return isFrameReadableBy(protocol, { ...frame, messages: frame.messages.filter(({ body }) => body.kind !== "met") });
 }
