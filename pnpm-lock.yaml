@@ -239,9 +239,6 @@ importers:
       hdr-histogram-js:
         specifier: 'catalog:'
         version: 3.0.1
-      level:
-        specifier: 'catalog:'
-        version: 10.0.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -252,7 +252,6 @@ const applications: readonly Folder[] = [
       "@grpc/proto-loader",
       "etcd3",
       "hdr-histogram-js",
-      "level",
       "zod",
       "node:*",
     ],

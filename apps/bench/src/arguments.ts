@@ -13,7 +13,7 @@ export interface Arguments {
   readonly repetitions: number | undefined;
   /** Selects the cells whose name matches one of these patterns; `*` is a wildcard. */
   readonly only: readonly string[];
-  /** The systems of a comparison, the first of which is compared with the others. Empty for any other run. */
+  /** The systems of a comparison, the first of which is compared with the others. Empty without `--compare`. */
   readonly compare: readonly string[];
   readonly list: boolean;
 }
@@ -23,17 +23,16 @@ export class UsageError extends Error {}
 
 export const usage: string = `usage: npm run bench [-- options]
 
-Benchmark quorate against etcd and the limits of this machine. A cell is one workload with fixed parameters.
+Benchmark quorate against etcd, Restate or other builds. A cell is one workload with fixed parameters.
 
-  --quick          run put, get, read-modify-write and the application workloads once (about two minutes)
-  --full           run all cells (several hours); cells completed by an earlier run are skipped
-  --compare A,B,…  compare A with the other systems on fresh clusters; a system is "current", "gateway", "etcd",
-                   "restate", a release (0.3.0), a git revision, or the path of a built checkout;
-                   has its own cells (see --list)
+  --quick          measure briefly; without --only, run only the main cells
+  --full           add the long cells; cells completed by an earlier run are skipped
+  --compare A,B,…  compare A with the other systems, in the cells that all support; a system is "current",
+                   "gateway", "etcd", "restate", a release (0.4.0), a git revision, or the path of a built checkout
+                   (default: current, beside etcd if it is installed)
   --only PATTERN   run only the cells whose name matches PATTERN; * is a wildcard; repeatable
-  --repetitions N  number of interleaved measurements per cell (default: 5, or 1 with --quick;
-                   with --compare: 6, or 2 with --quick; for actors/*: 2, or 1 with --quick)
-  --results DIR    directory for the table, JSON and chart (default: apps/bench/results)
+  --repetitions N  number of repetitions (default for most cells: 6, or 2 with --quick)
+  --results DIR    directory for the tables and samples (default: apps/bench/results)
   --list           list the cells and exit
   --help           show this help
 `;
@@ -62,17 +61,6 @@ export function readArguments(argv: readonly string[]): Arguments | "help" {
 export function matchesPattern(pattern: string, name: string): boolean {
   const parts = pattern.split("*").map((part) => part.replaceAll(/[.+?^${}()|[\]\\]/g, "\\$&"));
   return new RegExp(`^${parts.join(".*")}$`).test(name);
-}
-
-/** The cells that match one of the patterns, or all if there is none. Throws a {@link UsageError} if none matches. */
-export function selectCells<Named extends { readonly id: string }>(
-  all: readonly Named[],
-  only: readonly string[],
-): readonly Named[] {
-  const cells = only.length === 0 ? all : all.filter(({ id }) => only.some((pattern) => matchesPattern(pattern, id)));
-  if (cells.length > 0) return cells;
-  const names = all.map(({ id }) => id).join(", ");
-  throw new UsageError(`--only ${only.join(" --only ")} matches no cell; the cells of this mode are: ${names}`);
 }
 
 function parseSystems(text: string): readonly string[] {

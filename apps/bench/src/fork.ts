@@ -1,7 +1,7 @@
 import { extname, join } from "node:path";
 import { type ManagedProcess, spawnProcess } from "@quorate/harness";
 
-/** Runs a module of this package, such as `limits/echo-server`, in a process with an IPC channel. */
+/** Runs a module of this package, such as `generators/worker`, in a process with an IPC channel. */
 export function forkModule(name: string, args: readonly string[] = [], env: NodeJS.ProcessEnv = {}): ManagedProcess {
   const script = join(import.meta.dirname, name + extname(import.meta.filename));
   return spawnProcess(process.execPath, [...process.execArgv, script, ...args], {

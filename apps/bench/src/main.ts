@@ -1,14 +1,17 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readArguments, usage, UsageError } from "./arguments.ts";
-import { buildComparison, runComparison } from "./compare/comparison.ts";
-import { buildPlan } from "./plan.ts";
-import { runPlan } from "./run.ts";
+import { goRequirement } from "./generators/stock.ts";
+import { readMachineFacts } from "./report/machine-facts.ts";
+import { buildPlan } from "./runner/plan.ts";
+import { runPlan } from "./runner/run.ts";
 import { stackOf } from "./stack.ts";
 
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 const EXIT_INTERRUPTED = 130;
+/** A load average above this means that the machine is busy with other work. */
+const BUSY_LOAD = 0.7;
 
 const startedAtMs = performance.now();
 const log = (line: string): void => {
@@ -34,16 +37,21 @@ async function main(argv: readonly string[]): Promise<number> {
       process.stdout.write(usage);
       return 0;
     }
-    const plan = given.compare.length > 0 ? buildComparison(given) : buildPlan(given);
+    const machine = readMachineFacts();
+    const plan = buildPlan(given, machine);
     if (given.list) {
-      process.stdout.write(plan.cells.map(({ id, title }) => `${id.padEnd(26)} ${title}\n`).join(""));
+      const cells = plan.suites.flatMap((suite) => suite.cells);
+      process.stdout.write(cells.map(({ id, title }) => `${id.padEnd(26)} ${title}\n`).join(""));
       return 0;
     }
     const folder = given.results === undefined ? fileURLToPath(new URL("../results", import.meta.url)) : given.results;
-    const output = { folder: resolve(folder), log };
-    const failedCells = await ("systems" in plan ? runComparison(plan, output) : runPlan(plan, output));
+    if (machine.etcd === undefined && given.compare.length === 0)
+      log("etcd is not installed (Debian package: etcd-server); its results are omitted");
+    if (machine.go === undefined && given.only.length === 0) log(`${goRequirement}; they are omitted`);
+    if (machine.loadBefore > BUSY_LOAD) log(`this machine is busy (load average ${machine.loadBefore.toFixed(1)})`);
+    const failedCells = await runPlan(plan, machine, resolve(folder), log);
     if (failedCells.length === 0) return 0;
-    process.stderr.write(`bench: these cells failed and were not measured: ${failedCells.join(", ")}\n`);
+    process.stderr.write(`bench: these cells failed in at least one repetition: ${failedCells.join(", ")}\n`);
     return EXIT_FAILED;
   } catch (error) {
     if (error instanceof UsageError) {

@@ -1,105 +1,118 @@
 import { hangMs } from "@quorate/harness/wait";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import type { Driver } from "./generators/driver.ts";
-import { withTimestamp } from "./generators/timestamps.ts";
-import { createEtcdDriver } from "./generators/etcd.ts";
-import { createEtcd3Driver } from "./generators/etcd3.ts";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { actorSuite } from "./actors/suite.ts";
+import { createDriver } from "./generators/create-driver.ts";
+import { type ClientKind, type Driver, driverOptions } from "./generators/driver.ts";
 import { formatKey } from "./generators/loops.ts";
-import { createSessionDriver } from "./generators/session.ts";
+import { buildStockClient, goRequirement, runStockLoad } from "./generators/stock.ts";
+import { withTimestamp } from "./generators/timestamps.ts";
 import { totalBalance } from "./generators/transfer.ts";
-import { createUnaryDriver } from "./generators/unary.ts";
 import { startWatchers } from "./generators/watchers.ts";
-import { findTools } from "./report/machine-facts.ts";
-import type { Sample } from "./samples/sample.ts";
-import { applicationCell, applications } from "./workloads/applications.ts";
-import { type Testbed, createTestbed, endpointsOf } from "./workloads/testbed.ts";
-import type { Cell } from "./workloads/cell.ts";
-import { contendersFor } from "./workloads/contenders.ts";
-import { throughputCell } from "./workloads/throughput.ts";
+import { readMachineFacts } from "./report/machine-facts.ts";
+import { failoverSuite } from "./scenarios/failover.ts";
+import type { Cell, Deployment } from "./suite.ts";
+import { resolveSystem } from "./systems.ts";
+import { applicationSuites } from "./workloads/applications.ts";
+import { deployStore } from "./workloads/deployment.ts";
+import { operationSuites } from "./workloads/operations.ts";
+import { stockSuite } from "./workloads/stock.ts";
+import type { Workload } from "./workloads/workload.ts";
 
-const tools = findTools();
-let testbed: Testbed;
+const tools = readMachineFacts();
+const log = (): void => undefined;
+const run = { warmUpMs: 100, measureMs: 1_000, seed: 1 };
+const shrink = (cell: Workload): Workload => ({ ...cell, keys: Math.min(cell.keys, 50), callers: 3, timeFactor: 1 });
 
-beforeAll(() => {
-  testbed = createTestbed(50, () => undefined);
-});
-afterAll(() => testbed.close());
-
-async function measureOnce(cell: Cell): Promise<readonly Sample[]> {
-  const samples: Sample[] = [];
-  const timing = { repetitions: 1, warmUpMs: 100, measureMs: 1_000, jitWarmUpMs: 0 };
-  await cell.run({ ...timing, tools, testbed, record: (sample) => samples.push(sample), log: () => undefined });
-  return samples;
+function contextFor(name: string) {
+  const onClose = (step: () => unknown) => onTestFinished(async () => void (await step()));
+  return { system: resolveSystem(name, log), variant: undefined, log, onClose };
 }
 
-it.each(["put", "get", "modify"] as const)(
-  "the benchmark measures a %s with every installed system and load generator",
-  async (operation) => {
-    const samples = await measureOnce(throughputCell(operation, 4, 128));
-    expect(samples.map(({ contender }) => contender)).toEqual(contendersFor({ operation, inFlight: 4 }, { tools }));
-    for (const { contender, metrics, errors } of samples) {
-      expect(errors, contender).toEqual({});
-      expect(metrics["perSecond"], contender).toBeGreaterThan(0);
-      expect(metrics["meanMs"], contender).toBeGreaterThan(0);
-    }
-  },
-);
-
-it.each(applications)(
-  "the benchmark measures $title without a failure, and counts replication rounds and disk syncs",
-  async (application) => {
-    const samples = await measureOnce(
-      applicationCell({ ...application, keys: Math.min(application.keys, 50), inFlight: 3 }),
-    );
-    const measured = samples.map(({ contender }) => contender);
-    expect(measured).toContain("quorate clients");
-    expect(measured.includes("etcd3 clients")).toBe(tools.etcd !== undefined);
-    for (const { contender, metrics, errors } of samples) {
-      expect(errors, contender).toEqual({});
-      for (const name of ["perSecond", "rounds", "syncs"])
-        expect(metrics[name], `${contender} ${name}`).toBeGreaterThan(0);
-    }
-  },
-);
-
-it("the transfer benchmark preserves the total balance with every driver", async () => {
-  for (const [name, driver] of await createDrivers()) {
-    const accounts = Array.from({ length: 3 }, (_, index) => `${name}/few/${index}`);
-    const readBalances = async (): Promise<readonly Uint8Array[]> =>
-      (await driver.list(`${name}/few/`)).map(({ value }) => value);
-    await Promise.all(accounts.map((account) => driver.put(account, Buffer.alloc(16, 7))));
-    const before = await readBalances();
-    const [first = "", ...others] = accounts;
-    await Promise.all(others.map((other) => driver.transfer([first, other], () => false)));
-    const after = await readBalances();
-    expect(after, name).not.toEqual(before);
-    expect(totalBalance(after), name).toBe(totalBalance(before));
-    driver.close();
+async function expectMeasured<Kind extends Cell>(deployment: Deployment<Kind>, cells: readonly Kind[]): Promise<void> {
+  for (const cell of cells) {
+    const { metrics, errors } = await deployment.measure(cell, run);
+    expect(errors, cell.id).toEqual({});
+    const writes = /get|list/.test(cell.id) ? [] : ["rounds", "syncs"];
+    for (const name of ["perSecond", "p50Ms", "nodeMicros", "residentMiB", ...writes])
+      expect(metrics[name], `${cell.id} ${name}`).toBeGreaterThan(0);
   }
+}
+
+it("every actor workload runs on this checkout with correct results", async () => {
+  const cells = actorSuite.cells.map((cell) => ({ ...cell, callers: 4 }));
+  await expectMeasured(await actorSuite.deploy(contextFor("current")), cells);
 });
 
-it("the watch benchmark delivers the final values with every driver that supports watches", async () => {
-  for (const [name, driver] of await createDrivers()) {
-    if (driver.watch === undefined) continue;
-    const keys = { prefix: `${name}/watched`, count: 10, digits: 1 };
+describe.for(["current", "etcd"])("on %s", (name) => {
+  beforeEach(({ skip }) => skip(name === "etcd" && tools.etcd === undefined, "etcd is not installed"));
+
+  it("each client measures each of its operations, with CPU time and memory", async () => {
+    const all = [...applicationSuites, ...operationSuites(false)].flatMap(({ cells }) => cells);
+    // A page needs more keys than this test writes.
+    const cells = all.filter(({ operation }) => operation !== "list").map(shrink);
+    const distinct = new Map(cells.map((cell) => [`${cell.client} ${cell.operation}`, cell]));
+    await expectMeasured(await deployStore(contextFor(name), { machine: "tally" }), [...distinct.values()]);
+  });
+
+  it("the Go client measures its cells, and counts missing keys and gRPC errors as failures", async ({ skip }) => {
+    skip(tools.go === undefined, goRequirement);
+    const context = contextFor(name);
+    const store = await deployStore(context);
+    await expectMeasured(store, stockSuite.cells.map(shrink));
+    const [keys, pace] = [
+      { prefix: "absent", count: 1 },
+      { kind: "closed", inFlight: 1 },
+    ] as const;
+    const expectFailures = async (label: string): Promise<void> => {
+      const load = { ...run, operation: "get", keys, pace, valueBytes: 128 } as const;
+      const [report] = await runStockLoad(await buildStockClient(), context.system, store.cluster.nodes, load);
+      expect([report.operations, report.longestGapMs, Object.keys(report.errors)]).toEqual([0, run.measureMs, [label]]);
+    };
+    await expectFailures("missing");
+    await store.cluster.close();
+    await expectFailures("gRPC 14");
+  });
+
+  it("failover reports the longest of three pauses, which in etcd includes an election", async () => {
+    const deployment = await failoverSuite.deploy(contextFor(name));
+    const { metrics } = await deployment.measure({ id: "failover", title: "" }, { ...run, warmUpMs: 1_000 });
+    const { longestPauseMs, ...pauses } = metrics;
+    expect(Object.keys(pauses)).toHaveLength(3);
+    expect(longestPauseMs).toBe(Math.max(...Object.values(pauses)));
+    expect(pauses["node1PauseMs"]).toBeGreaterThan(name === "etcd" ? 500 : 0);
+  });
+
+  it.for(["npm", "grpc-js"] as const)(
+    "concurrent transfers through the %s client preserve the total",
+    async (client) => {
+      const driver = await openDriver(name, client);
+      const readBalances = async () => (await driver.list("few/")).map(({ value }) => value);
+      await Promise.all(["few/0", "few/1", "few/2"].map((account) => driver.put(account, Buffer.alloc(16, 7))));
+      const before = await readBalances();
+      await Promise.all(["few/1", "few/2"].map((other) => driver.transfer(["few/0", other], () => false)));
+      const after = await readBalances();
+      expect(after).not.toEqual(before);
+      expect(totalBalance(after)).toBe(totalBalance(before));
+    },
+  );
+
+  it("watchers receive the final values", async () => {
+    const driver = await openDriver(name, "session");
+    const keys = { prefix: "watched", count: 10, digits: 1 };
     const watchers = await startWatchers(driver, { keys, watchers: 100, withinMs: hangMs });
     const puts = Array.from({ length: 10 }, (_, index) =>
       driver.put(formatKey(keys, index), withTimestamp(Buffer.alloc(8))),
     );
     const { operations, errors } = await watchers.record(0, Promise.all(puts));
-    expect(errors, name).toEqual({});
-    expect(operations, name).toBeLessThanOrEqual(100);
-    watchers.close();
-  }
+    expect(errors).toEqual({});
+    expect(operations).toBeLessThanOrEqual(100);
+  });
 });
 
-async function createDrivers(): Promise<readonly (readonly [string, Driver])[]> {
-  const quorate = endpointsOf(await testbed.cluster("session"));
-  const ours = [
-    ["session", createSessionDriver(quorate)],
-    ["unary", createUnaryDriver(quorate)],
-  ] as const;
-  if (tools.etcd === undefined) return ours;
-  const etcd = endpointsOf(await testbed.cluster("etcd"));
-  return [...ours, ["etcd", createEtcdDriver(etcd)], ["etcd3", createEtcd3Driver(etcd)]];
+async function openDriver(name: string, client: ClientKind): Promise<Driver> {
+  const context = contextFor(name);
+  const { cluster } = await deployStore(context);
+  const driver = await createDriver(driverOptions(context.system, client, cluster.nodes));
+  onTestFinished(() => driver.close());
+  return driver;
 }

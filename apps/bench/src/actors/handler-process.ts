@@ -1,6 +1,7 @@
 import { withTimeout } from "@quorate/harness/wait";
 import { forkModule, nextMessage } from "../fork.ts";
-import { type OnClose, TIMEOUT_MS } from "./system.ts";
+import type { OnClose } from "../suite.ts";
+import { TIMEOUT_MS } from "./system.ts";
 
 /** Starts the process that runs an application's handlers, and waits for its first message. */
 export async function startHandlerProcess(

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createTempDirectory, formatExit, formatLastLogLines, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import type { OnClose } from "./system.ts";
+import type { OnClose } from "../suite.ts";
 
 /** A Restate cluster that is starting. The URLs are those of its first node. */
 export interface RestateNodes {

@@ -19,8 +19,5 @@ export interface ActorSystem extends ActorDriver {
   readonly cluster?: StoreCluster;
 }
 
-/** Registers a step of a system's shutdown. The steps run in reverse order, also if the system fails to start. */
-export type OnClose = (step: () => unknown) => void;
-
 /** The time limit for starting a system, and for finishing the work of a slice. */
 export const TIMEOUT_MS = 60_000;

@@ -1,11 +1,11 @@
 import type { ManagedProcess } from "@quorate/harness";
 import type { Network } from "@quorate/harness/network";
 
-/** The systems that are compared. */
-export type System = "quorate" | "etcd";
+/** The size of a cluster unless a cell varies it. */
+export const defaultMembers = 3;
 
 export interface ClusterOptions {
-  readonly members: number;
+  readonly members?: number;
   /** Routes peer traffic through these proxies. By default the nodes connect directly. */
   readonly proxies?: Network;
 }
@@ -23,9 +23,9 @@ export interface StoreNode extends Pick<ManagedProcess, "name" | "pause" | "resu
 
 /** A cluster under test: real processes with real disks on this machine. */
 export interface StoreCluster extends AsyncDisposable {
-  readonly system: System;
+  readonly system: "quorate" | "etcd";
   readonly nodes: readonly StoreNode[];
-  /** Other processes whose CPU time counts as the cluster's. */
+  /** Other processes whose CPU time and memory count as the cluster's. */
   readonly gatewayPids?: readonly number[];
   /** The leader, or the first node if the system has no leader. */
   leader(): Promise<StoreNode>;
@@ -44,4 +44,15 @@ export function getNodeByName(cluster: Pick<StoreCluster, "system" | "nodes">, n
   const found = cluster.nodes.find((node) => node.name === name);
   if (found === undefined) throw new Error(`${cluster.system} has no node ${name}`);
   return found;
+}
+
+/** The nodes, beginning with the leader, so that results through one node do not depend on an election. */
+export async function leaderFirst(cluster: StoreCluster): Promise<readonly StoreNode[]> {
+  const leader = await cluster.leader();
+  return [leader, ...cluster.nodes.filter((node) => node !== leader)];
+}
+
+/** The server processes of a cluster. */
+export function pidsOf({ nodes, gatewayPids = [] }: StoreCluster): readonly number[] {
+  return [...nodes.map(({ pid }) => pid), ...gatewayPids];
 }

@@ -1,14 +1,15 @@
 import { createTempDirectory, formatExit, formatLastLogLines, spawnEtcd } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
-import { connectEtcd, etcd, type StatusResponse } from "../etcd/api.ts";
-import { type ClusterOptions, type StoreCluster, type StoreNode, toStoreNode } from "./cluster.ts";
+import type { IStatusResponse } from "etcd3";
+import { connectEtcd, etcd } from "../etcd/api.ts";
+import { type ClusterOptions, defaultMembers, type StoreCluster, type StoreNode, toStoreNode } from "./cluster.ts";
 
 const STATUS_MS = 1_000;
 /** Long runs exceed the default quota of 2 GiB, because etcd keeps old revisions. The quota has no other effect. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
 
 /** Starts etcd nodes e1, e2, … with default settings, including fsync. Resolves when every node reports a leader. */
-export async function startEtcd({ members, proxies }: ClusterOptions): Promise<StoreCluster> {
+export async function startEtcd({ members = defaultMembers, proxies }: ClusterOptions): Promise<StoreCluster> {
   const { path: directory, remove } = createTempDirectory("bench-etcd");
   const flags = [`--quota-backend-bytes=${QUOTA_BYTES}`, "--logger=zap", "--log-outputs=stderr", "--log-level=error"];
   const advertise = (name: string, port: number) => proxies?.openProxy(name, port);
@@ -36,12 +37,12 @@ export async function startEtcd({ members, proxies }: ClusterOptions): Promise<S
 async function findLeader(nodes: readonly StoreNode[]): Promise<StoreNode | undefined> {
   for (const node of nodes) {
     const status = await fetchStatus(node);
-    if (status?.header?.memberId !== undefined && status.header.memberId === status.leader) return node;
+    if (status !== undefined && status.header.member_id === status.leader) return node;
   }
   return undefined;
 }
 
-async function fetchStatus({ endpoint }: StoreNode): Promise<StatusResponse | undefined> {
+async function fetchStatus({ endpoint }: StoreNode): Promise<IStatusResponse | undefined> {
   const connection = connectEtcd(endpoint);
   try {
     return await connection.call(etcd.Status, {}, STATUS_MS);

@@ -1,18 +1,19 @@
 import { startGateway } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
+import type { System } from "../systems.ts";
 import type { ClusterOptions, StoreCluster, StoreNode } from "./cluster.ts";
 import { startQuorate } from "./quorate.ts";
 
 /** Starts a quorate cluster with an etcd gateway beside each node. The endpoints are those of the gateways. */
-export async function startGateways(script: string, options: ClusterOptions): Promise<StoreCluster> {
-  const cluster = await startQuorate({ ...options, machine: "none" });
+export async function startGateways(system: System, options: ClusterOptions): Promise<StoreCluster> {
+  const cluster = await startQuorate(system, options);
   const gatewayPids: number[] = [];
   const nodes: StoreNode[] = [];
   try {
     for (const node of cluster.nodes) {
       const flags = ["--name", node.name, "--log-level", "error"];
       const ownNode = { adopt: cluster.adopt, endpoints: () => [node.endpoint] };
-      const { pid = 0, url } = await startGateway(ownNode, { script, flags, stdio: ["ignore", "pipe", "inherit"] });
+      const { pid = 0, url } = await startGateway(ownNode, { flags, stdio: ["ignore", "pipe", "inherit"] });
       gatewayPids.push(pid);
       nodes.push({ ...node, endpoint: url });
     }

@@ -2,15 +2,21 @@ import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Cluster, createCluster, waitUntilReady } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import { type StoreCluster, type StoreNode, type ClusterOptions, getNodeByName, toStoreNode } from "./cluster.ts";
+import type { System } from "../systems.ts";
+import {
+  type StoreCluster,
+  type StoreNode,
+  type ClusterOptions,
+  defaultMembers,
+  getNodeByName,
+  toStoreNode,
+} from "./cluster.ts";
 
 export interface QuorateOptions extends ClusterOptions {
   /** Whether the last member is a witness. */
   readonly hasWitness?: boolean;
-  /** The state machine that the nodes load. Default: `tally`. */
-  readonly machine?: "tally" | "mailbox" | "actors" | "none";
-  /** The `quorate` script of another build. */
-  readonly script?: string;
+  /** The state machine that the nodes load. Default: none. */
+  readonly machine?: "tally" | "mailbox" | "actors";
   /** Added to the environment of every node. */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -26,10 +32,10 @@ export interface QuorateCluster extends StoreCluster {
 const DELAY_REPAIR_ENV = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "repair-begin=sleep:600000" };
 
 /** Starts node processes n1, n2, … with default settings. Resolves when all are members. */
-export async function startQuorate(options: QuorateOptions): Promise<QuorateCluster> {
-  const { members, hasWitness = false, proxies, machine = "tally", script } = options;
+export async function startQuorate({ script }: System, options: QuorateOptions = {}): Promise<QuorateCluster> {
+  const { members = defaultMembers, hasWitness = false, proxies, machine } = options;
   const file = fileURLToPath(new URL(`../machines/${machine}${extname(import.meta.url)}`, import.meta.url));
-  const flags = [...(machine === "none" ? [] : ["--machines", file]), "--log-level", "warn"];
+  const flags = [...(machine === undefined ? [] : ["--machines", file]), "--log-level", "warn"];
   const cluster = await createCluster({ flags, env: options.env ?? {} });
   const nodes: StoreNode[] = [];
   const start = async (

@@ -1,4 +1,4 @@
-import { fileURLToPath } from "node:url";
+import { createRequire } from "node:module";
 import {
   Client,
   type ClientDuplexStream,
@@ -7,82 +7,21 @@ import {
   credentials,
 } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
-
-/** A key-value pair in an etcd response. 64-bit integers are decimal strings. */
-export interface KeyValue {
-  readonly key: string;
-  readonly modRevision: string;
-  readonly version: string;
-  readonly value: Buffer;
-}
-
-export interface RangeRequest {
-  readonly key: string;
-  /** The exclusive end of the range that starts at `key`. */
-  readonly rangeEnd?: string;
-  readonly limit?: string;
-}
-
-export interface RangeResponse {
-  readonly kvs: readonly KeyValue[];
-}
-
-export interface PutRequest {
-  readonly key: string;
-  readonly value: Uint8Array;
-}
-
-/** An operation within a transaction. */
-export type RequestOp = { readonly requestPut: PutRequest } | { readonly requestRange: RangeRequest };
-
-export interface TxnRequest {
-  readonly compare: readonly {
-    readonly target: "MOD";
-    readonly result: "EQUAL";
-    readonly key: string;
-    readonly modRevision: string;
-  }[];
-  readonly success: readonly RequestOp[];
-  readonly failure?: readonly RequestOp[];
-}
-
-export interface TxnResponse {
-  readonly succeeded: boolean;
-  /** One response for each operation of the transaction branch that ran. */
-  readonly responses: readonly { readonly responseRange?: RangeResponse }[];
-}
-
-export interface WatchRequest {
-  readonly createRequest: { readonly key: string; readonly rangeEnd?: string; readonly watchId: string };
-}
-
-export interface WatchResponse {
-  readonly watchId: string;
-  readonly created: boolean;
-  readonly canceled: boolean;
-  readonly cancelReason: string;
-  readonly events: readonly { readonly type: "PUT" | "DELETE"; readonly kv: KeyValue }[];
-}
-
-export interface StatusResponse {
-  readonly header: { readonly memberId: string } | null;
-  readonly version: string;
-  readonly leader: string;
-}
+import type * as Rpc from "etcd3";
 
 type Method<Request, Response> = MethodDefinition<Request, Response>;
 
 /** The etcd RPCs that the benchmark uses, with their codecs. */
 export interface EtcdMethods {
-  readonly Range: Method<RangeRequest, RangeResponse>;
-  readonly Put: Method<PutRequest, object>;
-  readonly Txn: Method<TxnRequest, TxnResponse>;
-  readonly Watch: Method<WatchRequest, WatchResponse>;
-  readonly Status: Method<object, StatusResponse>;
+  readonly Range: Method<Rpc.IRangeRequest, Rpc.IRangeResponse>;
+  readonly Put: Method<Rpc.IPutRequest, object>;
+  readonly Txn: Method<Rpc.ITxnRequest, Rpc.ITxnResponse>;
+  readonly Watch: Method<Rpc.IWatchRequest, Rpc.IWatchResponse>;
+  readonly Status: Method<object, Rpc.IStatusResponse>;
 }
 
-const file = fileURLToPath(new URL("../../proto/etcd.proto", import.meta.url));
-const loaded = loadSync(file, { keepCase: false, longs: String, enums: String, defaults: true, oneofs: true });
+const file = createRequire(import.meta.url).resolve("etcd3/proto/rpc.proto");
+const loaded = loadSync(file, { keepCase: true, longs: String, enums: String, defaults: true, oneofs: true });
 
 /** The methods of etcd's services KV, Watch and Maintenance. */
 export const etcd: EtcdMethods = {

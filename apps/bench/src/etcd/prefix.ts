@@ -1,5 +1,7 @@
-/** The exclusive end of the key range with this ASCII prefix. */
-export function prefixRangeEnd(prefix: string): string {
-  const last = prefix.length - 1;
-  return prefix.slice(0, last) + String.fromCharCode(prefix.charCodeAt(last) + 1);
+import { type IRangeRequest, Range } from "etcd3";
+
+/** The fields of a request that select the keys with this prefix. */
+export function prefixRange(prefix: string): Pick<IRangeRequest, "key" | "range_end"> {
+  const { start, end } = Range.prefix(prefix);
+  return { key: start, range_end: end };
 }

@@ -1,3 +1,6 @@
+import type { StoreNode } from "../clusters/cluster.ts";
+import type { System } from "../systems.ts";
+
 /** The operations of a load, implemented for one client. Each rejects on a failure or an unexpected response. */
 export interface Driver {
   put(key: string, value: Buffer): Promise<void>;
@@ -39,29 +42,32 @@ export type WatchTarget = { readonly key: string } | { readonly prefix: string }
 /** Called with every change. */
 export type OnChange = (key: string, value: Uint8Array) => void;
 
-/** The clients that can generate a load. */
-export type DriverKind =
-  /** `connect` of `@quorate/client`. */
-  | "session"
-  /** One session per endpoint, like a fleet of services that each use their nearest node. */
-  | "sessions"
-  /** One gRPC call for each operation, through grpc-js, spread over the endpoints. */
-  | "unary"
-  /** One gRPC call to etcd for each operation, through grpc-js. */
-  | "etcd"
-  /** `@quorate/client`, one per node. Each loop keeps to one client, as a process of an application does. */
-  | "clients"
-  /** Like `clients`, but with `directWrites` enabled. */
-  | "direct"
-  /** The `etcd3` npm client, one per node. */
-  | "etcd3";
+/** The drivers with which each kind of client reaches quorate's API and etcd's. */
+const drivers = {
+  npm: ["session", "etcd3"],
+  direct: ["direct", "etcd3"],
+  session: ["session", "etcd"],
+  "grpc-js": ["unary", "etcd"],
+} as const;
+
+/** A pair of comparable clients, one for each API. */
+export type ClientKind = keyof typeof drivers;
+
+/** Describes a client of the first of these nodes. The client libraries can fail over to the others. */
+export function driverOptions(
+  { kind, clientModule }: System,
+  client: ClientKind,
+  nodes: readonly StoreNode[],
+): DriverOptions {
+  const endpoints = nodes.map(({ endpoint }) => endpoint);
+  return { kind: drivers[client][kind === "quorate" ? 0 : 1], endpoints, clientModule };
+}
 
 export interface DriverOptions {
-  readonly kind: DriverKind;
-  /** A session uses the first endpoint as long as it is available. */
+  readonly kind: (typeof drivers)[ClientKind][number];
   readonly endpoints: readonly string[];
-  /** For `clients`: the URL of another build's `@quorate/client` module. */
-  readonly clientModule?: string;
+  /** The URL of a build's `@quorate/client` module. */
+  readonly clientModule: string | undefined;
   /** For `etcd3`: the lifetime of the marker keys of idempotent puts. By default they never expire. */
   readonly markerTtlSeconds?: number;
 }

@@ -1,6 +1,7 @@
+import type { IWatchResponse } from "etcd3";
+import { type EtcdConnection, etcd } from "../etcd/api.ts";
+import { prefixRange } from "../etcd/prefix.ts";
 import type { OnChange, WatchTarget } from "./driver.ts";
-import { type EtcdConnection, etcd, type WatchResponse } from "../etcd/api.ts";
-import { prefixRangeEnd } from "../etcd/prefix.ts";
 
 interface Watch {
   readonly onChange: OnChange;
@@ -25,11 +26,17 @@ export function createWatchMultiplexer(
     return opened;
   }
 
-  function handleResponse({ watchId, created, canceled, cancelReason, events }: WatchResponse): void {
+  function handleResponse({
+    watch_id: watchId,
+    created,
+    canceled,
+    cancel_reason: cancelReason,
+    events,
+  }: IWatchResponse): void {
     const watch = watches.get(watchId);
     if (created) watch?.resolve();
     if (canceled) watch?.reject(new Error(`etcd cancelled a watch: ${cancelReason}`));
-    for (const { type, kv } of events) if (type === "PUT") watch?.onChange(kv.key, kv.value);
+    for (const { type, kv } of events) if (type === "Put") watch?.onChange(kv.key.toString(), kv.value);
   }
 
   return (what, onChange) =>
@@ -37,7 +44,7 @@ export function createWatchMultiplexer(
       const watchId = String(nextId++);
       watches.set(watchId, { onChange, resolve, reject });
       stream ??= openStream();
-      const range = "key" in what ? what : { key: what.prefix, rangeEnd: prefixRangeEnd(what.prefix) };
-      stream.write({ createRequest: { ...range, watchId } });
+      const range = "key" in what ? { key: Buffer.from(what.key) } : prefixRange(what.prefix);
+      stream.write({ create_request: { ...range, watch_id: watchId } });
     });
 }

@@ -1,13 +1,14 @@
 import { hangMs, withTimeout } from "@quorate/harness/wait";
 import { forkModule, nextMessage } from "../fork.ts";
 import { type DriverOptions, OPERATION_TIMEOUT_MS } from "./driver.ts";
-import type { Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
+import type { Keys, Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
 
 /** A process that runs loads, one at a time, over persistent connections. */
 export interface Generator extends AsyncDisposable {
   /** Runs a load to completion. Returns one report per interval; see {@link startInterval}. */
   run(load: Load): Promise<readonly [LoadReport, ...LoadReport[]]>;
-  preload(preload: Preload): Promise<LoadReport>;
+  /** Writes every key once, by default with a put. */
+  preload(keys: Keys, valueBytes: number, what?: Preload["what"]): Promise<void>;
   /** Replaces the current watchers. While there are any, `run` appends a report of the events that they received. */
   watch(watching: Watching): Promise<void>;
   /** Starts a new measurement interval in the running load. */
@@ -18,6 +19,9 @@ export interface Generator extends AsyncDisposable {
 }
 
 const SLACK_MS = OPERATION_TIMEOUT_MS + 20_000;
+const PRELOAD_IN_FLIGHT_MAX = 512;
+const PRELOAD_BYTES_IN_FLIGHT_MAX = 4 * 1024 ** 2;
+const PRELOAD_PER_SECOND_MIN = 500;
 
 /** Starts a generator process with these drivers. */
 export async function startGenerator(drivers: readonly DriverOptions[]): Promise<Generator> {
@@ -44,10 +48,11 @@ export async function startGenerator(drivers: readonly DriverOptions[]): Promise
       if (first === undefined) throw new Error("the load generator returned no result");
       return [first, ...rest];
     },
-    async preload(preload) {
-      const [report] = await sendRequest("the key preload", preload.withinMs + SLACK_MS, { kind: "fill", preload });
-      if (report === undefined) throw new Error("the key preload returned no result");
-      return report;
+    async preload(keys, valueBytes, what = "put") {
+      const inFlight = Math.min(PRELOAD_IN_FLIGHT_MAX, Math.ceil(PRELOAD_BYTES_IN_FLIGHT_MAX / valueBytes));
+      const withinMs = 2 * hangMs + (1_000 * keys.count) / PRELOAD_PER_SECOND_MIN;
+      const preload = { what, keys, valueBytes, inFlight, withinMs };
+      await sendRequest("the key preload", withinMs + SLACK_MS, { kind: "fill", preload });
     },
     async watch(watching) {
       await sendRequest("the watchers", watching.withinMs + SLACK_MS, { kind: "watch", watching });

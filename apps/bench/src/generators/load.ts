@@ -1,5 +1,8 @@
 import type { DriverOptions } from "./driver.ts";
 
+/** The value size of every cell that does not vary it. */
+export const VALUE_BYTES = 128;
+
 /** The operation that a load repeats. */
 export type Operation =
   | "put"
@@ -89,15 +92,14 @@ export interface LoadReport {
   readonly seconds: number;
   /** The number of failed operations, by error. */
   readonly errors: Readonly<Record<string, number>>;
-  readonly retries: number;
-  /** The longest time any loop went without a completed operation. */
+  /** The longest time that any loop, or any driver of a paced load, went without a completed operation. */
   readonly longestGapMs: number;
-  /** The longest time in which no loop completed an operation. */
-  readonly longestSilenceMs: number;
-  /** An HDR histogram of the latencies in µs, in the format of hdr-histogram-js. */
-  readonly histogram: string;
+  readonly latencies: Readonly<Record<"meanMs" | "p50Ms" | "p90Ms" | "p99Ms" | "maxMs", number>>;
+  /** The longest time in which no loop completed an operation. The Go client omits this and the following fields. */
+  readonly longestSilenceMs?: number;
+  readonly retries?: number;
   /** The CPU time of the generator. */
-  readonly cpuSeconds: number;
+  readonly cpuSeconds?: number;
 }
 
 /** A message from the parent to a generator process. */

@@ -6,7 +6,6 @@ import type { Driver } from "./driver.ts";
 import type { Load } from "./load.ts";
 import { preloadKeys, formatKey, runLoad } from "./loops.ts";
 import { getSingleReport } from "./recorder.test-support.ts";
-import { decodeLatencies } from "./recorder.ts";
 
 // Fake timers replace only the global functions.
 vi.mock("node:timers/promises", () => ({ setTimeout: (ms: number) => new Promise((done) => setTimeout(done, ms)) }));
@@ -127,9 +126,16 @@ describe("open-loop load", () => {
       if (++begun === 20) vi.advanceTimersByTime(60);
     };
     const paced = { ...load, pace: { kind: "paced", perSecond: 1_000 }, warmUpMs: 0 } as const;
-    const { maxMs, p90Ms } = decodeLatencies(getSingleReport(await runLoad([{ ...idle, put }], paced).done));
+    const { maxMs, p90Ms } = getSingleReport(await runLoad([{ ...idle, put }], paced).done).latencies;
     expect(maxMs).toBeGreaterThan(50);
     expect(p90Ms).toBeGreaterThan(5);
+  });
+
+  it("reports the pause of one driver while another keeps responding", async () => {
+    const paced = { ...load, pace: { kind: "paced", perSecond: 1_000 }, warmUpMs: 0 } as const;
+    const resumed = sleep(60);
+    const { longestGapMs } = getSingleReport(await runLoad([idle, { ...idle, put: () => resumed }], paced).done);
+    expect(longestGapMs).toBeCloseTo(60, -1);
   });
 
   it("returns one report per interval, and ends early when stopped", async () => {

@@ -2,11 +2,11 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeout } from "@quorate/harness/wait";
 import { messageOf } from "@quorate/primitives";
+import { unreachable } from "../unreachable.ts";
 import { type Driver, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Preload, Keys, Load, LoadReport } from "./load.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 import { withTimestamp } from "./timestamps.ts";
-import { unreachable } from "../unreachable.ts";
 
 export interface RunningLoad {
   readonly done: Promise<readonly LoadReport[]>;
@@ -40,7 +40,7 @@ export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
   );
   if (pace.kind === "paced") closed.push(runOpenLoop(state, drivers, pace.perSecond, started));
   if (load.background !== undefined) closed.push(putInBackground(state, drivers, load.background));
-  const loops = Math.max(1, pace.kind === "closed" ? pace.inFlight : 1);
+  const loops = pace.kind === "closed" ? pace.inFlight : drivers.length;
   const stopping = Promise.withResolvers<void>();
   const measureAfterWarmUp = async (): Promise<readonly LoadReport[]> => {
     await Promise.race([sleep(load.warmUpMs), stopping.promise]);
@@ -97,7 +97,7 @@ async function runOpenLoop(
         state.recorder?.recordFailure(new Error("too many in flight"));
         continue;
       }
-      const one = performAndRecord(state, driverFor(drivers, begun), due);
+      const one = performAndRecord(state, driverFor(drivers, begun), begun % drivers.length, due);
       running.add(one);
       void one.then(() => running.delete(one));
     }
@@ -125,10 +125,10 @@ async function putInBackground(
   await Promise.all(puts);
 }
 
-async function performAndRecord(state: State, driver: Driver, due: number): Promise<void> {
+async function performAndRecord(state: State, driver: Driver, loop: number, due: number): Promise<void> {
   try {
     const retries = await performOperation(driver, state);
-    if (retries !== undefined) state.recorder?.recordSuccess(0, due, performance.now(), retries);
+    if (retries !== undefined) state.recorder?.recordSuccess(loop, due, performance.now(), retries);
   } catch (error) {
     state.recorder?.recordFailure(error);
   }
@@ -258,8 +258,8 @@ function driverFor(drivers: readonly Driver[], index: number): Driver {
   return driver;
 }
 
-/** Returns incompressible bytes. */
-function randomValue(bytes: number): Buffer {
+/** Returns incompressible bytes, which depend only on the length. */
+export function randomValue(bytes: number): Buffer {
   const random = createRandom(bytes);
   const value = Buffer.alloc(bytes);
   for (let index = 0; index < bytes; index++) value[index] = Math.floor(random() * 256);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { getSingleReport } from "./recorder.test-support.ts";
-import { createRecorder, errorLabel, decodeLatencies } from "./recorder.ts";
+import { createRecorder, errorLabel } from "./recorder.ts";
 
 describe("Recorder", () => {
-  it("counts operations and records their latencies in a serializable histogram", () => {
+  it("counts operations and records their latencies", () => {
     const recorder = createRecorder(1, 0);
     for (let at = 10; at <= 1_000; at += 10) recorder.recordSuccess(0, at - 5, at, 1);
     recorder.recordSuccess(0, 900, 1_000, 0);
     recorder.end(1_000);
     const report = getSingleReport(recorder.reports());
     expect(report).toMatchObject({ operations: 101, seconds: 1, retries: 100, errors: {} });
-    const { p50Ms, maxMs } = decodeLatencies(report);
+    const { p50Ms, maxMs } = report.latencies;
     expect(p50Ms).toBeCloseTo(5, 1);
     expect(maxMs).toBeGreaterThan(99);
   });

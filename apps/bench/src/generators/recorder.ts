@@ -1,4 +1,6 @@
-import { build, decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
+import { build, type Histogram } from "hdr-histogram-js";
+import type { Metrics } from "../samples/sample.ts";
+import { countErrors } from "../samples/statistics.ts";
 import type { LoadReport } from "./load.ts";
 
 const MICROSECONDS = 1_000;
@@ -76,24 +78,16 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
   };
 }
 
-export interface Latencies {
-  readonly meanMs: number;
-  readonly p50Ms: number;
-  readonly p90Ms: number;
-  readonly p99Ms: number;
-  readonly maxMs: number;
-}
-
-/** Decodes the histogram of a report. */
-export function decodeLatencies({ histogram }: LoadReport): Latencies {
-  const decoded = decodeFromCompressedBase64(histogram);
-  const percentileMs = (percentile: number): number => decoded.getValueAtPercentile(percentile) / MICROSECONDS;
+/** Converts a report to the metrics of a sample. */
+export function reportToMetrics(report: LoadReport): Metrics & { readonly perSecond: number } {
+  const { operations, seconds, errors, retries = 0, longestGapMs, cpuSeconds, latencies } = report;
   return {
-    meanMs: decoded.mean / MICROSECONDS,
-    p50Ms: percentileMs(50),
-    p90Ms: percentileMs(90),
-    p99Ms: percentileMs(99),
-    maxMs: decoded.maxValue / MICROSECONDS,
+    perSecond: operations / seconds,
+    failed: countErrors(errors),
+    retries,
+    longestGapMs,
+    ...(cpuSeconds !== undefined && { generatorCores: cpuSeconds / seconds }),
+    ...(operations > 0 && latencies),
   };
 }
 
@@ -122,6 +116,8 @@ function newInterval(startedAt: number): Interval {
 
 function buildReport(interval: Interval): LoadReport {
   const { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds } = interval;
-  const histogram = encodeIntoCompressedBase64(interval.histogram);
-  return { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds, histogram };
+  const at = (percentile: number): number => interval.histogram.getValueAtPercentile(percentile) / MICROSECONDS;
+  const meanMs = interval.histogram.mean / MICROSECONDS;
+  const latencies = { meanMs, p50Ms: at(50), p90Ms: at(90), p99Ms: at(99), maxMs: at(100) };
+  return { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds, latencies };
 }

@@ -1,14 +1,9 @@
-import { connect } from "@quorate/client";
-import { type Driver, type ListedEntry, OPERATION_TIMEOUT_MS, TTL_SECONDS } from "./driver.ts";
+import type { Client } from "@quorate/client";
+import { type Driver, type ListedEntry, TTL_SECONDS } from "./driver.ts";
 import { applyTransfer } from "./transfer.ts";
 
 /** Creates a driver that sends the load to quorate through `@quorate/client`. */
-export function createSessionDriver(
-  endpoints: readonly string[],
-  directWrites = false,
-  connectClient = connect,
-): Driver {
-  const client = connectClient({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites });
+export function createSessionDriver(client: Client): Driver {
   return {
     async put(key, value) {
       await client.put(key, value);
@@ -60,22 +55,5 @@ export function createSessionDriver(
         forwardWatchEvents().catch(reject);
       }),
     close: () => client.close(),
-  };
-}
-
-/** One client per endpoint. Single-key operations use them round-robin; all others use the first. */
-export function createMultiSessionDriver(endpoints: readonly string[]): Driver {
-  const drivers = endpoints.map((endpoint) => createSessionDriver([endpoint]));
-  let turn = 0;
-  const nextDriver = (): Driver => drivers[turn++ % drivers.length] as Driver;
-  return {
-    ...(drivers[0] as Driver),
-    put: (key, value) => nextDriver().put(key, value),
-    get: (key) => nextDriver().get(key),
-    modify: (key, value, isOver) => nextDriver().modify(key, value, isOver),
-    prepare: (key, value) => nextDriver().prepare(key, value),
-    close() {
-      for (const driver of drivers) driver.close();
-    },
   };
 }

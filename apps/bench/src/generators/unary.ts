@@ -6,27 +6,17 @@ import { type Account, type Ledger, transferWithRetry } from "./transfer.ts";
 /** The largest page that a node returns for small values. */
 const PAGE = 10_000;
 
-/** quorate through a generic gRPC client: one unary call per operation, round-robin over the endpoints. */
-export function createUnaryDriver(endpoints: readonly string[]): Driver {
-  const stubs = endpoints.map((endpoint) => {
-    const { host } = new URL(endpoint);
-    const options = { "grpc.use_local_subchannel_pool": 1, "grpc.enable_channelz": 0 };
-    const insecure = credentials.createInsecure();
-    return { kv: new clients.KV(host, insecure, options), machine: new clients.Machine(host, insecure, options) };
-  });
-  let turn = 0;
-  const nextStub = (): (typeof stubs)[number] => {
-    turn = (turn + 1) % stubs.length;
-    const stub = stubs[turn];
-    if (stub === undefined) throw new Error("at least one endpoint is required");
-    return stub;
-  };
+/** quorate through a generic gRPC client: one unary call per operation. */
+export function createUnaryDriver(endpoint: string): Driver {
+  const { host } = new URL(endpoint);
+  const options = { "grpc.use_local_subchannel_pool": 1, "grpc.enable_channelz": 0 };
+  const kv = new clients.KV(host, credentials.createInsecure(), options);
+  const machine = new clients.Machine(host, credentials.createInsecure(), options);
   const execute = async (id: string, transition: string, input: object): Promise<void> => {
     const request = { machine: "tally", id, transition, inputJson: JSON.stringify(input) };
-    await callUnary((done) => nextStub().machine.Execute(request, callOptions(), done));
+    await callUnary((done) => machine.Execute(request, callOptions(), done));
   };
-  const txn = (request: TxnRequest) =>
-    callUnary<TxnResponseReceived>((done) => nextStub().kv.Txn(request, callOptions(), done));
+  const txn = (request: TxnRequest) => callUnary<TxnResponseReceived>((done) => kv.Txn(request, callOptions(), done));
   const ledger: Ledger = {
     read: async (names) => parseAccounts(names, await txn({ success: names.map(toGetOperation) })),
     async swap(accounts) {
@@ -41,12 +31,10 @@ export function createUnaryDriver(endpoints: readonly string[]): Driver {
   };
   return {
     async put(key, value) {
-      await callUnary((done) => nextStub().kv.Put({ key, value }, callOptions(), done));
+      await callUnary((done) => kv.Put({ key, value }, callOptions(), done));
     },
     async get(key) {
-      const response = await callUnary<{ readonly version: string }>((done) =>
-        nextStub().kv.Get({ key }, callOptions(), done),
-      );
+      const response = await callUnary<{ readonly version: string }>((done) => kv.Get({ key }, callOptions(), done));
       if (response.version === "0") throw new Error("missing");
     },
     async modify(key) {
@@ -59,7 +47,7 @@ export function createUnaryDriver(endpoints: readonly string[]): Driver {
       let after = "";
       do {
         const request = { prefix, after, limit: Math.min(PAGE, maxEntries - entries.length) };
-        const page = await callUnary<ListResponseReceived>((done) => nextStub().kv.List(request, callOptions(), done));
+        const page = await callUnary<ListResponseReceived>((done) => kv.List(request, callOptions(), done));
         entries.push(...page.entries);
         after = page.next;
       } while (after !== "" && entries.length < maxEntries);
@@ -67,10 +55,8 @@ export function createUnaryDriver(endpoints: readonly string[]): Driver {
     },
     transfer: (names, isOver) => transferWithRetry(ledger, names, isOver),
     close() {
-      for (const { kv, machine } of stubs) {
-        kv.close();
-        machine.close();
-      }
+      kv.close();
+      machine.close();
     },
   };
 }

@@ -1,8 +1,7 @@
 import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
-import { withTimestamp } from "./timestamps.ts";
 import type { Driver, OnChange, WatchTarget } from "./driver.ts";
-import { decodeLatencies } from "./recorder.ts";
+import { withTimestamp } from "./timestamps.ts";
 import { assignWatchRanges, startWatchers } from "./watchers.ts";
 
 const keys = { prefix: "k", count: 1_000, digits: 3 };
@@ -30,7 +29,7 @@ describe("startWatchers", () => {
     });
     const report = await watchers.record(0, load);
     expect(report).toMatchObject({ operations: 10, errors: {} });
-    expect(decodeLatencies(report).p50Ms).toBeGreaterThan(5);
+    expect(report.latencies.p50Ms).toBeGreaterThan(5);
   });
 
   it("waits for the final value of each key, but not for older values", async () => {

@@ -1,14 +1,10 @@
-import type * as ClientModule from "@quorate/client";
+import { stackOf } from "../stack.ts";
 import { unreachable } from "../unreachable.ts";
+import { createDriver } from "./create-driver.ts";
 import { type Driver, type DriverOptions } from "./driver.ts";
-import { createEtcdDriver } from "./etcd.ts";
-import { createEtcd3Driver } from "./etcd3.ts";
 import type { Load, LoadReport, Request, Response, Watching } from "./load.ts";
 import { preloadKeys, runLoad, type RunningLoad } from "./loops.ts";
-import { createSessionDriver, createMultiSessionDriver } from "./session.ts";
-import { createUnaryDriver } from "./unary.ts";
 import { startWatchers, type Watchers } from "./watchers.ts";
-import { stackOf } from "../stack.ts";
 
 // A load generator. It is a separate process so that it shares no event loop with the harness, and exits with its
 // parent.
@@ -71,27 +67,4 @@ async function watch(watching: Watching): Promise<void> {
   const [first] = options;
   if (first === undefined) throw new Error("watchers require a driver");
   if (watching.watchers > 0) watchers = await startWatchers(await createDriver(first), watching);
-}
-
-async function createDriver({ kind, endpoints, clientModule, markerTtlSeconds }: DriverOptions): Promise<Driver> {
-  switch (kind) {
-    case "session":
-      return createSessionDriver(endpoints);
-    case "clients": {
-      const { connect } = (await import(clientModule ?? "@quorate/client")) as typeof ClientModule;
-      return createSessionDriver(endpoints, false, connect);
-    }
-    case "direct":
-      return createSessionDriver(endpoints, true);
-    case "sessions":
-      return createMultiSessionDriver(endpoints);
-    case "unary":
-      return createUnaryDriver(endpoints);
-    case "etcd":
-      return createEtcdDriver(endpoints);
-    case "etcd3":
-      return createEtcd3Driver(endpoints, markerTtlSeconds);
-    default:
-      return unreachable(kind);
-  }
 }

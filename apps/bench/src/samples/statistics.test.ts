@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createSample } from "./sample.test-support.ts";
-import { sumErrors, maxOfSeries, median, medianOf, zipSeries, divideSeries, metricSeries } from "./statistics.ts";
+import { sumErrors, median, medianOf, divideSeries, metricSeries } from "./statistics.ts";
 
 describe("median", () => {
   it("returns the middle value of an unsorted list", () => {
@@ -35,28 +35,6 @@ describe("ratios", () => {
     ]);
     expect(divideSeries(one, new Map([[2, 10]]))).toEqual(new Map([[2, 2]]));
   });
-});
-
-it("maxOfSeries takes the maximum of two series in each repetition", () => {
-  const one = new Map([
-    [1, 10],
-    [2, 20],
-  ]);
-  const other = new Map([
-    [2, 30],
-    [3, 5],
-  ]);
-  expect(maxOfSeries([one, other])).toEqual(
-    new Map([
-      [1, 10],
-      [2, 30],
-      [3, 5],
-    ]),
-  );
-});
-
-it("zipSeries combines two series with the given function", () => {
-  expect(zipSeries(new Map([[1, 8]]), new Map([[1, 3]]), (one, other) => one - other)).toEqual(new Map([[1, 5]]));
 });
 
 it("medianOf skips a sample that lacks the metric instead of counting it as zero", () => {

@@ -25,28 +25,14 @@ export function medianOf(samples: readonly Sample[], contender: string, metric: 
   return median([...metricSeries(samples, contender, metric).values()]);
 }
 
-/** Combines two series repetition by repetition; repetitions that one of them lacks are left out. */
-export function zipSeries(one: Series, other: Series, combine: (one: number, other: number) => number): Series {
-  const combined = new Map<number, number>();
-  for (const [repetition, value] of one) {
-    const against = other.get(repetition);
-    if (against !== undefined) combined.set(repetition, combine(value, against));
-  }
-  return combined;
-}
-
-/** Divides one series by another, repetition by repetition. */
+/** Divides one series by another, repetition by repetition; repetitions that one of them lacks are left out. */
 export function divideSeries(measured: Series, against: Series): Series {
-  return zipSeries(measured, against, (one, other) => one / other);
-}
-
-/** The maximum of several series in each repetition. */
-export function maxOfSeries(all: readonly Series[]): Series {
-  const best = new Map<number, number>();
-  for (const one of all) {
-    for (const [repetition, value] of one) best.set(repetition, Math.max(value, best.get(repetition) ?? value));
+  const ratios = new Map<number, number>();
+  for (const [repetition, value] of measured) {
+    const divisor = against.get(repetition);
+    if (divisor !== undefined) ratios.set(repetition, value / divisor);
   }
-  return best;
+  return ratios;
 }
 
 /** Sums the failed operations of samples or reports, by error. */

@@ -1,19 +1,19 @@
-import { type Client, connect } from "@quorate/client";
-import type { StoreCluster } from "../clusters/cluster.ts";
-import { type QuorateOptions, startQuorate } from "../clusters/quorate.ts";
+import type { Client } from "@quorate/client";
+import { importClient } from "../client-module.ts";
+import { type QuorateCluster, type QuorateOptions, startQuorate } from "../clusters/quorate.ts";
+import type { DeployContext } from "../suite.ts";
 
-/** Runs a measurement on a new cluster, with one client per node. */
-export async function withCluster(
-  options: QuorateOptions,
-  measure: (cluster: StoreCluster, clients: readonly Client[]) => Promise<void>,
-): Promise<void> {
-  await using cluster = await startQuorate(options);
-  const clients = cluster.nodes.map(({ endpoint }) => connect({ endpoints: [endpoint] }));
-  try {
-    await measure(cluster, clients);
-  } finally {
-    for (const client of clients) client.close();
-  }
+/** Starts a quorate cluster, with one client per node in this process. */
+export async function deployWithClients(
+  { system, onClose }: DeployContext,
+  options: QuorateOptions & { readonly timeoutMs?: number } = {},
+): Promise<{ readonly cluster: QuorateCluster; readonly clients: readonly [Client, ...Client[]] }> {
+  const cluster = await startQuorate(system, options);
+  onClose(() => cluster.close());
+  const { connect } = await importClient(system.clientModule);
+  const clients = cluster.nodes.map(({ endpoint }) => connect({ endpoints: [endpoint], timeoutMs: options.timeoutMs }));
+  for (const client of clients) onClose(() => client.close());
+  return { cluster, clients: clients as [Client, ...Client[]] };
 }
 
 /** Runs `count` copies of a task, spread evenly over the clients. */

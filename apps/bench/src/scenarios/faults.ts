@@ -1,23 +1,21 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Network } from "@quorate/harness/network";
-import { unreachable } from "../unreachable.ts";
-import { getNodeByName, type StoreCluster, type StoreNode, type System } from "../clusters/cluster.ts";
-import { startEtcd } from "../clusters/etcd.ts";
-import { startQuorate } from "../clusters/quorate.ts";
+import { getNodeByName, type StoreCluster, type StoreNode } from "../clusters/cluster.ts";
+import { startStore } from "../clusters/start.ts";
+import { driverOptions } from "../generators/driver.ts";
 import { startGenerator } from "../generators/generator.ts";
-import type { Load, LoadReport } from "../generators/load.ts";
-import type { Sample } from "../samples/sample.ts";
-import { type Cell, installedSystems, recordInterleaved, VALUE_BYTES } from "../workloads/cell.ts";
+import { type Load, type LoadReport, VALUE_BYTES } from "../generators/load.ts";
+import type { Measurement } from "../samples/sample.ts";
 import { countErrors } from "../samples/statistics.ts";
+import type { Suite } from "../suite.ts";
+import type { System } from "../systems.ts";
+import { unreachable } from "../unreachable.ts";
 
 /** The faults injected into one node while clients use the others. `calm` is the fault-free baseline. */
-export const faults = ["calm", "pause", "isolate", "kill"] as const;
+const faults = ["calm", "pause", "isolate", "kill"] as const;
 
 type Fault = (typeof faults)[number];
 
-export const faultsId = "faults";
-
-const MEMBERS = 3;
 /** Sequential clients at each live node. */
 const CLIENTS = 4;
 const KEYS = 1_000;
@@ -30,43 +28,44 @@ const BEFORE_MS = 1_500;
 const HEAL_MS = 2_000;
 
 /** Pauses, isolates or kills one of three nodes (in etcd, the leader) while clients put to the other two. */
-export function faultsCell(): Cell {
-  return {
-    id: faultsId,
-    title: "one of three nodes paused, isolated or killed: longest client pauses at the other nodes",
-    run: (context) => recordInterleaved(context, installedSystems(context), measureSample),
-  };
-}
+export const faultsSuite: Suite = {
+  cells: [{ id: "faults", title: "one of three nodes paused, isolated or killed: longest waits at the other nodes" }],
+  supports: ["quorate", "etcd"],
+  timing: () => ({ jitWarmUpMs: 0 }),
+  deploy: async ({ system }) => ({ measure: (_cell, { seed }) => measureFaults(system, seed) }),
+};
 
-async function measureSample(system: System, repetition: number): Promise<Sample> {
+async function measureFaults(system: System, repetition: number): Promise<Measurement> {
   using proxies = new Network();
-  const options = { members: MEMBERS, proxies };
-  await using cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
+  await using cluster = await startStore(system, { proxies });
   const metrics: Record<string, number> = {};
   const errors: Record<string, number> = {};
-  await runLoadWithFault(cluster, await pickVictim(cluster, repetition), repetition, FIRST_LOAD_MS);
+  await runLoadWithFault(system, cluster, await pickVictim(cluster, repetition), repetition, FIRST_LOAD_MS);
   for (const fault of faults) {
     const victim = await pickVictim(cluster, repetition);
-    const report = await runLoadWithFault(cluster, victim, repetition, MEASURE_MS, () =>
+    const report = await runLoadWithFault(system, cluster, victim, repetition, MEASURE_MS, () =>
       injectFault(fault, victim, proxies),
     );
     metrics[`${fault}GapMs`] = report.longestGapMs;
-    metrics[`${fault}SilenceMs`] = report.longestSilenceMs;
+    metrics[`${fault}SilenceMs`] = report.longestSilenceMs ?? Number.NaN;
+    if (fault !== "calm")
+      metrics[`${fault}ExcessGapMs`] = Math.max(0, report.longestGapMs - (metrics["calmGapMs"] ?? 0));
     metrics[`${fault}PerSecond`] = report.operations / report.seconds;
     metrics[`${fault}Failed`] = countErrors(report.errors);
     for (const [label, count] of Object.entries(report.errors)) errors[`${fault}: ${label}`] = count;
     await healFault(fault, victim, proxies);
   }
-  return { contender: system, repetition, metrics, errors };
+  return { metrics, errors };
 }
 
 /** The leader if there is one; otherwise a different node in each repetition. */
 async function pickVictim(cluster: StoreCluster, repetition: number): Promise<StoreNode> {
   if (cluster.system === "etcd") return await cluster.leader();
-  return getNodeByName(cluster, `n${(repetition % MEMBERS) + 1}`);
+  return getNodeByName(cluster, `n${(repetition % cluster.nodes.length) + 1}`);
 }
 
 async function runLoadWithFault(
+  system: System,
   cluster: StoreCluster,
   victim: StoreNode,
   seed: number,
@@ -74,11 +73,7 @@ async function runLoadWithFault(
   act: () => Promise<void> = async () => undefined,
 ): Promise<LoadReport> {
   const live = cluster.nodes.filter((node) => node !== victim);
-  const kind = cluster.system === "quorate" ? "session" : "etcd";
-  const drivers = live.map(({ endpoint }) => {
-    const others = cluster.nodes.map((node) => node.endpoint).filter((other) => other !== endpoint);
-    return { kind, endpoints: [endpoint, ...others] } as const;
-  });
+  const drivers = live.map((node) => driverOptions(system, "session", [...new Set([node, ...cluster.nodes])]));
   await using generator = await startGenerator(drivers);
   const load: Load = {
     operation: "put",

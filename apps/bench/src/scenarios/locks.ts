@@ -1,21 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
-import type { StoreCluster } from "../clusters/cluster.ts";
+import { pidsOf, type StoreCluster } from "../clusters/cluster.ts";
 import { totalCpuSeconds } from "../clusters/process.ts";
-import type { Sample } from "../samples/sample.ts";
-import { type Cell, recordInterleaved } from "../workloads/cell.ts";
-import { runInParallel, withCluster } from "./clients.ts";
-
-/** The queue lengths that are compared. */
-const waiterCounts: readonly number[] = [50, 1_000];
-
-/** The name of the handover cell. */
-export const handoverId = "locks/handover";
-
-/** The name of a queue length in the results. */
-export function labelForWaiters(waiters: number): string {
-  return `quorate, ${waiters} waiters`;
-}
+import type { Measurement } from "../samples/sample.ts";
+import type { Suite } from "../suite.ts";
+import { deployWithClients, runInParallel } from "./clients.ts";
 
 /** The number of lock handovers per measurement. They span ten pages of a long waiter queue. */
 const HANDOVERS = 320;
@@ -26,29 +15,29 @@ const RECLAIMED_WITHIN_MS = 180_000;
 const TTL_MS = 10_000;
 
 /** The CPU time of nodes and clients for one handover, while each holder releases the lock and queues again. */
-export function handoverCell(): Cell {
-  return {
-    id: handoverId,
-    title: `CPU per lock handover with ${waiterCounts.join(" and ")} waiters at three nodes`,
-    run: (context) =>
-      withCluster({ members: 3 }, async (cluster, clients) => {
-        // Warms up the JIT, so that the first queue length is not at a disadvantage.
-        await measureHandovers(cluster, clients, "warm-up", 70);
-        await recordInterleaved(context, waiterCounts, async (waiters, repetition) => {
-          const measured = await measureHandovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
-          return { contender: labelForWaiters(waiters), repetition, ...measured };
-        });
-      }),
-  };
-}
+export const handoverSuite: Suite = {
+  cells: [{ id: "locks/handover", title: "CPU per lock handover with 50 and 1,000 waiters at three nodes" }],
+  supports: ["quorate"],
+  variants: ["50 waiters", "1000 waiters"],
+  reusesClusters: true,
+  timing: () => ({ jitWarmUpMs: 0 }),
+  async deploy(context) {
+    const { cluster, clients } = await deployWithClients(context);
+    await measureHandovers(cluster, clients, "warm-up", 70);
+    const waiters = Number.parseInt(context.variant ?? "", 10);
+    return { measure: (_cell, { seed }) => measureHandovers(cluster, clients, `handover/${seed}`, waiters) };
+  },
+};
 
 /** Acquires and releases many distinct locks, and waits until their registers are gone from every store. */
-export function reclaimCell(names: number): Cell {
+export function reclaimSuite(names: number): Suite {
   return {
-    id: "locks/reclaim",
-    title: `registers left after ${names} distinct locks`,
-    run: ({ record, log }) =>
-      withCluster({ members: 3 }, async (cluster, clients) => {
+    cells: [{ id: "locks/reclaim", title: `registers left after ${names} distinct locks` }],
+    supports: ["quorate"],
+    timing: () => ({ repetitions: 1, jitWarmUpMs: 0 }),
+    deploy: async (context) => ({
+      async measure() {
+        const { cluster, clients } = await deployWithClients(context);
         const baseline = await countRegisters(cluster, clients);
         const startedAt = performance.now();
         let next = 0;
@@ -57,7 +46,7 @@ export function reclaimCell(names: number): Cell {
         });
         const releasedAt = performance.now();
         let registers = await countRegisters(cluster, clients);
-        log(`${baseline} registers before the first lock, ${registers} after the last`);
+        context.log(`${baseline} registers before the first lock, ${registers} after the last`);
         // One register remains for the whole cluster: the bound above which new locks issue their fencing tokens.
         while (registers > baseline + 1 && performance.now() - releasedAt < RECLAIMED_WITHIN_MS) {
           await sleep(250);
@@ -68,8 +57,9 @@ export function reclaimCell(names: number): Cell {
           registersLeft: registers - baseline,
           reclaimedMs: performance.now() - releasedAt,
         };
-        record({ contender: "quorate", repetition: 1, metrics, errors: {} });
-      }),
+        return { metrics, errors: {} };
+      },
+    }),
   };
 }
 
@@ -78,11 +68,13 @@ async function measureHandovers(
   clients: readonly Client[],
   name: string,
   waiters: number,
-): Promise<Pick<Sample, "metrics" | "errors">> {
-  const pids = [process.pid, ...cluster.nodes.map(({ pid }) => pid)];
+): Promise<Measurement> {
   const checkpoints: { readonly seconds: number; readonly atMs: number }[] = [];
-  const recordCheckpoint = async (): Promise<void> =>
-    void checkpoints.push({ seconds: await totalCpuSeconds(pids), atMs: performance.now() });
+  const recordCheckpoint = (): void => {
+    const { user, system } = process.cpuUsage();
+    const seconds = totalCpuSeconds(pidsOf(cluster)) + (user + system) / 1_000_000;
+    checkpoints.push({ seconds, atMs: performance.now() });
+  };
   const stop = new AbortController();
   let count = 0;
   const errors: Record<string, number> = {};
@@ -90,7 +82,7 @@ async function measureHandovers(
     await using _lock = await client.lock(name, { ttlMs: TTL_MS, signal: stop.signal });
     const turn = count++;
     if (turn === 0) await waitForWaiters(cluster, name, waiters);
-    if (turn === UNMEASURED_HANDOVERS || turn === UNMEASURED_HANDOVERS + HANDOVERS) await recordCheckpoint();
+    if (turn === UNMEASURED_HANDOVERS || turn === UNMEASURED_HANDOVERS + HANDOVERS) recordCheckpoint();
     if (checkpoints.length === 2) stop.abort();
   };
   const onError = (error: unknown): void => {

@@ -2,13 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
 import { getNodeByName } from "../clusters/cluster.ts";
 import { type QuorateCluster, startQuorate } from "../clusters/quorate.ts";
+import { driverOptions } from "../generators/driver.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
-import { decodeLatencies } from "../generators/recorder.ts";
-import { type Cell, VALUE_BYTES } from "../workloads/cell.ts";
+import { VALUE_BYTES } from "../generators/load.ts";
 import { sumErrors } from "../samples/statistics.ts";
-import { preload } from "./puts.ts";
-
-export const repairId = "repair";
+import type { Suite } from "../suite.ts";
 
 const KEYS = { prefix: "repair", count: 100_000 };
 const PER_SECOND = 2_000;
@@ -26,49 +24,46 @@ const POLL_MS = 100;
  * One of three members misses writes and rejoins while clients put to the others at a fixed rate. The first rejoin has
  * catch-up disabled, to separate the cost of catch-up from that of process startup.
  */
-export function repairCell(): Cell {
-  return {
-    id: repairId,
-    title: `catch-up of a rejoining member, ${KEYS.count} keys of ${VALUE_BYTES} B, at ${PER_SECOND} puts/s`,
-    async run({ repetitions, record, log }) {
-      await using cluster = await startQuorate({ members: 3 });
-      const endpoints = ["n1", "n2"].map((name) => getNodeByName(cluster, name).endpoint);
-      await using generator = await startGenerator([{ kind: "session", endpoints }]);
-      await preload(generator, KEYS, log);
-      const victim = { node: getNodeByName(cluster, "n3") };
-      for (let repetition = 1; repetition <= repetitions; repetition++) {
-        const load = generator.run({
-          operation: "put",
-          pace: { kind: "paced", perSecond: PER_SECOND },
-          keys: KEYS,
-          valueBytes: VALUE_BYTES,
-          seed: repetition,
-          warmUpMs: WARM_UP_MS,
-          measureMs: BEFORE_MS + 2 * (DOWNTIME_MS + START_MS + DURING_MS),
-        });
-        const [parts, wholeMs] = await Promise.all([load, killAndRestartTwice(cluster, victim, generator)]);
+export const repairSuite: Suite = {
+  cells: [{ id: "repair", title: `catch-up of a rejoining member, ${KEYS.count} keys, at ${PER_SECOND} puts/s` }],
+  supports: ["quorate"],
+  reusesClusters: true,
+  timing: () => ({
+    jitWarmUpMs: 0,
+    warmUpMs: WARM_UP_MS,
+    measureMs: BEFORE_MS + 2 * (DOWNTIME_MS + START_MS + DURING_MS),
+  }),
+  async deploy({ system, onClose }) {
+    const cluster = await startQuorate(system);
+    onClose(() => cluster.close());
+    const generator = await startGenerator([driverOptions(system, "session", cluster.nodes.slice(0, 2))]);
+    onClose(() => generator.close());
+    await generator.preload(KEYS, VALUE_BYTES);
+    const victim = { node: getNodeByName(cluster, "n3") };
+    return {
+      async measure(_cell, run) {
+        const pace = { kind: "paced", perSecond: PER_SECOND } as const;
+        const load = generator.run({ ...run, operation: "put", pace, keys: KEYS, valueBytes: VALUE_BYTES });
+        const [parts, catchUpMs] = await Promise.all([load, killAndRestartTwice(cluster, victim, generator)]);
         const [before, , unrepaired, away, repaired] = parts;
         if (unrepaired === undefined || away === undefined || repaired === undefined) {
           throw new Error("some measurement intervals of the load are missing");
         }
-        const first = decodeLatencies(before);
-        const without = decodeLatencies(unrepaired);
-        const during = decodeLatencies(repaired);
         const metrics = {
           missed: away.operations,
-          wholeMs,
-          beforeP50Ms: first.p50Ms,
-          beforeP99Ms: first.p99Ms,
-          withoutP50Ms: without.p50Ms,
-          withoutP99Ms: without.p99Ms,
-          duringP50Ms: during.p50Ms,
-          duringP99Ms: during.p99Ms,
+          catchUpMs,
+          beforeP50Ms: before.latencies.p50Ms,
+          beforeP99Ms: before.latencies.p99Ms,
+          withoutP50Ms: unrepaired.latencies.p50Ms,
+          withoutP99Ms: unrepaired.latencies.p99Ms,
+          duringP50Ms: repaired.latencies.p50Ms,
+          duringP99Ms: repaired.latencies.p99Ms,
         };
-        record({ contender: "quorate", repetition, metrics, errors: sumErrors(parts) });
-      }
-    },
-  };
-}
+        return { metrics, errors: sumErrors(parts) };
+      },
+    };
+  },
+};
 
 /** Resolves with the catch-up time of the second rejoin. */
 async function killAndRestartTwice(
@@ -90,8 +85,8 @@ async function killAndRestartTwice(
   const { endpoint } = victim.node;
   const client = connect({ endpoints: [endpoint] });
   try {
-    const [wholeMs] = await Promise.all([waitUntilCaughtUp(client, endpoint), sleep(DURING_MS)]);
-    return wholeMs;
+    const [catchUpMs] = await Promise.all([waitUntilCaughtUp(client, endpoint), sleep(DURING_MS)]);
+    return catchUpMs;
   } finally {
     client.close();
     generator.stop();

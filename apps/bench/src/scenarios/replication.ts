@@ -1,11 +1,10 @@
-import { type Client, connect } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { logMachine } from "@quorate/log";
-import { startQuorate } from "../clusters/quorate.ts";
 import tally from "../machines/tally.ts";
-import type { Sample } from "../samples/sample.ts";
+import type { Metrics } from "../samples/sample.ts";
 import { median } from "../samples/statistics.ts";
-import { endpointsOf } from "../workloads/testbed.ts";
-import type { Cell } from "../workloads/cell.ts";
+import type { Suite } from "../suite.ts";
+import { deployWithClients } from "./clients.ts";
 
 const LATENCIES = 300;
 const EVENTS = 100_000;
@@ -17,30 +16,20 @@ type Tally = ReturnType<typeof logMachine<typeof tally>>;
 type Machine = Pick<Tally, "execute" | "get">;
 
 /** Compares one machine on a register and on a log: transition and read latency, stored size, and recovery time. */
-export function replicationCell(): Cell {
-  return {
-    id: "replication",
-    title: `a state machine on a register vs on a log, after ${EVENTS} transitions`,
-    async run({ repetitions, record }) {
-      const cluster = await startQuorate({ members: 3 });
-      const client = connect({ endpoints: endpointsOf(cluster), timeoutMs: 60_000 });
-      const addSample = (contender: string, repetition: number, metrics: Sample["metrics"]): void => {
-        record({ contender, repetition, metrics, errors: {} });
-      };
-      try {
-        for (let repetition = 1; repetition <= repetitions; repetition++) {
-          addSample("register", repetition, await measureRegisterMachine(client, `register-${repetition}`));
-          addSample("log", repetition, await measureLogMachine(client, `log-${repetition}`));
-        }
-      } finally {
-        client.close();
-        await cluster.close();
-      }
-    },
-  };
-}
+export const replicationSuite: Suite = {
+  cells: [{ id: "replication", title: `a state machine on a register vs on a log, after ${EVENTS} transitions` }],
+  supports: ["quorate"],
+  variants: ["register", "log"],
+  reusesClusters: true,
+  timing: () => ({ jitWarmUpMs: 0 }),
+  async deploy(context) {
+    const { clients } = await deployWithClients(context, { machine: "tally", timeoutMs: 60_000 });
+    const measure = context.variant === "log" ? measureLogMachine : measureRegisterMachine;
+    return { measure: async (_cell, { seed }) => ({ metrics: await measure(clients[0], `run-${seed}`), errors: {} }) };
+  },
+};
 
-async function measureRegisterMachine(client: Client, id: string): Promise<Sample["metrics"]> {
+async function measureRegisterMachine(client: Client, id: string): Promise<Metrics> {
   const machine = client.machine(tally, id);
   const latencies = await measureLatencies(machine);
   const perSecond = await measureThroughput(machine);
@@ -54,7 +43,7 @@ async function measureRegisterMachine(client: Client, id: string): Promise<Sampl
   };
 }
 
-async function measureLogMachine(client: Client, id: string): Promise<Sample["metrics"]> {
+async function measureLogMachine(client: Client, id: string): Promise<Metrics> {
   // Snapshots are taken explicitly, so that they can be timed.
   const openLogMachine = (name: string): Tally =>
     logMachine(client, tally, name, { snapshotEvery: Number.POSITIVE_INFINITY });
@@ -84,7 +73,7 @@ async function measureLogMachine(client: Client, id: string): Promise<Sample["me
 }
 
 /** The median latencies of a sequential client. */
-async function measureLatencies(machine: Machine): Promise<Sample["metrics"]> {
+async function measureLatencies(machine: Machine): Promise<Metrics> {
   const [executes, gets]: [number[], number[]] = [[], []];
   for (let count = 0; count < LATENCIES; count++) {
     executes.push(await measureMs(() => machine.execute("add", { by: 1 })));
@@ -108,7 +97,7 @@ async function measureThroughput(machine: Machine): Promise<number> {
 }
 
 /** The size of a log on one node: keys and values, without per-register overhead. */
-async function measureLogSize(client: Client, id: string): Promise<Sample["metrics"]> {
+async function measureLogSize(client: Client, id: string): Promise<Metrics> {
   let [registers, storedBytes] = [0, 0];
   for await (const { key, value } of client.list({ prefix: `log/${tally.name}%2F${id}/` })) {
     registers++;

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Network } from "@quorate/harness/network";
-import type { StoreCluster, System } from "../clusters/cluster.ts";
-import { startEtcd } from "../clusters/etcd.ts";
-import { startQuorate } from "../clusters/quorate.ts";
+import type { StoreCluster } from "../clusters/cluster.ts";
+import { startStore } from "../clusters/start.ts";
+import { driverOptions } from "../generators/driver.ts";
 import { startGenerator } from "../generators/generator.ts";
-import type { Load } from "../generators/load.ts";
-import { decodeLatencies } from "../generators/recorder.ts";
-import type { Sample } from "../samples/sample.ts";
-import { type Cell, installedSystems, recordInterleaved, VALUE_BYTES } from "../workloads/cell.ts";
+import { VALUE_BYTES } from "../generators/load.ts";
+import type { Measurement } from "../samples/sample.ts";
+import { sumErrors } from "../samples/statistics.ts";
+import type { DeployContext, Run, Suite } from "../suite.ts";
 
 /** The regions of the CASPaxos paper: West US 2, West Central US, Southeast Asia. Each has one node, in this order. */
 export const regions = ["W2", "WC", "SEA"] as const;
@@ -21,81 +21,41 @@ const roundTrips: readonly (readonly [one: Region, other: Region, ms: number])[]
   ["WC", "SEA", 189.2],
 ];
 
-export const wideAreaId = "wide-area";
-
 /** The round trip from a region to the nearest other one, in ms. */
 export function nearestRoundTripMs(region: Region): number {
   return Math.min(...roundTrips.filter(([one, other]) => one === region || other === region).map(([, , ms]) => ms));
 }
 
 const SETTLE_MS = 5_000;
-const WARM_UP_MS = 5_000;
-const MEASURE_MS = 20_000;
 
 /** One node and one client in each of three distant regions. Each client repeatedly modifies its own key. */
-export function wideAreaCell(): Cell {
-  return {
-    id: wideAreaId,
-    title: "read-modify-write from each of three regions, with round-trip times of 21.8, 169 and 189.2 ms",
-    run: (context) =>
-      recordInterleaved(context, installedSystems(context), (system, repetition) =>
-        measureSample(system, repetition, context.log),
-      ),
-  };
-}
+export const wideAreaSuite: Suite = {
+  cells: [{ id: "wide-area", title: "read-modify-write from three regions, 21.8, 169 and 189.2 ms apart" }],
+  supports: ["quorate", "etcd"],
+  timing: () => ({ jitWarmUpMs: 0, warmUpMs: 5_000, measureMs: 20_000 }),
+  deploy: async (context) => ({ measure: (_cell, run) => measureRegions(context, run) }),
+};
 
-async function measureSample(system: System, repetition: number, log: (line: string) => void): Promise<Sample> {
+async function measureRegions({ system, log }: DeployContext, run: Run): Promise<Measurement> {
   using proxies = new Network();
-  const options = { members: regions.length, proxies };
-  await using cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
+  await using cluster = await startStore(system, { proxies, machine: "tally" });
   applyRegionDelays(cluster, proxies);
   await sleep(SETTLE_MS);
-  if (system === "etcd") log(`etcd's leader is in ${await findLeaderRegion(cluster)}`);
-  const results = await Promise.all(regions.map((region, index) => measureRegion(region, cluster, index)));
-  return {
-    contender: system,
-    repetition,
-    metrics: Object.assign({}, ...results.map(({ metrics }) => metrics)) as Record<string, number>,
-    errors: Object.assign({}, ...results.map(({ errors }) => errors)) as Record<string, number>,
-  };
+  if (system.kind === "etcd") log(`etcd's leader is in ${regions[cluster.nodes.indexOf(await cluster.leader())]}`);
+  const load = { ...run, operation: "modify", pace: { kind: "closed", inFlight: 1 }, valueBytes: VALUE_BYTES } as const;
+  const metrics: Record<string, number> = {};
+  const reports = cluster.nodes.map(async (node, index) => {
+    await using generator = await startGenerator([driverOptions(system, "session", [node])]);
+    const [report] = await generator.run({ ...load, keys: { prefix: node.name, count: 1 } });
+    metrics[`${regions[index]}P50Ms`] = report.latencies.p50Ms;
+    metrics[`${regions[index]}P99Ms`] = report.latencies.p99Ms;
+    metrics[`${regions[index]}Operations`] = report.operations;
+    return report;
+  });
+  return { errors: sumErrors(await Promise.all(reports)), metrics };
 }
 
 function applyRegionDelays({ nodes }: StoreCluster, proxies: Network): void {
   const nodeNameInRegion = (region: Region): string => nodes[regions.indexOf(region)]?.name ?? "";
   for (const [one, other, ms] of roundTrips) proxies.delay(nodeNameInRegion(one), nodeNameInRegion(other), ms / 2);
-}
-
-async function findLeaderRegion(cluster: StoreCluster): Promise<Region | undefined> {
-  const { name } = await cluster.leader();
-  return regions[cluster.nodes.findIndex((node) => node.name === name)];
-}
-
-async function measureRegion(
-  region: Region,
-  { nodes, system }: StoreCluster,
-  index: number,
-): Promise<Pick<Sample, "metrics" | "errors">> {
-  const endpoint = nodes[index]?.endpoint;
-  if (endpoint === undefined) throw new Error(`region ${region} has no node`);
-  await using generator = await startGenerator([
-    { kind: system === "quorate" ? "session" : "etcd", endpoints: [endpoint] },
-  ]);
-  const load: Load = {
-    operation: "modify",
-    pace: { kind: "closed", inFlight: 1 },
-    keys: { prefix: `in-${region}`, count: 1 },
-    valueBytes: VALUE_BYTES,
-    seed: index,
-    warmUpMs: WARM_UP_MS,
-    measureMs: MEASURE_MS,
-  };
-  const [report] = await generator.run(load);
-  const { p50Ms, p99Ms } = decodeLatencies(report);
-  const metrics = {
-    [`${region}P50Ms`]: p50Ms,
-    [`${region}P99Ms`]: p99Ms,
-    [`${region}Operations`]: report.operations,
-  };
-  const errors = Object.entries(report.errors).map(([label, count]) => [`${region}: ${label}`, count] as const);
-  return { metrics, errors: Object.fromEntries(errors) };
 }

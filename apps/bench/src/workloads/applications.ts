@@ -1,83 +1,92 @@
-import { type Cell, VALUE_BYTES } from "./cell.ts";
-import { contenders, type Task } from "./contenders.ts";
-import { measureInterleaved, createKeyPreloader } from "./throughput.ts";
+import type { Suite } from "../suite.ts";
+import { deployStore } from "./deployment.ts";
+import { defineWorkload, RECORD_TTL_MS, type Workload } from "./workload.ts";
 
-/** A workload that applications are built from, run by one client per node against both systems. */
-export interface Application extends Pick<Task, "operation" | "inFlight" | "background"> {
-  readonly id: string;
-  readonly title: string;
-  readonly keys: number;
-  /** The required throughput, as a multiple of etcd's. */
-  readonly required: number;
-}
+const oneNode = { through: "the first node" } as const;
+const puts = { client: "npm", through: "all nodes", operation: "put", keys: 3_000, callers: 48 } as const;
+const sequential = { ...puts, ...oneNode, keys: 300, callers: 1 } as const;
+const transfers = { ...puts, operation: "transfer" } as const;
+const contended = { ...transfers, keys: 10, callers: 12 } as const;
+const idempotent = { ...puts, operation: "idempotent", keys: 1 } as const;
+const firstPut = { ...sequential, operation: "create", keys: 0 } as const;
+const txn = { ...sequential, operation: "txn" } as const;
+const hotTransfers = { ...contended, timeFactor: 4 } as const;
+const hotTxns = { ...hotTransfers, operation: "txn" } as const;
+const shared = { ...puts, callers: 96 } as const;
+const besideLarge = { ...puts, callers: 3, background: { perSecond: 5, valueBytes: 1_000_000 } } as const;
 
-/** The cell in which the p99 latency is also compared. */
-export const hotTransfersId = "app/transfers-10";
+const local = { supports: ["quorate", "etcd"], deploy: deployStore } as const;
 
-/** The application workloads and their targets. */
-export const applications: readonly Application[] = [
+/** The workloads of TypeScript applications, through each system's npm client. */
+export const applicationSuites: readonly Suite<Workload>[] = [
   {
-    id: "app/idempotent",
-    title: "idempotent puts of one key",
-    operation: "idempotent",
-    keys: 1,
-    inFlight: 48,
-    required: 1.5,
+    ...local,
+    cells: [
+      defineWorkload("plain/put", "puts of 3,000 keys", puts),
+      defineWorkload("plain/get", "gets of 3,000 keys", { ...puts, operation: "get" }),
+      defineWorkload("cost/gets-and-puts", "two gets and two puts", { ...puts, operation: "gets-and-puts" }),
+      defineWorkload("cost/transfers-one-node", "transfers among 3,000 accounts", { ...transfers, ...oneNode }),
+      defineWorkload("cost/txn", "transactions that put two keys", txn),
+      defineWorkload("cost/transfer", "transfers among 300 accounts", { ...sequential, operation: "transfer" }),
+      defineWorkload("core/transfers-3000", "transfers among 3,000 accounts", transfers),
+      defineWorkload("core/transfers-10", "transfers among 10 accounts", contended),
+      defineWorkload("core/first-put", "puts of new keys", firstPut),
+      // The last on its cluster, because its records expire later.
+      defineWorkload("core/idempotent", "idempotent puts of one key", idempotent),
+    ],
   },
   {
-    id: hotTransfersId,
-    title: "transfers among 10 accounts",
-    operation: "transfer",
-    keys: 10,
-    inFlight: 12,
-    required: 1.5,
+    ...local,
+    cells: [
+      defineWorkload("app/shared", "puts of 3,000 keys", shared),
+      defineWorkload("app/shared-direct", "puts of 3,000 keys", { ...shared, client: "direct" }),
+      defineWorkload("app/ttl", "puts with a TTL", { ...shared, operation: "expiring" }),
+      defineWorkload("app/beside-large", "puts beside five 1 MB puts per second", besideLarge),
+      defineWorkload("app/beside-large-direct", "puts beside five 1 MB puts per second", {
+        ...besideLarge,
+        client: "direct",
+      }),
+    ],
   },
   {
-    id: "app/transfers-3000",
-    title: "transfers among 3,000 accounts",
-    operation: "transfer",
-    keys: 3_000,
-    inFlight: 48,
-    required: 2,
+    ...local,
+    cells: [defineWorkload("app/starvation", "transfers among 4 accounts", { ...transfers, keys: 4, callers: 64 })],
+    timing: ({ measureMs }) => ({ repetitions: 1, measureMs: 12 * measureMs }),
   },
-  { id: "app/ttl", title: "puts with a TTL", operation: "expiring", keys: 3_000, inFlight: 96, required: 3 },
   {
-    id: "app/beside-large",
-    title: "small puts beside five 1 MB puts per second",
-    operation: "put",
-    keys: 3_000,
-    inFlight: 3,
-    background: { perSecond: 5, valueBytes: 1_000_000 },
-    required: 1,
+    ...local,
+    cells: [
+      defineWorkload("distant/txn", "transactions that put two keys", txn),
+      defineWorkload("distant/first-put", "puts of new keys", firstPut),
+      defineWorkload("distant/transfers-one-node", "transfers among 10 accounts", { ...hotTransfers, ...oneNode }),
+      defineWorkload("distant/transfers", "transfers among 10 accounts", hotTransfers),
+      defineWorkload("distant/hot-txns-one-node", "transactions that put two of 10 keys", { ...hotTxns, ...oneNode }),
+      defineWorkload("distant/hot-txns", "transactions that put two of 10 keys", hotTxns),
+    ],
+    timing: () => ({ jitWarmUpMs: 0 }),
+    deploy: (context) => deployStore(context, { roundTripMs: 100 }),
   },
-  { id: "app/shared", title: "puts of shared keys", operation: "put", keys: 3_000, inFlight: 96, required: 3.5 },
+  {
+    ...local,
+    cells: [defineWorkload("steady/idempotent", "idempotent puts of one key while their records expire", idempotent)],
+    // Expiry follows the load with a delay of one TTL, so the rate oscillates with that period.
+    timing: ({ jitWarmUpMs }) => ({
+      jitWarmUpMs: 0,
+      warmUpMs: jitWarmUpMs + 2 * RECORD_TTL_MS,
+      measureMs: 2 * RECORD_TTL_MS,
+    }),
+    deploy: (context) => deployStore(context, { expiresRecords: true }),
+  },
 ];
 
-/** The cell that shows whether any client starves. */
-export const starvationId = "app/starvation";
-
-const STARVATION_MS = 60_000;
-
-/** Measures one application workload. */
-export function applicationCell({ id, title, keys, ...task }: Omit<Application, "required">): Cell {
-  const { quorateClients, quorateDirect, etcd3Clients } = contenders;
-  const ours = task.operation === "put" ? [quorateClients, quorateDirect] : [quorateClients];
-  return {
-    id,
-    title: `${title}, ${task.inFlight} in flight`,
-    run: (context) =>
-      measureInterleaved(
-        context,
-        { ...task, valueBytes: VALUE_BYTES },
-        createKeyPreloader(context, id, keys),
-        context.tools.etcd === undefined ? ours : [...ours, etcd3Clients],
-      ),
-  };
-}
-
-/** Measures the longest wait of any client in one minute of heavy contention. */
-export function starvationCell(): Cell {
-  const title = "transfers among 4 accounts for one minute";
-  const cell = applicationCell({ id: starvationId, title, operation: "transfer", keys: 4, inFlight: 64 });
-  return { ...cell, run: (context) => cell.run({ ...context, repetitions: 1, measureMs: STARVATION_MS }) };
-}
+/** The cells of a comparison that includes the etcd gateway. */
+export const gatewaySuite: Suite<Workload> = {
+  cells: [
+    defineWorkload("gateway/put", "puts of 3,000 keys", puts),
+    defineWorkload("gateway/get", "gets of 3,000 keys", { ...puts, operation: "get" }),
+    defineWorkload("gateway/put-latency", "puts of 300 keys", sequential),
+    defineWorkload("gateway/forwarded-latency", "puts of 300 keys", { ...sequential, through: "the second node" }),
+  ],
+  supports: ["quorate", "etcd", "gateway"],
+  deploy: deployStore,
+};

@@ -1,0 +1,51 @@
+import { actorSuite } from "./actors/suite.ts";
+import { changeSuite } from "./scenarios/change.ts";
+import { failoverSuite } from "./scenarios/failover.ts";
+import { faultsSuite } from "./scenarios/faults.ts";
+import { handoverSuite, reclaimSuite } from "./scenarios/locks.ts";
+import { memorySuite } from "./scenarios/memory.ts";
+import { idleSuite, messageSuites } from "./scenarios/messages.ts";
+import { repairSuite } from "./scenarios/repair.ts";
+import { replicationSuite } from "./scenarios/replication.ts";
+import { watchSuite } from "./scenarios/watches.ts";
+import { wideAreaSuite } from "./scenarios/wide-area.ts";
+import type { Suite } from "./suite.ts";
+import { applicationSuites, gatewaySuite } from "./workloads/applications.ts";
+import { membersSuite, scaleSuite, witnessSuite } from "./workloads/cluster-variants.ts";
+import { operationSuites } from "./workloads/operations.ts";
+import { stockSuite } from "./workloads/stock.ts";
+
+/** The cells that `--quick` runs without `--only`. */
+export const quickPatterns = ["plain/*", "core/*", "stock/*put*", "stock/get*", "gateway/*", "actors/*"];
+
+/** The suites of a run, in the order of measurement. */
+export function listSuites({
+  isFull,
+  hasGateway,
+}: Readonly<Record<"isFull" | "hasGateway", boolean>>): readonly Suite[] {
+  const longSuites = [
+    wideAreaSuite,
+    membersSuite,
+    handoverSuite,
+    reclaimSuite(100_000),
+    idleSuite(100_000),
+    ...[100_000, 1_000_000, 10_000_000].map(scaleSuite),
+    ...[10_000, 1_000_000].map(changeSuite),
+  ];
+  return [
+    ...(hasGateway ? [gatewaySuite] : []),
+    stockSuite,
+    memorySuite,
+    ...applicationSuites,
+    actorSuite,
+    ...operationSuites(isFull),
+    watchSuite,
+    ...messageSuites,
+    witnessSuite,
+    failoverSuite,
+    faultsSuite,
+    repairSuite,
+    replicationSuite,
+    ...(isFull ? longSuites : []),
+  ];
+}

@@ -1,0 +1,92 @@
+import { actorSuite } from "../actors/suite.ts";
+import { messageSuites } from "../scenarios/messages.ts";
+import { nearestRoundTripMs, regions } from "../scenarios/wide-area.ts";
+
+/** Identifies a measured value. */
+export interface Figure {
+  readonly cell: string;
+  /** Default: `perSecond`. */
+  readonly metric?: string;
+  readonly variant?: string;
+  /** Default: the system that is judged. */
+  readonly system?: string;
+}
+
+/** A bound on a figure of the first system. Without a bound, the figure is only shown, for every system. */
+export interface Goal extends Figure {
+  /** Divides the figure by a baseline, which differs from it in these fields. */
+  readonly over?: Partial<Figure>;
+  readonly min?: number;
+  readonly max?: number;
+}
+
+const etcd = { system: "etcd" };
+const restate = { system: "restate" };
+
+const throughputOverEtcd = {
+  "stock/get": 0.75,
+  "stock/put": 0.8,
+  "stock/first-put": 0.85,
+  "stock/put-12": 0.9,
+  "stock/get-1": 0.8,
+  "stock/put-1": 0.8,
+  "core/first-put": 1,
+  "core/idempotent": 1.5,
+  "core/transfers-10": 1.5,
+  "core/transfers-3000": 2,
+  "app/ttl": 3,
+  "app/beside-large": 1,
+  "app/shared": 3.5,
+  "gateway/put": 0.8,
+  "gateway/get": 0.8,
+  "modify/256/128B": 6,
+  "unary/modify/256/128B": 2,
+  "unary/shared/256": 1,
+  "txn/2": 0.5,
+};
+
+/** The report shows the goals whose figures were measured. */
+export const goals: readonly Goal[] = [
+  ...Object.entries(throughputOverEtcd).map(([cell, min]) => ({ cell, over: etcd, min })),
+  ...["put/1/128B", "list/1/128B", "list/1000"]
+    .flatMap((cell) => [cell, `unary/${cell}`])
+    .map((cell) => ({ cell, metric: "meanMs", over: etcd, max: 1 })),
+  { cell: "stock/memory", metric: "loadedMiB", over: etcd, max: 2.5 },
+  { cell: "stock/memory", metric: "idleMiB", over: { metric: "startupMiB" }, max: 1.5 },
+  { cell: "core/transfers-10", metric: "p99Ms", over: etcd, max: 1 },
+  { cell: "app/starvation", metric: "longestGapMs", over: etcd, max: 1 },
+  { cell: "app/starvation", metric: "failed", max: 0 },
+  { cell: "gateway/put-latency", metric: "p50Ms", over: etcd, max: 2.5 },
+  { cell: "gateway/forwarded-latency", metric: "p50Ms", over: etcd, max: 2.5 },
+  { cell: "actors/workflow-latency", metric: "p50Ms", over: restate, max: 1 },
+  { cell: "actors/workflows", over: restate, min: 3 },
+  ...actorSuite.cells.map(({ id }) => ({ cell: id, over: { system: "0.4.0" }, min: 0.97 })),
+  { cell: "hot/1024/128B", min: 50_000 },
+  { cell: "hot/1024/128B", metric: "failed", max: 0 },
+  { cell: "shared/256", metric: "nodeMicros", over: { cell: "put/256/128B" }, max: 1.6 },
+  { cell: "watch/10000", metric: "p99Ms", max: 100 },
+  { cell: "watch/10000", metric: "putsPerSecond", over: { metric: "unwatchedPerSecond" }, min: 0.8 },
+  ...["pause", "isolate", "kill"].flatMap((fault) => [
+    { cell: "faults", metric: `${fault}ExcessGapMs`, max: 100 },
+    { cell: "faults", metric: `${fault}Failed`, max: 0 },
+  ]),
+  ...regions.map((region) => ({ cell: "wide-area", metric: `${region}P50Ms`, max: 1.1 * nearestRoundTripMs(region) })),
+  ...messageSuites
+    .flatMap(({ cells }) => cells)
+    .map(({ id }) => ({ cell: id, variant: "messages", over: { variant: "transactions" }, min: 0.5 })),
+  { cell: "messages/idle", variant: "populated", metric: "roundsPerSecond", max: 0 },
+  { cell: "locks/handover", variant: "1000 waiters", metric: "handoverCpuMs", over: { variant: "50 waiters" }, max: 2 },
+  { cell: "scale/10000000", variant: "large", over: { variant: "baseline" }, min: 0.8 },
+  { cell: "scale/10000000", variant: "large", metric: "largestMiB", over: { variant: "baseline" }, max: 1.5 },
+  { cell: "members", variant: "9 members", over: { variant: "3 members" }, min: 0.3 },
+  { cell: "witness", variant: "witness", over: { variant: "3 voters" }, min: 1 },
+  { cell: "repair", metric: "catchUpMs", max: 10_000 },
+  { cell: "repair", metric: "duringP99Ms", over: { metric: "withoutP99Ms" }, max: 1.5 },
+  { cell: "change/1000000", metric: "copyPerSecond", min: 50_000 },
+  { cell: "change/1000000", metric: "duringP99Ms", over: { metric: "beforeP99Ms" }, max: 2 },
+  { cell: "failover", metric: "longestPauseMs" },
+  { cell: "core/transfers-3000", metric: "nodeMicros", over: { cell: "cost/gets-and-puts" } },
+  { cell: "core/transfers-3000", metric: "nodeMicros", over: { cell: "cost/transfers-one-node" } },
+  { cell: "distant/transfers", over: { cell: "distant/transfers-one-node" } },
+  { cell: "distant/hot-txns", over: { cell: "distant/hot-txns-one-node" } },
+];

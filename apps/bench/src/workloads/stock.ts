@@ -1,0 +1,23 @@
+import type { Suite } from "../suite.ts";
+import { deployStore } from "./deployment.ts";
+import { defineWorkload, type Workload } from "./workload.ts";
+
+const busy = { client: "grpc-go", through: "all nodes", callers: 192, keys: 3_000, prefix: "stock" } as const;
+const sequential = { client: "grpc-go", through: "the first node", callers: 1, keys: 1 } as const;
+
+/** Also the load of `stock/memory`. */
+export const stockPuts = defineWorkload("stock/put", "puts of 3,000 keys", { ...busy, operation: "put" });
+
+/** Unary calls through the same grpc-go client for every system. */
+export const stockSuite: Suite<Workload> = {
+  cells: [
+    stockPuts,
+    defineWorkload("stock/get", "gets of 3,000 keys", { ...busy, operation: "get" }),
+    defineWorkload("stock/first-put", "puts of new keys", { ...busy, operation: "create" }),
+    defineWorkload("stock/put-12", "puts of 3,000 keys", { ...busy, operation: "put", callers: 12 }),
+    defineWorkload("stock/put-1", "puts of one key", { ...sequential, operation: "put" }),
+    defineWorkload("stock/get-1", "gets of one key", { ...sequential, operation: "get" }),
+  ],
+  supports: ["quorate", "etcd", "gateway"],
+  deploy: deployStore,
+};
