@@ -76,7 +76,8 @@ describe.for(["current", "etcd"])("on %s", (name) => {
   it("failover reports the longest of three pauses, which in etcd includes an election", async () => {
     const deployment = await failoverSuite.deploy(contextFor(name));
     const { metrics } = await deployment.measure({ id: "failover", title: "" }, { ...run, warmUpMs: 1_000 });
-    const { longestPauseMs, ...pauses } = metrics;
+    const { longestPauseMs, baselinePauseMs, ...pauses } = metrics;
+    expect(baselinePauseMs).toBeGreaterThan(0);
     expect(Object.keys(pauses)).toHaveLength(3);
     expect(longestPauseMs).toBe(Math.max(...Object.values(pauses)));
     expect(pauses["node1PauseMs"]).toBeGreaterThan(name === "etcd" ? 500 : 0);
