@@ -6,6 +6,7 @@ import { readMachineFacts } from "./report/machine-facts.ts";
 import { buildPlan } from "./runner/plan.ts";
 import { runPlan } from "./runner/run.ts";
 import { stackOf } from "./stack.ts";
+import { resolveSystem } from "./systems.ts";
 
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
@@ -49,7 +50,8 @@ async function main(argv: readonly string[]): Promise<number> {
       log("etcd is not installed (Debian package: etcd-server); its results are omitted");
     if (machine.go === undefined && given.only.length === 0) log(`${goRequirement}; they are omitted`);
     if (machine.loadBefore > BUSY_LOAD) log(`this machine is busy (load average ${machine.loadBefore.toFixed(1)})`);
-    const failedCells = await runPlan(plan, machine, resolve(folder), log);
+    const systems = plan.systems.map((name) => resolveSystem(name, log));
+    const failedCells = await runPlan(plan, { systems, machine, folder: resolve(folder), log });
     if (failedCells.length === 0) return 0;
     process.stderr.write(`bench: these cells failed in at least one repetition: ${failedCells.join(", ")}\n`);
     return EXIT_FAILED;

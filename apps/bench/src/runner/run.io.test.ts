@@ -28,10 +28,13 @@ function runSuites(name: Plan["name"], ...groups: readonly string[][]): Promise<
   const timing = { repetitions: 1, slices: 1, warmUpMs: 1, measureMs: 1, jitWarmUpMs: 0 };
   const suite = { supports: ["quorate"], timing, deploy: async () => ({ measure }) } as const;
   const suites = groups.map((ids) => ({ ...suite, cells: ids.map((id) => ({ id, title: id })) }));
-  // No suite supports the gateway, so it must not be measured.
-  return runPlan({ name, systems: ["current", "gateway"], suites }, readMachineFacts(), folder, (line) =>
-    logged.push(line),
-  );
+  // No suite supports etcd, so it must not be measured.
+  const systems = [
+    { name: "current", version: "", kind: "quorate" },
+    { name: "etcd", version: "", kind: "etcd" },
+  ] as const;
+  const log = (line: string): void => void logged.push(line);
+  return runPlan({ name, systems: ["current", "etcd"], suites }, { systems, machine: readMachineFacts(), folder, log });
 }
 
 it("runPlan reports the cells that a failure left unmeasured, and continues with the next suite", async () => {

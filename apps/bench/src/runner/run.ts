@@ -5,9 +5,17 @@ import { formatReport, formatSample } from "../report/tables.ts";
 import type { Sample } from "../samples/sample.ts";
 import { stackOf } from "../stack.ts";
 import type { Cell, Log } from "../suite.ts";
-import { resolveSystem } from "../systems.ts";
+import type { System } from "../systems.ts";
 import type { Plan } from "./plan.ts";
 import { runRepetition } from "./rotation.ts";
+
+/** The systems that the plan names, the machine, and the destinations of results and progress messages. */
+export interface RunContext {
+  readonly systems: readonly System[];
+  readonly machine: MachineFacts;
+  readonly folder: string;
+  readonly log: Log;
+}
 
 const resumeFile = "full.jsonl";
 
@@ -15,8 +23,7 @@ const resumeFile = "full.jsonl";
  * Measures the suites in sequence, and writes the results to `folder` after each repetition. A failure ends only its
  * repetition. Resolves with the IDs of the cells that lack samples because of one.
  */
-export async function runPlan(plan: Plan, machine: MachineFacts, folder: string, log: Log): Promise<readonly string[]> {
-  const systems = plan.systems.map((name) => resolveSystem(name, log));
+export async function runPlan(plan: Plan, { systems, machine, folder, log }: RunContext): Promise<readonly string[]> {
   const samples = plan.name === "full" ? loadFinishedCells(plan, folder, log) : new Map<string, Sample[]>();
   const failedCells = new Set<string>();
   const record = ({ id }: Cell, sample: Sample): void => {
