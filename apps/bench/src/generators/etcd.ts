@@ -16,7 +16,9 @@ export function createEtcdDriver(endpoint: string): Driver {
   const ledger: Ledger = {
     read: async (names) => parseAccounts(await txn({ compare: [], success: names.map(toRangeOperation) })),
     async swap(accounts) {
-      const swaps = accounts.map(({ name, revision, value }) => compareAndSwapRequest(name, revision, value));
+      const swaps = accounts.map(({ name, revision, value }) =>
+        compareAndSwapRequest(name, revision, Buffer.from(value)),
+      );
       const response = await txn({
         compare: swaps.flatMap(({ compare = [] }) => compare),
         success: swaps.flatMap(({ success = [] }) => success),
@@ -52,10 +54,10 @@ export function createEtcdDriver(endpoint: string): Driver {
 }
 
 /** A transaction that writes a key only if it still has this revision. */
-function compareAndSwapRequest(key: string, modRevision: string, value: Uint8Array): ITxnRequest {
+function compareAndSwapRequest(key: string, modRevision: string, value: Buffer): ITxnRequest {
   return {
     compare: [{ target: "Mod", result: "Equal", key: Buffer.from(key), mod_revision: modRevision }],
-    success: [{ request_put: { key: Buffer.from(key), value: Buffer.from(value) } }],
+    success: [{ request_put: { key: Buffer.from(key), value } }],
   };
 }
 
