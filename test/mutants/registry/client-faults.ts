@@ -13,7 +13,7 @@ export const clientFaults: readonly Mutant[] = [
         to: "if (false)",
       },
     ],
-    killer: byClientSimulation(38),
+    killer: byClientSimulation(40),
   },
   {
     name: "large-lease-never-ends",

@@ -26,7 +26,7 @@ export const collection: readonly Mutant[] = [
         to: "const settled = sameBallot(register.accepted, ballot);",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(29),
   },
   {
     name: "collection-of-any-tombstone",
@@ -88,7 +88,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor: ballot, removed: true",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(1),
   },
   {
     name: "floor-in-memory",
@@ -132,7 +132,7 @@ export const collection: readonly Mutant[] = [
         to: '  if (adopted.kind === "joint" && key === "") {',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(6),
   },
   {
     name: "collection-with-a-promise",
@@ -238,6 +238,6 @@ export const collection: readonly Mutant[] = [
     rule: "R14",
     breaks: "all members collect the same key concurrently and preempt each other",
     rewrites: [{ file: "packages/replica/src/gc/tombstones.ts", from: " + rank * this.#turnMs;", to: ";" }],
-    killer: bySimulator(11),
+    killer: bySimulator(1),
   },
 ];

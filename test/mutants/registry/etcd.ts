@@ -51,7 +51,7 @@ export const etcd: readonly Mutant[] = [
         to: "response?.isDeclined !== false",
       },
     ],
-    killer: byClientSimulation(8_000_001),
+    killer: byClientSimulation(8_000_023),
   },
   {
     name: "etcd-writer-reads-locally",
@@ -120,14 +120,14 @@ export const etcd: readonly Mutant[] = [
         to: "this.#state.position === 0",
       },
     ],
-    killer: byClientSimulation(8_000_010),
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-expiry-ignores-renewal",
     rule: "E5",
     breaks: "an expiry ends a lease that was renewed after it was proposed",
     rewrites: [{ file: `${source}/store/execute.ts`, from: "?.renewedAt === renewedAt", to: " !== undefined" }],
-    killer: byClientSimulation(8_000_004),
+    killer: byClientSimulation(8_000_010),
   },
   {
     name: "etcd-outage-expires-leases",

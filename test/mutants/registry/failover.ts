@@ -172,7 +172,7 @@ export const failover: readonly Mutant[] = [
   if (!isQuorum(majorityOfVoters(`,
       },
     ],
-    killer: bySimulator(29),
+    killer: bySimulator(34),
   },
   {
     name: "failover-to-silent-peer",

@@ -13,7 +13,7 @@ export const forwarding: readonly Mutant[] = [
         to: "    if (doubt !== undefined && !doubt.wasForwarded) {\n",
       },
     ],
-    killer: bySimulator(11),
+    killer: bySimulator(6),
   },
   {
     name: "takeover-leaves-no-trace",
@@ -79,7 +79,7 @@ export const forwarding: readonly Mutant[] = [
         to: "assert(each.number <= entry.number,",
       },
     ],
-    killer: bySimulator(13),
+    killer: bySimulator(6),
   },
   {
     name: "batch-in-part",
@@ -166,7 +166,7 @@ export const forwarding: readonly Mutant[] = [
         to: 'export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {\n  return doubt === undefined || doubt.attempts.length === 0 ?',
       },
     ],
-    killer: bySimulator(12),
+    killer: bySimulator(47),
   },
   {
     name: "wrong-attempt-result-returned",

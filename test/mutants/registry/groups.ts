@@ -29,7 +29,7 @@ export const groups: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/encoding/transaction-state.ts", from: "{ ...write, assigned }", to: "write" },
     ],
-    killer: byLockSimulation(6),
+    killer: byLockSimulation(11),
   },
   {
     name: "group-applies-withdrawn-member",
@@ -65,7 +65,7 @@ export const groups: readonly Mutant[] = [
     rule: "R23",
     breaks: "a group evaluates a transaction although one of its keys could not be locked",
     rewrites: [{ file: `${folder}group.ts`, from: "    this.#retainOnly(hasKeys);\n", to: "" }],
-    killer: byLockSimulation(5),
+    killer: byLockSimulation(11),
   },
   {
     name: "secondary-lock-proposed-first",

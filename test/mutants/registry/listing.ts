@@ -17,7 +17,7 @@ export const listing: readonly Mutant[] = [
         to: "  return local.page.values?.[local.at];",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(3),
   },
   {
     name: "list-past-a-page",

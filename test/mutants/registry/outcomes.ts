@@ -97,7 +97,7 @@ export const outcomes: readonly Mutant[] = [
         to: "  queue.operations = [...queue.operations.filter(({ doubt }) => doubt === undefined), ...inDoubt];",
       },
     ],
-    killer: bySimulator(12),
+    killer: bySimulator(13),
   },
   {
     name: "birth-not-kept",

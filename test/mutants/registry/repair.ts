@@ -111,7 +111,7 @@ export const repair: readonly Mutant[] = [
         to: "const pass = this.#urgent;\n    if (pass === undefined) return rate.everyMs;",
       },
     ],
-    killer: bySimulator(8),
+    killer: bySimulator(18),
   },
   {
     name: "digest-of-keys-alone",
@@ -124,7 +124,7 @@ export const repair: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(25),
   },
   {
     name: "whole-by-itself",

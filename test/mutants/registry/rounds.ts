@@ -52,7 +52,7 @@ export const rounds: readonly Mutant[] = [
         to: "    const configuration = quorumContext.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(2),
   },
   {
     name: "unsettled-key-recalled",
@@ -65,7 +65,7 @@ export const rounds: readonly Mutant[] = [
         to: "    return true;\n",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(5),
   },
   {
     name: "any-promise-settles-a-key",
@@ -115,7 +115,7 @@ export const rounds: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(2),
   },
   {
     name: "promise-survives-its-configuration",

@@ -65,7 +65,7 @@ export const transactions: readonly Mutant[] = [
         to: "    void envelope;\n",
       },
     ],
-    killer: byLockSimulation(2),
+    killer: byLockSimulation(11),
   },
   {
     name: "commit-record-removed-early",
@@ -83,7 +83,7 @@ export const transactions: readonly Mutant[] = [
         to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
       },
     ],
-    killer: byLockSimulation(6),
+    killer: byLockSimulation(1),
   },
   {
     name: "lock-released-without-update",
@@ -96,7 +96,7 @@ export const transactions: readonly Mutant[] = [
         to: 'status.kind === "decided" && status.commitRecord.secondaryUpdates.length === 0 ?',
       },
     ],
-    killer: byLockSimulation(2),
+    killer: byLockSimulation(10),
   },
   {
     name: "unknown-decision-repeated",
