@@ -268,7 +268,7 @@ export const configurations: readonly Mutant[] = [
         to: '  if ((onlyUpgrades && plan.kind !== "unchanged") || (isUnchanged && request.dryRun) ||',
       },
     ],
-    killer: bySimulator(56000259),
+    killer: byTest("packages/replica/src/membership/witness-upgrade.test.ts", "a repeated upgrade changes nothing"),
   },
   {
     name: "superseded-members-confirmed",
