@@ -110,6 +110,35 @@ it("a slow transaction commits while plain puts at all nodes keep writing its ke
   expect(Math.max(...others.flat())).toBeLessThan(1_000);
 });
 
+it.each<[string, (client: Client, signal: AbortSignal) => Promise<unknown>]>([
+  ["put", (client, signal) => client.put("k0", "cancelled", { signal })],
+  ["delete", (client, signal) => client.delete("k0", { signal })],
+])("a %s can be cancelled while it waits for a retried transaction", async (_, write) => {
+  let runs = 0;
+  const errors: unknown[] = [];
+  const slowTransaction: Work = (client, _stream, sleep) =>
+    client.transaction(async (transaction) => {
+      await transaction.get("k0");
+      runs++;
+      await sleep(200);
+      await transaction.put("k0", "slow");
+    });
+  const competitor: Work = async (client, _stream, sleep) => {
+    const waitForRun = async (run: number) => {
+      const hasBegun = () => runs >= run;
+      while (!hasBegun()) await sleep(1);
+    };
+    for (const run of [1, 2]) await waitForRun(run).then(() => client.put("k0", "v"));
+    await waitForRun(3);
+    const controller = new AbortController();
+    void sleep(100).then(() => controller.abort());
+    await write(client, controller.signal).catch((error: unknown) => errors.push(error));
+  };
+  await measureLatencies([slowTransaction, competitor], 1);
+  expect(errors).toMatchObject([{ reason: "CANCELLED", outcome: "unknown" }]);
+  expect(runs).toBe(3);
+});
+
 it("a slow transaction whose deadline passes before its turn reports its conflicts", async () => {
   const errors: unknown[] = [];
   const slowTransaction: Work = (client, _, sleep) =>
@@ -120,15 +149,15 @@ it("a slow transaction whose deadline passes before its turn reports its conflic
           await sleep(200);
           await transaction.put("k0", "slow");
         },
-        { timeoutMs: 600 },
+        { timeoutMs: 700 },
       )
       .catch((error: unknown) => errors.push(error));
-  const [[tookMs] = []] = await measureLatencies([slowTransaction, (client) => client.put("k0", "v")], 600);
-  expect(tookMs).toBeLessThanOrEqual(600);
+  const [[tookMs] = []] = await measureLatencies([slowTransaction, (client) => client.put("k0", "v")], 700);
+  expect(tookMs).toBeLessThanOrEqual(700);
   expect(errors[0]).toMatchObject({
     reason: "DEADLINE",
     outcome: "not-applied",
-    message: expect.stringMatching(/\d attempts? conflicted with concurrent writes/),
+    message: expect.stringMatching(/\d attempts conflicted with concurrent writes/),
   });
 });
 
@@ -162,7 +191,7 @@ describe.each([80, 300])("12 callers on 10 keys with round trips of %i ms", (rou
     ["transfers, gets and puts", [...repeat(6, transfer), ...repeat(3, get), ...repeat(3, put)]],
     ["transfers and snapshots", [...repeat(9, transfer), ...repeat(3, snapshot)]],
   ])("%s end within 40 round trips", async (_, callers) => {
-    for (let seed = 1; seed <= 5; seed++) {
+    for (let seed = 1; seed <= 10; seed++) {
       const latencies = await measureLatencies(callers, 40 * roundTripMs, { seed, roundTripMs, isSlowFromStart: true });
       expect(latencies.every((each) => each.length > 0)).toBe(true);
       expect(Math.max(...latencies.flat())).toBeLessThan(40 * roundTripMs);
