@@ -70,6 +70,7 @@ catalog:
   esbuild: 0.28.2
   etcd3: 1.1.2
   fast-check: 4.10.2
+  fastest-levenshtein: 1.0.16
   fastify: 5.12.8
   get-tsconfig: 4.14.8
   # Release 0.1.0 needs it, whose packages are tried with today's (test/released).

@@ -222,6 +222,7 @@ const applications: readonly Folder[] = [
       "@preact/signals",
       "@sveltejs/acorn-typescript",
       "acorn",
+      "fastest-levenshtein",
       "preact",
       "uplot",
       "vite",

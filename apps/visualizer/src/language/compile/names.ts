@@ -1,3 +1,4 @@
+import { distance as editDistance } from "fastest-levenshtein";
 import { nativeIndex } from "../library/natives-global.ts";
 import { forbiddenNames } from "../library/properties.ts";
 import { errorMessages } from "../error-messages.ts";
@@ -124,17 +125,4 @@ function findSimilarName(builder: Builder, name: string): string | undefined {
     if (distance < shortest) [best, shortest] = [other, distance];
   }
   return best;
-}
-
-function editDistance(left: string, right: string): number {
-  let previous = Array.from({ length: right.length + 1 }, (_, index) => index);
-  for (let row = 1; row <= left.length; row += 1) {
-    const line = [row];
-    for (let column = 1; column <= right.length; column += 1) {
-      const replaced = (previous[column - 1] as number) + (left[row - 1] === right[column - 1] ? 0 : 1);
-      line.push(Math.min(replaced, (previous[column] as number) + 1, (line[column - 1] as number) + 1));
-    }
-    previous = line;
-  }
-  return previous[right.length] as number;
 }
