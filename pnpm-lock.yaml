@@ -504,7 +504,11 @@ importers:
         specifier: workspace:*
         version: link:../client
 
-  packages/linearizability: {}
+  packages/linearizability:
+    devDependencies:
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
 
   packages/log:
     dependencies:

@@ -1,3 +1,4 @@
+import { createRandom } from "@quorate/primitives";
 import type { Operation } from "./operation.ts";
 
 /** A deterministic source of random integers. */
@@ -6,17 +7,10 @@ export interface RandomSource {
   readonly below: (bound: number) => number;
 }
 
-/** A generator of random integers (mulberry32). */
+/** A generator of random integers. */
 export function seededRandom(seed: number): RandomSource {
-  let state = seed >>> 0;
-  return {
-    below: (bound) => {
-      state = (state + 0x6d2b79f5) >>> 0;
-      let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-      mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-      return Math.floor((((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32) * bound);
-    },
-  };
+  const random = createRandom(seed);
+  return { below: (bound) => Math.floor(random() * bound) };
 }
 
 /** Returns the item at `index` modulo the length. */

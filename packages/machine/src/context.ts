@@ -1,3 +1,4 @@
+import { createRandom } from "@quorate/primitives";
 import type { Json } from "./json.ts";
 
 /**
@@ -85,17 +86,6 @@ export function createContext(machine: string, given: ContextSource | undefined)
 export function hostedInstanceIdOf(context: TransitionContext): string | undefined {
   const { id, now } = Object.getOwnPropertyDescriptors(context as InstanceContext);
   return now.value === undefined ? undefined : id.value;
-}
-
-function createRandom(seed: number): () => number {
-  let state = seed;
-  return () => {
-    // Mulberry32: deterministic on every node, and sufficient for non-cryptographic use.
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-  };
 }
 
 function createClocklessContext(machine: string, id: string | undefined) {

@@ -6,5 +6,6 @@ export { brandError, messageOf, toError } from "./errors.ts";
 export { getOrInsert } from "./get-or-insert.ts";
 export { finalizeHash, fnv1a, mixBits } from "./hash.ts";
 export { MultiMap } from "./multi-map.ts";
+export { createRandom } from "./random.ts";
 export { Semaphore, mapConcurrently } from "./semaphore.ts";
 export { formatStack, stackLengthMax } from "./stack.ts";

@@ -3,6 +3,7 @@ import {
   BoundedMap,
   MultiMap,
   backoffMs,
+  createRandom,
   finalizeHash,
   fnv1a,
   mapConcurrently,
@@ -118,5 +119,12 @@ describe("hash functions", () => {
     expect(["", "a", "foobar"].map(fnv1a)).toEqual([0x811c9dc5, 0xe40c292c, 0xbf9cf968]);
     expect(mixBits(1)).toBe(0x86d2fa73);
     expect(finalizeHash(1)).toBe(0x514e28b7);
+  });
+});
+
+describe("createRandom", () => {
+  it("yields the sequence that transitions draw in earlier releases", () => {
+    const random = createRandom(1);
+    expect(Array.from({ length: 3 }, () => random() * 2 ** 32)).toEqual([2693262067, 11749833, 2265367787]);
   });
 });

@@ -1,3 +1,4 @@
+import { createRandom } from "@quorate/primitives";
 import type { Choice } from "./system/choice.ts";
 import type { SearchState, SearchSystem } from "./system/system.ts";
 
@@ -42,11 +43,6 @@ export function searchByRandomWalks(system: SearchSystem, isOver: () => boolean)
 
 /** A seeded generator of integers below a bound. */
 export function seededRandom(seed: number): (bound: number) => number {
-  let state = seed;
-  return (bound) => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return Math.floor((((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296) * bound);
-  };
+  const random = createRandom(seed);
+  return (bound) => Math.floor(random() * bound);
 }
