@@ -40,6 +40,8 @@ export async function measureContrasts(page: Page): Promise<readonly Contrast[]>
       const own = parseColour(getComputedStyle(element).backgroundColor);
       return own[3] === 1 ? own : blend(own, backgroundOf(element.parentElement));
     };
+    const opacityOf = (element: Element | null): number =>
+      element === null ? 1 : Number(getComputedStyle(element).opacity) * opacityOf(element.parentElement);
     const found = new Map<string, Contrast>();
     const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
     for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
@@ -56,9 +58,11 @@ export async function measureContrasts(page: Page): Promise<readonly Contrast[]>
       const style = getComputedStyle(element);
       if (Number.parseFloat(style.fontSize) >= 24) continue;
       const behind = backgroundOf(element);
-      const front = blend(parseColour(style.color), behind);
+      const [red, green, blue, alpha] = parseColour(style.color);
+      const opacity = opacityOf(element);
+      const front = blend([red, green, blue, alpha * opacity], behind);
       const [low = 0, high = 0] = [luminance(front), luminance(behind)].toSorted((a, b) => a - b);
-      const colours = `${style.color} on ${behind.slice(0, 3).map(Math.round).join(" ")}`;
+      const colours = `${style.color} at opacity ${opacity} on ${behind.slice(0, 3).map(Math.round).join(" ")}`;
       found.set(colours, {
         text: text.slice(0, 40),
         colours,

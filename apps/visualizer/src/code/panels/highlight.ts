@@ -21,7 +21,7 @@ const theme = EditorView.theme({
   ".cm-line": { padding: "0 8px 0 6px" },
   ".cm-cursor": { borderLeftColor: "var(--ink)" },
   ".cm-gutters": { backgroundColor: "transparent", color: "var(--muted)", border: "none" },
-  ".cm-lineNumbers .cm-gutterElement": { minWidth: "1.6em", padding: "0 2px 0 0", opacity: "0.75" },
+  ".cm-lineNumbers .cm-gutterElement": { minWidth: "1.6em", padding: "0 2px 0 0" },
   ".cm-tooltip": { backgroundColor: "var(--panel)", color: "var(--ink)", border: "1px solid var(--line)" },
   "&.cm-focused > .cm-scroller > .cm-selectionLayer .cm-selectionBackground, .cm-selectionBackground": {
     backgroundColor: "color-mix(in srgb, var(--accent) 25%, transparent)",
