@@ -92,6 +92,7 @@ catalog:
   typedoc-plugin-markdown: 4.14.1
   typescript: 7.0.2
   reflect-metadata: 0.2.2
+  sorted-btree: 2.1.0
   turbo: 2.11.11
   uplot: 1.6.32
   valibot: ^1.0.0

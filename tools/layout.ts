@@ -31,7 +31,7 @@ const libraries: readonly Folder[] = [
   {
     path: "packages/replica",
     name: "@quorate/replica",
-    imports: ["@quorate/varint", "@quorate/synod", "@quorate/membership"],
+    imports: ["@quorate/varint", "@quorate/synod", "@quorate/membership", "sorted-btree"],
     pure: true,
     layers: [
       "api", // Interfaces, peer messages and errors

@@ -1,7 +1,9 @@
 import { levelFields } from "@quorate/membership";
 import type { Register } from "@quorate/synod";
+// The main entry point exports its class as a CommonJS `default`, which Node.js and bundlers import differently.
+import { BTreeEx } from "sorted-btree/extended/index.js";
 import type { AcceptorStore, MetaName, StoreBatch, StoreHead, StorePage, StoreSnapshot } from "../api/ports.ts";
-import { SortedKeys } from "./sorted-keys.ts";
+import { compareKeys } from "../encoding/keys.ts";
 
 /**
  * The simulated disk of an in-memory store. It outlives the stores opened on it, which lets tests simulate restarts.
@@ -33,7 +35,7 @@ const blankHeader = { sequence: 0, registersTotal: 0, counter: 0, level: 1, isUn
 
 class Disk implements MemoryDisk {
   readonly registers: Map<string, Register> = new Map();
-  readonly keys: SortedKeys = new SortedKeys();
+  readonly keys = new BTreeEx<string, undefined>(undefined, compareKeys);
   readonly meta: Map<MetaName, Uint8Array> = new Map();
   header: typeof blankHeader = blankHeader;
   owner: MemoryStore | undefined;
@@ -56,11 +58,11 @@ class Disk implements MemoryDisk {
   set(key: string, register: Register | undefined): void {
     const isPresent = this.registers.has(key);
     if (register === undefined) {
-      if (isPresent) this.keys.remove(key);
+      if (isPresent) this.keys.delete(key);
       this.registers.delete(key);
       return;
     }
-    if (!isPresent) this.keys.add(key);
+    if (!isPresent) this.keys.set(key, undefined);
     this.registers.set(key, register);
   }
 }
@@ -99,7 +101,8 @@ class MemoryStore implements AcceptorStore {
     assertCount("bytesMax", bytesMax, 0);
     const entries: (readonly [string, Register])[] = [];
     let bytes = 0;
-    for (const key of keys.keysAbove(after === undefined ? undefined : requireWellFormed(after))) {
+    for (const key of keys.keys(after === undefined ? undefined : requireWellFormed(after))) {
+      if (key === after) continue;
       const register = registers.get(key) as Register;
       bytes += key.length + (register.value?.length ?? 0) + ballotsBytes;
       const isFull = entries.length === entriesMax || bytes > bytesMax;
