@@ -5,6 +5,8 @@ import { Level } from "level";
 import { lockedError, isLockedError, syncDirectory } from "./directory.ts";
 import { type Database, readHead } from "./records/head.ts";
 import { DirectoryMonitor } from "./directory-monitor.ts";
+import { flushMemtable } from "./disk-space/reclaim.ts";
+import { OverwriteCounter } from "./overwrite-counter.ts";
 import type { RecordCodec } from "./records/record.ts";
 import type { DiskPlan } from "./disk-space/reserve.ts";
 import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/failed-write-marker.ts";
@@ -37,8 +39,11 @@ export class Engine {
   readonly #path: string;
   /** On macOS, LevelDB's sync only reaches the drive's cache. A Node.js sync of any file flushes the whole cache. */
   readonly #drive: FileHandle | undefined;
+  readonly #overwrites: OverwriteCounter;
+  #flush: Promise<void> | undefined;
 
-  private constructor(path: string, parts: EngineParts, drive: FileHandle | undefined) {
+  private constructor(path: string, parts: EngineParts, drive: FileHandle | undefined, writeBufferBytes: number) {
+    this.#overwrites = new OverwriteCounter(writeBufferBytes);
     this.#path = path;
     this.database = parts.database;
     this.monitor = parts.monitor;
@@ -50,12 +55,13 @@ export class Engine {
   /** Opens the database. The caller must have verified its files with `inspectDirectory`. */
   static async open({ directory, path, plan, writeBufferBytesMax }: EngineOptions): Promise<Engine> {
     const { writeBufferBytes, tableBytesMax } = plan;
+    const writeBufferSize = Math.min(writeBufferBytes, writeBufferBytesMax ?? writeBufferBytes);
     // Records of this size compress poorly, and the file checks then need no decompressor.
     const database: Database = new Level(path, {
       keyEncoding: "buffer",
       valueEncoding: "buffer",
       compression: false,
-      writeBufferSize: Math.min(writeBufferBytes, writeBufferBytesMax ?? writeBufferBytes),
+      writeBufferSize,
       maxFileSize: tableBytesMax,
       maxOpenFiles: openFilesMax,
     });
@@ -67,7 +73,7 @@ export class Engine {
       const monitor = await DirectoryMonitor.create(directory, path);
       const { head, codec } = await readHead(database, directory);
       const drive = process.platform === "darwin" ? await open(join(path, "CURRENT"), "r") : undefined;
-      return new Engine(path, { database, monitor, head, codec }, drive);
+      return new Engine(path, { database, monitor, head, codec }, drive, writeBufferSize);
     } catch (error) {
       await database.close();
       throw isLockedError(error) ? lockedError(directory, error) : error;
@@ -85,6 +91,15 @@ export class Engine {
     await this.withFailureMarker(changes.length, () => chained.write({ sync: true }));
     await this.#drive?.sync();
     this.monitor.checkLock();
+  }
+
+  /** Counts a written batch, and flushes the memtable in the background if most of it has been overwritten. */
+  flushIfOverwritten(records: number, bytes: number, liveRecords: number): void {
+    if (!this.#overwrites.add(records, bytes, liveRecords)) return;
+    // Errors are ignored here, because the next write batch reports them.
+    this.#flush ??= flushMemtable(this.database)
+      .catch(() => undefined)
+      .finally(() => (this.#flush = undefined));
   }
 
   /** Runs `write`, which writes at most `operations` operations per batch, and leaves a marker if it fails. */

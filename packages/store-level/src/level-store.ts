@@ -145,6 +145,7 @@ class LevelStore implements AcceptorStore {
     // Encode synchronously: the caller may reuse its arrays, and later calls must get later sequence numbers.
     const { changes, bytes } = encodeBatch(opened, opened.sequence + 1, batch);
     const sequence = ++opened.sequence;
+    const { registersTotal } = batch;
     await this.#enqueueChange(async () => {
       const isCompactionDue = opened.reserve.accountForWrite(bytes);
       // A write that runs out of space would leave LevelDB unusable.
@@ -152,6 +153,9 @@ class LevelStore implements AcceptorStore {
       if (isCompactionDue) await this.#forceCompaction(opened);
       await this.#writeWithRecovery(opened, changes);
       opened.written = sequence;
+      // While space is low, only the reserve decides when LevelDB writes tables.
+      if (opened.reserve.spaceState === "ample")
+        opened.engine.flushIfOverwritten(changes.length, bytes, registersTotal);
     });
     return sequence;
   }

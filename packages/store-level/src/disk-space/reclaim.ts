@@ -20,10 +20,17 @@ export function tablesInUse(database: Database & Partial<Compactable>): number {
 /** Bounds outside the range of all store keys. */
 export const belowAllKeys: Buffer = Buffer.of(0);
 export const aboveAllKeys: Buffer = Buffer.of(0xff);
+/** Unlike those two, this key is never written, so no table covers it. */
+const beyondAllKeys = Buffer.of(0xff, 0xff);
 
 /** The number of attempts to delete tables that reads still use, and the delay between attempts. */
 const sweepsMax = 5;
 const readMs = 5;
+
+/** Writes the memtable to a table. LevelDB does that before it compacts any range, even an empty one. */
+export async function flushMemtable(database: Database & Partial<Compactable>): Promise<void> {
+  await database.compactRange?.(beyondAllKeys, beyondAllKeys);
+}
 
 /** Compacts the tables that hold the greatest key and deletes the obsolete ones, which reads may briefly still use. */
 export async function compactRecentWrites(database: Database & Partial<Compactable>, path: string): Promise<void> {
