@@ -46,6 +46,16 @@ export const learning: readonly Mutant[] = [
     killer: byTest(`${folder}/range-learner.test.ts`, "scans only the members that have acknowledged the subscription"),
   },
   {
+    name: "read-before-subscription",
+    rule: "R22",
+    breaks: "a watch of one key relies on a member that is not yet reporting its acceptances",
+    rewrites: [{ file, from: "    if (!stores.every((store) => runs.has(store))) return false;\n", to: "" }],
+    killer: byTest(
+      `${folder}/range-learner.test.ts`,
+      "scans if a member responded to the read before it acknowledged the subscription",
+    ),
+  },
+  {
     name: "unconfirmed-ballot-never-read",
     rule: "R22",
     breaks: "a ballot that no quorum has reported is never read",

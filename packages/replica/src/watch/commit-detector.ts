@@ -4,7 +4,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import type { Rounds } from "../peers/rounds.ts";
+import type { ReadOptions, Rounds } from "../peers/rounds.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { tryDecodeContent, lockOwnerOf, isLocked, undefinedIfBlank } from "./contents.ts";
 import type { Chosen } from "./view.ts";
@@ -261,7 +261,7 @@ export class CommitDetector {
     let firstLockOwner: string | undefined;
     for (let misses = 0; ; ) {
       const chosen = await (misses < quorumReadsMax
-        ? this.#readFromQuorum(key, deadline)
+        ? this.readFromQuorum(key, deadline)
         : this.#readInRound(key, deadline));
       const lock = chosen?.content?.transactionState?.lock;
       firstLockOwner ??= lock?.transaction;
@@ -273,11 +273,15 @@ export class CommitDetector {
     }
   }
 
-  /** Resolves with undefined if the members disagree. */
-  async #readFromQuorum(key: string, deadline: number): Promise<Chosen | undefined> {
+  /** Reads a key in one round trip. Resolves with undefined if the members disagree or do not respond. */
+  async readFromQuorum(
+    key: string,
+    deadline: number,
+    onResponse?: ReadOptions["onResponse"],
+  ): Promise<Chosen | undefined> {
     const { host, currentConfiguration, rounds } = this.#options;
     const cached = host.cachedRegisterOf(key);
-    const verdict = await rounds.read(currentConfiguration.dataQuorumContext(), key, { deadline, cached });
+    const verdict = await rounds.read(currentConfiguration.dataQuorumContext(), key, { deadline, cached, onResponse });
     if (verdict.kind === "value") return { accepted: verdict.accepted, content: tryDecodeContent(verdict.value) };
     return verdict.kind === "absent" ? { accepted: zeroBallot, content: undefined } : undefined;
   }

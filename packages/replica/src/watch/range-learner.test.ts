@@ -1,6 +1,8 @@
 import { Semaphore } from "@quorate/primitives";
-import type { StoreId } from "@quorate/synod";
+import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { configurationKey } from "../encoding/keys.ts";
+import { keyAfter } from "../encoding/ranges.ts";
 import type { PassRequest } from "../list/page-requests.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { RangeLearner } from "./range-learner.ts";
@@ -8,16 +10,24 @@ import { PayloadCache } from "./payload-cache.ts";
 
 const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];
 
+/** A watch of one key, and how the members respond to its reads. */
+interface SingleKey {
+  readonly key: string;
+  readonly responders: readonly StoreId[];
+  readonly agree: boolean;
+}
+
 /** Creates a learner for an empty range. `runs` holds the current notification run of each subscribed member. */
-function createRangeLearner(runs: Map<StoreId, number>) {
+function createRangeLearner(runs: Map<StoreId, number>, single?: SingleKey) {
   const clock = createManualClock();
   const parts: PassRequest[] = [];
+  const reads: string[] = [];
   const settled: string[] = [];
   const lacksReports: (boolean | undefined)[] = [];
   let [echo, answered] = [1, 1];
   let isPartitioned = false;
   const follower = new RangeLearner({
-    range: { from: "x", end: "y" },
+    range: single === undefined ? { from: "x", end: "y" } : { from: single.key, end: keyAfter(single.key) },
     number: 1,
     streams: {
       runs: () => new Map(runs),
@@ -28,6 +38,11 @@ function createRangeLearner(runs: Map<StoreId, number>) {
     },
     commitDetector: {
       read: () => {},
+      readFromQuorum: (key, _, onResponse) => {
+        reads.push(key);
+        for (const store of single?.responders ?? []) onResponse?.(store, true);
+        return Promise.resolve(single?.agree ? { accepted: zeroBallot, content: undefined } : undefined);
+      },
       waitUntilLearned: (_, mayLackReports) => {
         lacksReports.push(mayLackReports);
         settled.push("settled");
@@ -60,7 +75,7 @@ function createRangeLearner(runs: Map<StoreId, number>) {
   const setPartitioned = (isNow: boolean): void => {
     isPartitioned = isNow;
   };
-  return { follower, clock, parts, settled, lacksReports, answer: acknowledgeRequest, cut: setPartitioned };
+  return { follower, clock, parts, reads, settled, lacksReports, answer: acknowledgeRequest, cut: setPartitioned };
 }
 
 describe("RangeLearner", () => {
@@ -137,5 +152,41 @@ describe("RangeLearner", () => {
     setPartitioned(false);
     await clock.advance(1_000);
     expect(granted).toEqual(["there"]);
+  });
+});
+
+describe("RangeLearner of a single key", () => {
+  const agreed = { key: "x", responders: [a, b], agree: true };
+
+  async function countScans(single: SingleKey): Promise<number> {
+    const { clock, parts } = createRangeLearner(new Map([a, b].map((store) => [store, 1])), single);
+    await clock.settle();
+    return parts.length;
+  }
+
+  it("reads the key instead of scanning, and again after a notification gap at a member that responded", async () => {
+    const runs = new Map([a, b, c].map((store) => [store, 1]));
+    const { follower, clock, parts, reads } = createRangeLearner(runs, agreed);
+    await clock.settle();
+    const readCounts = [reads.length];
+    for (const store of [c, b]) {
+      runs.set(store, 2);
+      follower.wake();
+      await clock.advance(1_000);
+      readCounts.push(reads.length);
+    }
+    expect({ readCounts, parts }).toEqual({ readCounts: [1, 1, 2], parts: [] });
+  });
+
+  it("scans if a member responded to the read before it acknowledged the subscription", async () => {
+    expect(await countScans({ ...agreed, responders: [a, c] })).toBe(1);
+  });
+
+  it("scans if the members disagree", async () => {
+    expect(await countScans({ ...agreed, agree: false })).toBe(1);
+  });
+
+  it("does not read a reserved key", async () => {
+    expect(await countScans({ ...agreed, key: configurationKey })).toBe(1);
   });
 });

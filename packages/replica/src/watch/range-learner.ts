@@ -2,7 +2,7 @@ import type { Semaphore } from "@quorate/primitives";
 import { type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
-import { compareKeys } from "../encoding/keys.ts";
+import { compareKeys, reservedEnd } from "../encoding/keys.ts";
 import { isInRange, cursorBefore } from "../encoding/ranges.ts";
 import type { Lister } from "../list/lister.ts";
 import type { PassResult } from "../list/pass.ts";
@@ -22,7 +22,7 @@ export interface RangeLearnerOptions {
   /** The number of the first subscription request that covers the range. */
   readonly number: number;
   readonly streams: Pick<Streams, "runs" | "hasAcknowledged" | "hasQuorum" | "isSupported" | "requestAcknowledgement">;
-  readonly commitDetector: Pick<CommitDetector, "read" | "waitUntilLearned" | "size">;
+  readonly commitDetector: Pick<CommitDetector, "read" | "readFromQuorum" | "waitUntilLearned" | "size">;
   readonly lister: Pick<Lister, "scanQuorum">;
   readonly payloads: Pick<PayloadCache, "add">;
   readonly proposals: Pick<ProposalCache, "get">;
@@ -230,7 +230,30 @@ export class RangeLearner {
     while (streams.isSupported && !streams.hasQuorum(number) && clock.now() < endMs && !this.#isStopped) {
       await this.#waitForResponse(endMs - clock.now());
     }
-    return scanSlots.run(() => this.#scanRange());
+    // Unlike a scan, a read does not skip reserved keys.
+    const isReadable = isSingleKeyRange(this.range) && compareKeys(this.range.from, reservedEnd) > 0;
+    if (!isReadable) return scanSlots.run(() => this.#scanRange());
+    return scanSlots.run(async () => (await this.#readSingleKey()) || this.#scanRange());
+  }
+
+  /**
+   * Learns the range's only key with a quorum read, which the stores serve from their register caches. A scan would open
+   * an iterator on each. Resolves with false unless subscribed stores agree on an unlocked value.
+   */
+  async #readSingleKey(): Promise<boolean> {
+    const { streams, commitDetector, clock, position, number } = this.#options;
+    if (this.#isStopped || !streams.hasQuorum(number)) return false;
+    const [key, runs, requestedAt] = [this.range.from, streams.runs(number), position()];
+    const stores: StoreId[] = [];
+    const onResponse = (store: StoreId, counts: boolean) => void (counts && stores.push(store));
+    const chosen = await commitDetector
+      .readFromQuorum(key, clock.now() + pageTimeoutMs, onResponse)
+      .catch(() => undefined);
+    // A store that was not subscribed may accept a value after its response, and never report it.
+    if (!stores.every((store) => runs.has(store))) return false;
+    if (chosen === undefined || isLocked(chosen.content) || !this.learn(key, chosen, requestedAt)) return false;
+    this.#cover = new Map([...runs].filter(([store]) => stores.includes(store)));
+    return true;
   }
 
   /** Scans the range, and learns every difference from the view. */

@@ -140,7 +140,9 @@ export class RangeCache {
     const isDisjoint = (range: CachedRange): boolean =>
       (range.end !== undefined && compareKeys(range.end, from) <= 0) ||
       (end !== undefined && compareKeys(range.from, end) >= 0);
-    for (const range of this.#ranges.filter((each) => !isDisjoint(each))) {
+    const last = end === undefined ? this.#ranges.length : this.#findRangeIndex(end);
+    const candidates = this.#ranges.slice(Math.max(0, this.#findRangeIndex(from)), last + 1);
+    for (const range of candidates.filter((each) => !isDisjoint(each))) {
       if (compareKeys(range.from, from) < 0) this.#truncate(range, from);
       else this.#dropRange(range);
     }
