@@ -51,7 +51,7 @@ export function computeMemoryBudget(memory: number, hasMachines: boolean): Memor
     reserve: share(1 / 10, Number.POSITIVE_INFINITY),
     program: programBytes,
     machines: hasMachines ? machinesBytes : 0,
-    young: mebibyte * Math.min(64, 2 ** Math.floor(Math.log2(Math.max(32, memory / mebibyte) / 32))),
+    young: mebibyte * Math.min(32, 2 ** Math.floor(Math.log2(Math.max(32, memory / mebibyte) / 32))),
     operations: share(1 / 16, 64 * mebibyte),
     cachedRegisters: share(1 / 20, 48 * mebibyte),
     packedRegisters: Math.min(packedBytesMax, Math.max(0, Math.floor((memory - ampleMemoryBytes) / 8))),

@@ -10,6 +10,7 @@ import { warnOfMissingField } from "./private-fields.ts";
 const prefixBytes = 5;
 
 const connectionWindowBytes = 16 * 1024 * 1024;
+const widened = new WeakSet<object>();
 
 /**
  * Admission control for unary calls. A large request is read only when the node has memory for it, and a large response
@@ -48,12 +49,13 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
       });
     });
     const send = call.sendMessage.bind(call);
-    call.sendMessage = (message, callback) => {
+    const sendAndCount: typeof send = (message, callback) => {
       send(message, callback);
       const bytes = stream.writableLength;
       if (bytes <= smallBytes || stream.closed) return;
       stream.once("close", answering.lend(bytes));
     };
+    call.sendMessage = sendAndCount;
     return call as ServerInterceptingCall;
   };
 }
@@ -63,9 +65,9 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
  * window, a lease renewal waits until a busy session has nothing left to send. The streams' windows bound the memory.
  */
 function widenConnectionWindow({ session }: ServerHttp2Stream): void {
-  if (session === undefined || session.destroyed) return;
-  if (session.state.effectiveLocalWindowSize !== connectionWindowBytes)
-    session.setLocalWindowSize(connectionWindowBytes);
+  if (session === undefined || session.destroyed || widened.has(session)) return;
+  widened.add(session);
+  session.setLocalWindowSize(connectionWindowBytes);
 }
 
 function isStream(value: unknown): value is ServerHttp2Stream {

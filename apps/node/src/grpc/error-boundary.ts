@@ -11,10 +11,11 @@ import { warnOfMissingField } from "./private-fields.ts";
  */
 export const sanitizeStatus: ServerInterceptor = (_, call) => {
   const send = call.sendStatus.bind(call);
-  call.sendStatus = (callStatus) => {
+  const sendSanitized: typeof send = (callStatus) => {
     const details = statusText(callStatus.details);
     send(details === callStatus.details ? callStatus : { ...callStatus, details });
   };
+  call.sendStatus = sendSanitized;
   // The call is not wrapped, because a wrapper would add work to every message of the peer streams.
   return call as ServerInterceptingCall;
 };

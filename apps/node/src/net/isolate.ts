@@ -9,14 +9,17 @@ export function catchListenerErrors(
   onError: (error: unknown, args: readonly unknown[]) => void,
 ): void {
   const emit = emitter.emit.bind(emitter);
-  emitter.emit = (event: string | symbol, ...args: unknown[]): boolean => {
+  const emitSafely = (...args: Parameters<typeof emit>): boolean => {
     try {
-      return emit(event, ...args);
+      return emit(...args);
     } catch (error) {
-      onError(error, args);
+      onError(error, args.slice(1));
       return true;
     }
   };
+  // V8 allocates a function literal in the old generation if it is assigned directly to a property. It would keep the
+  // whole request in memory until the next full garbage collection.
+  emitter.emit = emitSafely;
 }
 
 /** A socket, an HTTP request or response, or an HTTP/2 stream. */

@@ -91,13 +91,13 @@ describe("a single-node cluster", () => {
     expect(again.stderr()).toContain("stopped");
   });
 
-  it("enlarges the young generation unless NODE_OPTIONS sets its size", async () => {
+  it("sizes the young generation unless NODE_OPTIONS sets its size", async () => {
     const [wide, chosen] = [
       startNamedNode("n1", ["--form"]),
       startNamedNode("n2", ["--form"], { NODE_OPTIONS: "--max-semi-space-size=8" }),
     ];
     await Promise.all([wide.ready(), chosen.ready()]);
-    expect(await readCommandLine(wide)).toContain(" --max-semi-space-size=64 --no-allocation-site-pretenuring ");
+    expect(await readCommandLine(wide)).toContain(" --max-semi-space-size=32 --no-allocation-site-pretenuring ");
     expect(await readCommandLine(chosen)).not.toContain("--max-semi-space-size");
   });
 

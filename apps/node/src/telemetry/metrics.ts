@@ -95,9 +95,11 @@ function createEventObserver(
     "Paxos rounds that were rejected because of a higher ballot",
     ["phase"],
   );
-  const forwarded = registry.addCounter(
+  const forwarded = new Map<string, number>();
+  registry.addScrapedCounter(
     "quorate_proposer_forwarded_total",
     "Operations forwarded to the node that holds the key's promise",
+    () => Array.from(forwarded, ([end, count]) => [{ end }, count]),
     ["end"],
   );
   const adoptions = registry.addCounter(
@@ -131,7 +133,7 @@ function createEventObserver(
       case "conflict":
         return conflicts.inc({ phase: event.phase });
       case "forwarded":
-        return forwarded.inc({ end: event.end }, event.operations);
+        return void forwarded.set(event.end, (forwarded.get(event.end) ?? 0) + event.operations);
       case "adopted":
         // The replica's status shows the configuration only after this event.
         if (onAdopted !== undefined) queueMicrotask(onAdopted);

@@ -22,18 +22,20 @@ function stubProcess(overrides: Readonly<Record<string, unknown>>): void {
 }
 
 describe("heapFlags", () => {
+  const collector = ["--no-allocation-site-pretenuring", "--heap-growing-percent=100", "--retain-maps-for-n-gc=1000"];
+
   it.each([
-    [128, ["--max-semi-space-size=4", "--no-allocation-site-pretenuring", "--max-old-space-size=51"]],
-    [512, ["--max-semi-space-size=16", "--no-allocation-site-pretenuring", "--max-old-space-size=204"]],
-    [1_500, ["--max-semi-space-size=32", "--no-allocation-site-pretenuring", "--max-old-space-size=750"]],
-    [65_536, ["--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--initial-old-space-size=128"]],
+    [128, ["--max-semi-space-size=4", ...collector, "--max-old-space-size=51"]],
+    [512, ["--max-semi-space-size=16", ...collector, "--max-old-space-size=204"]],
+    [1_500, ["--max-semi-space-size=32", ...collector, "--max-old-space-size=750"]],
+    [65_536, ["--max-semi-space-size=32", ...collector, "--initial-old-space-size=96"]],
   ])("sizes the heap for %i MiB of memory", (mebibytes, flags) => {
     expect(heapFlags(mebibytes * mebibyte, "")).toEqual(flags);
   });
 
   it.each([
     ["--max-semi-space-size=8", ["--max-old-space-size=204"]],
-    ["--max_old_space_size=300", ["--max-semi-space-size=16", "--no-allocation-site-pretenuring"]],
+    ["--max_old_space_size=300", ["--max-semi-space-size=16", ...collector]],
     ["--max-semi-space-size=8 --max-heap-size=300", []],
   ])("does not override the user's %s", (userFlags, flags) => {
     expect(heapFlags(512 * mebibyte, userFlags)).toEqual(flags);

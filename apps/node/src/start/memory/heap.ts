@@ -9,11 +9,21 @@ const mebibyte = 1024 * 1024;
 const smallMebibytes = 1024;
 /** With at least this much memory, the heap may grow to `oldMebibytesMin` between full collections. */
 const mediumMebibytes = 2048;
-const oldMebibytesMin = 128;
+const oldMebibytesMin = 96;
 /**
  * With more total memory than this, V8's default limit for the old generation leaves enough memory outside the heap.
  */
 const largeMebibytes = 4096;
+
+const collectorFlags = [
+  // After a burst, V8 would allocate short-lived objects in the old generation, where they keep their references alive.
+  "--no-allocation-site-pretenuring",
+  // The heap may double between full collections. On a large host, V8 would let it quadruple.
+  "--heap-growing-percent=100",
+  // V8 would discard the shapes of a request's objects after two full collections without such a request, and with
+  // them all code that was optimized for it.
+  "--retain-maps-for-n-gc=1000",
+];
 
 /**
  * Re-executes this process (same PID, arguments and descriptors) with heap and allocator settings for its memory,
@@ -37,20 +47,13 @@ export function setYoungGenerationGrowth(grows: boolean): void {
   setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);
 }
 
-/**
- * The V8 flags for this much memory that `chosen` does not set already.
- *
- * V8's default young generation is too small for thousands of operations in flight, so their objects are copied
- * repeatedly. After a burst, V8 also allocates such objects in the old generation, where they keep their references
- * alive until the next full collection. Together these cost up to a third of the CPU time of a write. The young
- * generation uses up to three times its semi-space size.
- */
+/** The V8 flags for this much memory that `userFlags` does not set already. */
 export function heapFlags(memory: number, userFlags: string): string[] {
   const mebibytes = Math.floor(memory / mebibyte);
   const flags: string[] = [];
   if (!/--max[-_]semi[-_]space[-_]size/.test(userFlags)) {
     const { young } = computeMemoryBudget(memory, false);
-    flags.push(`--max-semi-space-size=${young / mebibyte}`, "--no-allocation-site-pretenuring");
+    flags.push(`--max-semi-space-size=${young / mebibyte}`, ...collectorFlags);
   }
   if (mebibytes < largeMebibytes && !/--max[-_](old[-_]space|heap)[-_]size/.test(userFlags)) {
     flags.push(`--max-old-space-size=${Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5))}`);

@@ -1,5 +1,5 @@
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { getHeapStatistics } from "node:v8";
+import { type Collect, exposeGc } from "./collect.ts";
 
 /** The polling interval. It is short, so that little data arrives between checks. */
 const pollMs = 20;
@@ -47,13 +47,4 @@ export function startYoungBufferCollection(
     baseline = now;
   };
   setInterval(poll, youngPollMs).unref();
-}
-
-type Collect = (options: { readonly type: "minor" | "major" }) => void;
-
-function exposeGc(): Collect {
-  setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as Collect;
-  setFlagsFromString("--no-expose-gc");
-  return collect;
 }

@@ -3,14 +3,19 @@ import { minimumMemoryBytes, ampleMemoryBytes } from "../../base/memory-budget.t
 import { nodeMemoryBudget } from "../settings/limits.ts";
 import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "../settings/options.ts";
+import { controlHeap, releaseMemoryWhenIdle } from "./idle-release.ts";
 import { collectUnusedBuffers, startYoungBufferCollection } from "./unused.ts";
 
 const mebibyte = 1024 * 1024;
 
-/** Schedules the garbage collection of buffers for this much memory, and warns if the memory is too small. */
+/** Schedules garbage collection for this much memory, and warns if the memory is too small. */
 export function watchMemory(options: StartOptions, log: Logger): void {
   const memory = memoryLimitBytes();
-  if (memory >= ampleMemoryBytes) return startYoungBufferCollection();
+  if (memory >= ampleMemoryBytes) {
+    const heap = controlHeap();
+    if (heap !== undefined) releaseMemoryWhenIdle(heap);
+    return startYoungBufferCollection();
+  }
   collectUnusedBuffers(nodeMemoryBudget(options).unused);
   const { machineFiles, valueBytesMax } = options;
   const minimum = minimumMemoryBytes(valueBytesMax, machineFiles.length > 0);

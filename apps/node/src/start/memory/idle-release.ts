@@ -1,0 +1,71 @@
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { exposeGc } from "./collect.ts";
+
+const mebibyte = 1024 * 1024;
+const pollMs = 5_000;
+/** Shorter pauses are part of a workload, which would have to wait for the compiler after each. */
+const idleMsMin = 60_000;
+/** A node without clients uses a few percent of its event loop. */
+const idleUtilizationMax = 0.1;
+/** Less than this is not worth a pause. */
+const growthBytesMin = 16 * mebibyte;
+/** The release blocks the event loop, for about 4 ms per MiB. A larger heap is left to V8, which works incrementally. */
+const heapBytesMax = 128 * mebibyte;
+
+/** The parts of the JavaScript engine that {@link releaseMemoryWhenIdle} observes and controls. */
+export interface Heap {
+  /** The fraction of the time since the previous call in which the event loop was busy. */
+  utilization(): number;
+  size(): { readonly usedBytes: number; readonly committedBytes: number };
+  /** Sets whether V8's own collections in idle time shrink the heap. */
+  setShrinking(isEnabled: boolean): void;
+  /** Collects all garbage, and returns the free pages to the operating system. */
+  release(): void;
+}
+
+/**
+ * Shrinks the heap after a minute without load. By default V8 does so after 8 seconds, and every 100 seconds under a
+ * light load. Shrinking discards the optimized code of the request path, which halves the throughput for the next tens
+ * of thousands of requests.
+ */
+export function releaseMemoryWhenIdle(heap: Heap): void {
+  let idleMs = 0;
+  let isLarge = false;
+  let hasReleased = false;
+  const startupBytes = heap.size().committedBytes;
+  heap.setShrinking(false);
+  const poll = (): void => {
+    const { usedBytes, committedBytes } = heap.size();
+    if (isLarge !== usedBytes > heapBytesMax) {
+      isLarge = !isLarge;
+      heap.setShrinking(isLarge);
+    }
+    idleMs = heap.utilization() > idleUtilizationMax ? 0 : idleMs + pollMs;
+    // A light load makes the heap grow again, but must not cause a pause every minute.
+    hasReleased &&= idleMs > 0;
+    if (hasReleased || isLarge || idleMs < idleMsMin || committedBytes - startupBytes < growthBytesMin) return;
+    hasReleased = true;
+    heap.release();
+  };
+  setInterval(poll, pollMs).unref();
+}
+
+/** The heap of this process, or undefined before Node.js 24, whose V8 is the first to have the necessary flag. */
+export function controlHeap(): Heap | undefined {
+  if (Number.parseInt(process.versions.node, 10) < 24) return undefined;
+  const collect = exposeGc();
+  let previous = performance.eventLoopUtilization();
+  return {
+    utilization() {
+      const { utilization } = performance.eventLoopUtilization(previous);
+      previous = performance.eventLoopUtilization();
+      return utilization;
+    },
+    size() {
+      const { used_heap_size: usedBytes, total_heap_size: committedBytes } = getHeapStatistics();
+      return { usedBytes, committedBytes };
+    },
+    setShrinking: (isEnabled) => setFlagsFromString(`--${isEnabled ? "" : "no-"}memory-reducer-favors-memory`),
+    release: () => collect({ type: "major", flavor: "last-resort" }),
+  };
+}
