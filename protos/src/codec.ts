@@ -55,6 +55,7 @@ export function codecOf<Sent = object, Received = object>(fullName: string): Cod
 }
 
 const writer = new WireWriter();
+const noBytes = Buffer.alloc(0);
 
 const text: FieldCodec = {
   write: (writer, field, value) => writer.text(field, String(value)),
@@ -65,7 +66,7 @@ const bytes: FieldCodec = {
   write: (writer, field, value) =>
     writer.bytes(field, typeof value === "string" ? Buffer.from(value, "base64") : (value as Uint8Array)),
   read: (reader) => reader.bytes(),
-  defaultValue: () => Buffer.alloc(0),
+  defaultValue: () => noBytes,
 };
 const bool: FieldCodec = {
   packedAs: "varint",

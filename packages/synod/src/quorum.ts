@@ -74,7 +74,8 @@ function hasDuplicates(group: readonly StoreId[]): boolean {
 
 function tallyGroup(group: readonly StoreId[], voteOf: Opinion): Tally {
   const needed = majority(group.length);
-  let [agreed, refused] = [0, 0];
+  let agreed = 0;
+  let refused = 0;
   for (const store of group) {
     const vote = voteOf(store);
     if (vote === true) agreed++;

@@ -61,8 +61,9 @@ export class DirectCall extends SessionCall {
   start(session: Session, limitMs: number): void {
     const { signal } = this.options;
     if (signal !== undefined) {
-      this.abort = () => session.stop(this);
-      onAbort(signal, this.abort);
+      const abort = (): void => session.stop(this);
+      this.abort = abort;
+      onAbort(signal, abort);
     }
     session.send(this, limitMs);
   }

@@ -234,7 +234,7 @@ export class AcceptorHost {
 
   /** Returns the size of a key's stored value, 0 if it is absent, or undefined if it is not cached. */
   cachedValueSize(key: string): number | undefined {
-    return this.#cache.has(key) ? (this.#cache.get(key)?.value?.length ?? 0) : undefined;
+    return this.#cache.get(key)?.value?.length ?? (this.#cache.has(key) ? 0 : undefined);
   }
 
   /**

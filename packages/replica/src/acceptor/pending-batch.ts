@@ -113,7 +113,8 @@ export class PendingBatch {
    * appears as a register without a value (M13).
    */
   slot(key: string): Slot {
-    const [register, floor] = [this.get(key), this.#floor];
+    const register = this.get(key);
+    const floor = this.#floor;
     if (register !== undefined) return { register, floor };
     const promised = this.#promises.promiseOf(key);
     if (compareBallots(promised, floor) <= 0) return { register, floor };

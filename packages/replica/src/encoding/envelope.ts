@@ -301,7 +301,9 @@ function readContent(reader: ByteReader): Content {
   const format = reader.number();
   const isKnown = format >= formatVersion && format <= formatMax;
   assert(isKnown, `value envelope format must be between ${formatVersion} and ${formatMax}, got ${format}`);
-  const [ballot, index, version] = [reader.ballot(), reader.number(), reader.number()];
+  const ballot = reader.ballot();
+  const index = reader.number();
+  const version = reader.number();
   const payload = reader.number() === 1 ? reader.bytes() : undefined;
   assert(!isZeroBallot(ballot) || payload === undefined, "a stored payload must have a revision");
   let content: Content = { ballot, index, version, payload };

@@ -130,7 +130,8 @@ export class Forwarder {
         resolve(result);
       };
       const pendingBytes = this.#addPendingBytes(owner.member.store, bytes);
-      const [sentAtMs, timeouts] = [clock.now(), forwardTimeoutsFor(this.#options, owner.member.store, pendingBytes)];
+      const sentAtMs = clock.now();
+      const timeouts = forwardTimeoutsFor(this.#options, owner.member.store, pendingBytes);
       const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
       const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
       this.#waiting.add(wait);
@@ -189,11 +190,11 @@ export class Forwarder {
     if (results === undefined) return;
     attempts.push({ ballot, results });
     this.#replyBarrier.onResults(ballot);
-    for (const [index, operation] of operations.entries()) {
+    operations.forEach((operation, index) => {
       const answer = results[index];
-      if (operation.doubt === undefined || answer === undefined) continue;
+      if (operation.doubt === undefined || answer === undefined) return;
       operation.doubt = withAttempt(operation.doubt, ballot, answer);
-    }
+    });
   }
 
   /** Adjusts the total size of the unanswered commands forwarded to a store, and returns the new total. */

@@ -118,14 +118,18 @@ export function estimateResultBytes({ output, tag = "" }: ForwardedResult): numb
 
 /** Duplicate detection for a batch (R17): "in" only if all its changes were applied, "not-in" only if none was. */
 function checkBatchApplied(envelope: Envelope, { origin, lowerBound, operations }: ReceivedBatch): Presence {
-  const numbers = operations.flatMap(({ number, change }) => (change === undefined ? [] : [number]));
-  const [first, last] = [numbers[0], numbers.at(-1)];
+  const first = operations.find(isChange)?.number;
+  const last = operations.findLast(isChange)?.number;
   // Reads have no number, because repeating them is harmless.
   if (first === undefined || last === undefined) return { kind: "not-in" };
   const presence = checkIfApplied({ origin, number: first, lowerBound }, envelope);
   return presence.kind === "in"
     ? requireFullyApplied(checkIfApplied({ origin, number: last, lowerBound }, envelope))
     : presence;
+}
+
+function isChange({ change }: BatchOperation): boolean {
+  return change !== undefined;
 }
 
 function requireFullyApplied(ofLast: Presence): Presence {
@@ -177,7 +181,7 @@ function applyReceivedBatch(
     bytes += estimateResultBytes(result);
     results.push(result);
   }
-  const last = batch.operations.findLast(({ change }) => change !== undefined);
+  const last = batch.operations.findLast(isChange);
   if (last === undefined) return { kind: "applied", envelope, results, bytes };
   // Record the batch even if it wrote nothing: a delayed duplicate could see different content and write (R17).
   const deduplicated = recordApplied(envelope, { origin: batch.origin, number: last.number, ballot });

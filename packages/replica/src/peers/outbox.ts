@@ -80,13 +80,16 @@ export class Outbox {
 
   #flush(): void {
     this.#isDeferred = false;
-    const [delayed, attempted, open] = [this.#delayed, this.#attempted, this.#open];
-    [this.#delayed, this.#attempted, this.#open] = [new Map(), new Map(), new Map()];
-    for (const [connection, frames] of [...delayed, ...attempted]) this.#send(connection, frames);
-    if (attempted.size === 0) {
-      for (const [connection, frames] of open) this.#send(connection, frames);
-      return;
-    }
+    const delayed = this.#delayed;
+    const attempted = this.#attempted;
+    const open = this.#open;
+    this.#delayed = new Map();
+    this.#attempted = new Map();
+    this.#open = new Map();
+    const send = (frames: readonly OpenFrame[], connection: PeerConnection) => this.#send(connection, frames);
+    delayed.forEach(send);
+    attempted.forEach(send);
+    if (attempted.size === 0) return open.forEach(send);
     // Send the delayed frames in the next tick even if it has new `attempted` replies. The current replies reach the
     // sockets before then.
     this.#delayed = open;

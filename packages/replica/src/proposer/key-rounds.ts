@@ -254,7 +254,8 @@ export class KeyRounds {
     const { ballot } = base;
     const { operations, own } = round;
     for (let index = 0; index < operations.length; index++) {
-      const [operation, step] = [operations[index], own.steps[index]];
+      const operation = operations[index];
+      const step = own.steps[index];
       if (operation === undefined || step?.kind !== "answer") continue;
       // From here on the round may apply the operation, so it stays in doubt even if the round fails (R16, R17).
       operation.doubt = step.doubt;
@@ -356,9 +357,9 @@ export class KeyRounds {
    * Only the forwarding node knows their earlier attempts, and can tell which one took effect.
    */
   #declineAmbiguous(queue: KeyQueue, { batches }: Batch): void {
-    if (batches.length === 0) return;
+    if (!batches.some(({ kind }) => kind === "declined")) return;
     const declined = new Set(batches.flatMap(({ kind, batch }) => (kind === "declined" ? [batch] : [])));
-    if (declined.size > 0) this.#options.settlement.decline(queue, (batch) => declined.has(batch));
+    this.#options.settlement.decline(queue, (batch) => declined.has(batch));
   }
 }
 

@@ -23,6 +23,7 @@ import {
   createKeyQueue,
   readCodec,
   removeOperations,
+  removeRoundOperations,
   resetConflicts,
 } from "../operations/key-queue.ts";
 import { type OperationCounter, KeyRounds } from "./key-rounds.ts";
@@ -414,11 +415,18 @@ export class Proposer {
     observe({ kind: "forwarded", end: end.kind, operations: operations.length, durationMs });
     reportSlowStep(delays, { key: queue.key, step: "forward", tookMs: durationMs, last: owner.member.store });
     if (end.kind !== "chosen") return false;
-    [queue.ticket, queue.hasTriedForwarding] = [undefined, false];
+    queue.ticket = undefined;
+    queue.hasTriedForwarding = false;
     if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.recordForwardedRound(owner.member);
-    const results = new Map(operations.map((operation, index) => [operation, end.results[index]]));
-    removeOperations(queue, (operation) => results.get(operation) !== undefined);
-    for (const [operation, result] of results) if (result !== undefined) this.#settlement.settle(operation, result);
+    const { results } = end;
+    removeRoundOperations(
+      queue,
+      operations.filter((_, index) => results[index] !== undefined),
+    );
+    operations.forEach((operation, index) => {
+      const result = results[index];
+      if (result !== undefined) this.#settlement.settle(operation, result);
+    });
     return true;
   }
 

@@ -70,7 +70,13 @@ export class Reader {
     this.#pending++;
     try {
       for (;;) {
-        const found = await this.#read(key, deadline, startedAt);
+        const verdict = await (this.#options.isSpaceLow()
+          ? this.#quorumReadWithRetries(key, deadline)
+          : this.#quorumRead(key, deadline));
+        const found =
+          verdict.kind === "value" || verdict.kind === "absent"
+            ? this.#completeRead(verdict.kind === "value" ? verdict.value : undefined, startedAt)
+            : await this.#readWithRound(key, deadline);
         if (!(found instanceof LockedBy)) return found;
         const known = readBehindLock && (await readBehindLock(found.lock));
         if (known !== undefined) return known.current && copyCurrent(known.current);
@@ -82,21 +88,25 @@ export class Reader {
     }
   }
 
-  async #read(key: string, deadline: number, startedAt: number): Promise<Current | LockedBy | undefined> {
-    const { proposer, clock, observe } = this.#options;
-    const verdict = await (this.#options.isSpaceLow()
-      ? this.#quorumReadWithRetries(key, deadline)
-      : this.#quorumRead(key, deadline));
-    if (verdict.kind === "value" || verdict.kind === "absent") {
-      const current = verdict.kind === "value" ? currentOrLock(decodeOrThrow(verdict.value)) : undefined;
-      // The read is repeated after the transaction ends, and is counted only then.
-      if (current instanceof LockedBy) return current;
-      const durationMs = clock.now() - startedAt;
-      observe({ kind: "operation", operation: "read", outcome: "applied", rounds: 1, durationMs });
-      return current;
-    }
-    // The stores differ, or the value is from an older epoch, so only a round can determine what is chosen (R8).
-    const { output } = await proposer.read(key, deadline);
+  /** Decodes the value on which a quorum agreed, and counts the read. */
+  #completeRead(value: Uint8Array | undefined, startedAt: number): Current | LockedBy | undefined {
+    const { clock, observe } = this.#options;
+    const current = value && currentOrLock(decodeOrThrow(value));
+    // The read is repeated after the transaction ends, and is counted only then.
+    if (current instanceof LockedBy) return current;
+    observe({
+      kind: "operation",
+      operation: "read",
+      outcome: "applied",
+      rounds: 1,
+      durationMs: clock.now() - startedAt,
+    });
+    return current;
+  }
+
+  /** If the stores differ, or the value is from an older epoch, only a round can determine what is chosen (R8). */
+  async #readWithRound(key: string, deadline: number): Promise<Current | LockedBy | undefined> {
+    const { output } = await this.#options.proposer.read(key, deadline);
     return output instanceof LockedBy ? output : output && copyCurrent(output);
   }
 

@@ -28,7 +28,8 @@ export class LagTracker {
 
   /** Records that a frame arrived from this store and process. */
   recordFrame({ store, process }: { readonly store: StoreId; readonly process: ProposerId }): void {
-    const [known, atMs] = [this.#lastFrames.get(store), this.#clock.now()];
+    const known = this.#lastFrames.get(store);
+    const atMs = this.#clock.now();
     if (known === undefined) this.#lastFrames.set(store, { process, atMs });
     else [known.process, known.atMs] = [process, atMs];
   }

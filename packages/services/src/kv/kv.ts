@@ -42,10 +42,19 @@ export function getKey(node: KvContext, key: string, deadline: number): Promise<
 }
 
 /** Reads one register. If it is large or its size is unknown, the read first waits for the memory budget. */
-export async function readRegister(node: KvContext, register: string, deadline: number): Promise<Current | undefined> {
+export function readRegister(node: KvContext, register: string, deadline: number): Promise<Current | undefined> {
   const replica = node.replica();
   const bytes = replica.sizeAtHand?.(register) ?? node.valueBytesMax;
-  if (bytes <= smallBytes) return await replica.read(register, deadline);
+  return bytes <= smallBytes ? replica.read(register, deadline) : readWithinBudget(node, register, bytes, deadline);
+}
+
+async function readWithinBudget(
+  node: KvContext,
+  register: string,
+  bytes: number,
+  deadline: number,
+): Promise<Current | undefined> {
+  const replica = node.replica();
   await node.answering.take(bytes, deadline);
   try {
     return await replica.read(register, deadline);

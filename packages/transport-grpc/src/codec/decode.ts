@@ -25,9 +25,12 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   const messages: Message[] = [];
   const unread: number[] = [];
   const texts = ["", "", "", "", "", "", "", ""];
-  let [epoch, durable] = [0, 0];
-  let [isFull, isLeaving] = [false, false];
-  let [wallMs, agreedMs] = [Number.NaN, Number.NaN];
+  let epoch = 0;
+  let durable = 0;
+  let isFull = false;
+  let isLeaving = false;
+  let wallMs = Number.NaN;
+  let agreedMs = Number.NaN;
   let floorCounter: number | undefined;
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 11) readMessages(reader, processes, messages, unread);
@@ -45,24 +48,34 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   }
   const [, cluster = "", node = "", store, process, to, , configuration = ""] = texts;
   const from = { node, store: store as StoreId, process: process as ProposerId };
-  const counts = { epoch: checkUint(epoch, "epoch"), durable: checkUint(durable, "durable") };
   // Resolved last, because the process table follows these fields.
   const seenBatches = seen.map(({ position, durable: seenDurable }) => ({
     process: processAt(position, processes),
     durable: seenDurable,
   }));
-  const frame: Frame = { cluster, from, to: to as StoreId | "", configuration, ...counts, seen: seenBatches, messages };
-  const withFloor = floorCounter === undefined ? frame : { ...frame, floorCounter };
-  const withLeaving = isLeaving ? { ...withFloor, isLeaving } : withFloor;
-  const withDiskState = isFull ? { ...withLeaving, isFull } : withLeaving;
+  const frame: { -readonly [Field in keyof Frame]: Frame[Field] } = {
+    cluster,
+    from,
+    to: to as StoreId | "",
+    configuration,
+    epoch: checkUint(epoch, "epoch"),
+    durable: checkUint(durable, "durable"),
+    seen: seenBatches,
+    messages,
+  };
+  if (floorCounter !== undefined) frame.floorCounter = floorCounter;
+  if (isLeaving) frame.isLeaving = true;
+  if (isFull) frame.isFull = true;
   // Ignore a timestamp that is not a number.
-  const withWallTime = Number.isFinite(wallMs) ? { ...withDiskState, wallMs } : withDiskState;
-  const complete = Number.isFinite(agreedMs) ? { ...withWallTime, agreedMs } : withWallTime;
-  return unread.length === 0 ? complete : { ...complete, unread };
+  if (Number.isFinite(wallMs)) frame.wallMs = wallMs;
+  if (Number.isFinite(agreedMs)) frame.agreedMs = agreedMs;
+  if (unread.length > 0) frame.unread = unread;
+  return frame;
 }
 
 function readSeenBatch(reader: WireReader): { readonly position: number; readonly durable: number } {
-  let [position, durable] = [0, 0];
+  let position = 0;
+  let durable = 0;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) position = reader.varint();
@@ -79,7 +92,8 @@ function readSeenBatch(reader: WireReader): { readonly position: number; readonl
  * later version is ignored.
  */
 function readMessages(reader: WireReader, processes: Processes, messages: Message[], unread: number[]): void {
-  let [attempt, position] = [0, 0];
+  let attempt = 0;
+  let position = 0;
   let isKnown = true;
   let bodies: readonly (RequestBody | ResponseBody)[] | undefined;
   const outer = reader.enter();

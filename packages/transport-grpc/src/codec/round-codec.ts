@@ -90,7 +90,9 @@ function readPromised(reader: WireReader, processes: Processes): BodyOf<"promise
 
 /** Reads a ballot. Throws if it is out of range. */
 export function readBallot(reader: WireReader, processes: Processes): Ballot {
-  let [epoch, counter, position] = [0, 0, 0];
+  let epoch = 0;
+  let counter = 0;
+  let position = 0;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) epoch = reader.double();

@@ -51,7 +51,8 @@ export function collectRun(messages: readonly Message[], start: number): readonl
 function extendsRun(before: Message, message: Message): boolean {
   if (message.attempt !== before.attempt + 1 || message.kind !== before.kind) return false;
   if (message.kind === "answer" && before.kind === "answer" && message.process !== before.process) return false;
-  const [last, body] = [before.body, message.body];
+  const last = before.body;
+  const body = message.body;
   if ((body.kind === "accept" && last.kind === "accept") || (body.kind === "confirm" && last.kind === "confirm")) {
     return body.ballot.epoch === last.ballot.epoch && body.ballot.proposer === last.ballot.proposer;
   }
@@ -156,7 +157,8 @@ function readAccepts(reader: WireReader, processes: Processes): readonly RunBody
   const { keys, ballots, nexts, values } = readRounds(reader, processes);
   for (const column of [nexts, values]) checkRows(column.length, keys.length);
   return keys.map((key, row) => {
-    const [ballot, counter] = [ballots[row] as Ballot, nexts[row] as number];
+    const ballot = ballots[row] as Ballot;
+    const counter = nexts[row] as number;
     const { epoch, proposer } = ballot;
     const next = counter === 0 ? undefined : checkBallot({ epoch, counter, proposer });
     return { kind: "accept", key, ballot, value: values[row] as Uint8Array, next };
@@ -172,7 +174,8 @@ interface Rounds {
 }
 
 function readRounds(reader: WireReader, processes: Processes): Rounds {
-  let [epoch, position] = [0, 0];
+  let epoch = 0;
+  let position = 0;
   const keys: string[] = [];
   const counters: number[] = [];
   const nexts: number[] = [];

@@ -1,4 +1,5 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
+import type { Current } from "@quorate/replica";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission } from "../../auth/rights.ts";
 import { type WriteResult, getKey } from "../../kv/kv.ts";
@@ -15,12 +16,13 @@ import { invalidArgument } from "../../base/error.ts";
 
 export const get: Operation<InputOf<"get">, OutputOf<"get">> = {
   permission: ({ key }) => keyPermission("read", key),
-  async run(context, { key }, { deadline }) {
-    const current = await getKey(context, key, deadline);
-    if (current === undefined) return { kind: "get", value: undefined, revision: "", version: 0 };
-    return { kind: "get", value: current.payload, revision: current.revision, version: current.version };
-  },
+  run: (context, { key }, { deadline }) => getKey(context, key, deadline).then(toGetResponse),
 };
+
+function toGetResponse(current: Current | undefined): OutputOf<"get"> {
+  if (current === undefined) return { kind: "get", value: undefined, revision: "", version: 0 };
+  return { kind: "get", value: current.payload, revision: current.revision, version: current.version };
+}
 
 export const put: Operation<writes.Put, OutputOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),

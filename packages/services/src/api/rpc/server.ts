@@ -148,7 +148,7 @@ export class RpcServer {
     return withCaller(this.services, caller);
   }
 
-  async #invoke<Output>(
+  #invoke<Output>(
     context: RequestContext,
     operation: Operation<unknown, Output>,
     input: unknown,
@@ -159,9 +159,11 @@ export class RpcServer {
     const { services, pipeline } = this;
     const cancellation = operation.blocks && new AbortController();
     const stopListening = cancellation && rpc.onClose(() => cancellation.abort());
-    const call: Call = {
+    const limitMs = operation.timeoutMs?.(services) ?? services.requestTimeoutMs;
+    const { promise, resolve, reject } = Promise.withResolvers<Output>();
+    pipeline.start(context, operation, input, {
       name,
-      deadline: deadlineOf(services.clock, operation.timeoutMs?.(services) ?? services.requestTimeoutMs, rpc.timeoutMs),
+      deadline: deadlineOf(services.clock, limitMs, rpc.timeoutMs),
       idempotencyKey,
       toRelayed,
       peer: peerVerificationOf(context, rpc),
@@ -169,13 +171,12 @@ export class RpcServer {
       isClosed: () => rpc.isClosed(),
       traceparent: services.tracing && rpc.metadata("traceparent"),
       tracestate: services.tracing && rpc.metadata("tracestate"),
-    };
-    try {
-      return await pipeline.invoke(context, operation, input, call, bytes);
-    } finally {
-      // A call that ends normally closes too, which must not count as a cancellation.
-      stopListening?.();
-    }
+      bytes,
+      resolve,
+      reject,
+    });
+    // A call that ends normally closes too, which must not count as a cancellation.
+    return stopListening === undefined ? promise : promise.finally(stopListening);
   }
 
   /** Serves a streaming call. The transport ends the stream when the promise settles. */
