@@ -1,4 +1,4 @@
-import { readFile, readdir, writeFile } from "node:fs/promises";
+import { copyFile, readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { batchOf, requireDefined, registerAt, scratchDirectory, createTestStore } from "../level-store.test-support.ts";
@@ -36,6 +36,20 @@ describe("background table verification (Scrubber)", () => {
       for (let turn = 0; turn < 3; turn++) await scrubber.checkNext();
     };
     await expect(checkAllTables()).rejects.toMatchObject({ name: "FileDamage", file: tables[1] });
+  });
+
+  it("returns to old tables although a new one appears before every check", async () => {
+    const { directory, tables } = await createStoreWithTables();
+    const scrubber = new Scrubber(directory, tables);
+    await scrubber.checkNext();
+    await flipBit(join(directory, tables[0]));
+    const checkWhileWriting = async () => {
+      for (let turn = 0; turn < 5; turn++) {
+        await copyFile(join(directory, tables[1]), join(directory, `00010${turn}.ldb`));
+        await scrubber.checkNext();
+      }
+    };
+    await expect(checkWhileWriting()).rejects.toMatchObject({ name: "FileDamage", file: tables[0] });
   });
 
   it("ignores errors in a table that has never passed a check, because LevelDB may still be writing it", async () => {

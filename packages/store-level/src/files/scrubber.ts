@@ -15,6 +15,8 @@ export class Scrubber {
   /** The tables that have passed a check. Any other may be one that LevelDB is still writing. */
   readonly #verified: Set<string>;
   #last = 0;
+  /** The newest table of the current pass. Including later ones would keep the pass of a busy store from ending. */
+  #passEnd = 0;
   #dueMs = performance.now() + everyMs;
 
   constructor(path: string, verified: Iterable<string>) {
@@ -42,7 +44,8 @@ export class Scrubber {
     }
     const present = new Set(numbers.values());
     for (const name of this.#verified) if (!present.has(name)) this.#verified.delete(name);
-    const later = [...numbers.keys()].filter((number) => number > this.#last);
+    if (this.#last === 0) this.#passEnd = Math.max(0, ...numbers.keys());
+    const later = [...numbers.keys()].filter((number) => number > this.#last && number <= this.#passEnd);
     // Start over after the last table.
     this.#last = later.length === 0 ? 0 : Math.min(...later);
     const file = numbers.get(this.#last);
