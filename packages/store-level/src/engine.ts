@@ -40,7 +40,7 @@ export class Engine {
   /** On macOS, LevelDB's sync only reaches the drive's cache. A Node.js sync of any file flushes the whole cache. */
   readonly #drive: FileHandle | undefined;
   readonly #overwrites: OverwriteCounter;
-  #flush: Promise<void> | undefined;
+  #isFlushing = false;
 
   private constructor(path: string, parts: EngineParts, drive: FileHandle | undefined, writeBufferBytes: number) {
     this.#overwrites = new OverwriteCounter(writeBufferBytes);
@@ -95,11 +95,12 @@ export class Engine {
 
   /** Counts a written batch, and flushes the memtable in the background if most of it has been overwritten. */
   flushIfOverwritten(records: number, bytes: number, liveRecords: number): void {
-    if (!this.#overwrites.add(records, bytes, liveRecords)) return;
+    if (!this.#overwrites.add(records, bytes, liveRecords, performance.now()) || this.#isFlushing) return;
+    this.#isFlushing = true;
     // Errors are ignored here, because the next write batch reports them.
-    this.#flush ??= flushMemtable(this.database)
+    void flushMemtable(this.database)
       .catch(() => undefined)
-      .finally(() => (this.#flush = undefined));
+      .finally(() => (this.#isFlushing = false));
   }
 
   /** Runs `write`, which writes at most `operations` operations per batch, and leaves a marker if it fails. */
