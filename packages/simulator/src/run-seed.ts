@@ -127,9 +127,11 @@ class SeedRun {
       { length: plan.administrators },
       (_, index) => new Administrator(actorOptionsFor(run, `administrator ${index}`)),
     );
-    this.#watchCheckers = Array.from(
-      { length: plan.watches },
-      (_, index) => new WatchChecker({ ...actorOptionsFor(run, `spectator ${index}`), workload }),
+    // A run with several watches of all keys also has a watch of one key, which starts differently (R22).
+    const watchedKeys = Array.from<string | undefined>({ length: plan.watches });
+    if (plan.watches > 1) watchedKeys.push(workload.keys[0]);
+    this.#watchCheckers = watchedKeys.map(
+      (key, index) => new WatchChecker({ ...actorOptionsFor(run, `spectator ${index}`), workload, key }),
     );
     const asked = () => this.#administrators.flatMap((each) => each.requestedTargets);
     this.#faultInjector = new FaultInjector({ ...actorOptionsFor(run, "storm"), asked });

@@ -16,12 +16,14 @@ type WatchEvent = NonNullable<Awaited<ReturnType<ReplicaWatch["next"]>>>[number]
 export interface WatchCheckerOptions extends ActorOptions {
   readonly name: string;
   readonly workload: Pick<Workload, "beginReadOfAllKeys">;
+  /** The only key to watch. Default: all keys. */
+  readonly key?: string | undefined;
 }
 
 /** The delay between attempts to open a watch. */
 const pauseMs = 50;
 
-/** A client that watches all keys, moving from node to node, and checks the watch guarantees (R22). */
+/** A client that watches one key or all keys, moving from node to node, and checks the watch guarantees (R22). */
 export class WatchChecker {
   readonly #options: WatchCheckerOptions;
   readonly #state = new Map<string, KeyState>();
@@ -53,7 +55,7 @@ export class WatchChecker {
   findDifference({ disk }: SimNode): string | undefined {
     const keys = new Set([...this.#state.keys(), ...disk.image.registers.keys()]);
     for (const key of keys) {
-      if (key.startsWith("\u0000")) continue;
+      if (key.startsWith("\u0000") || key !== (this.#options.key ?? key)) continue;
       const value = disk.image.registers.get(key)?.value;
       const payload = value && decodeEnvelope(value).payload;
       const [stored, received] = [payload && textOf(payload), this.#state.get(key)?.content];
@@ -70,15 +72,16 @@ export class WatchChecker {
   }
 
   async #watchOnNode(node: SimNode, stream: Stream): Promise<void> {
-    const { cluster, workload } = this.#options;
+    const { cluster, workload, name, key } = this.#options;
+    const range = key === undefined ? { from: "", end: undefined } : { from: key, end: `${key}\u0000` };
+    const beginRead = () => workload.beginReadOfAllKeys(name, key === undefined ? undefined : [key]);
     if (stream.chance(0.2)) this.#position = undefined;
     const after = this.#position;
     [this.#isSynced, this.#received] = [false, []];
     if (after === undefined) this.#state.clear();
-    this.#completeRead = workload.beginReadOfAllKeys(this.#options.name);
+    this.#completeRead = beginRead();
     try {
-      const openWatch = (replica: Replica) =>
-        Promise.resolve().then(() => replica.watch({ from: "", end: undefined, after }));
+      const openWatch = (replica: Replica) => Promise.resolve().then(() => replica.watch({ ...range, after }));
       const watch = await cluster.call(node, openWatch);
       for (let remaining = stream.between(1, 60); remaining > 0; remaining--) {
         const events = await cluster.call(node, () => watch.next());
@@ -88,7 +91,7 @@ export class WatchChecker {
           this.#checkAtomicity(event);
         }
         if (this.#completeRead === undefined && stream.chance(0.2)) {
-          this.#completeRead = workload.beginReadOfAllKeys(this.#options.name);
+          this.#completeRead = beginRead();
           watch.progress();
         }
       }
@@ -155,7 +158,8 @@ export class WatchChecker {
         return;
       case "synced":
       case "progress":
-        watch.reach(event.kind === "synced" ? "all keys were watched" : "a watcher asked how far it is");
+        if (event.kind === "progress") watch.reach("a watcher asked how far it is");
+        else watch.reach(this.#options.key === undefined ? "all keys were watched" : "one key was watched");
         this.#completeRead?.(this.#state);
         this.#completeRead = undefined;
     }

@@ -127,8 +127,11 @@ export class Workload {
    * Starts a read of all keys. The returned function completes it with the observed state, which each key must have had
    * at some point between the two calls (R21, R22). Keys after `end` count as not read.
    */
-  beginReadOfAllKeys(client: string): (seen: ReadonlyMap<string, KeyState>, end?: string) => void {
-    const calls = this.keys.map((key) => ({ key, call: this.#timestamp++, since: this.#newest.get(key) }));
+  beginReadOfAllKeys(
+    client: string,
+    keys: readonly string[] = this.keys,
+  ): (seen: ReadonlyMap<string, KeyState>, end?: string) => void {
+    const calls = keys.map((key) => ({ key, call: this.#timestamp++, since: this.#newest.get(key) }));
     return (seen, end) => {
       for (const { key, call, since } of calls) {
         if (end !== undefined && compareKeys(key, end) > 0) continue;

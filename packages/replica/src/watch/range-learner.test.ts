@@ -50,6 +50,7 @@ function createRangeLearner(runs: Map<StoreId, number>, single?: SingleKey) {
       },
       size: 0,
     },
+    host: { cachedValueSize: (key) => (key === "uncached" ? undefined : 0) },
     lister: {
       scanQuorum: (_, part) => {
         parts.push(part);
@@ -184,6 +185,10 @@ describe("RangeLearner of a single key", () => {
 
   it("scans if the members disagree", async () => {
     expect(await countScans({ ...agreed, agree: false })).toBe(1);
+  });
+
+  it("scans if the key is not cached", async () => {
+    expect(await countScans({ ...agreed, key: "uncached" })).toBe(1);
   });
 
   it("does not read a reserved key", async () => {

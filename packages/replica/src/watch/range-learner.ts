@@ -1,5 +1,6 @@
 import type { Semaphore } from "@quorate/primitives";
 import { type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
+import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
 import { compareKeys, reservedEnd } from "../encoding/keys.ts";
@@ -23,6 +24,7 @@ export interface RangeLearnerOptions {
   readonly number: number;
   readonly streams: Pick<Streams, "runs" | "hasAcknowledged" | "hasQuorum" | "isSupported" | "requestAcknowledgement">;
   readonly commitDetector: Pick<CommitDetector, "read" | "readFromQuorum" | "waitUntilLearned" | "size">;
+  readonly host: Pick<AcceptorHost, "cachedValueSize">;
   readonly lister: Pick<Lister, "scanQuorum">;
   readonly payloads: Pick<PayloadCache, "add">;
   readonly proposals: Pick<ProposalCache, "get">;
@@ -230,9 +232,7 @@ export class RangeLearner {
     while (streams.isSupported && !streams.hasQuorum(number) && clock.now() < endMs && !this.#isStopped) {
       await this.#waitForResponse(endMs - clock.now());
     }
-    // Unlike a scan, a read does not skip reserved keys.
-    const isReadable = isSingleKeyRange(this.range) && compareKeys(this.range.from, reservedEnd) > 0;
-    if (!isReadable) return scanSlots.run(() => this.#scanRange());
+    if (!isSingleKeyRange(this.range)) return scanSlots.run(() => this.#scanRange());
     return scanSlots.run(async () => (await this.#readSingleKey()) || this.#scanRange());
   }
 
@@ -241,9 +241,11 @@ export class RangeLearner {
    * an iterator on each. Resolves with false unless subscribed stores agree on an unlocked value.
    */
   async #readSingleKey(): Promise<boolean> {
-    const { streams, commitDetector, clock, position, number } = this.#options;
+    const { streams, commitDetector, host, clock, position, number } = this.#options;
     if (this.#isStopped || !streams.hasQuorum(number)) return false;
     const [key, runs, requestedAt] = [this.range.from, streams.runs(number), position()];
+    // Unlike a scan, a read does not skip reserved keys, and has every store send a value that is not cached here.
+    if (compareKeys(key, reservedEnd) <= 0 || host.cachedValueSize(key) === undefined) return false;
     const stores: StoreId[] = [];
     const onResponse = (store: StoreId, counts: boolean) => void (counts && stores.push(store));
     const chosen = await commitDetector

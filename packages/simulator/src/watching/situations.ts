@@ -67,6 +67,7 @@ const situations = [
   "a compare-and-set failed",
   "keys were listed",
   "all keys were watched",
+  "one key was watched",
   "a watcher asked how far it is",
   "a transaction was applied",
   "several transactions shared a group",
