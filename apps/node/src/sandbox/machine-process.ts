@@ -20,7 +20,8 @@ export const memoryBytesMax: number = 256 * 1024 * 1024;
 const heapMebibytes = 384;
 
 /** Flags that a child must not inherit: heap sizes, profilers and the inspector port. */
-const uninheritedFlags = /^--(max[-_](semi|old)[-_]space|inspect|no-allocation-site|heap-growing|cpu-prof|heap-prof)/;
+const uninheritedFlags =
+  /^--(max[-_](semi|old)[-_]space|inspect|no-allocation-site|heap-growing|retain-maps|cpu-prof|heap-prof)/;
 
 /**
  * The child's output goes to the node's stderr. The last descriptor is a pipe whose closing signals that the node has

@@ -22,13 +22,13 @@ function stubProcess(overrides: Readonly<Record<string, unknown>>): void {
 }
 
 describe("heapFlags", () => {
-  const collector = ["--no-allocation-site-pretenuring", "--heap-growing-percent=100", "--retain-maps-for-n-gc=1000"];
+  const collector = ["--no-allocation-site-pretenuring", "--retain-maps-for-n-gc=1000"];
 
   it.each([
     [128, ["--max-semi-space-size=4", ...collector, "--max-old-space-size=51"]],
     [512, ["--max-semi-space-size=16", ...collector, "--max-old-space-size=204"]],
     [1_500, ["--max-semi-space-size=32", ...collector, "--max-old-space-size=750"]],
-    [65_536, ["--max-semi-space-size=32", ...collector, "--initial-old-space-size=96"]],
+    [65_536, ["--max-semi-space-size=32", ...collector, "--heap-growing-percent=100", "--initial-old-space-size=96"]],
   ])("sizes the heap for %i MiB of memory", (mebibytes, flags) => {
     expect(heapFlags(mebibytes * mebibyte, "")).toEqual(flags);
   });

@@ -18,8 +18,6 @@ const largeMebibytes = 4096;
 const collectorFlags = [
   // After a burst, V8 would allocate short-lived objects in the old generation, where they keep their references alive.
   "--no-allocation-site-pretenuring",
-  // The heap may double between full collections. On a large host, V8 would let it quadruple.
-  "--heap-growing-percent=100",
   // V8 would discard the shapes of a request's objects after two full collections without such a request, and with
   // them all code that was optimized for it.
   "--retain-maps-for-n-gc=1000",
@@ -54,6 +52,8 @@ export function heapFlags(memory: number, userFlags: string): string[] {
   if (!/--max[-_]semi[-_]space[-_]size/.test(userFlags)) {
     const { young } = computeMemoryBudget(memory, false);
     flags.push(`--max-semi-space-size=${young / mebibyte}`, ...collectorFlags);
+    // The heap may double between full collections. On a large host, V8 would let it quadruple.
+    if (mebibytes >= largeMebibytes) flags.push("--heap-growing-percent=100");
   }
   if (mebibytes < largeMebibytes && !/--max[-_](old[-_]space|heap)[-_]size/.test(userFlags)) {
     flags.push(`--max-old-space-size=${Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5))}`);

@@ -1,6 +1,6 @@
 // @isolated: replaces globals
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { releaseMemoryWhenIdle } from "./idle-release.ts";
+import { releaseMemoryWhenIdle, toleratesPause } from "./idle-release.ts";
 
 const mebibyte = 1024 ** 2;
 
@@ -9,7 +9,7 @@ afterEach(() => void vi.useRealTimers());
 
 function startWithHeap() {
   const state = { utilization: 0, used: 30, committed: 35 };
-  const [release, setShrinking] = [vi.fn(), vi.fn()];
+  const [release, setShrinking] = [vi.fn<() => void>(), vi.fn<(isEnabled: boolean) => void>()];
   releaseMemoryWhenIdle({
     utilization: () => state.utilization,
     size: () => ({ usedBytes: state.used * mebibyte, committedBytes: state.committed * mebibyte }),
@@ -71,4 +71,13 @@ it("leaves a large heap to V8 for as long as it is large", () => {
   run(5, { used: 50 });
   expect(release).toHaveBeenCalledOnce();
   expect(setShrinking.mock.calls).toEqual([[false], [true], [false]]);
+});
+
+it.each([
+  [{ requestTimeoutMs: 5_000 }, 2, true],
+  [{ requestTimeoutMs: 5_000 }, 1, false],
+  [{ requestTimeoutMs: 1_000 }, 2, false],
+  [{ requestTimeoutMs: 5_000, failoverTimeoutMs: 300 }, 2, false],
+])("a node with %o on %i cores tolerates the pause: %s", (options, cores, expected) => {
+  expect(toleratesPause(options, cores)).toBe(expected);
 });

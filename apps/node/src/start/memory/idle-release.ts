@@ -1,4 +1,6 @@
+import { performance } from "node:perf_hooks";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import type { StartOptions } from "../settings/options.ts";
 import { exposeGc } from "./collect.ts";
 
 const mebibyte = 1024 * 1024;
@@ -9,7 +11,7 @@ const idleMsMin = 60_000;
 const idleUtilizationMax = 0.1;
 /** Less than this is not worth a pause. */
 const growthBytesMin = 16 * mebibyte;
-/** The release blocks the event loop, for about 4 ms per MiB. A larger heap is left to V8, which works incrementally. */
+/** The release blocks the event loop, for 0.2 s at 60 MiB. A larger heap is left to V8, which works incrementally. */
 const heapBytesMax = 128 * mebibyte;
 
 /** The parts of the JavaScript engine that {@link releaseMemoryWhenIdle} observes and controls. */
@@ -50,9 +52,18 @@ export function releaseMemoryWhenIdle(heap: Heap): void {
   setInterval(poll, pollMs).unref();
 }
 
-/** The heap of this process, or undefined before Node.js 24, whose V8 is the first to have the necessary flag. */
+/** Whether the pause of a release is well below the node's timeouts for rounds and failover. */
+export function toleratesPause(
+  { requestTimeoutMs, failoverTimeoutMs = 1_000 }: Pick<StartOptions, "requestTimeoutMs" | "failoverTimeoutMs">,
+  cores: number,
+): boolean {
+  // One core may stand for a small CPU quota.
+  return cores > 1 && requestTimeoutMs >= 4_000 && failoverTimeoutMs >= 1_000;
+}
+
+/** The heap of this process, or undefined if V8 lacks the necessary flag, which only Node.js 24 and 25 have. */
 export function controlHeap(): Heap | undefined {
-  if (Number.parseInt(process.versions.node, 10) < 24) return undefined;
+  if (![24, 25].includes(Number.parseInt(process.versions.node, 10))) return undefined;
   const collect = exposeGc();
   let previous = performance.eventLoopUtilization();
   return {

@@ -1,9 +1,10 @@
+import { availableParallelism } from "node:os";
 import type { Logger } from "../../base/log.ts";
 import { minimumMemoryBytes, ampleMemoryBytes } from "../../base/memory-budget.ts";
 import { nodeMemoryBudget } from "../settings/limits.ts";
 import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { controlHeap, releaseMemoryWhenIdle } from "./idle-release.ts";
+import { controlHeap, releaseMemoryWhenIdle, toleratesPause } from "./idle-release.ts";
 import { collectUnusedBuffers, startYoungBufferCollection } from "./unused.ts";
 
 const mebibyte = 1024 * 1024;
@@ -12,7 +13,7 @@ const mebibyte = 1024 * 1024;
 export function watchMemory(options: StartOptions, log: Logger): void {
   const memory = memoryLimitBytes();
   if (memory >= ampleMemoryBytes) {
-    const heap = controlHeap();
+    const heap = toleratesPause(options, availableParallelism()) ? controlHeap() : undefined;
     if (heap !== undefined) releaseMemoryWhenIdle(heap);
     return startYoungBufferCollection();
   }
