@@ -88,7 +88,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor: ballot, removed: true",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(15),
   },
   {
     name: "floor-in-memory",

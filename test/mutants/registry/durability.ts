@@ -65,7 +65,7 @@ export const durability: readonly Mutant[] = [
         to: "durable > startHistory.batchLimitOf(process) + 1e9",
       },
     ],
-    killer: bySimulator(24),
+    killer: bySimulator(10),
   },
   {
     name: "lost-tail-written-over",

@@ -222,6 +222,6 @@ export const rounds: readonly Mutant[] = [
         to: 'if (answers.some(({ reply }) => reply.kind === "observed" && isZeroBallot(reply.accepted))) return',
       },
     ],
-    killer: bySimulator(10),
+    killer: bySimulator(2),
   },
 ];

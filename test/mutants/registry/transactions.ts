@@ -83,7 +83,7 @@ export const transactions: readonly Mutant[] = [
         to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
       },
     ],
-    killer: byLockSimulation(1),
+    killer: byLockSimulation(5),
   },
   {
     name: "lock-released-without-update",
@@ -96,7 +96,7 @@ export const transactions: readonly Mutant[] = [
         to: 'status.kind === "decided" && status.commitRecord.secondaryUpdates.length === 0 ?',
       },
     ],
-    killer: byLockSimulation(10),
+    killer: byLockSimulation(24),
   },
   {
     name: "unknown-decision-repeated",
