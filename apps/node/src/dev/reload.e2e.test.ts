@@ -138,8 +138,11 @@ describe("quorate dev", () => {
     for (const damage of damages) {
       damage();
       await dev.waitForOutput("the previous code keeps running");
-      for (const pid of dev.childPids()) process.kill(pid, "SIGKILL");
-      await eventually(() => expect(dev.childPids()).toEqual([]));
+      const killed = dev.childPids();
+      for (const pid of killed) process.kill(pid, "SIGKILL");
+      await eventually(() => expect(dev.childPids().filter((pid) => killed.includes(pid))).toEqual([]));
+      // If the spare was killed while it loaded, its start has failed, and calls get NOT_READY until the next one.
+      await eventually(async () => expect(await dev.execute("m/1", "label")).not.toBe("NOT_READY"));
       expect(await dev.execute("m/1", "label")).toBe("abc");
     }
   });
