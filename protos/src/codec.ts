@@ -55,7 +55,6 @@ export function codecOf<Sent = object, Received = object>(fullName: string): Cod
 }
 
 const writer = new WireWriter();
-const noBytes = Buffer.alloc(0);
 
 const text: FieldCodec = {
   write: (writer, field, value) => writer.text(field, String(value)),
@@ -66,7 +65,7 @@ const bytes: FieldCodec = {
   write: (writer, field, value) =>
     writer.bytes(field, typeof value === "string" ? Buffer.from(value, "base64") : (value as Uint8Array)),
   read: (reader) => reader.bytes(),
-  defaultValue: () => noBytes,
+  defaultValue: () => Buffer.alloc(0),
 };
 const bool: FieldCodec = {
   packedAs: "varint",
