@@ -81,3 +81,14 @@ it.each([
 ])("a node with %o on %i cores tolerates the pause: %s", (options, cores, expected) => {
   expect(toleratesPause(options, cores)).toBe(expected);
 });
+
+it("does not mistake its own pause for a burst", () => {
+  const pauses: number[] = [];
+  const release = vi.fn<() => void>(() => void pauses.push(0.2));
+  let committedBytes = 0;
+  const size = () => ({ usedBytes: 0, committedBytes });
+  releaseMemoryWhenIdle({ utilization: () => pauses.pop() ?? 0, size, setShrinking: () => {}, release });
+  committedBytes = 100 * mebibyte;
+  vi.advanceTimersByTime(600_000);
+  expect(release).toHaveBeenCalledOnce();
+});

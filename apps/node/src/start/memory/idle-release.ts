@@ -26,9 +26,8 @@ export interface Heap {
 }
 
 /**
- * Shrinks the heap after a minute without load. By default V8 does so after 8 seconds, and every 100 seconds under a
- * light load. Shrinking discards the optimized code of the request path, which halves the throughput for the next tens
- * of thousands of requests.
+ * Shrinks the heap after a minute without load. By default V8 does so after 8 seconds. Shrinking discards the optimized
+ * code of the request path, which halves the throughput for the next tens of thousands of requests.
  */
 export function releaseMemoryWhenIdle(heap: Heap): void {
   let idleMs = 0;
@@ -48,6 +47,8 @@ export function releaseMemoryWhenIdle(heap: Heap): void {
     if (hasReleased || isLarge || idleMs < idleMsMin || committedBytes - startupBytes < growthBytesMin) return;
     hasReleased = true;
     heap.release();
+    // Discard the sample that contains the pause, which would look like the next burst.
+    heap.utilization();
   };
   setInterval(poll, pollMs).unref();
 }
