@@ -85,6 +85,22 @@ export const durability: readonly Mutant[] = [
     ),
   },
   {
+    name: "restart-check-abandoned",
+    rule: "R19",
+    breaks: "a restarted member never asks a member that timed out again, and stops voting at each later addition",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/restart-check.ts",
+        from: "    this.#cancel = clock.after(delayMs,",
+        to: "    if (!this.mayVoteIn(configuration)) this.#cancel = clock.after(delayMs,",
+      },
+    ],
+    killer: byTest(
+      "packages/replica/src/membership/restart-check.test.ts",
+      "keeps voting when a member is added, once a member that timed out has returned",
+    ),
+  },
+  {
     name: "vote-before-witnesses",
     rule: "R19",
     breaks: "a restarted member votes before hearing from peers that may have seen later batches from it",

@@ -96,6 +96,20 @@ describe("a member that has just restarted (R19)", () => {
     expect(await sendRead(last)).toMatchObject([{ kind: "observed" }]);
   });
 
+  it("keeps voting when a member is added, once a member that timed out has returned", async () => {
+    const [toB] = await takeCheckRequests();
+    reopened.respond(toB, observed);
+    await reopened.clock.advance(10 * testLimits.roundMs);
+    await takeCheckRequests();
+    await reopened.clock.advance(2 * testLimits.roundMs);
+    const toC = (await takeCheckRequests()).filter(({ frame }) => frame.to === before.c.store);
+    expect(toC).not.toEqual([]);
+    for (const request of toC) reopened.respond(request, observed);
+    const { joint, last } = buildChangeEntries(before.last, [reopened.self, before.b, memberOf("d")]);
+    reopened.request(before.b, last, { kind: "adopt", links: [joint, last] });
+    expect(await sendRead(last)).toMatchObject([{ kind: "observed" }]);
+  });
+
   it("waits for an added member even if the last old member responds while the new configuration is being written", async () => {
     const { joint, last } = buildChangeEntries(before.last, [reopened.self, before.b, memberOf("d")]);
     const [toB, toC] = await takeCheckRequests();

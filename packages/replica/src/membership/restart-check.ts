@@ -91,10 +91,12 @@ export class RestartCheck {
   }
 
   /**
-   * Repeats the request until the remaining members answer or time out. Late replies to earlier attempts still count.
+   * Repeats the request until the remaining members answer. Late replies to earlier attempts still count. Requests
+   * continue after the timeout, less often, because a store with an incomplete check stops voting whenever a member is
+   * added.
    */
   #pollMembers(configuration: Configuration, context: Context): void {
-    const { exchange, clock } = this.#options;
+    const { exchange, clock, roundMs } = this.#options;
     const pending = this.#pendingMembersOf(configuration);
     // Use an epoch-checked request, so that a member in a later epoch rejects it and sends the newer configuration.
     const request = { kind: "read", key: configurationKey } as const;
@@ -104,10 +106,8 @@ export class RestartCheck {
       this.#completeIfAllResponded();
     });
     if (this.#cancelRequests.push(cancel) > attemptsMax) this.#cancelRequests.shift()?.();
-    const now = clock.now();
-    if (pending.every(({ store }) => this.#hasTimedOut(store, now)) && !this.#lacksConfigurationQuorum(configuration))
-      return;
-    this.#cancel = clock.after(retryIntervalMs, () => this.#pollMembers(configuration, context));
+    const delayMs = this.mayVoteIn(configuration) ? timeoutRounds * roundMs : retryIntervalMs;
+    this.#cancel = clock.after(delayMs, () => this.#pollMembers(configuration, context));
   }
 
   /** Whether this store is the only active voter, and a quorum of the configuration register has not responded yet. */
