@@ -204,6 +204,7 @@ const applications: readonly Folder[] = [
       "wire", // etcd's messages and errors
       "log", // Replicates a state machine through registers
       "store", // The pure multi-version state machine
+      "snapshot", // The file of `etcdctl snapshot save`
       "gateway", // etcd's services, independent of the transport
       "server", // gRPC, JSON and TLS
       "migration", // Copying from a running etcd

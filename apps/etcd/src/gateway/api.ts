@@ -2,6 +2,7 @@ import type { Client } from "@quorate/client";
 import type { LogSizes, LogStatus, PeerTransport, Registers } from "../log/api.ts";
 import type { EtcdError } from "../wire/errors.ts";
 import type * as wire from "../wire/messages.ts";
+import type { Methods } from "../wire/methods.ts";
 
 /** The version that the gateway reports. kube-apiserver sends progress requests only to 3.5.13 or later. */
 export const etcdVersion = "3.5.16";
@@ -46,36 +47,45 @@ export interface GatewayOptions {
   readonly progressIntervalMs?: number | undefined;
   /** The timeout of a request. Defaults to 7 seconds. */
   readonly timeoutMs?: number | undefined;
+  /** How long an unused token stays valid. Defaults to 5 minutes. */
+  readonly tokenTtlMs?: number | undefined;
   readonly sizes?: LogSizes | undefined;
 }
 
-/** etcd's calls with one response per request. They validate it, and reject with an {@link EtcdError}. */
-export interface Calls {
-  readonly range: Call<wire.RangeRequest, wire.RangeResponse>;
-  readonly put: Call<wire.PutRequest, wire.PutResponse>;
-  readonly deleteRange: Call<wire.DeleteRangeRequest, wire.DeleteRangeResponse>;
-  readonly txn: Call<wire.TxnRequest, wire.TxnResponse>;
-  readonly compact: Call<wire.CompactionRequest, wire.CompactionResponse>;
-  readonly leaseGrant: Call<wire.LeaseGrantRequest, wire.LeaseGrantResponse>;
-  readonly leaseRevoke: Call<wire.LeaseRevokeRequest, wire.LeaseRevokeResponse>;
-  /** Handles one message of the stream. Each is a write, so a stream should have many in flight. */
-  readonly leaseKeepAlive: Call<wire.LeaseKeepAliveRequest, wire.LeaseKeepAliveResponse>;
-  readonly leaseTimeToLive: Call<wire.LeaseTimeToLiveRequest, wire.LeaseTimeToLiveResponse>;
-  readonly leaseLeases: Call<unknown, wire.LeaseLeasesResponse>;
-  readonly status: Call<unknown, wire.StatusResponse>;
-  readonly memberList: Call<unknown, wire.MemberListResponse>;
-  readonly memberRemove: Call<Pick<wire.Member, "id">, wire.MemberListResponse>;
-  readonly authenticate: Call<unknown, wire.Response>;
-  readonly authStatus: Call<unknown, wire.Response>;
-  readonly alarm: Call<wire.AlarmRequest, wire.AlarmResponse>;
+type Streaming = "snapshot" | "observe";
+type RequestOf<Name extends keyof Methods> = ReturnType<Methods[Name]["request"]["decode"]>;
+type ResponseOf<Name extends keyof Methods> = ReturnType<Methods[Name]["response"]["decode"]>;
+
+/**
+ * etcd's calls with one response per request. They validate and authorize it, and reject with an {@link EtcdError}.
+ * `leaseKeepAlive` handles one message of its stream. Each is a write, so a stream should have many in flight.
+ */
+export type Calls = {
+  readonly [Name in Exclude<keyof Methods, "watch" | Streaming>]: (
+    request: keyof RequestOf<Name> extends never ? unknown : RequestOf<Name>,
+    context?: CallContext,
+  ) => Promise<ResponseOf<Name>>;
+};
+
+/** etcd's calls with one request and a stream of responses. */
+export type StreamingCalls = {
+  readonly [Name in Streaming]: (request: RequestOf<Name>, context: CallContext) => AsyncIterable<ResponseOf<Name>>;
+};
+
+/** What a client presents. A token takes precedence. */
+export interface Credentials {
+  readonly token?: string | undefined;
+  /** The common name in the client's verified certificate. */
+  readonly commonName?: string | undefined;
+  /** The `Date.now()` at which the call started. A token does not expire during a call. */
+  readonly receivedAt: number;
 }
 
 export interface CallContext {
   /** Aborted when the client leaves or its deadline passes. Node.js creates it on first access, which is slow. */
   readonly signal: AbortSignal;
+  readonly credentials?: Credentials | undefined;
 }
-
-type Call<Request, Response> = (request: Request, context?: CallContext) => Promise<Response>;
 
 /** The connection of a watch stream. */
 export interface WatchSink {
@@ -107,11 +117,14 @@ export interface HealthCheck {
   readonly serializable: boolean;
   /** Whether the NOSPACE alarm fails the check. */
   readonly needsSpace?: boolean;
+  /** Whether the check passes despite the CORRUPT alarm. */
+  readonly allowsCorrupt?: boolean;
 }
 
 /** etcd's services on decoded messages. `openGateway` creates one. */
 export interface Gateway {
   readonly calls: Calls;
+  readonly streamingCalls: StreamingCalls;
   /**
    * False once the cluster has been unreachable for longer than a failover takes. Calls with the metadata `hasleader`
    * must then fail with etcd's no-leader error.
@@ -120,7 +133,7 @@ export interface Gateway {
   readonly metrics: GatewayMetrics;
   /** Calls the listener whenever `hasLeader` becomes false, until the returned function is called. */
   onLeaderLost(listener: () => void): () => void;
-  watch(sink: WatchSink): WatchStream;
+  watch(sink: WatchSink, context?: CallContext): WatchStream;
   /** Resolves with the `reason` that `/health` reports, or with undefined if the gateway is healthy. */
   checkHealth(options: HealthCheck): Promise<string | undefined>;
   /** Answers a request from another gateway's transport. */

@@ -16,7 +16,6 @@ const changesPerStep = 8_192;
 /** Compacts a long history with several commands, because every gateway applies a command without a pause. */
 export async function compactInSteps(replica: Replica, revision: number): Promise<CompactionResponse> {
   // A request for a future revision must change nothing.
-  if (revision > replica.store.revision) await replica.sync();
   while (revision <= replica.store.revision) {
     const { store } = replica;
     const step = Math.max(store.compactRevision + 1, store.revisionAfterChanges(changesPerStep) ?? revision);
@@ -49,7 +48,7 @@ export class Compactor {
 
   async check(): Promise<void> {
     const replica = this.#replica;
-    while (replica.store.migration === undefined) {
+    while (!replica.store.isFrozen) {
       const revision = this.#target();
       if (revision <= Math.max(1, replica.store.compactRevision)) return;
       await compactInSteps(replica, revision).catch((error: unknown) => {

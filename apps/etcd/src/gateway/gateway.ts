@@ -1,9 +1,27 @@
+import { setMaxListeners } from "node:events";
 import { QuorateError } from "@quorate/client";
 import { LogError } from "../log/api.ts";
+import { encodeSnapshot } from "../snapshot/encode.ts";
 import { etcdError } from "../wire/errors.ts";
-import type { Calls, Gateway, GatewayMetrics, GatewayOptions, HealthCheck, WatchSink, WatchStream } from "./api.ts";
+import type {
+  CallContext,
+  Calls,
+  Gateway,
+  GatewayMetrics,
+  GatewayOptions,
+  HealthCheck,
+  StreamingCalls,
+  WatchSink,
+  WatchStream,
+} from "./api.ts";
+import { Access } from "./auth/access.ts";
+import { authCalls } from "./auth/calls.ts";
+import { WatchAccess } from "./auth/watch-access.ts";
+import { clusterCalls } from "./cluster.ts";
 import { Compactor } from "./compactor.ts";
-import { countdownsRequest, encodeCountdowns, fetchCountdowns } from "./countdown-exchange.ts";
+import { countdownsRequest, encodeCountdowns, fetchCountdowns, isCountdownsRequest } from "./countdown-exchange.ts";
+import { electionCalls } from "./election/calls.ts";
+import { observeLeader } from "./election/observe.ts";
 import { Health } from "./health.ts";
 import { kvCalls } from "./kv.ts";
 import { LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
@@ -34,12 +52,13 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
 
 class Services implements Gateway {
   readonly calls: Calls;
+  readonly streamingCalls: StreamingCalls;
   readonly #options: GatewayOptions;
   readonly #log: StoreLog;
   readonly #replica: Replica;
   readonly #members: Members;
   readonly #expiry: LeaseExpiry;
-  readonly #countdownsRequest: Buffer;
+  readonly #access: Access;
   readonly #hub: WatchHub;
   readonly #compactor: Compactor;
   readonly #compactNow: () => void;
@@ -54,22 +73,40 @@ class Services implements Gateway {
     this.#log = log;
     this.#members = members;
     const replica = (this.#replica = new Replica(log, options));
-    const request = (this.#countdownsRequest = countdownsRequest(log.machine.clusterId, options.namespace));
+    const access = (this.#access = new Access(replica, members, options.tokenTtlMs));
     const askPeers = () =>
       replica.store.leases.size === 0
         ? []
-        : members.peerUrls.map((url) => fetchCountdowns(options.transport, url, request));
+        : members.peerUrls.map((url) =>
+            fetchCountdowns(options.transport, url, countdownsRequest(replica.store, options.namespace)),
+          );
     const health = (this.#health = new Health(replica, options));
     const expiry = (this.#expiry = new LeaseExpiry(replica, askPeers));
     const delaysReads = (): boolean => options.isBuildingResponse?.() === true || options.isCongested?.() === true;
     // Watches and reads have separate pacers, so that events do not wait behind large lists.
     this.#hub = new WatchHub(replica, new Pacer(options.isCongested), () => log.wake());
     this.#compactor = new Compactor(replica, options.compaction);
+    const parts = { replica, access, hub: this.#hub, closing: this.#closing.signal, onError: options.onError };
+    const leases = leaseCalls(replica, access, expiry);
+    const kv = kvCalls(replica, access, new Pacer(delaysReads), options.maxTxnOps);
     this.calls = {
-      ...kvCalls(replica, new Pacer(delaysReads), options.maxTxnOps),
-      ...leaseCalls(replica, expiry),
-      ...maintenanceCalls(replica, members, health),
+      ...kv,
+      ...leases,
+      ...authCalls(replica, access),
+      ...electionCalls(parts, { ...kv, ...leases }),
+      ...clusterCalls(replica, access, members),
+      ...maintenanceCalls(replica, access, members, health),
     };
+    this.streamingCalls = {
+      observe: ({ name }, context) => observeLeader(parts, name, context),
+      async *snapshot(_, context) {
+        await access.requireRoot(context);
+        const header = replica.header();
+        for (const part of encodeSnapshot(replica.store)) yield { header, ...part };
+      },
+    };
+    // Every waiting lock listens.
+    setMaxListeners(0, this.#closing.signal);
     this.#compactNow = this.#repeat("compact", checkIntervalMs, () => this.#compactor.check());
     this.#repeat("expire", expiryIntervalMs, () => expiry.check());
     this.#repeat("register", registrationIntervalMs, () => this.#register());
@@ -108,8 +145,9 @@ class Services implements Gateway {
     return this.#health.onLeaderLost(listener);
   }
 
-  watch(sink: WatchSink): WatchStream {
-    const stream: Stream = new Stream(this.#replica, this.#hub, sink, () => this.#streams.delete(stream));
+  watch(sink: WatchSink, context?: CallContext): WatchStream {
+    const access = new WatchAccess(this.#replica, this.#access, context);
+    const stream: Stream = new Stream(this.#replica, this.#hub, access, sink, () => this.#streams.delete(stream));
     this.#streams.add(stream);
     return stream;
   }
@@ -119,7 +157,8 @@ class Services implements Gateway {
   }
 
   servePeer(request: Uint8Array): Promise<Uint8Array> {
-    if (this.#countdownsRequest.equals(request)) return Promise.resolve(encodeCountdowns(this.#expiry.countdowns));
+    if (isCountdownsRequest(request, this.#replica.store, this.#options.namespace))
+      return Promise.resolve(encodeCountdowns(this.#expiry.countdowns));
     return servePeer(this.#log, request);
   }
 

@@ -34,6 +34,11 @@ export class Health {
 
   /** The last known alarms. */
   get alarms(): readonly AlarmMember[] {
+    return [...this.#replica.store.alarms, ...this.spaceAlarms];
+  }
+
+  /** The alarm that a full namespace or full disks raise, as opposed to those that clients activate. */
+  get spaceAlarms(): readonly AlarmMember[] {
     return this.#findAlarmCause() === undefined ? [] : [{ memberId: this.#replica.memberId, alarm: AlarmType.nospace }];
   }
 
@@ -70,9 +75,10 @@ export class Health {
   }
 
   /** Resolves with the `reason` of etcd's `/health`, or with undefined if the check passes. */
-  async check({ serializable, needsSpace = false }: HealthCheck): Promise<string | undefined> {
+  async check({ serializable, needsSpace = false, allowsCorrupt = false }: HealthCheck): Promise<string | undefined> {
     const readError = serializable ? undefined : await this.#findReadError();
-    if (needsSpace && this.alarms.length > 0) return "ALARM NOSPACE";
+    const failing = this.alarms.find(({ alarm }) => (alarm === AlarmType.nospace ? needsSpace : !allowsCorrupt));
+    if (failing !== undefined) return `ALARM ${nameOf(failing)}`;
     if (readError === undefined) return undefined;
     return this.hasLeader ? `RANGE ERROR:${readError}` : "RAFT NO LEADER";
   }
@@ -80,7 +86,7 @@ export class Health {
   /** Resolves with the `errors` of etcd's status, which does not wait for a quorum. */
   async listErrors(): Promise<readonly string[]> {
     const readError = await withTimeout(timers, statusTimeoutMs, this.#findReadError(), () => undefined);
-    const alarms = this.alarms.map(({ memberId }) => `memberID:${memberId} alarm:NOSPACE `);
+    const alarms = this.alarms.map((each) => `memberID:${each.memberId} alarm:${nameOf(each)} `);
     return readError === undefined ? alarms : [readError, ...alarms];
   }
 
@@ -93,4 +99,8 @@ export class Health {
     if (!this.quota.isActive) return undefined;
     return `the namespace has reached its quota of ${this.#replica.quotaBytes} bytes; delete keys and compact, or raise --quota-backend-bytes`;
   }
+}
+
+function nameOf({ alarm }: AlarmMember): string {
+  return alarm === AlarmType.nospace ? "NOSPACE" : "CORRUPT";
 }

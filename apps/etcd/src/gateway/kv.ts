@@ -8,6 +8,7 @@ import {
 } from "../store/validation.ts";
 import type { RangeRequest, RangeResponse } from "../wire/messages.ts";
 import type { CallContext, Calls } from "./api.ts";
+import type { Access } from "./auth/access.ts";
 import { compactInSteps } from "./compactor.ts";
 import { type Pacer, keyCostBytes } from "./pacer.ts";
 import type { Replica } from "./replica.ts";
@@ -19,6 +20,7 @@ const smallRangeBytes = 64 * 1_024;
 /** etcd's KV service. */
 export function kvCalls(
   replica: Replica,
+  access: Access,
   pacer: Pacer,
   maxTxnOps = 128,
 ): Pick<Calls, "range" | "put" | "deleteRange" | "txn" | "compact"> {
@@ -28,27 +30,29 @@ export function kvCalls(
   return {
     async range(request, context) {
       validateRange(request);
-      if (!request.serializable) await replica.sync();
+      if (!request.serializable || !access.recognizes(context)) await replica.sync();
       const read = () => {
+        access.permissions(context).requireRead(request);
         const response = replica.store.range(request);
         charge(costOf(response));
         return replica.withHeader(response);
       };
       return mustWait(request) ? await readLater(pacer, read, context) : read();
     },
-    async put(put) {
+    async put(put, context) {
       validatePut(put);
-      return await replica.write({ put });
+      return await access.write({ put }, context);
     },
-    async deleteRange(deleteRange) {
+    async deleteRange(deleteRange, context) {
       validateDeleteRange(deleteRange);
-      return await replica.write({ deleteRange });
+      return await access.write({ deleteRange }, context);
     },
     async txn(txn, context) {
       validateTxn(txn, maxTxnOps);
-      if (!isReadOnly(txn)) return await replica.write({ txn });
-      if (!isSerializable(txn)) await replica.sync();
+      if (!isReadOnly(txn)) return await access.write({ txn }, context);
+      if (!isSerializable(txn) || !access.recognizes(context)) await replica.sync();
       const read = () => {
+        access.permissions(context).requireTxn(txn);
         const response = replica.store.readTxn(txn);
         charge(response.responses.reduce((sum, op) => sum + costOf(op.responseRange), 0));
         return replica.withHeader(response);
@@ -56,7 +60,10 @@ export function kvCalls(
       const waits = [...txn.success, ...txn.failure].some((op) => mustWait(op.requestRange));
       return waits ? await readLater(pacer, read, context) : read();
     },
-    compact: ({ revision }) => compactInSteps(replica, revision),
+    async compact({ revision }, context) {
+      await access.requireRoot(context);
+      return await compactInSteps(replica, revision);
+    },
   };
 }
 

@@ -75,7 +75,7 @@ export class LeaseExpiry {
 
   async check(): Promise<void> {
     const replica = this.#replica;
-    if (replica.store.migration !== undefined) return;
+    if (replica.store.isFrozen) return;
     await this.#confirmAvailability();
     void this.align();
     this.#advance();

@@ -1,5 +1,6 @@
 import type { LeaseKeepAliveResponse } from "../wire/messages.ts";
 import type { Calls } from "./api.ts";
+import type { Access } from "./auth/access.ts";
 import { type LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
 import type { Replica } from "./replica.ts";
 
@@ -7,14 +8,21 @@ import type { Replica } from "./replica.ts";
 const countdownLagMs = 2 * expiryIntervalMs;
 
 /** etcd's Lease service. */
-export function leaseCalls(replica: Replica, expiry: LeaseExpiry): Pick<Calls, keyof Calls & `lease${string}`> {
+export function leaseCalls(
+  replica: Replica,
+  access: Access,
+  expiry: LeaseExpiry,
+): Pick<Calls, keyof Calls & `lease${string}`> {
   return {
-    leaseGrant: ({ id, ttl }) => replica.write({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }),
-    leaseRevoke: (leaseRevoke) => replica.write({ leaseRevoke }),
-    leaseKeepAlive: (leaseRenew) => expiry.observe(replica.write<LeaseKeepAliveResponse>({ leaseRenew })),
-    async leaseTimeToLive({ id, keys }) {
+    leaseGrant: ({ id, ttl }, context) =>
+      access.write({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }, context),
+    leaseRevoke: (leaseRevoke, context) => access.write({ leaseRevoke }, context),
+    leaseKeepAlive: (leaseRenew, context) =>
+      expiry.observe(access.write<LeaseKeepAliveResponse>({ leaseRenew }, context)),
+    async leaseTimeToLive({ id, keys }, context) {
       await replica.sync();
       await expiry.align();
+      access.permissions(context).requireLeases("read", keys ? [id] : []);
       const [header, lease] = [replica.header(), replica.store.leases.get(id)];
       if (lease === undefined) return { header, id, ttl: -1, grantedTtl: 0, keys: [] };
       // etcd rounds down, so it never reports the full TTL.
@@ -24,8 +32,9 @@ export function leaseCalls(replica: Replica, expiry: LeaseExpiry): Pick<Calls, k
       );
       return { header, id, ttl, grantedTtl: lease.ttl, keys: keys ? replica.store.leaseKeys(id) : [] };
     },
-    async leaseLeases() {
+    async leaseLeases(_, context) {
       await replica.sync();
+      access.permissions(context).requireLeases("read", replica.store.leases.keys());
       const leases = [...replica.store.leases.values()].map((lease) => [lease.id, expiry.remainingMs(lease)] as const);
       return { header: replica.header(), leases: leases.toSorted((a, b) => a[1] - b[1]).map(([id]) => ({ id })) };
     },

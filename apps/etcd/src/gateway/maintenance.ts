@@ -1,19 +1,18 @@
-import { QuorateError } from "@quorate/client";
-import { EtcdError, etcdError } from "../wire/errors.ts";
-import { AlarmAction, AlarmType } from "../wire/messages.ts";
+import { AlarmAction, type AlarmResponse, AlarmType } from "../wire/messages.ts";
 import { type Calls, etcdVersion } from "./api.ts";
+import type { Access } from "./auth/access.ts";
+import { hashKeys, hashStore } from "./hash.ts";
 import type { Health } from "./health.ts";
 import type { Members } from "./members.ts";
-import { type Replica, raftTerm } from "./replica.ts";
+import { type Replica, raftTerm, throwUnavailable } from "./replica.ts";
 
-const [failedPrecondition, unimplemented, unavailable] = [9, 12, 14];
-
-/** The supported calls of etcd's Cluster, Maintenance and Auth services. */
+/** The unary calls of etcd's Maintenance service. */
 export function maintenanceCalls(
   replica: Replica,
+  access: Access,
   members: Members,
   health: Health,
-): Pick<Calls, "status" | "memberList" | "memberRemove" | "alarm" | "authenticate" | "authStatus"> {
+): Pick<Calls, "status" | "alarm" | "defragment" | "hash" | "hashKv"> {
   return {
     async status() {
       const [listed, errors] = await Promise.all([members.list(), health.listErrors()]);
@@ -33,29 +32,36 @@ export function maintenanceCalls(
         errors,
       };
     },
-    memberList: async () => ({ header: replica.header(0), members: await members.list() }),
-    async memberRemove({ id }) {
-      if (id === replica.memberId)
-        throw new EtcdError(failedPrecondition, "stop this gateway, and remove it through another");
-      await members.remove(id).catch(throwUnavailable);
-      return { header: replica.header(0), members: await members.list() };
-    },
-    // The alarm only reports: writes succeed again as soon as there is space.
-    async alarm({ action, alarm }) {
-      if (action === AlarmAction.activate) throw new EtcdError(unimplemented, "activating an alarm is not supported");
+    async alarm(request, context) {
+      const { action, alarm, memberId } = request;
       await health.refresh();
-      const alarms = health.alarms.filter((each) => alarm === AlarmType.none || alarm === each.alarm);
-      if (action !== AlarmAction.deactivate) return { header: replica.header(), alarms };
+      const isSelected = (each: { readonly alarm: number }): boolean =>
+        alarm === AlarmType.none || alarm === each.alarm;
+      if (action === AlarmAction.get) return { header: replica.header(), alarms: health.alarms.filter(isSelected) };
+      access.permissions(context).requireRoot();
+      const isActivated = replica.store.alarms.some((each) => each.alarm === alarm && each.memberId === memberId);
+      if (action === AlarmAction.activate || isActivated)
+        return await access.administer<AlarmResponse>({ alarm: request }, context);
+      // This alarm only reports: writes succeed again as soon as there is space.
+      const alarms = action === AlarmAction.deactivate ? health.spaceAlarms.filter(isSelected) : [];
       if (alarms.length > 0) await health.quota.disarm().catch(throwUnavailable);
       // The response lists the alarms that were cleared.
-      return { header: replica.header(), alarms: health.alarms.length === 0 ? alarms : [] };
+      return { header: replica.header(), alarms: health.spaceAlarms.length === 0 ? alarms : [] };
     },
-    // Clients that have a user name continue without a token after this error.
-    authenticate: () => Promise.reject(etcdError("authNotEnabled")),
-    authStatus: async () => ({ header: replica.header() }),
+    // A compaction frees memory at once, and sweeps free the disks, so nothing is left to do.
+    async defragment(_, context) {
+      await access.requireRoot(context);
+      return { header: replica.header() };
+    },
+    async hash(_, context) {
+      await access.requireRoot(context);
+      return { header: replica.header(), hash: await hashStore(replica.store, context?.signal) };
+    },
+    async hashKv({ revision }, context) {
+      await access.requireRoot(context);
+      const { store } = replica;
+      const response = { header: replica.header(), compactRevision: store.compactRevision };
+      return { ...response, hash: await hashKeys(store, revision > 0 ? revision : store.revision, context?.signal) };
+    },
   };
-}
-
-function throwUnavailable(error: unknown): never {
-  throw error instanceof QuorateError ? new EtcdError(unavailable, `quorate: ${error.message}`) : error;
 }

@@ -1,6 +1,7 @@
 import { withTimeout } from "@quorate/primitives";
+import { formatMax } from "../log/format.ts";
 import { timers } from "../log/timing.ts";
-import { etcdError } from "../wire/errors.ts";
+import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Member } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
 import type { GatewayOptions } from "./api.ts";
@@ -16,7 +17,8 @@ const codec = methods.memberList.response;
 
 /**
  * The gateways of a namespace. Each keeps a native key whose value is a member list with only itself. The key outlasts
- * the process, because some clients read the list only once.
+ * the process, because some clients read the list only once. The revision in its header is the newest log format
+ * that the gateway reads.
  */
 export class Members {
   readonly #client: GatewayOptions["client"];
@@ -25,6 +27,7 @@ export class Members {
   readonly #self: Member;
   readonly #leavesOnStop: boolean;
   #others: readonly Member[] = [];
+  #outdated: readonly Member[] = [];
   #refreshing: Promise<void> | undefined;
 
   constructor(
@@ -33,7 +36,7 @@ export class Members {
   ) {
     this.#client = client;
     this.#leavesOnStop = leavesOnStop;
-    this.#self = { id: idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls };
+    this.#self = { id: idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls, isLearner: false };
     this.#prefix = membersPrefix(namespace, clusterId);
     this.#key = this.#prefix + this.#self.id.toString(16);
   }
@@ -46,7 +49,11 @@ export class Members {
   /** Writes even if the key exists, so that an idle gateway notices full disks. */
   async register(signal: AbortSignal | undefined): Promise<void> {
     const options = { signal, ...(this.#leavesOnStop && { ttlMs }) };
-    await this.#client.put(this.#key, codec.encode({ members: [this.#self] }), options);
+    await this.#client.put(
+      this.#key,
+      codec.encode({ header: { revision: formatMax }, members: [this.#self] }),
+      options,
+    );
     await this.#refresh(signal);
   }
 
@@ -54,6 +61,14 @@ export class Members {
   async list(): Promise<readonly Member[]> {
     await withTimeout(timers, listTimeoutMs, this.#refresh()).catch(() => undefined);
     return [this.#self, ...this.#others].toSorted((a, b) => Number(a.id - b.id));
+  }
+
+  /** Rejects if a command of the newest format would stop a gateway (E7). */
+  async requireUpgraded(): Promise<void> {
+    await this.#read(undefined);
+    const names = this.#outdated.map(({ name, id }) => `${name} (${id.toString(16)})`).join(", ");
+    if (names !== "")
+      throw new EtcdError(9, `users, roles and alarms need release 0.5.0 on every member; upgrade or remove ${names}`);
   }
 
   /** A gateway that is still running registers again. */
@@ -76,14 +91,18 @@ export class Members {
   }
 
   async #read(signal: AbortSignal | undefined): Promise<void> {
-    const others: Member[] = [];
+    const [others, outdated]: [Member[], Member[]] = [[], []];
     for await (const { key, value } of this.#client.list({ prefix: this.#prefix, signal })) {
       try {
-        if (key !== this.#key) others.push(...codec.decode(value).members);
+        if (key === this.#key) continue;
+        const { header, members } = codec.decode(value);
+        others.push(...members);
+        if ((header?.revision ?? 1) < formatMax) outdated.push(...members);
       } catch {
         // A stray key never expires, so failing on it would freeze the list.
       }
     }
     this.#others = others;
+    this.#outdated = outdated;
   }
 }

@@ -81,6 +81,11 @@ export function idOf(text: string): bigint {
   return hash("sha256", text, "buffer").readBigUInt64BE() >> 1n;
 }
 
+/** Converts the error of a direct call to the cluster. */
+export function throwUnavailable(error: unknown): never {
+  throw error instanceof QuorateError ? new EtcdError(unavailable, `quorate: ${error.message}`) : error;
+}
+
 function throwEtcdError(cause: unknown): never {
   throw cause instanceof LogError ? Object.assign(toEtcdError(cause), { cause }) : cause;
 }

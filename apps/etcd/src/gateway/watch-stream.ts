@@ -4,6 +4,7 @@ import { Condition, timers } from "../log/timing.ts";
 import { EtcdError, isEtcdError } from "../wire/errors.ts";
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from "../wire/messages.ts";
 import type { WatchSink, WatchStream } from "./api.ts";
+import type { WatchAccess } from "./auth/watch-access.ts";
 import type { Replica } from "./replica.ts";
 import type { WatchHub } from "./watch-hub.ts";
 import { Watcher, toFragments } from "./watcher.ts";
@@ -17,6 +18,7 @@ const [internal, unavailable] = [13, 14];
 export class Stream implements WatchStream {
   readonly #replica: Replica;
   readonly #hub: WatchHub;
+  readonly #access: WatchAccess;
   readonly #sink: WatchSink;
   readonly #onClose: () => void;
   /** As in etcd, a compacted watch keeps its id until the client cancels it. */
@@ -31,9 +33,10 @@ export class Stream implements WatchStream {
   #state: "writable" | "full" | "closed" = "writable";
   #owesProgress = false;
 
-  constructor(replica: Replica, hub: WatchHub, sink: WatchSink, onClose: () => void) {
+  constructor(replica: Replica, hub: WatchHub, access: WatchAccess, sink: WatchSink, onClose: () => void) {
     this.#replica = replica;
     this.#hub = hub;
+    this.#access = access;
     this.#sink = sink;
     this.#onClose = onClose;
   }
@@ -146,7 +149,7 @@ export class Stream implements WatchStream {
     let watchId = request.watchId;
     if (watchId === 0n) for (watchId = this.#nextId; this.#watchers.has(watchId); ) watchId++;
     const watcher = new Watcher(watchId, request, this.#enqueue);
-    const cancelReason = this.#findProblem(watcher);
+    const cancelReason = this.#access.checkCreation(watcher) ?? this.#findProblem(watcher);
     if (cancelReason !== undefined) {
       return void this.#outbox.push({ header, watchId: noWatchId, created: true, canceled: true, cancelReason });
     }
@@ -183,6 +186,12 @@ export class Stream implements WatchStream {
     const [replica, watchId] = [this.#replica, watcher.id];
     const { compactRevision } = replica.store;
     this.#behind.delete(watcher);
+    const cancelReason = this.#access.checkDelivery(watcher);
+    if (cancelReason !== undefined) {
+      this.#hub.delete(watcher);
+      this.#outbox.push({ header: replica.header(0), watchId, canceled: true, cancelReason });
+      return 0;
+    }
     if (watcher.backlog !== undefined && watcher.backlog.first < compactRevision) {
       this.#hub.delete(watcher);
       this.#outbox.push({ header: replica.header(0), watchId, canceled: true, compactRevision });

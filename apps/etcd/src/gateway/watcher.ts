@@ -1,12 +1,10 @@
-import { contains, toKeyRange } from "../store/keys.ts";
+import { contains, endOfKeys, toKeyRange } from "../store/keys.ts";
 import type { Store } from "../store/store.ts";
 import type { Version } from "../store/versions.ts";
 import { type Event, FilterType, type KeyValue, type WatchCreateRequest } from "../wire/messages.ts";
 import type { Interval } from "./interval-tree.ts";
 import { keyCostBytes } from "./pacer.ts";
 
-/** Sorts after every key, whose characters are bytes. */
-const endOfKeys = "\u0100";
 /** A read ends at the first revision boundary after either limit. */
 const scannedChangesMax = 4_096;
 const batchBytes = 256 * 1_024;

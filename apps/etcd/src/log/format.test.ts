@@ -23,5 +23,5 @@ it.each<[string, Codec<unknown>, unknown]>([
   expect(codec.encode(value)).toEqual(stored);
   expect(codec.decode(stored)).toEqual(value);
   expect(() => codec.decode(stored.subarray(0, -1))).toThrow("is corrupt");
-  expect(() => codec.decode(Buffer.of(2, ...stored.subarray(1)))).toThrow("must have format 1, got 2");
+  expect(() => codec.decode(Buffer.of(3, ...stored.subarray(1)))).toThrow("must have format 1 or 2, got 3");
 });

@@ -4,7 +4,14 @@ import { LogError } from "./api.ts";
 // The log's stored values and peer messages. Each is the format number followed by its fields: numbers as varints, bytes
 // and strings with their length, and lists with their count.
 
-const format = 1;
+/** Format 2 has the layout of format 1. It marks commands that release 0.4.0 would evaluate differently (E7). */
+export const formatMax = 2;
+/** The first byte of a command that needs format 2. */
+const format2Tag = 0x72;
+
+function formatOf(batches: readonly Batch[]): number {
+  return batches.some(({ commands }) => commands.some((command) => command[0] === format2Tag)) ? 2 : 1;
+}
 
 /** The commands that one gateway submitted together. */
 export interface Batch {
@@ -54,7 +61,10 @@ export interface Manifest {
 }
 
 export interface PeerRequest {
-  /** The ID of the receiver. Another process, even of another namespace, may have taken over its URL. */
+  /**
+   * The ID of the receiver. Another process, even of another namespace, may have taken over its URL. Only the log holds
+   * this random ID, so it also proves that the sender is a gateway (E8).
+   */
   readonly to: string;
   /** The sender's position. No entry up to it contains `batch`. */
   readonly after: number;
@@ -126,16 +136,16 @@ function struct<Value>(fields: { readonly [Name in keyof Value]: Field<Value[Nam
   };
 }
 
-function codec<Value>(name: string, field: Field<Value>): Codec<Value> {
+function codec<Value>(name: string, field: Field<Value>, batchesOf?: (value: Value) => readonly Batch[]): Codec<Value> {
   return {
     encode(value) {
-      const writer = protobuf.Writer.create().uint32(format);
+      const writer = protobuf.Writer.create().uint32(formatOf(batchesOf?.(value) ?? []));
       field.write(writer, value);
       return writer.finish();
     },
     decode(encoded) {
-      if (encoded[0] !== format) {
-        const message = `${name} must have format ${format}, got ${encoded[0]}; it is corrupt or needs a newer gateway`;
+      if (encoded[0] !== 1 && encoded[0] !== formatMax) {
+        const message = `${name} must have format 1 or ${formatMax}, got ${encoded[0]}; it is corrupt or needs a newer gateway`;
         throw new LogError("format", "not-applied", message);
       }
       try {
@@ -160,6 +170,7 @@ export const entryCodec: Codec<Entry> = codec(
     checkpointPosition: number,
     batches: list(batch),
   }),
+  ({ batches }) => batches,
 );
 
 /** The value at a position of the ring: an encoded entry, or the blob that holds a large one. */
@@ -187,6 +198,7 @@ export const manifestCodec: Codec<Manifest> = codec(
 export const requestCodec: Codec<PeerRequest> = codec(
   "a peer request",
   struct<PeerRequest>({ to: string, after: number, batch: optional(batch), waits: boolean }),
+  (request) => (request.batch ? [request.batch] : []),
 );
 
 export const responseCodec: Codec<PeerResponse> = codec(

@@ -13,6 +13,7 @@ import { LocalState } from "./local-state.ts";
 import { PeerClient, pollMs } from "./peer-client.ts";
 import { Proposals } from "./proposals.ts";
 import { Reader } from "./reader.ts";
+import { isSameSecret } from "./secrets.ts";
 import { Sequencer } from "./sequencer.ts";
 import { Storage, randomId, toLogError } from "./storage.ts";
 import { Condition, timers } from "./timing.ts";
@@ -123,7 +124,8 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   async serve(request: Uint8Array): Promise<Uint8Array> {
     if (!this.#isOpen) throw closedError();
     const { to, after, batch, waits } = requestCodec.decode(request);
-    if (to !== this.#self.id) throw new LogError("closed", "not-applied", "the request is for another gateway process");
+    if (!isSameSecret(to, this.#self.id))
+      throw new LogError("closed", "not-applied", "the request is for another gateway process");
     const isDeclined = batch !== undefined && (await this.#sequencer.accept(batch, after));
     if (waits && this.#isOpen && this.#state.position <= after) await this.#changed.wait(pollMs);
     const entries = this.#state.entriesAfter(after)?.map(({ encoded }) => encoded) ?? [];

@@ -3,24 +3,16 @@ import { unescape } from "node:querystring";
 import type { SecureContextOptions } from "node:tls";
 import { messageOf } from "@quorate/primitives";
 import { FrameReader, frame } from "../server/grpc-frames.ts";
-import { type Sparse, parseCodecs } from "../wire/codec.ts";
+import type { Sparse } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
-import type { Method } from "../wire/methods.ts";
+import { type Method, methods } from "../wire/methods.ts";
 
 export interface User {
   readonly name: string;
   readonly password: string;
 }
 
-const codecOf = parseCodecs(`syntax = "proto3";
-message User { string name = 1; string password = 2; }
-message Token { string token = 2; }`);
-const authenticate: Method<User, { readonly token: string }> = {
-  path: "/etcdserverpb.Auth/Authenticate",
-  request: codecOf("User"),
-  response: codecOf("Token"),
-};
-
+const { authenticate } = methods;
 const messageBytesMax = 64 * 2 ** 20;
 const unauthenticated = 16;
 const pollIntervalMs = 500;
@@ -47,7 +39,7 @@ export class Connection {
     } catch (error) {
       if (!(error instanceof EtcdError && error.code === unauthenticated)) throw error;
     }
-    this.#token = await this.#unary(authenticate, this.#user);
+    this.#token = { token: (await this.#unary(authenticate, this.#user)).token };
     return await this.#unary(method, request);
   }
 

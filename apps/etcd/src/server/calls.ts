@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import type { Logger } from "pino";
+import type { Credentials } from "../gateway/api.ts";
 import { Pacer } from "../gateway/pacer.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import { methods } from "../wire/methods.ts";
@@ -14,6 +15,7 @@ export interface Channel {
   readonly output: Writable;
   readonly timeoutMs: number | undefined;
   readonly requiresLeader: boolean;
+  readonly credentials: Credentials | undefined;
   /** The size of an incomplete request. */
   readonly bufferedBytes: number;
   /** The requests that a chunk of the input completes. */
@@ -35,12 +37,23 @@ export interface CallLimits {
 /** Receives the gRPC status code and the duration of each call. */
 export type CallObserver = (path: string, isStream: boolean, code: number, durationMs: number) => void;
 
+class Context extends AbortController {
+  readonly credentials: Credentials | undefined;
+
+  constructor(credentials: Credentials | undefined) {
+    super();
+    this.credentials = credentials;
+  }
+}
+
 interface Call extends BufferHolder {
   readonly path: string;
   readonly channel: Channel;
   readonly startedAt: number;
   readonly isStream: boolean;
-  readonly ending: AbortController;
+  /** Whether it can stay open indefinitely. */
+  readonly isLongLived: boolean;
+  readonly ending: Context;
   timer: NodeJS.Timeout | undefined;
   isEnded: boolean;
 }
@@ -48,6 +61,7 @@ interface Call extends BufferHolder {
 /** Keepalives and health checks may exceed the limit on calls by a tenth, so that other calls cannot lock them out. */
 const urgentPaths = new Set([methods.leaseKeepAlive.path, methods.status.path, methods.alarm.path]);
 const urgentCallsRatio = 1.1;
+const waitingPaths = new Set([methods.lock.path, methods.campaign.path]);
 /** A request of up to this size is read without waiting for larger ones. */
 const smallRequestBytes = 16 * 1_024;
 
@@ -80,14 +94,15 @@ export class Calls {
       channel,
       startedAt: performance.now(),
       isStream: "stream" in rpc,
-      ending: new AbortController(),
+      isLongLived: "stream" in rpc || waitingPaths.has(path),
+      ending: new Context(channel.credentials),
       timer: undefined,
       isEnded: false,
       evict: () => this.#evict(call),
     };
     const callsMax = this.#callsMax * (urgentPaths.has(path) ? urgentCallsRatio : 1);
     if (this.#open.size >= callsMax) return this.#end(call, etcdError("tooManyRequests"));
-    if (this.#onDrained !== undefined && call.isStream) return this.#end(call, stopped);
+    if (this.#onDrained !== undefined && call.isLongLived) return this.#end(call, stopped);
     if (channel.requiresLeader && !hasLeader) return this.#end(call, noLeader);
     this.#open.add(call);
     channel.output.on("close", () => this.#release(call));
@@ -101,16 +116,16 @@ export class Calls {
     );
   }
 
-  /** Ends the streams that require a leader. Unary calls continue, because a write may still be applied. */
+  /** Ends the streams that require a leader. Short calls continue, because a write may still be applied. */
   handleLeaderLost(): void {
-    for (const call of this.#open) if (call.isStream && call.channel.requiresLeader) this.#end(call, noLeader);
+    for (const call of this.#open) if (call.isLongLived && call.channel.requiresLeader) this.#end(call, noLeader);
   }
 
   /** Ends the streams with an error that makes clients resume elsewhere. Resolves when no call is left. */
   drain(): Promise<void> {
     return new Promise((resolve) => {
       this.#onDrained = resolve;
-      for (const call of this.#open) if (call.isStream) this.#end(call, stopped);
+      for (const call of this.#open) if (call.isLongLived) this.#end(call, stopped);
       if (this.#open.size === 0) resolve();
     });
   }
@@ -168,6 +183,7 @@ export class Calls {
     await handle({
       requests: this.#readRequests(call),
       signal,
+      credentials: call.channel.credentials,
       send: (response) => {
         this.#write(call, response);
         return !output.writableNeedDrain;

@@ -1,8 +1,10 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { gunzipSync } from "node:zlib";
 import { messageOf } from "@quorate/primitives";
+import type { Credentials } from "../gateway/api.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Channel } from "./calls.ts";
+import { credentialsOf } from "./credentials.ts";
 import { FrameReader, frame } from "./grpc-frames.ts";
 
 const responseHeaders = { ":status": 200, "content-type": "application/grpc" };
@@ -17,6 +19,7 @@ export class GrpcChannel implements Channel {
   readonly output: ServerHttp2Stream;
   readonly timeoutMs: number | undefined;
   readonly requiresLeader: boolean;
+  readonly credentials: Credentials | undefined;
   readonly #encoding: string;
   readonly #maxBytes: number;
   readonly #frames: FrameReader;
@@ -25,6 +28,7 @@ export class GrpcChannel implements Channel {
     this.input = this.output = stream;
     this.timeoutMs = parseTimeout(String(headers["grpc-timeout"]));
     this.requiresLeader = headers["hasleader"] === "true";
+    this.credentials = credentialsOf(stream, headers);
     this.#encoding = String(headers["grpc-encoding"] ?? "identity");
     this.#maxBytes = maxBytes;
     this.#frames = new FrameReader(maxBytes);

@@ -1,8 +1,10 @@
 import { STATUS_CODES } from "node:http";
 import type { Readable, Writable } from "node:stream";
+import type { Credentials } from "../gateway/api.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Rpc } from "./rpcs.ts";
 import type { Channel } from "./calls.ts";
+import { credentialsOf } from "./credentials.ts";
 import { messageTooLarge } from "./grpc-frames.ts";
 import { fromJson, jsonPartBytes, toJson, toJsonParts } from "./json-codec.ts";
 import { type Exchange, respond } from "./listener.ts";
@@ -22,6 +24,7 @@ export class JsonChannel implements Channel {
   readonly output: Writable;
   readonly timeoutMs: undefined;
   readonly requiresLeader: boolean;
+  readonly credentials: Credentials | undefined;
   readonly defaultRequest: Uint8Array = new Uint8Array();
   readonly #exchange: Exchange;
   readonly #rpc: Rpc;
@@ -33,6 +36,7 @@ export class JsonChannel implements Channel {
     this.input = exchange.input;
     this.output = exchange.output;
     this.requiresLeader = exchange.headers["grpc-metadata-hasleader"] === "true";
+    this.credentials = credentialsOf(exchange.input, exchange.headers);
     this.#exchange = exchange;
     this.#rpc = rpc;
     this.#maxBytes = maxBytes;

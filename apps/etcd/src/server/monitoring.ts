@@ -74,8 +74,11 @@ export async function serveMonitoring(
   const serializable = path === "/health" && parameters.get("serializable") === "true";
   // As in etcd, a full namespace stays ready, because clients must reach it to free space.
   const needsSpace = path === "/health" && !parameters.getAll("exclude").includes("NOSPACE");
+  const allowsCorrupt = parameters.getAll("exclude").includes(path === "/health" ? "CORRUPT" : "data_corruption");
   const problem =
-    gateway === undefined ? "the gateway is starting" : await gateway.checkHealth({ serializable, needsSpace });
+    gateway === undefined
+      ? "the gateway is starting"
+      : await gateway.checkHealth({ serializable, needsSpace, allowsCorrupt });
   const health = JSON.stringify({ health: String(problem === undefined), reason: problem ?? "" });
   respond(exchange, problem === undefined ? 200 : 503, path === "/health" ? health : `${problem ?? "ok"}\n`);
 }

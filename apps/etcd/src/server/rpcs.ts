@@ -1,9 +1,11 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { CallContext, Gateway } from "../gateway/api.ts";
+import { type Codec, type Sparse, noBytes } from "../wire/codec.ts";
 import type { DeleteRangeResponse, RangeResponse, TxnResponse } from "../wire/messages.ts";
-import { methods } from "../wire/methods.ts";
+import { type Method, methods } from "../wire/methods.ts";
 
 /** The server's side of a streaming call. */
-export interface Stream {
+export interface Stream extends CallContext {
   readonly requests: AsyncIterable<Uint8Array>;
   /** Aborted when the call ends for any reason. */
   readonly signal: AbortSignal;
@@ -19,10 +21,9 @@ export type UnaryHandler = (request: Uint8Array, context: CallContext) => Promis
 export type StreamHandler = (stream: Stream) => Promise<void>;
 
 /** A method and its handler for encoded messages. */
-export type Rpc = { readonly method: (typeof methods)[keyof typeof methods] } & (
-  | { readonly unary: UnaryHandler }
-  | { readonly stream: StreamHandler }
-);
+export type Rpc = {
+  readonly method: { readonly path: string } & Record<"request" | "response", Pick<Codec<never>, "type">>;
+} & ({ readonly unary: UnaryHandler } | { readonly stream: StreamHandler });
 
 /** Requests of one stream overlap, so that they can share a round trip to the cluster. */
 const pendingRequestsMax = 1_024;
@@ -45,8 +46,28 @@ export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
     }),
     { method: methods.watch, stream: (stream) => serveWatch(gateway, stream) },
     { method: methods.leaseKeepAlive, stream: (stream) => serveKeepAlive(gateway, stream) },
+    serverStreaming(methods.observe, gateway.streamingCalls.observe),
+    serverStreaming(methods.snapshot, gateway.streamingCalls.snapshot),
   ];
   return new Map(rpcs.map((rpc) => [rpc.method.path, rpc]));
+}
+
+function serverStreaming<Request, Response>(
+  method: Method<Request, Response>,
+  call: (request: Request, context: CallContext) => AsyncIterable<Response>,
+): Rpc {
+  return {
+    method,
+    async stream(stream) {
+      let request = noBytes;
+      for await (const message of stream.requests) request = message;
+      for await (const response of call(method.request.decode(request), stream)) {
+        if (!stream.send(method.response.encode(response as Sparse<Response>))) await stream.drained();
+        // A fast client never fills the connection, and must not hold the event loop.
+        await nextTurn(undefined, { signal: stream.signal });
+      }
+    },
+  };
 }
 
 function countKeys({
@@ -62,18 +83,21 @@ function countKeys({
 }
 
 async function serveWatch(gateway: Gateway, stream: Stream): Promise<void> {
-  const watches = gateway.watch({
-    send(response) {
-      const hasRoom = stream.send(methods.watch.response.encode(response));
-      if (!hasRoom)
-        stream
-          .drained()
-          .then(() => watches.resume())
-          .catch((error: unknown) => stream.fail(error));
-      return hasRoom;
+  const watches = gateway.watch(
+    {
+      send(response) {
+        const hasRoom = stream.send(methods.watch.response.encode(response));
+        if (!hasRoom)
+          stream
+            .drained()
+            .then(() => watches.resume())
+            .catch((error: unknown) => stream.fail(error));
+        return hasRoom;
+      },
+      fail: (error) => stream.fail(error),
     },
-    fail: (error) => stream.fail(error),
-  });
+    stream,
+  );
   const ended = new Promise<void>((resolve) => stream.signal.addEventListener("abort", () => resolve(watches.close())));
   await forEachRequest(stream, (request) => watches.handle(methods.watch.request.decode(request)));
   await ended;
@@ -83,7 +107,7 @@ async function serveKeepAlive(gateway: Gateway, stream: Stream): Promise<void> {
   const method = methods.leaseKeepAlive;
   let previous: Promise<unknown> = Promise.resolve();
   await forEachRequest(stream, (request) => {
-    const renewing = gateway.calls.leaseKeepAlive(method.request.decode(request));
+    const renewing = gateway.calls.leaseKeepAlive(method.request.decode(request), stream);
     // Responses keep the order of the requests.
     previous = Promise.all([renewing, previous]).then(([response]) => stream.send(method.response.encode(response)));
     return previous;

@@ -44,7 +44,15 @@ function fakeGateway() {
   };
   const onLeaderLost = (listener: () => void) => (state.loseLeader = listener);
   const checkHealth = async () => "RAFT NO LEADER";
-  const gateway = { calls: { put, leaseKeepAlive }, hasLeader: true, watch, servePeer, onLeaderLost, checkHealth };
+  const gateway = {
+    calls: { put, leaseKeepAlive },
+    streamingCalls: {},
+    hasLeader: true,
+    watch,
+    servePeer,
+    onLeaderLost,
+    checkHealth,
+  };
   return { gateway, state, put, leaseKeepAlive, servePeer };
 }
 

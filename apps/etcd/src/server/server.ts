@@ -5,6 +5,7 @@ import type { Registry } from "prom-client";
 import type { Gateway } from "../gateway/api.ts";
 import { timers } from "../log/timing.ts";
 import { EtcdError } from "../wire/errors.ts";
+import { methods } from "../wire/methods.ts";
 import { BufferBudget } from "./buffer-budget.ts";
 import { type CallLimits, Calls } from "./calls.ts";
 import type { Certificates } from "./certificates.ts";
@@ -27,25 +28,7 @@ const defaultLimits: CallLimits = { calls: 100_000, bufferedBytes: 512 * 2 ** 20
 /** As in etcd, a request that is only slightly too large gets the service's error, which clients recognize. */
 const requestSlackBytes = 512 * 1_024;
 
-const jsonRoutes: ReadonlyMap<string, string> = new Map([
-  ["kv/range", "KV/Range"],
-  ["kv/put", "KV/Put"],
-  ["kv/deleterange", "KV/DeleteRange"],
-  ["kv/txn", "KV/Txn"],
-  ["kv/compaction", "KV/Compact"],
-  ["watch", "Watch/Watch"],
-  ["lease/grant", "Lease/LeaseGrant"],
-  ["lease/revoke", "Lease/LeaseRevoke"],
-  ["lease/keepalive", "Lease/LeaseKeepAlive"],
-  ["lease/timetolive", "Lease/LeaseTimeToLive"],
-  ["lease/leases", "Lease/LeaseLeases"],
-  ["cluster/member/list", "Cluster/MemberList"],
-  ["cluster/member/remove", "Cluster/MemberRemove"],
-  ["auth/authenticate", "Auth/Authenticate"],
-  ["auth/status", "Auth/AuthStatus"],
-  ["maintenance/status", "Maintenance/Status"],
-  ["maintenance/alarm", "Maintenance/Alarm"],
-]);
+const jsonRoutes = new Map(Object.values({ ...methods }).map(({ route, path }) => [route, path]));
 
 /** Routes gRPC, the JSON API, monitoring requests and the requests of other gateways to a gateway. */
 export class Server {
@@ -115,8 +98,7 @@ export class Server {
   #serveHttp(exchange: Exchange): void {
     const [url, route] = /^\/v3(?:beta)?\/(?:kv\/(?=lease\/))?([^?]*)/.exec(exchange.url) ?? [];
     if (url === undefined) return this.#serveMonitoring(exchange);
-    const path = `/etcdserverpb.${jsonRoutes.get(route ?? "")}`;
-    const rpc = this.#rpcs.get(path);
+    const rpc = this.#rpcs.get(jsonRoutes.get(route ?? "") ?? "");
     if (rpc === undefined) respondWithError(exchange, this.#gateway === undefined ? starting() : unsupported(url));
     else if (exchange.method !== "POST") respond(exchange, 405, "Method Not Allowed\n");
     // Otherwise any web page could write to a gateway on its visitor's network.

@@ -1,22 +1,28 @@
+import protobuf from "protobufjs";
 import { type Sparse, parseCodecs } from "../wire/codec.ts";
 import type * as wire from "../wire/messages.ts";
 import { etcdSchema } from "../wire/schema.ts";
+import { type Accounts, type AuthChange, type Caller, authSchema } from "./auth/format.ts";
 
 // A stored format: each command in the log is one protobuf message `Command`. Every gateway must give it the same
-// effect, so a new field or a change of behavior needs a new format number in the log.
-const codec = parseCodecs(`${etcdSchema}
+// effect, so a new field or a change of behavior needs a new format number in the log. The log recognizes a command of
+// format 2 by its first field, `caller` (E7).
+const codec = parseCodecs(`${etcdSchema}${authSchema}
 message Command {
+  Caller caller = 14;
   int64 quota_bytes = 1;
   oneof kind {
     PutRequest put = 2; DeleteRangeRequest delete_range = 3; TxnRequest txn = 4; CompactionRequest compact = 5;
     LeaseGrantRequest lease_grant = 6; LeaseRevokeRequest lease_revoke = 7; LeaseKeepAliveRequest lease_renew = 8;
     Expiry lease_expire = 9; Adoption adopt = 10;
     MigrationMark migration_begin = 11; MigrationLoad migration_load = 12; MigrationMark migration_finish = 13;
+    AuthChange auth = 15; AlarmRequest alarm = 16; MigrationAccounts migration_accounts = 17;
   }
 }
 message Expiry { int64 id = 1; int64 renewed_at = 2; }
 message Adoption { string cluster_id = 1; int64 revision = 2; }
 message MigrationMark { string source = 1; int64 revision = 2; }
+message MigrationAccounts { string source = 1; Accounts accounts = 2; string token_key = 3; }
 message MigrationLoad {
   string source = 1; repeated KeyValue kvs = 2; repeated Event events = 3; repeated LeaseGrantRequest leases = 4;
 }`)<Command>("Command");
@@ -39,8 +45,18 @@ export interface MigrationLoad {
   readonly leases: readonly wire.LeaseGrantRequest[];
 }
 
-/** The quota and exactly one other field. */
+/** Replaces the users and roles of an unfinished migration. */
+export interface MigrationAccounts {
+  readonly source: string;
+  readonly accounts?: Accounts;
+  /** Used if the accounts have authentication enabled. */
+  readonly tokenKey: string;
+}
+
+/** The caller, the quota and exactly one other field. */
 export interface Command {
+  /** Absent if the gateway saw authentication as disabled. */
+  readonly caller?: Caller | undefined;
   readonly quotaBytes: number;
   readonly put?: wire.PutRequest;
   readonly deleteRange?: wire.DeleteRangeRequest;
@@ -58,20 +74,29 @@ export interface Command {
   readonly migrationBegin?: MigrationMark;
   readonly migrationLoad?: MigrationLoad;
   readonly migrationFinish?: MigrationMark;
+  readonly migrationAccounts?: MigrationAccounts;
+  readonly auth?: AuthChange;
+  /** Activates or deactivates an alarm. */
+  readonly alarm?: wire.AlarmRequest;
 }
 
 export function encodeCommand(command: Sparse<Command>): Uint8Array {
-  return codec.encode({ ...command, quotaBytes: command.quotaBytes ?? defaultQuotaBytes });
+  const caller = command.caller ?? ((command.auth ?? command.alarm ?? command.migrationAccounts) && {});
+  return codec.encode({ ...command, caller, quotaBytes: command.quotaBytes ?? defaultQuotaBytes });
 }
 
 export const decodeCommand: (bytes: Uint8Array) => Command = codec.decode;
 
-/** No renewal is longer: two tags, a length and a third tag, the quota and the lease's ID. */
-const renewalBytesMax = 24;
+const [callerField, quotaField, renewalField] = [14, 1, 8];
 
+/** Reads only the tags, because it runs for every command. */
 export function isLeaseRenewal(command: Uint8Array): boolean {
   try {
-    return command.length <= renewalBytesMax && decodeCommand(command).leaseRenew !== undefined;
+    for (const reader = protobuf.Reader.create(command); ; ) {
+      const tag = reader.uint32();
+      if (tag >>> 3 !== callerField && tag >>> 3 !== quotaField) return tag >>> 3 === renewalField;
+      reader.skipType(tag & 7);
+    }
   } catch {
     return false;
   }

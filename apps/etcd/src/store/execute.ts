@@ -1,8 +1,11 @@
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Response } from "../wire/messages.ts";
+import { changeAlarm, checkAlarms } from "./alarms.ts";
+import { changeAuth } from "./auth/changes.ts";
+import { Permissions } from "./auth/permissions.ts";
 import type { Command } from "./commands.ts";
 import { grantLease, renewLease, revokeLease } from "./leases.ts";
-import { beginMigration, checkNotMigrating, finishMigration, loadMigration } from "./migration.ts";
+import { beginMigration, checkNotMigrating, finishMigration, loadAccounts, loadMigration } from "./migration.ts";
 import type { Context } from "./state.ts";
 import { Transaction } from "./transaction.ts";
 
@@ -12,7 +15,15 @@ export function execute(context: Context, command: Command): Response | void {
   if (command.migrationBegin) return beginMigration(context, command.migrationBegin);
   if (command.migrationLoad) return loadMigration(context, command.migrationLoad);
   if (command.migrationFinish) return finishMigration(context, command.migrationFinish);
-  checkNotMigrating(context.state);
+  if (command.migrationAccounts) return loadAccounts(context, command.migrationAccounts);
+  const { state } = context;
+  checkNotMigrating(state);
+  if (state.alarms.active.length > 0) checkAlarms(state, command);
+  if (state.auth.isEnabled) new Permissions(state, command.caller).requireCommand(command);
+  return executeAllowed(context, command);
+}
+
+function executeAllowed(context: Context, command: Command): Response | void {
   if (command.put) return new Transaction(context).put(command.put);
   if (command.deleteRange) return new Transaction(context).deleteRange(command.deleteRange);
   if (command.txn) return new Transaction(context).txn(command.txn);
@@ -20,6 +31,8 @@ export function execute(context: Context, command: Command): Response | void {
   if (command.leaseGrant) return grantLease(context, command.leaseGrant);
   if (command.leaseRenew) return renewLease(context, command.leaseRenew.id);
   if (command.leaseRevoke) return revokeLease(context, command.leaseRevoke.id);
+  if (command.auth) return changeAuth(context, command.auth);
+  if (command.alarm) return changeAlarm(context, command.alarm);
   if (command.leaseExpire === undefined) throw new EtcdError(12, "unknown command");
   const { id, renewedAt } = command.leaseExpire;
   if (context.state.leases.get(id)?.renewedAt === renewedAt) revokeLease(context, id);

@@ -6,6 +6,9 @@ export interface KeyRange {
   readonly end: string | undefined;
 }
 
+/** Sorts after every key, whose characters are bytes. */
+export const endOfKeys = "\u0100";
+
 /** Converts a key to a string with one character per byte, so that string order is byte order. */
 export function toKey(bytes: Uint8Array): string {
   return asBuffer(bytes).toString("latin1");

@@ -1,6 +1,7 @@
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import { type Event, EventType, type KeyValue } from "../wire/messages.ts";
-import type { MigrationLoad, MigrationMark } from "./commands.ts";
+import { replaceAccounts } from "./auth/changes.ts";
+import type { MigrationAccounts, MigrationLoad, MigrationMark } from "./commands.ts";
 import { toKey } from "./keys.ts";
 import { writeLease } from "./leases.ts";
 import { leaseBytes, sizeOf } from "./quota.ts";
@@ -18,7 +19,7 @@ export function checkNotMigrating({ migration }: State): void {
 export function beginMigration({ state, write }: Context, { source, revision }: MigrationMark): void {
   if (source === "") throw new EtcdError(3, "the source of a migration must not be empty");
   checkRevision(revision, 1, revisionMax);
-  if (state.migration === "" && (state.revision > 1 || state.leases.size > 0)) {
+  if (state.migration === "" && (state.revision > 1 || state.leases.size > 0 || state.auth.revision > 1)) {
     throw new EtcdError(9, "the namespace has already been written to; migrate into a new one");
   }
   const metadata = { revision, compactRevision: revision, clusterId: state.clusterId, migration: source };
@@ -44,6 +45,11 @@ export function loadMigration(context: Context, load: MigrationLoad): void {
   for (const imported of load.kvs) if (isNew(imported)) write({ imported });
   for (const change of changes) write({ change });
   for (const { id, ttl } of leases) writeLease(context, id, ttl);
+}
+
+export function loadAccounts(context: Context, { source, accounts, tokenKey }: MigrationAccounts): void {
+  checkSource(context.state, source);
+  if (accounts) replaceAccounts(context, accounts, tokenKey);
 }
 
 export function finishMigration(context: Context, { source, revision }: MigrationMark): void {

@@ -1,8 +1,9 @@
 import type { KeyValue } from "../wire/messages.ts";
+import { AuthState } from "./auth/state.ts";
 import { KeyIndex } from "./key-index.ts";
 import { toKey } from "./keys.ts";
 import { leaseBytes, sizeOf } from "./quota.ts";
-import type { Lease, Metadata, StoreRecord } from "./records.ts";
+import type { Alarms, Lease, Metadata, StoreRecord } from "./records.ts";
 import { ValueArena } from "./value-arena.ts";
 import { type Version, countBefore, visibleAt } from "./versions.ts";
 
@@ -35,6 +36,8 @@ export class State implements Metadata {
   readonly leases: Map<bigint, Lease> = new Map();
   /** The keys by lease. A key can be restored before its lease, whose latest record is that of a renewal. */
   readonly attached: Map<bigint, Set<string>> = new Map();
+  readonly auth: AuthState = new AuthState();
+  alarms: Alarms = { version: 0, active: [] };
   readonly #values = new ValueArena();
   #versionBytes = 0;
   #recordBytes = 0;
@@ -61,7 +64,7 @@ export class State implements Metadata {
   }
 
   get recordBytes(): number {
-    return this.#recordBytes + (this.leases.size + 1) * recordOverheadBytes;
+    return this.#recordBytes + this.auth.sizeBytes + (this.leases.size + 1) * recordOverheadBytes;
   }
 
   get(key: string, revision: number): Version | undefined {
@@ -72,11 +75,13 @@ export class State implements Metadata {
     return [...(this.attached.get(id) ?? [])].toSorted();
   }
 
-  apply({ change, imported, lease, endedLeaseId, metadata }: StoreRecord): void {
+  apply({ change, imported, lease, endedLeaseId, metadata, auth, alarms }: StoreRecord): void {
     if (change) this.changes.push(this.#add(change));
     else if (imported) this.#add(imported);
     else if (lease) this.leases.set(lease.id, lease);
     else if (endedLeaseId !== undefined) this.leases.delete(endedLeaseId);
+    else if (auth) this.auth.apply(auth);
+    else if (alarms) this.alarms = alarms;
     else if (metadata) {
       this.#advance(metadata.revision);
       this.#compact(metadata.compactRevision);
@@ -86,10 +91,12 @@ export class State implements Metadata {
   }
 
   /** Whether a sweep must keep a record. `compactedAtStart` is the compacted revision when the sweep started. */
-  needs({ epoch, change, imported, lease, metadata }: StoreRecord, compactedAtStart: number): boolean {
+  needs({ epoch, change, imported, lease, metadata, auth, alarms }: StoreRecord, compactedAtStart: number): boolean {
     if (epoch !== this.epoch) return false;
     if (lease) return this.leases.get(lease.id)?.renewedAt === lease.renewedAt;
     if (metadata) return metadata.compactRevision === this.compactRevision;
+    if (auth) return this.auth.needs(auth);
+    if (alarms) return alarms.version === this.alarms.version;
     const kv = change ?? imported;
     // A lease that ended did so before the sweep started, so its earlier records are already dropped.
     if (kv === undefined) return false;
@@ -120,8 +127,14 @@ export class State implements Metadata {
     }
     if (version === 0) this.#pinnedBytes += sizeOf(added);
     else this.#visibleBytes += sizeOf(added);
-    if (lease !== 0n) this.attached.set(lease, (this.attached.get(lease) ?? new Set<string>()).add(added.key));
+    if (lease !== 0n) this.#attach(added.key, lease);
     return added;
+  }
+
+  #attach(key: string, lease: bigint): void {
+    const keys = this.attached.get(lease) ?? new Set<string>();
+    this.attached.set(lease, keys.add(key));
+    this.auth.noteAdded(keys, key);
   }
 
   /** Visits only the keys that have changed since the last compaction. */

@@ -1,6 +1,10 @@
 import type { StateMachine } from "../log/api.ts";
 import { EtcdError } from "../wire/errors.ts";
 import * as wire from "../wire/messages.ts";
+import { hasAlarm } from "./alarms.ts";
+import type { Caller } from "./auth/format.ts";
+import { Permissions } from "./auth/permissions.ts";
+import type { AuthState } from "./auth/state.ts";
 import { decodeCommand } from "./commands.ts";
 import { execute } from "./execute.ts";
 import { type KeyRange, fromKey } from "./keys.ts";
@@ -62,6 +66,35 @@ export class Store implements StateMachine<Result> {
 
   get leases(): ReadonlyMap<bigint, Lease> {
     return this.#state.leases;
+  }
+
+  get auth(): Omit<AuthState, "apply"> {
+    return this.#state.auth;
+  }
+
+  /** The alarms that clients have activated. */
+  get alarms(): readonly wire.AlarmMember[] {
+    return this.#state.alarms.active;
+  }
+
+  /** Whether a migration or the CORRUPT alarm rejects compactions and expiries. */
+  get isFrozen(): boolean {
+    return this.migration !== undefined || hasAlarm(this.#state, wire.AlarmType.corrupt);
+  }
+
+  /** Whether release 0.4.0 can no longer serve the namespace (E7). */
+  get usesFormat2(): boolean {
+    return this.#state.auth.revision > 1 || this.#state.alarms.version > 0;
+  }
+
+  /** Use the result before the store changes. */
+  permissionsOf(caller: Caller | undefined): Permissions {
+    return new Permissions(this.#state, caller);
+  }
+
+  /** All keys at a readable revision, in order. Later changes and compactions do not affect the result. */
+  keysAt(revision: number): readonly Version[] {
+    return [...this.#state.index.scan({ start: "", end: undefined }, revision)];
   }
 
   /** Returns the size of the last write that the quota has rejected since the previous call, or 0. */

@@ -9,6 +9,7 @@ export const CompareTarget = { version: 0, create: 1, mod: 2, value: 3, lease: 4
 export const FilterType = { noput: 0, nodelete: 1 } as const;
 export const AlarmAction = { get: 0, activate: 1, deactivate: 2 } as const;
 export const AlarmType = { none: 0, nospace: 1, corrupt: 2 } as const;
+export const PermissionType = { read: 0, write: 1, readwrite: 2 } as const;
 
 /** The store sets only the revision, and the gateway completes the outermost header. */
 export interface Response {
@@ -208,6 +209,7 @@ export interface Member {
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
+  readonly isLearner?: boolean;
 }
 
 export interface MemberListResponse extends Response {
@@ -238,4 +240,158 @@ export interface StatusResponse extends Response {
   readonly raftAppliedIndex: number;
   readonly errors: readonly string[];
   readonly dbSizeInUse: number;
+}
+
+export interface MemberAddRequest {
+  readonly peerUrls: readonly string[];
+  readonly isLearner: boolean;
+}
+
+export interface MemberAddResponse extends Response {
+  readonly member: Member;
+  readonly members: readonly Member[];
+}
+
+export interface MemberUpdateRequest {
+  readonly id: bigint;
+  readonly peerUrls: readonly string[];
+}
+
+export interface HashKVRequest {
+  readonly revision: number;
+}
+
+export interface HashResponse extends Response {
+  readonly hash: number;
+  readonly compactRevision?: number;
+}
+
+export interface SnapshotResponse extends Response {
+  readonly remainingBytes: number;
+  readonly blob: Uint8Array;
+}
+
+export interface Permission {
+  readonly permType: number;
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+}
+
+export interface NameRequest {
+  readonly name: string;
+}
+
+export interface RoleRequest {
+  readonly role: string;
+}
+
+export interface AuthStatusResponse extends Response {
+  readonly enabled: boolean;
+  readonly authRevision: number;
+}
+
+export interface AuthenticateRequest {
+  readonly name: string;
+  readonly password: string;
+}
+
+export interface AuthenticateResponse extends Response {
+  readonly token: string;
+}
+
+export interface UserAddRequest {
+  readonly name: string;
+  readonly password: string;
+  readonly options?: UserAddOptions;
+  readonly hashedPassword: string;
+}
+
+export interface UserAddOptions {
+  readonly noPassword: boolean;
+}
+
+export interface UserChangePasswordRequest {
+  readonly name: string;
+  readonly password: string;
+  readonly hashedPassword: string;
+}
+
+export interface UserGrantRoleRequest {
+  readonly user: string;
+  readonly role: string;
+}
+
+export interface UserRevokeRoleRequest {
+  readonly name: string;
+  readonly role: string;
+}
+
+export interface UserListResponse extends Response {
+  readonly users: readonly string[];
+}
+
+export interface RoleListResponse extends Response {
+  readonly roles: readonly string[];
+}
+
+export interface RoleGetResponse extends Response {
+  readonly perm: readonly Permission[];
+}
+
+export interface RoleGrantPermissionRequest {
+  readonly name: string;
+  readonly perm?: Permission;
+}
+
+export interface RoleRevokePermissionRequest {
+  readonly role: string;
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+}
+
+export interface LockRequest {
+  readonly name: Uint8Array;
+  readonly lease: bigint;
+}
+
+export interface LockResponse extends Response {
+  readonly key: Uint8Array;
+}
+
+export interface UnlockRequest {
+  readonly key: Uint8Array;
+}
+
+export interface LeaderKey {
+  readonly name: Uint8Array;
+  readonly key: Uint8Array;
+  readonly rev: number;
+  readonly lease: bigint;
+}
+
+export interface CampaignRequest {
+  readonly name: Uint8Array;
+  readonly lease: bigint;
+  readonly value: Uint8Array;
+}
+
+export interface CampaignResponse extends Response {
+  readonly leader: LeaderKey;
+}
+
+export interface ProclaimRequest {
+  readonly leader?: LeaderKey;
+  readonly value: Uint8Array;
+}
+
+export interface ResignRequest {
+  readonly leader?: LeaderKey;
+}
+
+export interface LeaderRequest {
+  readonly name: Uint8Array;
+}
+
+export interface LeaderResponse extends Response {
+  readonly kv: KeyValue;
 }

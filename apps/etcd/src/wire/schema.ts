@@ -10,6 +10,7 @@ enum CompareTarget { VERSION = 0; CREATE = 1; MOD = 2; VALUE = 3; LEASE = 4; }
 enum FilterType { NOPUT = 0; NODELETE = 1; }
 enum AlarmAction { GET = 0; ACTIVATE = 1; DEACTIVATE = 2; }
 enum AlarmType { NONE = 0; NOSPACE = 1; CORRUPT = 2; }
+enum PermissionType { READ = 0; WRITE = 1; READWRITE = 2; }
 
 message Empty {}
 message ResponseHeader { uint64 cluster_id = 1; uint64 member_id = 2; int64 revision = 3; uint64 raft_term = 4; }
@@ -80,10 +81,15 @@ message LeaseTimeToLiveResponse {
 }
 message LeaseStatus { int64 ID = 1; }
 message LeaseLeasesResponse { ResponseHeader header = 1; repeated LeaseStatus leases = 2; }
-message Member { uint64 ID = 1; string name = 2; repeated string peerURLs = 3; repeated string clientURLs = 4; }
+message Member {
+  uint64 ID = 1; string name = 2; repeated string peerURLs = 3; repeated string clientURLs = 4; bool isLearner = 5;
+}
+message MemberAddRequest { repeated string peerURLs = 1; bool isLearner = 2; }
+message MemberAddResponse { ResponseHeader header = 1; Member member = 2; repeated Member members = 3; }
+message MemberUpdateRequest { uint64 ID = 1; repeated string peerURLs = 2; }
 message MemberListResponse { ResponseHeader header = 1; repeated Member members = 2; }
 message MemberRemoveRequest { uint64 ID = 1; }
-message AuthResponse { ResponseHeader header = 1; }
+message EmptyResponse { ResponseHeader header = 1; }
 message AlarmRequest { AlarmAction action = 1; uint64 memberID = 2; AlarmType alarm = 3; }
 message AlarmMember { uint64 memberID = 1; AlarmType alarm = 2; }
 message AlarmResponse { ResponseHeader header = 1; repeated AlarmMember alarms = 2; }
@@ -91,4 +97,35 @@ message StatusResponse {
   ResponseHeader header = 1; string version = 2; int64 dbSize = 3; uint64 leader = 4; uint64 raftIndex = 5;
   uint64 raftTerm = 6; uint64 raftAppliedIndex = 7; repeated string errors = 8; int64 dbSizeInUse = 9;
 }
+message HashKVRequest { int64 revision = 1; }
+message HashResponse { ResponseHeader header = 1; uint32 hash = 2; int64 compact_revision = 3; }
+message SnapshotResponse { ResponseHeader header = 1; uint64 remaining_bytes = 2; bytes blob = 3; }
+
+message Permission { PermissionType permType = 1; bytes key = 2; bytes range_end = 3; }
+message NameRequest { string name = 1; }
+message RoleRequest { string role = 1; }
+message AuthStatusResponse { ResponseHeader header = 1; bool enabled = 2; uint64 authRevision = 3; }
+message AuthenticateRequest { string name = 1; string password = 2; }
+message AuthenticateResponse { ResponseHeader header = 1; string token = 2; }
+message UserAddOptions { bool no_password = 1; }
+message UserAddRequest { string name = 1; string password = 2; UserAddOptions options = 3; string hashedPassword = 4; }
+message UserChangePasswordRequest { string name = 1; string password = 2; string hashedPassword = 3; }
+message UserGrantRoleRequest { string user = 1; string role = 2; }
+message UserRevokeRoleRequest { string name = 1; string role = 2; }
+message UserListResponse { ResponseHeader header = 1; repeated string users = 2; }
+message RoleListResponse { ResponseHeader header = 1; repeated string roles = 2; }
+message RoleGetResponse { ResponseHeader header = 1; repeated Permission perm = 2; }
+message RoleGrantPermissionRequest { string name = 1; Permission perm = 2; }
+message RoleRevokePermissionRequest { string role = 1; bytes key = 2; bytes range_end = 3; }
+
+message LockRequest { bytes name = 1; int64 lease = 2; }
+message LockResponse { ResponseHeader header = 1; bytes key = 2; }
+message UnlockRequest { bytes key = 1; }
+message LeaderKey { bytes name = 1; bytes key = 2; int64 rev = 3; int64 lease = 4; }
+message CampaignRequest { bytes name = 1; int64 lease = 2; bytes value = 3; }
+message CampaignResponse { ResponseHeader header = 1; LeaderKey leader = 2; }
+message ProclaimRequest { LeaderKey leader = 1; bytes value = 2; }
+message ResignRequest { LeaderKey leader = 1; }
+message LeaderRequest { bytes name = 1; }
+message LeaderResponse { ResponseHeader header = 1; KeyValue kv = 2; }
 `;

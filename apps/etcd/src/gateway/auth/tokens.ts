@@ -1,0 +1,56 @@
+import { createHmac, randomBytes } from "node:crypto";
+import { BoundedMap } from "@quorate/primitives";
+import { isSameSecret } from "../../log/secrets.ts";
+import type { Caller } from "../../store/auth/format.ts";
+import type { Store } from "../../store/store.ts";
+
+const sessionsMax = 100_000;
+
+interface Session extends Caller {
+  /** When the token was issued, or last used at this gateway. */
+  usedAt: number;
+}
+
+export function newTokenKey(): string {
+  return randomBytes(32).toString("base64url");
+}
+
+/** A restored backup has the same key, but another cluster ID. */
+export function sign({ auth, clusterId }: Store, text: string): string {
+  return createHmac("sha256", auth.settings.tokenKey).update(`${clusterId}\n${text}`).digest("base64url");
+}
+
+/**
+ * Tokens are signed and not stored, so every gateway accepts them without a write. As with etcd's simple tokens, each
+ * use extends a token at that gateway; some clients authenticate only once.
+ */
+export class Tokens {
+  readonly #ttlMs: number;
+  readonly #sessions = new BoundedMap<string, Session>(sessionsMax);
+
+  constructor(ttlMs: number) {
+    this.#ttlMs = ttlMs;
+  }
+
+  issue(store: Store, name: string): string {
+    const claims = [Buffer.from(name).toString("base64url"), store.auth.revision, Date.now()].join(".");
+    return `${claims}.${sign(store, claims)}`;
+  }
+
+  /** Returns undefined if the token is forged or revoked, or had expired when it was received. */
+  verify(store: Store, token: string, receivedAt: number): Caller | undefined {
+    const session = this.#sessions.get(token) ?? parse(store, token);
+    if (session === undefined || receivedAt > session.usedAt + this.#ttlMs || store.auth.isRevoked(session))
+      return undefined;
+    session.usedAt = Math.max(session.usedAt, Date.now());
+    this.#sessions.set(token, session);
+    return session;
+  }
+}
+
+function parse(store: Store, token: string): Session | undefined {
+  const [, claims, name = "", revision, issuedAt, signature = ""] =
+    /^(([\w-]+)\.(\d+)\.(\d+))\.(.+)$/.exec(token) ?? [];
+  if (claims === undefined || !isSameSecret(signature, sign(store, claims))) return undefined;
+  return { name: Buffer.from(name, "base64url").toString(), tokenRevision: Number(revision), usedAt: Number(issuedAt) };
+}

@@ -1,0 +1,29 @@
+import { type IncomingHttpHeaders, IncomingMessage } from "node:http";
+import type { ServerHttp2Stream } from "node:http2";
+import type { Readable } from "node:stream";
+import type { TLSSocket } from "node:tls";
+import type { Credentials } from "../gateway/api.ts";
+
+/** By socket, because reading a certificate takes longer than serving a request. */
+const commonNames = new WeakMap<object, string>();
+
+/** The credentials of a request of either HTTP version, if it has any. */
+export function credentialsOf(input: Readable, headers: IncomingHttpHeaders): Credentials | undefined {
+  const tokens = headers["token"] ?? headers["grpc-metadata-token"] ?? headers.authorization;
+  // Some clients send the header twice, and Node.js joins the values.
+  if (tokens !== undefined) return { token: String(tokens).split(",", 1)[0], receivedAt: Date.now() };
+  const socket = input instanceof IncomingMessage ? input.socket : (input as ServerHttp2Stream).session?.socket;
+  const commonName = socket && commonNameOf(socket as TLSSocket);
+  return commonName ? { commonName, receivedAt: Date.now() } : undefined;
+}
+
+function commonNameOf(socket: TLSSocket): string {
+  let name = commonNames.get(socket);
+  if (name === undefined) {
+    const subject = socket.authorized ? socket.getPeerCertificate()?.subject : undefined;
+    // Of several names, Go uses the last.
+    name = [subject?.CN].flat().at(-1) ?? "";
+    commonNames.set(socket, name);
+  }
+  return name;
+}
