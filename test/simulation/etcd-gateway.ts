@@ -1,5 +1,5 @@
 import type { Stream } from "@quorate/simulator/services";
-import type { Calls, Gateway, GatewayOptions, WatchStream } from "../../apps/etcd/src/gateway/api.ts";
+import type { CallContext, Calls, Gateway, GatewayOptions, WatchStream } from "../../apps/etcd/src/gateway/api.ts";
 import { openGateway } from "../../apps/etcd/src/gateway/gateway.ts";
 import { EtcdError } from "../../apps/etcd/src/wire/errors.ts";
 import type { WatchResponse } from "../../apps/etcd/src/wire/messages.ts";
@@ -40,10 +40,10 @@ export class SimulatedGateway implements Connection {
     });
   }
 
-  call<Name extends keyof Calls>(name: Name, request: unknown): ReturnType<Calls[Name]> {
+  call<Name extends keyof Calls>(name: Name, request: unknown, context?: CallContext): ReturnType<Calls[Name]> {
     const codec = (methods[name] as Method<object, object>).request;
     const decoded = codec.decode(codec.encode(request as object));
-    return this.enter<unknown>(({ calls }) => calls[name](decoded as never)) as ReturnType<Calls[Name]>;
+    return this.enter<unknown>(({ calls }) => calls[name](decoded as never, context)) as ReturnType<Calls[Name]>;
   }
 
   watch(onResponse: (response: WatchResponse) => void, onEnd: () => void): ReturnType<Connection["watch"]> {

@@ -16,6 +16,7 @@ import { ResultWorkload, hasResultWorkload } from "./workloads/results.ts";
 import { DeploymentWorkload } from "./workloads/deployment.ts";
 import { EffectLimitWorkload, hasEffectLimitWorkload } from "./workloads/effect-limits.ts";
 import { EtcdWorkload, hasEtcdWorkload, hasOnlyEtcdWorkload } from "./workloads/etcd.ts";
+import { EtcdAccessWorkload } from "./workloads/etcd-access.ts";
 import { type EtcdBackup, EtcdRestoreWorkload } from "./workloads/etcd-restore.ts";
 import { FollowedBankWorkload } from "./workloads/followed-bank.ts";
 import { LargeLeaseWorkload } from "./workloads/large-lease.ts";
@@ -42,7 +43,7 @@ export interface RunResult {
 }
 
 /** The API that the workloads of a run use. */
-type Api = "native" | "etcd";
+type Api = "native" | "etcd" | "etcd-access";
 
 type Backup = ShopBackup | EtcdBackup;
 
@@ -61,10 +62,16 @@ const nodesMax = 11;
 
 /** Runs one seed: the real client, services and replicas in virtual time. Runs in one thread must not overlap. */
 export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult> {
-  if (hasOnlyEtcdWorkload(seed)) return await runAndRestore(seed, traceEvents, "etcd");
+  if (hasOnlyEtcdWorkload(seed)) return await runGateways(seed, traceEvents);
   const result = await runAndRestore(seed, traceEvents, "native");
   if (result.violation !== undefined || !hasEtcdWorkload(seed)) return result;
-  return combine(result, await runAndRestore(seed, traceEvents, "etcd"), "cluster of the etcd gateways");
+  return combine(result, await runGateways(seed, traceEvents), "cluster of the etcd gateways");
+}
+
+async function runGateways(seed: number, traceEvents: number): Promise<RunResult> {
+  const result = await runAndRestore(seed, traceEvents, "etcd");
+  if (result.violation !== undefined) return result;
+  return combine(result, await runAndRestore(seed, traceEvents, "etcd-access"), "cluster with etcd's users and locks");
 }
 
 /** Runs the workloads of an API. If they take a backup, continues from it on a new cluster. */
@@ -169,8 +176,8 @@ class SeedRun {
     try {
       const isFormed = await simulation.bootstrap();
       const limitMs = 10 * recoveryMsMax * slowdownFactor(this.#plan);
-      const scenario = () => (api === "etcd" ? this.#runEtcdScenario(globals) : this.#runScenario(globals));
-      if (!isFormed || !(await simulation.run("workload", limitMs, scenario)) || api === "etcd") return;
+      const scenario = () => (api === "native" ? this.#runScenario(globals) : this.#runEtcdScenario(globals, api));
+      if (!isFormed || !(await simulation.run("workload", limitMs, scenario)) || api !== "native") return;
       this.#context.count(this.#context.history.check() ? "history decided" : "history undecided");
     } catch (error) {
       this.fail(error);
@@ -268,7 +275,7 @@ class SeedRun {
     return restoreRegisters(this.#simulation, entries, () => (this.#restoring = undefined));
   }
 
-  async #runEtcdScenario(globals: VirtualGlobals): Promise<void> {
+  async #runEtcdScenario(globals: VirtualGlobals, api: Api): Promise<void> {
     const [plan, simulation, backup] = [this.#plan, this.#simulation, this.#restoring];
     if (backup !== undefined) await this.#restore(backup);
     for (let added = 0; added < (plan.layout?.standbys ?? 0); added++) simulation.cluster.add();
@@ -276,7 +283,9 @@ class SeedRun {
     const workload =
       backup !== undefined && "history" in backup
         ? new EtcdRestoreWorkload(this.#context, createProcess, backup)
-        : (this.#etcd = new EtcdWorkload(this.#context, createProcess));
+        : api === "etcd-access"
+          ? new EtcdAccessWorkload(this.#context, createProcess)
+          : (this.#etcd = new EtcdWorkload(this.#context, createProcess));
     // A gateway never closes its client. The workload adds faults of its own, so these are less frequent.
     const kinds = plan.faults.map((kind) => (kind === "closeClient" ? "reset" : kind));
     const context = { ...this.#context, plan: { ...plan, faults: kinds, faultMs: 3 * plan.faultMs } };

@@ -2,6 +2,7 @@ import { type Mutant, byClientSimulation, byTest } from "../mutant.ts";
 
 const source = "apps/etcd/src";
 const logTests = `${source}/log/replicated-log.test.ts`;
+const authTests = `${source}/gateway/auth.test.ts`;
 const gatewayTests = `${source}/gateway/gateway.test.ts`;
 
 /** Mutants of the etcd gateway. */
@@ -157,5 +158,58 @@ export const etcd: readonly Mutant[] = [
       { file: `${source}/gateway/open-log.ts`, from: "!tag.equals(request.subarray(0, tag.length))", to: "false" },
     ],
     killer: byTest(gatewayTests, "a restore reuses no revision"),
+  },
+  {
+    name: "etcd-new-command-in-old-format",
+    rule: "E7",
+    breaks: "release 0.4.0 reads the entries with users, ignores them, and serves everyone",
+    rewrites: [{ file: `${source}/log/format.ts`, from: "? 2 : 1", to: "? 1 : 1" }],
+    killer: byTest(authTests, "keeps format 1 until"),
+  },
+  {
+    name: "etcd-write-not-authorized",
+    rule: "E8",
+    breaks: "a command is applied without its permission",
+    rewrites: [{ file: `${source}/store/execute.ts`, from: "if (state.auth.isEnabled)", to: "if (false)" }],
+    killer: byClientSimulation(8_000_001),
+  },
+  {
+    name: "etcd-nested-txn-not-authorized",
+    rule: "E8",
+    breaks: "a nested transaction needs no permission",
+    rewrites: [{ file: `${source}/store/auth/permissions.ts`, from: "else if (op.requestTxn)", to: "else if (false)" }],
+    killer: byTest(authTests, "denies"),
+  },
+  {
+    name: "etcd-revoked-token-applied",
+    rule: "E8",
+    breaks: "a lagging gateway writes with a revoked token",
+    rewrites: [{ file: `${source}/store/auth/permissions.ts`, from: "auth.isRevoked(caller)", to: "false" }],
+    killer: byTest(authTests, "revokes a token"),
+  },
+  {
+    name: "etcd-watch-outlasts-permission",
+    rule: "E8",
+    breaks: "a watch delivers events after its permission was revoked",
+    rewrites: [
+      { file: `${source}/gateway/watch-stream.ts`, from: "this.#access.checkDelivery(watcher)", to: "undefined" },
+    ],
+    killer: byTest(authTests, "ends a watch"),
+  },
+  {
+    name: "etcd-any-client-forwards",
+    rule: "E8",
+    breaks: "a client can read and write the log as a gateway",
+    rewrites: [{ file: `${source}/log/replicated-log.ts`, from: "!isSameSecret(to, this.#self.id)", to: "false" }],
+    killer: byTest(authTests, "serves no peer request"),
+  },
+  {
+    name: "etcd-cancelled-lock-releases-retry",
+    rule: "E9",
+    breaks: "a cancelled call deletes the key with which its retry holds the lock",
+    rewrites: [
+      { file: `${source}/gateway/election/acquire.ts`, from: "!mayHaveWaited(replica.store, name, own)", to: "true" },
+    ],
+    killer: byTest(`${source}/gateway/locks.test.ts`, "keeps the lock of a retry"),
   },
 ];

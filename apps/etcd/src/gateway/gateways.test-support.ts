@@ -6,7 +6,7 @@ import { timers } from "../log/timing.ts";
 import type { Sparse } from "../wire/codec.ts";
 import type { WatchRequest, WatchResponse } from "../wire/messages.ts";
 import { type Method, methods } from "../wire/methods.ts";
-import type { Calls, Gateway, GatewayOptions } from "./api.ts";
+import type { CallContext, Calls, Gateway, GatewayOptions } from "./api.ts";
 import { openGateway } from "./gateway.ts";
 
 export const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -19,12 +19,22 @@ export const unreachable: QuorateError = new QuorateError("unreachable", {
 
 /** Makes a call, and advances the fake timers until it ends. */
 export function call<Name extends keyof Calls>(
+  gateway: Gateway,
+  name: Name,
+  request: Sparse<Parameters<Calls[Name]>[0]>,
+  context?: CallContext,
+): ReturnType<Calls[Name]> {
+  return settle<unknown>(startCall(gateway, name, request, context)) as ReturnType<Calls[Name]>;
+}
+
+export function startCall<Name extends keyof Calls>(
   { calls }: Gateway,
   name: Name,
   request: Sparse<Parameters<Calls[Name]>[0]>,
+  context?: CallContext,
 ): ReturnType<Calls[Name]> {
   const { encode, decode } = (methods[name] as Method<object, object>).request;
-  return settle<unknown>(calls[name](decode(encode(request as object)) as never)) as ReturnType<Calls[Name]>;
+  return calls[name](decode(encode(request as object)) as never, context) as ReturnType<Calls[Name]>;
 }
 
 /** Resolves with the new revision. */
@@ -120,14 +130,17 @@ export interface TestWatch {
   setFull(isFull: boolean): void;
 }
 
-export function openWatch(gateway: Gateway): TestWatch {
+export function openWatch(gateway: Gateway, context?: CallContext): TestWatch {
   const { encode, decode } = methods.watch.request;
   const responses: string[] = [];
   let hasRoom = true;
-  const stream = gateway.watch({
-    send: (response) => responses.push(`${response.watchId}: ${summarize(response)}`) > 0 && hasRoom,
-    fail: ({ message }) => responses.push(message),
-  });
+  const stream = gateway.watch(
+    {
+      send: (response) => responses.push(`${response.watchId}: ${summarize(response)}`) > 0 && hasRoom,
+      fail: ({ message }) => responses.push(message),
+    },
+    context,
+  );
   return {
     send: (...requests) => settle(Promise.all(requests.map((request) => stream.handle(decode(encode(request)))))),
     take: () => responses.splice(0),

@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { encodeKeys, encodeSnapshot } from "../snapshot/encode.ts";
 import type { Store } from "../store/store.ts";
 import { etcdError } from "../wire/errors.ts";
@@ -23,7 +22,8 @@ async function digest(
   const hash = createHash("sha256");
   for (const { blob } of parts) {
     hash.update(blob);
-    await nextTurn(undefined, { signal });
+    await new Promise((resolve) => setImmediate(resolve));
+    signal?.throwIfAborted();
   }
   return hash.digest().readUInt32BE();
 }

@@ -34,10 +34,29 @@ function randomCommand(store: TestStore, below: (bound: number) => number): Spar
     { leaseRenew: { id } },
     below(2) ? { leaseRevoke: { id } } : { leaseExpire: { id, renewedAt: store.position - below(4) } },
   ];
+  if (store.position > 0 && below(3) === 0) return randomAdministration(below);
   if (below(30) === 0) return { adopt: { clusterId: String(id), revision: below(99) } };
   if (below(12) === 0) return { migrationFinish: { source, revision } };
   const commands = store.migration || store.position === 0 ? migrating : serving;
   return commands.at(below(commands.length))!;
+}
+
+function randomAdministration(below: (bound: number) => number): Sparse<Command> {
+  const [name, role] = [below(2) ? "root" : "app", below(2) ? "root" : "app"];
+  const perm = { permType: below(3), key: fromKey("ab".charAt(below(2))) };
+  const changes = [
+    { userAdd: { name, passwordHash: "x" } },
+    { roleAdd: { name: role } },
+    { userGrantRole: { user: name, role } },
+    { roleGrantPermission: { name: role, perm } },
+    { tokenKey: below(2) ? "key" : "" },
+    below(2) ? { userDelete: { name } } : { roleDelete: { role } },
+    below(2) ? { userRevokeRole: { name, role } } : { userChangePassword: { name, passwordHash: "y" } },
+  ];
+  const caller = { name: "root" };
+  if (below(9) === 0) return { migrationAccounts: { source: "etcd", accounts: { users: [{ name, roles: [role] }] } } };
+  if (below(15) === 0) return { caller, alarm: { action: below(3), alarm: 1 } };
+  return { caller, auth: changes.at(below(changes.length)) };
 }
 
 function observe(store: TestStore): object {
@@ -45,6 +64,7 @@ function observe(store: TestStore): object {
   return {
     totals: { revision, compactRevision, clusterId, migration, sizeBytes, historyBytes, liveBytes },
     leases,
+    auth: [store.auth.revision, store.auth.settings, store.auth.accounts, store.alarms],
     attached: [1n, 2n].map((id) => store.leaseKeys(id)),
     events: [...store.changesFrom(0)].map((change) => store.toEvent(change, true)),
     lists: migration ?? [store.list({ revision: compactRevision }), store.list()],
