@@ -75,7 +75,14 @@ function migrationOf(source: Source, store: Store, { commands = Infinity, quotaB
     return store.apply(command, position, true, () => undefined);
   };
   const log = { machine: store, submit, sync: async () => undefined };
-  return new Migration({ source, log, clusterId: "test", quotaBytes, report: () => undefined });
+  const destination = { log, clusterId: "test", quotaBytes, requireUpgraded: async () => undefined };
+  return new Migration({
+    ...destination,
+    source,
+    passwords: new Map(),
+    report: () => undefined,
+    warn: () => undefined,
+  });
 }
 
 const historyOf = (store: Store): string[] =>

@@ -16,14 +16,26 @@ const retryMs = 100;
 const retryMsMax = 2_000;
 
 /** Opens the namespace's log and adopts it for this cluster (E6). Retries while the cluster is unavailable. */
-export async function openLog(options: GatewayOptions, observer: Observer): Promise<StoreLog> {
-  const { signal } = options;
+export function openLog(options: GatewayOptions, observer: Observer): Promise<StoreLog> {
+  return retryWhileUnavailable(
+    () => tryOpen(options, observer),
+    (error) => options.onError("open", error),
+    options.signal,
+  );
+}
+
+/** Repeats `attempt` after each transient failure of the cluster. The attempt must fail once `signal` is aborted. */
+export async function retryWhileUnavailable<Result>(
+  attempt: () => Promise<Result>,
+  onError: (error: unknown) => void,
+  signal: AbortSignal | undefined,
+): Promise<Result> {
   for (let failures = 0; ; failures++) {
     try {
-      return await tryOpen(options, observer);
+      return await attempt();
     } catch (error) {
       if (signal?.aborted === true || !isTransient(error)) throw error;
-      options.onError("open", error);
+      onError(error);
     }
     await waitForCallback(timers, backoffMs(retryMs, failures, retryMsMax), (wake) => {
       signal?.addEventListener("abort", wake);

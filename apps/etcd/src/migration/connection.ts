@@ -4,7 +4,7 @@ import type { SecureContextOptions } from "node:tls";
 import { messageOf } from "@quorate/primitives";
 import { FrameReader, frame } from "../server/grpc-frames.ts";
 import type { Sparse } from "../wire/codec.ts";
-import { EtcdError } from "../wire/errors.ts";
+import { EtcdError, isEtcdError } from "../wire/errors.ts";
 import { type Method, methods } from "../wire/methods.ts";
 
 export interface User {
@@ -18,12 +18,20 @@ const unauthenticated = 16;
 const pollIntervalMs = 500;
 export const responseTimeoutMs = 60_000;
 
+function needsLogin(error: unknown): boolean {
+  if (!(error instanceof EtcdError)) return false;
+  // Any change of a user or role invalidates etcd's JSON Web Tokens.
+  const isOutdated = error.message === "etcdserver: revision of auth store is old";
+  return error.code === unauthenticated || isOutdated || isEtcdError(error, "userEmpty");
+}
+
 /** A gRPC connection to one etcd member. Calls reject with an `EtcdError` if etcd returns an error. */
 export class Connection {
   readonly #url: string;
   readonly #session: ClientHttp2Session;
-  readonly #user: User | undefined;
-  #token: { readonly token: string } | undefined;
+  #user: User | undefined;
+  /** Undefined before the first login, and empty if authentication was disabled. */
+  #token: { readonly token?: string } | undefined;
   #failure: unknown;
 
   constructor(url: string, tls: SecureContextOptions, user: User | undefined) {
@@ -32,27 +40,63 @@ export class Connection {
     this.#session = connect(url, tls).on("error", (error) => (this.#failure = error));
   }
 
-  async call<Request, Response>(method: Method<Request, Response>, request: Sparse<Request>): Promise<Response> {
-    if (this.#user === undefined) return await this.#unary(method, request);
-    try {
-      if (this.#token !== undefined) return await this.#unary(method, request);
-    } catch (error) {
-      if (!(error instanceof EtcdError && error.code === unauthenticated)) throw error;
-    }
-    this.#token = { token: (await this.#unary(authenticate, this.#user)).token };
-    return await this.#unary(method, request);
+  /** Makes later calls log in as another user. */
+  setUser(user: User): void {
+    this.#user = user;
+    this.#token = undefined;
+  }
+
+  call<Request, Response>(method: Method<Request, Response>, request: Sparse<Request>): Promise<Response> {
+    return this.#withLogin(() => this.#unary(method, request));
+  }
+
+  /** Sends requests on one stream, for a method that answers each once. */
+  callEach<Request, Response>(
+    method: Method<Request, Response>,
+    requests: readonly Sparse<Request>[],
+  ): Promise<Response[]> {
+    return this.#withLogin(() => this.#collect(method, requests));
   }
 
   /** Yields the responses as fast as the caller takes them. `poll` is a further request that is sent periodically. */
-  async *stream<Request, Response>(
+  stream<Request, Response>(
     method: Method<Request, Response>,
     request: Sparse<Request>,
     poll?: Sparse<Request>,
   ): AsyncGenerator<Response> {
+    return this.#responses(method, [request], poll);
+  }
+
+  close(): void {
+    this.#session.destroy();
+  }
+
+  async #withLogin<Result>(send: () => Promise<Result>): Promise<Result> {
+    if (this.#user === undefined) return await send();
+    try {
+      if (this.#token !== undefined) return await send();
+    } catch (error) {
+      if (!needsLogin(error)) throw error;
+    }
+    try {
+      this.#token = { token: (await this.#unary(authenticate, this.#user)).token };
+    } catch (error) {
+      if (!isEtcdError(error, "authNotEnabled")) throw error;
+      this.#token = {};
+    }
+    return await send();
+  }
+
+  async *#responses<Request, Response>(
+    method: Method<Request, Response>,
+    requests: readonly Sparse<Request>[],
+    poll?: Sparse<Request>,
+  ): AsyncGenerator<Response> {
     const encode = (message: Sparse<Request>): Buffer => frame(method.request.encode(message));
+    const body = Buffer.concat(requests.map(encode));
     try {
       const reader = new FrameReader(messageBytesMax);
-      for await (const chunk of this.#exchange(method.path, encode(request), poll ? encode(poll) : undefined)) {
+      for await (const chunk of this.#exchange(method.path, body, poll ? encode(poll) : undefined)) {
         for (const { message } of reader.push(chunk)) yield method.response.decode(message);
       }
     } catch (cause) {
@@ -61,15 +105,18 @@ export class Connection {
     }
   }
 
-  close(): void {
-    this.#session.destroy();
+  async #unary<Request, Response>(method: Method<Request, Response>, request: Sparse<Request>): Promise<Response> {
+    return (await this.#collect(method, [request]))[0] as Response;
   }
 
-  async #unary<Request, Response>(method: Method<Request, Response>, request: Sparse<Request>): Promise<Response> {
-    let last: Response | undefined;
-    for await (const response of this.stream(method, request)) last = response;
-    if (last === undefined) throw new Error(`etcd at ${this.#url} sent no response to ${method.path}`);
-    return last;
+  async #collect<Request, Response>(
+    method: Method<Request, Response>,
+    requests: readonly Sparse<Request>[],
+  ): Promise<Response[]> {
+    const responses: Response[] = [];
+    for await (const response of this.#responses(method, requests)) responses.push(response);
+    if (responses.length < requests.length) throw new Error(`etcd at ${this.#url} sent no response to ${method.path}`);
+    return responses;
   }
 
   async *#exchange(path: string, request: Buffer, poll: Buffer | undefined): AsyncGenerator<Buffer> {

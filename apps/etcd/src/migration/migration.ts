@@ -1,30 +1,38 @@
 import { messageOf } from "@quorate/primitives";
-import type { ReplicatedLog } from "../log/api.ts";
-import { type Command, encodeCommand, type MigrationLoad } from "../store/commands.ts";
-import type { Result, Store } from "../store/store.ts";
+import { newTokenKey } from "../gateway/auth/tokens.ts";
+import type { Accounts } from "../store/auth/format.ts";
+import type { Command, MigrationLoad } from "../store/commands.ts";
+import type { Store } from "../store/store.ts";
 import { noBytes, type Sparse } from "../wire/codec.ts";
-import { EtcdError } from "../wire/errors.ts";
+import { EtcdError, isEtcdError } from "../wire/errors.ts";
 import type { KeyValue } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
-import { allKeys, isEtcdError, type Source } from "./source.ts";
+import {
+  type KnownPasswords,
+  findAdministrator,
+  hasAccounts,
+  noAccounts,
+  passwordWarnings,
+  withPasswords,
+} from "./accounts.ts";
+import { type Destination, type Output, submit } from "./destination.ts";
+import { allKeys, type Source } from "./source.ts";
 
-export interface MigrationOptions {
+export interface MigrationOptions extends Destination, Output {
   readonly source: Source;
-  readonly log: Pick<ReplicatedLog<Store, Result>, "machine" | "submit" | "sync">;
-  /** The ID of the quorate cluster. */
-  readonly clusterId: string;
-  readonly quotaBytes: number | undefined;
-  readonly report: (message: string) => void;
+  readonly passwords: KnownPasswords;
+  readonly skipsAuth?: boolean | undefined;
 }
 
 /**
- * Copies etcd into a namespace: the keys at the oldest revision, then every later event, then the leases. All progress
- * is in the namespace and loads are idempotent, so a process can stop anywhere, and another can continue or overlap it.
+ * Copies etcd into a namespace: the keys at the oldest revision, then every later event, then the leases and accounts.
+ * All progress is in the namespace and loads are idempotent, so a process can stop anywhere, and another can continue or overlap it.
  */
 export class Migration {
   readonly #options: MigrationOptions;
   /** Unique to each copy, so that a process cannot add to a copy that replaced its own. */
   #name = "";
+  readonly #warnings = new Set<string>();
 
   constructor(options: MigrationOptions) {
     this.#options = options;
@@ -43,6 +51,8 @@ export class Migration {
   /** Copies everything up to etcd's current revision, and compares the result. It does not change etcd. */
   async copy(): Promise<void> {
     const { source, report } = this.#options;
+    // Problems with the accounts must show before anything changes.
+    await this.#readAccounts();
     await this.#beginOrResume();
     const first = this.#store.compactRevision;
     if (this.#store.revision === first) {
@@ -80,6 +90,7 @@ export class Migration {
       const revision = await this.catchUp();
       const leases = await source.leases();
       await this.#load({ leases });
+      await this.#copyAccounts();
       if (!(await source.isFrozen()) || (await source.header()).revision !== revision) {
         throw new Error("etcd accepted writes after the alarm");
       }
@@ -91,6 +102,40 @@ export class Migration {
         'Run the command again. To return to etcd instead, stop the gateways and run "etcdctl alarm disarm"';
       throw new Error(`${messageOf(cause)}\netcd may be read-only. ${advice}`, { cause });
     }
+  }
+
+  async #readAccounts(): Promise<Accounts> {
+    const { source, passwords, skipsAuth, requireUpgraded, warn } = this.#options;
+    if (skipsAuth) return noAccounts;
+    const accounts = await source.accounts().catch((cause: unknown) => {
+      if (!isEtcdError(cause, "permissionDenied")) throw cause;
+      throw new Error("cannot read etcd's users and roles; --from-user must have the root role", { cause });
+    });
+    if (hasAccounts(accounts)) await requireUpgraded();
+    const warnings = passwordWarnings(accounts.users, passwords);
+    if (accounts.isEnabled && !findAdministrator(accounts, passwords)) {
+      warnings.push(
+        "no user with the root role will have a password; start the members with --client-cert-auth and the CA of " +
+          "--from-cert, or add root:PASSWORD to --passwords-file",
+      );
+    }
+    for (const warning of warnings) {
+      if (!this.#warnings.has(warning)) warn(warning);
+      this.#warnings.add(warning);
+    }
+    return accounts;
+  }
+
+  async #copyAccounts(): Promise<void> {
+    const { passwords, report } = this.#options;
+    const accounts = await withPasswords(await this.#readAccounts(), passwords);
+    // An interrupted finish may have copied accounts that etcd no longer has.
+    if (!hasAccounts(accounts) && !hasAccounts(this.#store.auth.accounts)) return;
+    await this.#submit({ migrationAccounts: { source: this.#name, accounts, tokenKey: newTokenKey() } });
+    const { users, roles, isEnabled } = accounts;
+    report(
+      `copied ${users.length} users and ${roles.length} roles; authentication is ${isEnabled ? "enabled" : "disabled"}`,
+    );
   }
 
   async #beginOrResume(): Promise<void> {
@@ -149,9 +194,7 @@ export class Migration {
     throw new Error(reason);
   }
 
-  async #submit(command: Sparse<Command>): Promise<void> {
-    const { log, quotaBytes } = this.#options;
-    const result = await log.submit(encodeCommand({ ...command, quotaBytes }));
-    if (result instanceof EtcdError) throw result;
+  #submit(command: Sparse<Command>): Promise<void> {
+    return submit(this.#options, command);
   }
 }

@@ -1,5 +1,6 @@
 import { mapConcurrently } from "@quorate/primitives";
-import { EtcdError, etcdError } from "../wire/errors.ts";
+import type { Accounts } from "../store/auth/format.ts";
+import { EtcdError, etcdError, isEtcdError } from "../wire/errors.ts";
 import {
   AlarmAction,
   AlarmType,
@@ -9,6 +10,7 @@ import {
   type ResponseHeader,
 } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
+import { readAccounts } from "./accounts.ts";
 import { type Connection, responseTimeoutMs } from "./connection.ts";
 
 const zero: Uint8Array = Uint8Array.of(0);
@@ -19,11 +21,7 @@ const pageKeysMax = 1_024;
 const concurrentLeaseReads = 64;
 const [resourceExhausted, dataLoss] = [8, 15];
 
-export function isEtcdError(error: unknown, name: Parameters<typeof etcdError>[0]): boolean {
-  return error instanceof EtcdError && error.message === etcdError(name).message;
-}
-
-/** The etcd cluster that a migration copies. */
+/** Reads a whole cluster through etcd's API, and makes it read-only. */
 export class Source {
   readonly #connection: Pick<Connection, "call" | "stream">;
 
@@ -97,6 +95,10 @@ export class Source {
       if (performance.now() - advancedAt > responseTimeoutMs) break;
     }
     throw new Error(`etcd's watch stopped at revision ${revision} of ${last}`);
+  }
+
+  accounts(): Promise<Accounts> {
+    return readAccounts(this.#connection);
   }
 
   async leases(): Promise<readonly LeaseGrantRequest[]> {

@@ -1,0 +1,83 @@
+import { messageOf } from "@quorate/primitives";
+import type { GatewayOptions } from "../gateway/api.ts";
+import { logPrefix, membersPrefix } from "../gateway/namespace.ts";
+import type { StoreLog } from "../gateway/replica.ts";
+import { formatMax } from "../log/format.ts";
+import { openReplicatedLog } from "../log/replicated-log.ts";
+import { type Command, encodeCommand } from "../store/commands.ts";
+import { Store } from "../store/store.ts";
+import type { Sparse } from "../wire/codec.ts";
+import { EtcdError } from "../wire/errors.ts";
+import { methods } from "../wire/methods.ts";
+
+/** Where a copy reports its progress. */
+export interface Output {
+  readonly report: (message: string) => void;
+  readonly warn: (message: string) => void;
+}
+
+/** Selects the namespace that a migration or a restore fills. */
+export type DestinationOptions = Output & Pick<GatewayOptions, "client" | "namespace" | "quotaBytes" | "signal">;
+
+/** An open namespace. */
+export interface Destination {
+  readonly log: Pick<StoreLog, "machine" | "submit" | "sync">;
+  /** The ID of the quorate cluster. */
+  readonly clusterId: string;
+  readonly quotaBytes: number | undefined;
+  /** Rejects if users and roles would stop a gateway (E7). */
+  readonly requireUpgraded: () => Promise<void>;
+}
+
+const logTimeoutMs = 60_000;
+
+/** Opens the namespace for `use`. A copy has no listener and no certificate for the gateways, so it writes its entries itself. */
+export async function withDestination<Result>(
+  options: DestinationOptions,
+  use: (destination: Destination) => Promise<Result>,
+): Promise<Result> {
+  const { client, namespace, quotaBytes, signal, warn } = options;
+  const { clusterId } = await client.members({ signal });
+  const log: StoreLog = await openReplicatedLog({
+    client,
+    prefix: logPrefix(namespace),
+    url: "",
+    transport: () => Promise.reject(new Error("a migration does not forward")),
+    createMachine: () => new Store(),
+    onChange: () => undefined,
+    hasWatchers: () => false,
+    onError(task, error) {
+      if (task === "checkpoint") warn(`retrying a checkpoint: ${messageOf(error)}`);
+    },
+    timeoutMs: logTimeoutMs,
+    signal,
+  });
+  const close = (): void => void log.close();
+  signal?.addEventListener("abort", close);
+  try {
+    return await use({ log, clusterId, quotaBytes, requireUpgraded: () => requireUpgraded(options, clusterId) });
+  } finally {
+    signal?.removeEventListener("abort", close);
+    await log.close();
+  }
+}
+
+/** Commits a command, and rejects with its error. */
+export async function submit({ log, quotaBytes }: Destination, command: Sparse<Command>): Promise<void> {
+  const result = await log.submit(encodeCommand({ ...command, quotaBytes }));
+  if (result instanceof EtcdError) throw result;
+}
+
+async function requireUpgraded({ client, namespace, signal }: DestinationOptions, clusterId: string): Promise<void> {
+  const outdated: string[] = [];
+  for await (const { value } of client.list({ prefix: membersPrefix(namespace, clusterId), signal })) {
+    try {
+      const { header, members } = methods.memberList.response.decode(value);
+      if ((header?.revision ?? 1) < formatMax) outdated.push(...members.map(({ name }) => name));
+    } catch {
+      // A stray key is not a gateway.
+    }
+  }
+  if (outdated.length > 0)
+    throw new Error(`users and roles need release 0.5.0 on every gateway; upgrade or stop ${outdated.join(", ")}`);
+}

@@ -1,0 +1,59 @@
+import { createReadStream, existsSync, readFileSync } from "node:fs";
+import { mkdir, open, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { type SnapshotFile, readBlocks } from "./file.ts";
+
+/** The flags of `snapshot restore` that describe the new cluster. As in etcd, they override those of the first start. */
+export interface StagedSettings {
+  readonly name?: string | undefined;
+  readonly initialCluster?: string | undefined;
+  readonly initialClusterToken?: string | undefined;
+  readonly initialAdvertisePeerUrls?: string | undefined;
+}
+
+// The folder appears and disappears by renaming, so it is complete whenever it exists.
+const [staged, partial, discarded] = ["restore", "restore.partial", "restore.discarded"];
+const [snapshotName, settingsName] = ["snapshot", "settings.json"];
+
+/** Copies a snapshot into an empty data directory, for the member's first start. */
+export async function stageSnapshot(file: SnapshotFile, dataDir: string, settings: StagedSettings): Promise<void> {
+  await mkdir(dataDir, { recursive: true, mode: 0o700 });
+  if ((await readdir(dataDir)).some((name) => name !== partial && name !== "lost+found"))
+    throw new Error(`the data directory ${dataDir} is not empty; move it away, or choose another --data-dir`);
+  const folder = join(dataDir, partial);
+  const path = join(folder, snapshotName);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await writeFile(path, createReadStream(file.path), { mode: 0o600, flush: true });
+  await readBlocks({ ...file, path }, () => undefined);
+  await writeFile(join(folder, settingsName), JSON.stringify(settings), { mode: 0o600, flush: true });
+  await syncDirectory(folder);
+  await rename(folder, join(dataDir, staged));
+  for (const directory of [dataDir, dirname(dataDir)]) await syncDirectory(directory);
+}
+
+/** The path of the staged snapshot, if any. Throws if staging was interrupted, so that the member does not start empty. */
+export function findStaged(dataDir: string): string | undefined {
+  if (existsSync(join(dataDir, partial)))
+    throw new Error(`the restore into ${dataDir} did not finish; run "quorate-etcd snapshot restore" again`);
+  return existsSync(join(dataDir, staged)) ? join(dataDir, staged, snapshotName) : undefined;
+}
+
+/** Undefined if no snapshot is staged. */
+export function readStagedSettings(dataDir: string): StagedSettings | undefined {
+  if (findStaged(dataDir) === undefined) return undefined;
+  return JSON.parse(readFileSync(join(dataDir, staged, settingsName), "utf8")) as StagedSettings;
+}
+
+/** Removes the staged snapshot, or whatever an interrupted removal has left. */
+export async function discardStaged(dataDir: string): Promise<void> {
+  if (findStaged(dataDir) !== undefined) {
+    await rename(join(dataDir, staged), join(dataDir, discarded));
+    await syncDirectory(dataDir);
+  }
+  await rm(join(dataDir, discarded), { recursive: true, force: true });
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path);
+  await directory.sync().finally(() => directory.close());
+}
