@@ -1,6 +1,7 @@
 // Shared by the servers of this repository. It is not part of the public API.
 import { lookup } from "node:dns/promises";
-import { isIP } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, type Server, type ServerOpts, type Socket, createServer, isIP } from "node:net";
 
 /** Binds one local address and resolves with the port. */
 export type Bind = (address: string, port: number) => Promise<number>;
@@ -39,4 +40,48 @@ export async function resolveAddresses(name: string): Promise<readonly string[]>
   if (host === "localhost") return ["127.0.0.1", "::1"];
   const found = await lookup(host, { all: true });
   return [...new Set(found.map(({ address }) => address))];
+}
+
+/**
+ * Listen options. The port is exclusive, because `node:cluster` workers share ports by default, and a connection to
+ * this node would reach another worker's node.
+ */
+export function exclusiveListenOptions(host: string, port: number): { host: string; port: number; exclusive: true } {
+  return { host, port, exclusive: true };
+}
+
+type ListenerOptions = ServerOpts & { readonly onListening?: (server: Server) => void };
+
+/** Accepts connections on any number of addresses, with a server for each. */
+export class Listener {
+  readonly #servers = new Map<string, Server>();
+  readonly #onConnection: (socket: Socket) => void;
+  readonly #options: ListenerOptions;
+
+  constructor(onConnection: (socket: Socket) => void, options: ListenerOptions) {
+    this.#onConnection = onConnection;
+    this.#options = options;
+  }
+
+  /** Listens on every address of a host. Resolves with the port, or rejects with the system's error. */
+  async listen(url: { readonly host: string; readonly port: number }): Promise<number> {
+    return await listenOnAllAddresses(url, (address, port) => this.listenAt(address, port));
+  }
+
+  /** Like {@link listen}, for one address. It may repeat an earlier one, as localhost and 127.0.0.1 do. */
+  async listenAt(address: string, port: number): Promise<number> {
+    if (this.#servers.has(`${address} ${port}`)) return port;
+    const server = createServer({ noDelay: true, ...this.#options }, this.#onConnection);
+    await once(server.listen(exclusiveListenOptions(address, port)), "listening");
+    this.#options.onListening?.(server);
+    const assigned = (server.address() as AddressInfo).port;
+    this.#servers.set(`${address} ${assigned}`, server);
+    return assigned;
+  }
+
+  /** Stops accepting connections; accepted ones stay open. */
+  close(): void {
+    for (const server of this.#servers.values()) server.close();
+    this.#servers.clear();
+  }
 }

@@ -8,8 +8,10 @@ export {
   pairOf,
   readAuthorities,
   readCredentials,
+  trustIntermediates,
 } from "./tls/credentials.ts";
 export { isDowngrade } from "./tls/downgrade.ts";
+export { createReloader } from "./tls/reloader.ts";
 export type { Encryption } from "./tls/renewal.ts";
 export { type Pem, TlsError, certificatesIn, readPem } from "./tls/pem.ts";
 export { type Destination, type Securing, secure } from "./tls/secure.ts";

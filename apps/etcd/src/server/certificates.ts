@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import type { SecureContextOptions } from "node:tls";
-import { pairOf, readAuthorities, readPem } from "@quorate/client/tls";
+import { type SecureContextOptions, createSecureContext } from "node:tls";
+import { TlsError, createReloader, pairOf, readAuthorities, readPem } from "@quorate/client/tls";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
 
@@ -9,38 +9,31 @@ export interface CertificateFiles {
   readonly cert: string | undefined;
   readonly key: string | undefined;
   readonly ca: string | undefined;
+  /** Revocation lists, of which a single one may also be in DER. Every CA in a client's chain needs one. */
+  readonly crl?: string | undefined;
 }
 
-/** Returns the current certificates. The result is the same object until a file changes. */
-export type Certificates = () => SecureContextOptions;
+export interface Certificates {
+  /** Returns the current certificates. The result is the same object until they are reloaded. */
+  (): SecureContextOptions;
+  readonly reloadIfChanged?: () => Promise<void>;
+}
 
 /** Throws a `TlsError` if the files are invalid now. If they become invalid later, the last valid ones stay in use. */
 export function loadCertificates(files: CertificateFiles, log: Logger): Certificates {
-  let contents = readContents(files);
   let current = parse(files);
-  return () => {
-    const latest = readContents(files);
-    if (latest === contents) return current;
-    contents = latest;
-    try {
-      current = parse(files);
-      log.info(files, "reloaded the certificates");
-    } catch (error) {
-      log.warn(`keeping the previous certificates: ${messageOf(error)}`);
-    }
-    return current;
-  };
+  const paths = [files.cert, files.key, files.ca, files.crl].filter((path) => path !== undefined);
+  const reloadIfChanged = createReloader(paths, log, () => {
+    const latest = parse(files);
+    if (JSON.stringify(latest) === JSON.stringify(current)) return;
+    current = latest;
+    log.info(files, "reloaded the certificates");
+  });
+  return Object.assign(() => current, { reloadIfChanged });
 }
 
-function readContents({ cert, key, ca }: CertificateFiles): string {
-  try {
-    return [cert, key, ca].map((file) => file && readFileSync(file, "latin1")).join();
-  } catch {
-    return "";
-  }
-}
-
-function parse({ cert, key, ca }: CertificateFiles): SecureContextOptions {
+function parse({ cert, key, ca, crl }: CertificateFiles): SecureContextOptions {
+  if (crl !== undefined && ca === undefined) throw new TlsError("--client-crl-file requires --trusted-ca-file");
   const pair =
     cert === undefined || key === undefined
       ? undefined
@@ -48,5 +41,20 @@ function parse({ cert, key, ca }: CertificateFiles): SecureContextOptions {
   return {
     ...(pair && { cert: pair.chain, key: pair.key }),
     ...(ca !== undefined && { ca: readAuthorities(ca, "the CA file").text, allowPartialTrustChain: true }),
+    ...(crl !== undefined && { crl: readRevocationLists(crl) }),
   };
+}
+
+function readRevocationLists(file: string): string[] {
+  try {
+    const bytes = readFileSync(file);
+    // Node.js takes only PEM, and reads only the first list of each string.
+    const crl = bytes.toString().match(/-----BEGIN X509 CRL-----[^-]*(?:-----END X509 CRL-----)?/g) ?? [
+      `-----BEGIN X509 CRL-----\n${bytes.toString("base64").replaceAll(/.{1,64}/g, "$&\n")}-----END X509 CRL-----`,
+    ];
+    createSecureContext({ crl });
+    return crl;
+  } catch (error) {
+    throw new TlsError(`--client-crl-file ${file} cannot be read: ${messageOf(error)}`, { cause: error });
+  }
 }

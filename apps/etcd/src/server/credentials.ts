@@ -8,10 +8,15 @@ import type { Credentials } from "../gateway/api.ts";
 const commonNames = new WeakMap<object, string>();
 
 /** The credentials of a request of either HTTP version, if it has any. */
-export function credentialsOf(input: Readable, headers: IncomingHttpHeaders): Credentials | undefined {
+export function credentialsOf(
+  input: Readable,
+  headers: IncomingHttpHeaders,
+  trustsCommonNames: boolean = false,
+): Credentials | undefined {
   const tokens = headers["token"] ?? headers["grpc-metadata-token"] ?? headers.authorization;
   // Some clients send the header twice, and Node.js joins the values.
   if (tokens !== undefined) return { token: String(tokens).split(",", 1)[0], receivedAt: Date.now() };
+  if (!trustsCommonNames) return undefined;
   const socket = input instanceof IncomingMessage ? input.socket : (input as ServerHttp2Stream).session?.socket;
   const commonName = socket && commonNameOf(socket as TLSSocket);
   return commonName ? { commonName, receivedAt: Date.now() } : undefined;

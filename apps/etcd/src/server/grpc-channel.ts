@@ -4,7 +4,6 @@ import { messageOf } from "@quorate/primitives";
 import type { Credentials } from "../gateway/api.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Channel } from "./calls.ts";
-import { credentialsOf } from "./credentials.ts";
 import { FrameReader, frame } from "./grpc-frames.ts";
 
 const responseHeaders = { ":status": 200, "content-type": "application/grpc" };
@@ -24,11 +23,16 @@ export class GrpcChannel implements Channel {
   readonly #maxBytes: number;
   readonly #frames: FrameReader;
 
-  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, maxBytes: number) {
+  constructor(
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+    maxBytes: number,
+    credentials: Credentials | undefined,
+  ) {
     this.input = this.output = stream;
     this.timeoutMs = parseTimeout(String(headers["grpc-timeout"]));
     this.requiresLeader = headers["hasleader"] === "true";
-    this.credentials = credentialsOf(stream, headers);
+    this.credentials = credentials;
     this.#encoding = String(headers["grpc-encoding"] ?? "identity");
     this.#maxBytes = maxBytes;
     this.#frames = new FrameReader(maxBytes);

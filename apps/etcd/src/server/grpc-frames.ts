@@ -1,59 +1,17 @@
+import * as frames from "@quorate/client/frames";
 import { EtcdError } from "../wire/errors.ts";
 
-const headerBytes = 5;
-
-/** Adds gRPC's prefix to a message: a flag for compression, and the length. */
-export function frame(message: Uint8Array, flag: number = 0): Buffer {
-  const framed = Buffer.allocUnsafe(headerBytes + message.length);
-  framed[0] = flag;
-  framed.writeUInt32BE(message.length, 1);
-  framed.set(message, headerBytes);
-  return framed;
-}
+export { frame } from "@quorate/client/frames";
 
 export function messageTooLarge(bytes: number, maxBytes: number): EtcdError {
   return new EtcdError(8, `grpc: received message larger than max (${bytes} vs. ${maxBytes})`);
 }
 
-/** Splits a byte stream into gRPC messages. */
-export class FrameReader {
-  readonly #maxBytes: number;
-  #header: Buffer | undefined;
-  #partial: { readonly flag: number; readonly message: Buffer; filled: number } | undefined;
-
+/** Throws etcd's error as soon as a prefix exceeds the limit. */
+export class FrameReader extends frames.FrameReader {
   constructor(maxBytes: number) {
-    this.#maxBytes = maxBytes;
-  }
-
-  /** The memory that an incomplete message occupies. */
-  get bufferedBytes(): number {
-    return this.#partial?.message.length ?? this.#header?.length ?? 0;
-  }
-
-  /** Returns the messages that the chunk completes. Throws as soon as a prefix exceeds the limit. */
-  push(chunk: Buffer): { readonly flag: number; readonly message: Buffer }[] {
-    const frames = [];
-    const data = this.#header === undefined ? chunk : Buffer.concat([this.#header, chunk]);
-    this.#header = undefined;
-    for (let offset = 0; offset < data.length; ) {
-      if (this.#partial === undefined) {
-        if (data.length - offset < headerBytes) {
-          this.#header = Buffer.from(data.subarray(offset));
-          break;
-        }
-        const length = data.readUInt32BE(offset + 1);
-        if (length > this.#maxBytes) throw messageTooLarge(length, this.#maxBytes);
-        // A view would keep the socket's whole buffer alive.
-        this.#partial = { flag: data.readUInt8(offset), message: Buffer.allocUnsafe(length), filled: 0 };
-        offset += headerBytes;
-      }
-      const copied = data.copy(this.#partial.message, this.#partial.filled, offset);
-      offset += copied;
-      this.#partial.filled += copied;
-      if (this.#partial.filled < this.#partial.message.length) break;
-      frames.push(this.#partial);
-      this.#partial = undefined;
-    }
-    return frames;
+    super((length) => {
+      if (length > maxBytes) throw messageTooLarge(length, maxBytes);
+    });
   }
 }

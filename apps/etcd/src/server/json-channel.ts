@@ -4,7 +4,6 @@ import type { Credentials } from "../gateway/api.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Rpc } from "./rpcs.ts";
 import type { Channel } from "./calls.ts";
-import { credentialsOf } from "./credentials.ts";
 import { messageTooLarge } from "./grpc-frames.ts";
 import { fromJson, jsonPartBytes, toJson, toJsonParts } from "./json-codec.ts";
 import { type Exchange, respond } from "./listener.ts";
@@ -32,11 +31,11 @@ export class JsonChannel implements Channel {
   readonly #objects = new ObjectSplitter();
   #hasResponded = false;
 
-  constructor(exchange: Exchange, rpc: Rpc, maxBytes: number) {
+  constructor(exchange: Exchange, rpc: Rpc, maxBytes: number, credentials: Credentials | undefined) {
     this.input = exchange.input;
     this.output = exchange.output;
     this.requiresLeader = exchange.headers["grpc-metadata-hasleader"] === "true";
-    this.credentials = credentialsOf(exchange.input, exchange.headers);
+    this.credentials = credentials;
     this.#exchange = exchange;
     this.#rpc = rpc;
     this.#maxBytes = maxBytes;

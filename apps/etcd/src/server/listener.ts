@@ -1,14 +1,15 @@
-import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";
-import net from "node:net";
+import type net from "node:net";
 import type { Readable, Writable } from "node:stream";
 import tls from "node:tls";
-import { listenOnAllAddresses } from "@quorate/client/listen";
+import { Listener as Ports } from "@quorate/client/listen";
+import { trustIntermediates } from "@quorate/client/tls";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { AcceptQueue } from "./accept-queue.ts";
 import type { Certificates } from "./certificates.ts";
+import { type TlsPolicy, isValidForHost } from "./tls-policy.ts";
 
 /** A request of either HTTP version. */
 export interface Exchange {
@@ -44,7 +45,7 @@ const handshakeMs = 10_000;
 const headersMs = 60_000;
 const warningIntervalMs = 10_000;
 const connectionWindowBytes = 4 * 2 ** 20;
-const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
+const socketOptions = { keepAlive: true, keepAliveInitialDelay: 30_000 };
 const http2Options = {
   settings: { initialWindowSize: 256 * 1_024 },
   // `Calls` limits streams and memory for the whole process. The default would refuse calls during a large response.
@@ -59,8 +60,9 @@ export class Listener {
   readonly #handlers: Handlers;
   readonly #certificates: Certificates;
   readonly #log: Logger;
-  readonly #servers: net.Server[] = [];
-  readonly #bound = new Set<string>();
+  readonly #policy: TlsPolicy | undefined;
+  readonly #plainPorts = this.#createPorts((socket) => this.#detectVersion(socket));
+  readonly #securePorts = this.#createPorts((socket) => void this.#startHandshake(socket));
   readonly #sockets = new Set<net.Socket>();
   readonly #accepted = new AcceptQueue();
   readonly #sessions = new Set<http2.ServerHttp2Session>();
@@ -70,7 +72,8 @@ export class Listener {
   #tls: { readonly options: tls.SecureContextOptions; readonly server: tls.Server } | undefined;
   #warnedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(handlers: Handlers, certificates: Certificates, log: Logger) {
+  constructor(handlers: Handlers, certificates: Certificates, log: Logger, policy?: TlsPolicy) {
+    this.#policy = policy;
     this.#handlers = handlers;
     this.#certificates = certificates;
     this.#log = log;
@@ -94,38 +97,32 @@ export class Listener {
     const isSecure = protocol === "https:";
     const place = { host: hostname, port: Number(port || (isSecure ? 443 : 80)) };
     try {
-      const assigned = await listenOnAllAddresses(place, (...address) => this.#bind(isSecure, ...address));
+      const assigned = await (isSecure ? this.#securePorts : this.#plainPorts).listen(place);
       return `${protocol}//${hostname}:${assigned}`;
     } catch (error) {
       throw new Error(`cannot listen on ${url}: ${messageOf(error)}`, { cause: error });
     }
   }
 
-  async #bind(isSecure: boolean, address: string, port: number): Promise<number> {
-    // URLs can overlap, as localhost and 127.0.0.1 do.
-    if (this.#bound.has(`${isSecure} ${address} ${port}`)) return port;
-    const server = net.createServer(socketOptions, (socket) => {
+  #createPorts(serve: (socket: net.Socket) => void): Ports {
+    const accept = (socket: net.Socket): void => {
       this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
       socket.on("error", ignore);
       this.#accepted.add(() => {
-        if (socket.destroyed) return;
-        if (isSecure) this.#tlsServer().emit("connection", socket);
-        else this.#detectVersion(socket);
+        if (!socket.destroyed) serve(socket);
       });
-    });
-    server.maxConnections = connectionsMax;
-    this.#servers.push(server);
-    await once(server.listen(port, address), "listening");
-    server.on("error", (error) => this.#warn(error.message));
-    server.on("drop", () => this.#warn(`${connectionsMax} connections are open`));
-    const assigned = (server.address() as net.AddressInfo).port;
-    this.#bound.add(`${isSecure} ${address} ${assigned}`);
-    return assigned;
+    };
+    const onListening = (server: net.Server): void => {
+      server.maxConnections = connectionsMax;
+      server.on("error", (error) => this.#warn(error.message));
+      server.on("drop", () => this.#warn(`${connectionsMax} connections are open`));
+    };
+    return new Ports(accept, { ...socketOptions, onListening });
   }
 
   /** Stops accepting connections, and tells clients to send further requests elsewhere. Resolves when HTTP/2 clients have left. */
   async drain(): Promise<void> {
-    for (const server of this.#servers.splice(0)) server.close();
+    for (const ports of [this.#plainPorts, this.#securePorts]) ports.close();
     // `http.Server.close` would cut off responses that are complete but not yet sent.
     this.#http1.prependListener("request", (_, response) => response.setHeader("connection", "close"));
     await Promise.all(
@@ -134,25 +131,39 @@ export class Listener {
   }
 
   close(): void {
-    for (const server of this.#servers.splice(0)) server.close();
+    for (const ports of [this.#plainPorts, this.#securePorts]) ports.close();
     this.#http1.close();
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #tlsServer(): tls.Server {
-    const options = this.#certificates();
+  async #startHandshake(socket: net.Socket): Promise<void> {
+    await this.#certificates.reloadIfChanged?.();
+    if (!socket.destroyed) this.#tlsServer(this.#certificates()).emit("connection", socket);
+  }
+
+  #serveSecure(socket: tls.TLSSocket): void {
+    const hosts = this.#policy?.allowedHostnames ?? [];
+    if (hosts.length === 0 || hosts.some((host) => isValidForHost(socket.getPeerX509Certificate(), host)))
+      return this.#serve(socket, socket.alpnProtocol === "h2");
+    this.#warn(`the client certificate does not match --client-cert-allowed-hostname ${hosts.join()}`);
+    socket.destroy();
+  }
+
+  #tlsServer(options: tls.SecureContextOptions): tls.Server {
     if (this.#tls?.options === options) return this.#tls.server;
     // As in etcd, a trusted CA makes client certificates mandatory.
     const verification = { requestCert: options.ca !== undefined, rejectUnauthorized: true };
     const server = tls.createServer(
-      { ...options, ...verification, ALPNProtocols: ["h2", "http/1.1"], handshakeTimeout: handshakeMs },
-      (socket) => this.#serve(socket.on("error", ignore), socket.alpnProtocol === "h2"),
+      {
+        ...options,
+        ...this.#policy?.protocol,
+        ...verification,
+        ALPNProtocols: ["h2", "http/1.1"],
+        handshakeTimeout: handshakeMs,
+      },
+      (socket) => this.#serveSecure(socket.on("error", ignore)),
     );
-    // `tls.Server` ignores the option `allowPartialTrustChain`, without which it cannot trust an intermediate CA.
-    const shared = Reflect.get(server, "_sharedCreds") as
-      | { context?: { setAllowPartialTrustChain?(): void } }
-      | undefined;
-    if (options.ca !== undefined) shared?.context?.setAllowPartialTrustChain?.();
+    trustIntermediates(server, options);
     server.on("tlsClientError", ({ reason }: Error & { readonly reason?: string }, socket) => {
       const untrusted = (socket.authorizationError as Error | null)?.toString();
       const cause =

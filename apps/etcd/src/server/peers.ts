@@ -6,6 +6,7 @@ import type { PeerTransport } from "../log/api.ts";
 import type { BufferBudget } from "./buffer-budget.ts";
 import type { Certificates } from "./certificates.ts";
 import { FrameReader, frame } from "./grpc-frames.ts";
+import type { TlsPolicy } from "./tls-policy.ts";
 
 // A gateway opens a tunnel on the client port of another with CONNECT, and then exchanges bare frames, one request at a
 // time. That costs much less than an HTTP request per message. A response with the flag set is an error message.
@@ -62,9 +63,11 @@ interface Tunnel {
 export class PeerTunnels {
   readonly #certificates: Certificates;
   readonly #requiresTls: boolean;
+  readonly #policy: TlsPolicy | undefined;
   #idle: Tunnel[] = [];
 
-  constructor(certificates: Certificates, requiresTls: boolean) {
+  constructor(certificates: Certificates, requiresTls: boolean, policy?: TlsPolicy) {
+    this.#policy = policy;
     this.#certificates = certificates;
     this.#requiresTls = requiresTls;
   }
@@ -93,6 +96,7 @@ export class PeerTunnels {
   async #open(url: string, signal: AbortSignal): Promise<Tunnel> {
     const isSecure = url.startsWith("https:");
     if (this.#requiresTls && !isSecure) throw new Error("it does not use TLS, but this gateway does");
+    await this.#certificates.reloadIfChanged?.();
     const options = {
       method: "CONNECT",
       path: tunnelTarget,
@@ -100,7 +104,9 @@ export class PeerTunnels {
       agent: false,
       signal,
     };
-    const request = isSecure ? https.request(url, { ...options, ...this.#certificates() }) : http.request(url, options);
+    const request = isSecure
+      ? https.request(url, { ...options, ...this.#certificates(), ...this.#policy?.protocol })
+      : http.request(url, options);
     const socket = await new Promise<Socket>((resolve, reject) => {
       request.on("error", reject).end();
       request.on("connect", ({ statusCode }, connection) => {

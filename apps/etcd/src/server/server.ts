@@ -9,15 +9,20 @@ import { methods } from "../wire/methods.ts";
 import { BufferBudget } from "./buffer-budget.ts";
 import { type CallLimits, Calls } from "./calls.ts";
 import type { Certificates } from "./certificates.ts";
+import { credentialsOf } from "./credentials.ts";
 import { GrpcChannel } from "./grpc-channel.ts";
 import { JsonChannel, respondWithError } from "./json-channel.ts";
 import { type Exchange, type Handlers, Listener, respond } from "./listener.ts";
 import { observeCalls, observeGateway, serveMonitoring } from "./monitoring.ts";
 import { acceptTunnel } from "./peers.ts";
 import { type Rpc, rpcsOf } from "./rpcs.ts";
+import type { TlsPolicy } from "./tls-policy.ts";
 
 export interface ServerOptions {
   readonly certificates: Certificates;
+  readonly tlsPolicy?: TlsPolicy | undefined;
+  /** Whether the common name of a client's certificate identifies a user, as with etcd's `--client-cert-auth`. */
+  readonly trustsCommonNames?: boolean | undefined;
   readonly maxRequestBytes: number;
   readonly registry: Registry;
   readonly log: Logger;
@@ -42,7 +47,7 @@ export class Server {
   #rpcs: ReadonlyMap<string, Rpc> = new Map();
 
   constructor(options: ServerOptions) {
-    const { certificates, registry, log, limits = defaultLimits } = options;
+    const { certificates, tlsPolicy, registry, log, limits = defaultLimits } = options;
     this.#options = options;
     this.#messageBytesMax = options.maxRequestBytes + requestSlackBytes;
     this.buffers = new BufferBudget(limits.bufferedBytes);
@@ -59,11 +64,12 @@ export class Server {
         ),
       isReady: () => this.#gateway !== undefined,
     };
-    this.clients = new Listener(handlers, certificates, log);
+    this.clients = new Listener(handlers, certificates, log, tlsPolicy);
     this.monitoring = new Listener(
       { http: (exchange) => this.#serveMonitoring(exchange), isReady: () => true },
       certificates,
       log,
+      tlsPolicy,
     );
   }
 
@@ -88,7 +94,8 @@ export class Server {
 
   #serveGrpc(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const path = headers[":path"] ?? "";
-    const channel = new GrpcChannel(stream, headers, this.#messageBytesMax);
+    const credentials = credentialsOf(stream, headers, this.#options.trustsCommonNames);
+    const channel = new GrpcChannel(stream, headers, this.#messageBytesMax, credentials);
     const rpc = this.#rpcs.get(path);
     if (rpc !== undefined) return this.#calls.start(rpc, channel, this.#gateway?.hasLeader === true);
     stream.resume();
@@ -104,12 +111,11 @@ export class Server {
     // Otherwise any web page could write to a gateway on its visitor's network.
     else if ("origin" in exchange.headers)
       respondWithError(exchange, new EtcdError(7, "requests from browsers are not allowed"));
-    else
-      return this.#calls.start(
-        rpc,
-        new JsonChannel(exchange, rpc, this.#messageBytesMax),
-        this.#gateway?.hasLeader === true,
-      );
+    else {
+      const credentials = credentialsOf(exchange.input, exchange.headers, this.#options.trustsCommonNames);
+      const channel = new JsonChannel(exchange, rpc, this.#messageBytesMax, credentials);
+      return this.#calls.start(rpc, channel, this.#gateway?.hasLeader === true);
+    }
     exchange.input.resume();
   }
 

@@ -1,11 +1,10 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { resolveAddresses } from "@quorate/client/listen";
+import { Listener, resolveAddresses } from "@quorate/client/listen";
 import type { TlsOptions } from "@quorate/client";
 import { refuseLeftovers } from "@quorate/store-level";
 import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
-import { Listener } from "../net/listener.ts";
 import { explainListenError } from "../net/listen-error.ts";
 import { initialAddress } from "../start/joining/address.ts";
 import { createLogger } from "../base/log.ts";

@@ -11,7 +11,7 @@ import { ampleMemoryBytes } from "../base/memory-budget.ts";
 import { memoryLimitBytes } from "../base/memory-limit.ts";
 import { type ConnectionLimiter, remoteAddressOf } from "../net/connection-limiter.ts";
 import { isolateErrors } from "../net/isolate.ts";
-import { Listener } from "../net/listener.ts";
+import { Listener } from "@quorate/client/listen";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { terminateTls } from "../net/tls/http2-listener.ts";
 import { acceptPlaintextOnly } from "../net/tls/first-byte.ts";

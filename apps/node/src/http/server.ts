@@ -1,10 +1,9 @@
 import type { IncomingMessage } from "node:http";
 import type { Server } from "node:tls";
 import type { AddressInfo } from "node:net";
-import { listenOnAllAddresses } from "@quorate/client/listen";
+import { Listener, exclusiveListenOptions, listenOnAllAddresses } from "@quorate/client/listen";
 import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { isolateRequestEvents, isolateServerEvents } from "../net/isolate.ts";
-import { Listener, exclusiveListenOptions } from "../net/listener.ts";
 import { type Services, smallBytes } from "@quorate/services/internal";
 import type { NodeUrl } from "@quorate/services/values";
 import type { Certificates } from "../net/tls/certificates.ts";

@@ -1,8 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, createServer } from "node:net";
-import { listenOnAllAddresses } from "@quorate/client/listen";
+import { Listener, listenOnAllAddresses } from "@quorate/client/listen";
 import { afterEach, describe, expect, it } from "vitest";
-import { Listener } from "./listener.ts";
 
 const opened: { close(): unknown }[] = [];
 afterEach(() => {

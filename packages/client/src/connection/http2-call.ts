@@ -8,7 +8,7 @@ import {
 import { toError } from "@quorate/primitives";
 import { decodeErrorDetails, errorDetailsKey } from "@quorate/protos/calls";
 import { type Call, type CallEvents, type Ended, createFailure } from "./call.ts";
-import { FrameReader, encodeFrame } from "./frames.ts";
+import { FrameReader, frame } from "../frames.ts";
 import { unsentBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
 
@@ -35,7 +35,7 @@ export class Http2Call implements Call {
   private readonly connection: ClientHttp2Session;
   private readonly events: Http2CallEvents;
   private readonly stream: ClientHttp2Stream | undefined;
-  private readonly frames = new FrameReader();
+  private readonly frames = new FrameReader(rejectCompressed);
   private httpStatus: number | undefined;
   private trailers: IncomingHttpHeaders | undefined;
   private fault: Error | undefined;
@@ -50,7 +50,7 @@ export class Http2Call implements Call {
   write(message: Uint8Array): boolean {
     const { stream } = this;
     // The stream's own high-water mark is so low that the connection would idle between two large messages.
-    return stream === undefined || stream.write(encodeFrame(message)) || stream.writableLength < unsentBytesMax;
+    return stream === undefined || stream.write(frame(message)) || stream.writableLength < unsentBytesMax;
   }
 
   end(): void {
@@ -99,7 +99,7 @@ export class Http2Call implements Call {
   private receive(chunk: Buffer): void {
     if (this.fault !== undefined || this.httpStatus !== 200) return;
     try {
-      for (const message of this.frames.push(chunk)) this.events.message(message);
+      for (const { message } of this.frames.push(chunk)) this.events.message(message);
     } catch (error) {
       this.fault = toError(error);
       this.cancel();
@@ -160,4 +160,9 @@ function decodeGrpcMessage(message: string): string {
   } catch {
     return message;
   }
+}
+
+/** The client never offers compression. */
+function rejectCompressed(_length: number, flag: number): void {
+  if (flag !== 0) throw new Error("compressed responses are not supported");
 }

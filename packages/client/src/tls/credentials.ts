@@ -1,5 +1,11 @@
 import { type KeyObject, X509Certificate, createPrivateKey } from "node:crypto";
-import { type SecureContext, type SecureVersion, createSecureContext } from "node:tls";
+import {
+  type SecureContext,
+  type SecureContextOptions,
+  type SecureVersion,
+  type Server,
+  createSecureContext,
+} from "node:tls";
 import { named } from "./certificate.ts";
 import { type Pem, TlsError, certificatesIn, readPem } from "./pem.ts";
 
@@ -148,4 +154,16 @@ function parsePrivateKey({ text, origin }: Pem): KeyObject {
       : "is malformed or truncated";
     throw new TlsError(`the key in ${origin} ${why}`, { cause: error });
   }
+}
+
+/**
+ * `tls.Server` does not pass `allowPartialTrustChain` on to its default context, and has no public way to reach it. If a
+ * release of Node.js renames the field, intermediate CAs are rejected again, and the test of them fails.
+ */
+export function trustIntermediates(server: Server, { allowPartialTrustChain }: SecureContextOptions): void {
+  if (allowPartialTrustChain !== true) return;
+  const shared = Reflect.get(server, "_sharedCreds") as
+    | { context?: { setAllowPartialTrustChain?(): void } }
+    | undefined;
+  shared?.context?.setAllowPartialTrustChain?.();
 }

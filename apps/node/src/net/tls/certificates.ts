@@ -1,7 +1,7 @@
 import { constants } from "node:crypto";
-import { stat } from "node:fs/promises";
 import {
   type Pair,
+  createReloader,
   credentialsOf,
   moment,
   named,
@@ -11,7 +11,6 @@ import {
   untimely,
 } from "@quorate/client/tls";
 import type { Clock } from "@quorate/replica";
-import { messageOf } from "@quorate/primitives";
 import type { Logger } from "../../base/log.ts";
 import { type CertificateInFile, certificatesInUse } from "./chain.ts";
 import type { Identities, Identity } from "./identities.ts";
@@ -31,9 +30,6 @@ export class Certificates {
   readonly #renewalCallbacks = new Set<() => void>();
   #now: Identities;
   #inUse: readonly CertificateInFile[];
-  /** The inode, size and times of the files at the last reload; undefined before the first check. */
-  #stamps: string | undefined;
-  #lastReloadError: string | undefined;
   /** The last logged expiry state of each certificate, by fingerprint. */
   readonly #expiryStates = new Map<string, string>();
 
@@ -60,8 +56,10 @@ export class Certificates {
   watch(clock: Clock): () => void {
     let isStopped = this.#files.length === 0;
     let cancel = (): void => undefined;
+    const reloadIfChanged = createReloader(this.#files, this.#log, () => this.#reload());
     const schedulePoll = (): void => {
-      if (!isStopped) cancel = clock.after(pollMs, () => void this.#reloadIfChanged().then(schedulePoll));
+      this.#warnOfExpiry();
+      if (!isStopped) cancel = clock.after(pollMs, () => void reloadIfChanged().then(schedulePoll));
     };
     schedulePoll();
     return () => {
@@ -70,23 +68,8 @@ export class Certificates {
     };
   }
 
-  async #reloadIfChanged(): Promise<void> {
-    this.#warnOfExpiry();
-    const stamps = await this.#readFileStamps();
-    if (stamps === this.#stamps) return;
-    let found: Identities;
-    try {
-      found = this.#readIdentities();
-    } catch (error) {
-      // The files may be half written, so retry at the next poll, and log each distinct error once.
-      const why = messageOf(error);
-      if (why !== this.#lastReloadError)
-        this.#log.warn(`cannot reload the certificates; keeping the previous ones: ${why}`);
-      this.#lastReloadError = why;
-      return;
-    }
-    this.#stamps = stamps;
-    this.#lastReloadError = undefined;
+  #reload(): void {
+    const found = this.#readIdentities();
     if (serializeIdentities(found) === serializeIdentities(this.#now)) return;
     this.#now = found;
     this.#inUse = certificatesInUse(found);
@@ -100,16 +83,6 @@ export class Certificates {
     const { clients, peers } = this.settings;
     const files = [clients, peers].flatMap((side) => [side.certFile, side.keyFile, side.trustedCaFile]);
     return files.filter((file) => file !== undefined);
-  }
-
-  async #readFileStamps(): Promise<string> {
-    const stamps = await Promise.all(
-      this.#files.map(async (file) => {
-        const found = await stat(file).catch(() => undefined);
-        return found === undefined ? "none" : `${found.ino}:${found.size}:${found.mtimeMs}:${found.ctimeMs}`;
-      }),
-    );
-    return stamps.join(" ");
   }
 
   #readIdentities(): Identities {

@@ -1,6 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
-import { type SecureContextOptions, type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
+import { type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
+import { trustIntermediates } from "@quorate/client/tls";
 import { isolateErrors } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
 import { type Rejection, verifyClient, verifyPeer, presentedCertificateOf } from "./verify-caller.ts";
@@ -112,18 +113,6 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
       });
     },
   };
-}
-
-/**
- * `tls.Server` does not pass `allowPartialTrustChain` on to its default context, and has no public way to reach it. If a
- * release of Node.js renames the field, intermediate CAs are rejected again, and the test of them fails.
- */
-function trustIntermediates(server: Server, { allowPartialTrustChain }: SecureContextOptions): void {
-  if (allowPartialTrustChain !== true) return;
-  const shared = Reflect.get(server, "_sharedCreds") as
-    | { context?: { setAllowPartialTrustChain?(): void } }
-    | undefined;
-  shared?.context?.setAllowPartialTrustChain?.();
 }
 
 /** Whether the caller connected with the peer server name. */

@@ -9,7 +9,9 @@ import {
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
   SubjectAlternativeNameExtension,
+  X509Certificate,
   X509CertificateGenerator,
+  X509CrlGenerator,
 } from "@peculiar/x509";
 import { onTestFinished } from "vitest";
 
@@ -76,4 +78,16 @@ export function createTestPki(): TestPki {
     return { certFile, keyFile, pem, subject, privateKey };
   };
   return { folder, issue };
+}
+
+/** Returns a revocation list in DER. */
+export async function revoke(issuer: TestCertificate, ...revoked: readonly TestCertificate[]): Promise<Buffer> {
+  const list = await X509CrlGenerator.create({
+    issuer: issuer.subject,
+    thisUpdate: new Date(Date.now() - 60_000),
+    entries: revoked.map(({ pem }) => ({ serialNumber: new X509Certificate(pem).serialNumber })),
+    signingKey: issuer.privateKey,
+    signingAlgorithm: ecdsa,
+  });
+  return Buffer.from(list.rawData);
 }
