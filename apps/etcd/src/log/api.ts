@@ -75,6 +75,10 @@ export interface LogStatus {
   /** The `performance.now()` at which the log was last read or written. This happens several times a second. */
   readonly contactAt: number;
   readonly queuedCommands: number;
+  /** The calls of `submit` that have been rejected. */
+  readonly failedCommands: number;
+  /** How often the writer has changed since the log was opened. */
+  readonly writerChanges: number;
 }
 
 /** One gateway's replica of a state machine. Its operations reject with a {@link LogError}. */

@@ -31,6 +31,7 @@ interface ForwardedProposal extends Proposal {
 
 /** The commands of one priority that wait for a log entry: this gateway's, and batches that others have forwarded. */
 export class Lane<Result> {
+  failedCommands = 0;
   readonly #idPrefix: string;
   readonly #timeoutMs: number;
   readonly #entryBytes: number;
@@ -58,6 +59,7 @@ export class Lane<Result> {
   submit(command: Uint8Array): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (this.#submissions.size >= queuedCommandsMax || this.#bytes + command.length > queuedBytesMax) {
+        this.failedCommands++;
         throw new LogError("overloaded", "not-applied", "too many writes are waiting for the log");
       }
       const cancelTimer = timers.after(this.#timeoutMs, () => this.#expire(submission));
@@ -147,6 +149,7 @@ export class Lane<Result> {
 
   #fail(submission: Submission<Result>, error: unknown): void {
     const attemptsInDoubt = this.#submissions.get(submission)?.attemptsInDoubt ?? 0;
+    if (this.#submissions.has(submission)) this.failedCommands++;
     this.#remove(submission);
     submission.reject(toLogError(error, attemptsInDoubt === 0 ? "not-applied" : "unknown"));
   }

@@ -51,6 +51,8 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   readonly #woken = new Condition();
   readonly #closed = new Condition();
   #changedAt = Number.NEGATIVE_INFINITY;
+  #writerId: string | undefined;
+  #writerChanges = 0;
   #isOpen = false;
   #background: Promise<unknown> | undefined;
 
@@ -96,6 +98,8 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
       isWriter: this.#sequencer.isWriter,
       contactAt: Math.max(this.#changedAt, this.#reader.syncedAt),
       queuedCommands: this.#proposals.queuedCommands,
+      failedCommands: this.#proposals.urgent.failedCommands + this.#proposals.ordinary.failedCommands,
+      writerChanges: this.#writerChanges,
     };
   }
 
@@ -179,6 +183,8 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   }
 
   #handleChange(): void {
+    if (this.#isOpen && this.#state.writer?.id !== this.#writerId) this.#writerChanges++;
+    this.#writerId = this.#state.writer?.id;
     this.#changedAt = timers.now();
     this.#changed.notifyAll();
     if (this.#isOpen) this.#options.onChange();

@@ -6,6 +6,8 @@ import { Pacer } from "../gateway/pacer.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import { methods } from "../wire/methods.ts";
 import type { BufferBudget, BufferHolder } from "./buffer-budget.ts";
+import type { CallMetrics, MethodMetrics } from "./call-metrics.ts";
+import { healthMethods } from "./grpc-health.ts";
 import type { Rpc, StreamHandler, UnaryHandler } from "./rpcs.ts";
 import { Slicer } from "./slicer.ts";
 
@@ -34,9 +36,6 @@ export interface CallLimits {
   readonly bufferedBytes: number;
 }
 
-/** Receives the gRPC status code and the duration of each call. */
-export type CallObserver = (path: string, isStream: boolean, code: number, durationMs: number) => void;
-
 class Context extends AbortController {
   readonly credentials: Credentials | undefined;
 
@@ -49,6 +48,7 @@ class Context extends AbortController {
 interface Call extends BufferHolder {
   readonly path: string;
   readonly channel: Channel;
+  readonly metrics: MethodMetrics;
   readonly startedAt: number;
   readonly isStream: boolean;
   /** Whether it can stay open indefinitely. */
@@ -59,7 +59,12 @@ interface Call extends BufferHolder {
 }
 
 /** Keepalives and health checks may exceed the limit on calls by a tenth, so that other calls cannot lock them out. */
-const urgentPaths = new Set([methods.leaseKeepAlive.path, methods.status.path, methods.alarm.path]);
+const urgentPaths = new Set([
+  methods.leaseKeepAlive.path,
+  methods.status.path,
+  methods.alarm.path,
+  healthMethods.check.path,
+]);
 const urgentCallsRatio = 1.1;
 const waitingPaths = new Set([methods.lock.path, methods.campaign.path]);
 /** A request of up to this size is read without waiting for larger ones. */
@@ -74,16 +79,16 @@ export class Calls {
   readonly slicer: Slicer = new Slicer();
   readonly #callsMax: number;
   readonly #budget: BufferBudget;
-  readonly #observe: CallObserver;
+  readonly #metrics: CallMetrics;
   readonly #log: Logger;
   readonly #open = new Set<Call>();
   readonly #inputPacer = new Pacer();
   #onDrained: (() => void) | undefined;
 
-  constructor(callsMax: number, budget: BufferBudget, observe: CallObserver, log: Logger) {
+  constructor(callsMax: number, budget: BufferBudget, metrics: CallMetrics, log: Logger) {
     this.#callsMax = callsMax;
     this.#budget = budget;
-    this.#observe = observe;
+    this.#metrics = metrics;
     this.#log = log;
   }
 
@@ -92,6 +97,7 @@ export class Calls {
     const call: Call = {
       path,
       channel,
+      metrics: this.#metrics.of(rpc),
       startedAt: performance.now(),
       isStream: "stream" in rpc,
       isLongLived: "stream" in rpc || waitingPaths.has(path),
@@ -100,6 +106,7 @@ export class Calls {
       isEnded: false,
       evict: () => this.#evict(call),
     };
+    call.metrics.started++;
     const callsMax = this.#callsMax * (urgentPaths.has(path) ? urgentCallsRatio : 1);
     if (this.#open.size >= callsMax) return this.#end(call, etcdError("tooManyRequests"));
     if (this.#onDrained !== undefined && call.isLongLived) return this.#end(call, stopped);
@@ -150,6 +157,7 @@ export class Calls {
           for (const message of channel.read(chunk)) {
             if (request !== undefined) throw new EtcdError(3, `${call.path} takes one request, got several`);
             request = message;
+            call.metrics.receivedBytes += message.length;
           }
           this.#account(call, request?.length);
           if (channel.bufferedBytes > smallRequestBytes) this.#pace(channel.input, chunk.length);
@@ -200,7 +208,10 @@ export class Calls {
     try {
       for await (const chunk of channel.input.iterator({ destroyOnReturn: false })) {
         if (call.isEnded) return;
-        yield* channel.read(chunk as Buffer);
+        for (const message of channel.read(chunk as Buffer)) {
+          call.metrics.receivedBytes += message.length;
+          yield message;
+        }
         this.#account(call);
       }
       if (channel.bufferedBytes > 0) throw truncated();
@@ -213,6 +224,7 @@ export class Calls {
 
   #write(call: Call, response: Uint8Array, converted?: Buffer): void {
     if (call.isEnded) return;
+    call.metrics.sentBytes += response.length;
     call.channel.write(response, converted);
     this.#account(call);
   }
@@ -245,7 +257,10 @@ export class Calls {
     if (call.isStream || error !== undefined) call.ending.abort(cancelled);
     call.channel.end(error);
     call.channel.input.resume();
-    this.#observe(call.path, call.isStream, error?.code ?? 0, performance.now() - call.startedAt);
+    const { handled, durations } = call.metrics;
+    const code = error?.code ?? 0;
+    handled[code] = (handled[code] ?? 0) + 1;
+    durations?.observe((performance.now() - call.startedAt) / 1_000);
   }
 
   #release(call: Call): void {

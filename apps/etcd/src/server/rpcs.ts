@@ -3,6 +3,7 @@ import type { CallContext, Gateway } from "../gateway/api.ts";
 import { type Codec, type Sparse, noBytes } from "../wire/codec.ts";
 import type { DeleteRangeResponse, RangeResponse, TxnResponse } from "../wire/messages.ts";
 import { type Method, methods } from "../wire/methods.ts";
+import { checkHealth, healthMethods, watchHealth } from "./grpc-health.ts";
 
 /** The server's side of a streaming call. */
 export interface Stream extends CallContext {
@@ -23,7 +24,10 @@ export type StreamHandler = (stream: Stream) => Promise<void>;
 /** A method and its handler for encoded messages. */
 export type Rpc = {
   readonly method: { readonly path: string } & Record<"request" | "response", Pick<Codec<never>, "type">>;
-} & ({ readonly unary: UnaryHandler } | { readonly stream: StreamHandler });
+} & (
+  | { readonly unary: UnaryHandler }
+  | { readonly stream: StreamHandler; readonly type: "bidi_stream" | "server_stream" }
+);
 
 /** Requests of one stream overlap, so that they can share a round trip to the cluster. */
 const pendingRequestsMax = 1_024;
@@ -33,6 +37,7 @@ const keysAtOnceMax = 4_096;
 /** The methods that a gateway serves, by gRPC path. */
 export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
   const { leaseKeepAlive: _, ...unaryCalls } = gateway.calls;
+  const { check } = healthMethods;
   const rpcs: Rpc[] = [
     ...Object.entries(unaryCalls).map(([name, call]): Rpc => {
       const method = methods[name as keyof typeof unaryCalls];
@@ -44,20 +49,26 @@ export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
         },
       };
     }),
-    { method: methods.watch, stream: (stream) => serveWatch(gateway, stream) },
-    { method: methods.leaseKeepAlive, stream: (stream) => serveKeepAlive(gateway, stream) },
+    { method: methods.watch, type: "bidi_stream", stream: (stream) => serveWatch(gateway, stream) },
+    { method: methods.leaseKeepAlive, type: "bidi_stream", stream: (stream) => serveKeepAlive(gateway, stream) },
     serverStreaming(methods.observe, gateway.streamingCalls.observe),
     serverStreaming(methods.snapshot, gateway.streamingCalls.snapshot),
+    {
+      method: check,
+      unary: (request) => Promise.resolve(check.response.encode(checkHealth(check.request.decode(request)))),
+    },
+    serverStreaming(healthMethods.watch, watchHealth),
   ];
   return new Map(rpcs.map((rpc) => [rpc.method.path, rpc]));
 }
 
 function serverStreaming<Request, Response>(
-  method: Method<Request, Response>,
+  method: Omit<Method<Request, Response>, "route">,
   call: (request: Request, context: CallContext) => AsyncIterable<Response>,
 ): Rpc {
   return {
     method,
+    type: "server_stream",
     async stream(stream) {
       let request = noBytes;
       for await (const message of stream.requests) request = message;

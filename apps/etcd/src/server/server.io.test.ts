@@ -9,10 +9,11 @@ import { pino } from "pino";
 import { Registry } from "prom-client";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import type { Calls, Gateway } from "../gateway/api.ts";
+import type { Calls, Gateway, HealthCheck } from "../gateway/api.ts";
 import { methods } from "../wire/methods.ts";
 import type { CallLimits } from "./calls.ts";
 import { FrameReader, frame } from "./grpc-frames.ts";
+import { healthMethods } from "./grpc-health.ts";
 import { PeerTunnels } from "./peers.ts";
 import { Server } from "./server.ts";
 
@@ -43,11 +44,12 @@ function fakeGateway() {
     return { handle: async () => resume(), resume, close };
   };
   const onLeaderLost = (listener: () => void) => (state.loseLeader = listener);
-  const checkHealth = async () => "RAFT NO LEADER";
+  const checkHealth = async ({ serializable }: HealthCheck) => (serializable ? undefined : "RAFT NO LEADER");
   const gateway = {
     calls: { put, leaseKeepAlive },
     streamingCalls: {},
     hasLeader: true,
+    metrics: { writerChanges: 2, failedCommands: 3 },
     watch,
     servePeer,
     onLeaderLost,
@@ -65,6 +67,7 @@ async function start(limits?: CallLimits) {
     registry: new Registry(),
     log,
     limits,
+    nodeMetrics: async () => "process_open_fds 9\nquorate_disk_batch_fsync_duration_seconds_count 7\n",
   });
   const url = await server.clients.listen("http://127.0.0.1:0");
   server.serve(fake.gateway as unknown as Gateway);
@@ -250,6 +253,52 @@ describe("HTTP", () => {
     await text(session.request({ ":method": "HEAD", ":path": "/health" }));
     expect(await text(session.request({ ":path": "/health" }))).toBe('{"health":"false","reason":"RAFT NO LEADER"}');
     expect([(await fetch(`${url}/livez`)).status, (await fetch(`${url}/readyz`)).status]).toEqual([200, 503]);
+  });
+});
+
+describe("monitoring", () => {
+  it.each([
+    ["/livez?verbose", 200, "[+]serializable_read ok\nok\n"],
+    ["/readyz/data_corruption", 200, "ok\n"],
+    ["/readyz?exclude=linearizable_read", 200, "ok\n"],
+    ["/readyz/linearizable_read", 503, "[-]linearizable_read failed: RAFT NO LEADER\n\n"],
+    ["/livez/linearizable_read", 404, "404 page not found\n"],
+  ])("answers %s without a quorum", async (path, status, body) => {
+    const response = await fetch((await start()).url + path);
+    expect([response.status, await response.text()]).toEqual([status, body]);
+  });
+
+  it("serves gRPC health checks until it stops", async () => {
+    const { server, open, call } = await start();
+    const { path, request } = healthMethods.check;
+    const [empty, serving] = [frame(Buffer.of()), frame(Buffer.of(8, 1))];
+    expect(await buffer(open(path).stream.end(empty))).toEqual(serving);
+    expect(await call(frame(request.encode({ service: "x" })), { ":path": path })).toBe("5 unknown service");
+    const watch = open(healthMethods.watch.path);
+    expect(await once(watch.stream.end(empty), "data")).toEqual([serving]);
+    await server.close(Number.POSITIVE_INFINITY);
+    expect(await watch.status).toBe("14 etcdserver: server stopped");
+  });
+
+  it("counts calls and bytes, and includes the node's syncs", async () => {
+    const { url, open, call } = await start();
+    const scrape = async () => (await (await fetch(`${url}/metrics`)).text()).split("\n");
+    await call();
+    expect(await scrape()).not.toContain("process_open_fds 9");
+    await once(open(healthMethods.watch.path).stream.end(frame(Buffer.of())), "data");
+    const watch = 'grpc_method="Watch",grpc_service="grpc.health.v1.Health",grpc_type="server_stream"';
+    expect(await scrape()).toEqual(
+      expect.arrayContaining([
+        `grpc_server_started_total{${watch}} 1`,
+        `grpc_server_handled_total{grpc_code="OK",${watch}} 0`,
+        'grpc_server_handled_total{grpc_code="OK",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"} 1',
+        "etcd_network_client_grpc_received_bytes_total 3",
+        "etcd_network_client_grpc_sent_bytes_total 6",
+        "etcd_server_leader_changes_seen_total 2",
+        "etcd_server_proposals_failed_total 3",
+        "etcd_disk_wal_fsync_duration_seconds_count 7",
+      ]),
+    );
   });
 });
 

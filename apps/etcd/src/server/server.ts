@@ -7,13 +7,15 @@ import { timers } from "../log/timing.ts";
 import { EtcdError } from "../wire/errors.ts";
 import { methods } from "../wire/methods.ts";
 import { BufferBudget } from "./buffer-budget.ts";
+import { CallMetrics } from "./call-metrics.ts";
 import { type CallLimits, Calls } from "./calls.ts";
 import type { Certificates } from "./certificates.ts";
 import { credentialsOf } from "./credentials.ts";
 import { GrpcChannel } from "./grpc-channel.ts";
 import { JsonChannel, respondWithError } from "./json-channel.ts";
 import { type Exchange, type Handlers, Listener, respond } from "./listener.ts";
-import { observeCalls, observeGateway, serveMonitoring } from "./monitoring.ts";
+import { type NodeMetrics, observeGateway } from "./metrics.ts";
+import { serveMonitoring } from "./monitoring.ts";
 import { acceptTunnel } from "./peers.ts";
 import { type Rpc, rpcsOf } from "./rpcs.ts";
 import type { TlsPolicy } from "./tls-policy.ts";
@@ -25,6 +27,7 @@ export interface ServerOptions {
   readonly trustsCommonNames?: boolean | undefined;
   readonly maxRequestBytes: number;
   readonly registry: Registry;
+  readonly nodeMetrics?: NodeMetrics | undefined;
   readonly log: Logger;
   readonly limits?: CallLimits | undefined;
 }
@@ -51,7 +54,7 @@ export class Server {
     this.#options = options;
     this.#messageBytesMax = options.maxRequestBytes + requestSlackBytes;
     this.buffers = new BufferBudget(limits.bufferedBytes);
-    this.#calls = new Calls(limits.calls, this.buffers, observeCalls(registry), log);
+    this.#calls = new Calls(limits.calls, this.buffers, new CallMetrics(registry), log);
     const handlers: Handlers = {
       http: (exchange) => this.#serveHttp(exchange),
       grpc: (stream, headers) => this.#serveGrpc(stream, headers),
@@ -120,7 +123,7 @@ export class Server {
   }
 
   #serveMonitoring(exchange: Exchange): void {
-    serveMonitoring(exchange, this.#gateway, this.#options.registry).catch((error: unknown) => {
+    serveMonitoring(exchange, this.#gateway, this.#options).catch((error: unknown) => {
       this.#options.log.error({ err: error }, `${exchange.url} failed`);
       exchange.output.destroy();
     });

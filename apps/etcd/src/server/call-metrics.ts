@@ -1,0 +1,79 @@
+import { Counter, Histogram, type Registry, exponentialBuckets } from "prom-client";
+import type { Rpc } from "./rpcs.ts";
+
+const codeNames = `OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists PermissionDenied
+  ResourceExhausted FailedPrecondition Aborted OutOfRange Unimplemented Internal Unavailable DataLoss Unauthenticated`.split(
+  /\s+/,
+);
+
+const labelNames = ["grpc_method", "grpc_service", "grpc_type"];
+
+/** The calls of one method. Plain numbers avoid the cost of prom-client, which hashes the labels at every update. */
+export interface MethodMetrics {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly durations: { observe(seconds: number): void } | undefined;
+  /** By gRPC status code. */
+  readonly handled: number[];
+  started: number;
+  receivedBytes: number;
+  sentBytes: number;
+}
+
+/** The metrics of calls, including those of the JSON API, under etcd's names. */
+export class CallMetrics {
+  readonly #methods = new Map<Rpc, MethodMetrics>();
+  readonly #registry: Registry;
+  readonly #durations: Histogram;
+
+  constructor(registry: Registry) {
+    this.#registry = registry;
+    this.#durations = new Histogram({
+      name: "grpc_server_handling_seconds",
+      help: "The duration of unary calls.",
+      labelNames,
+      buckets: exponentialBuckets(0.001, 2, 14),
+      registers: [registry],
+    });
+    this.#register("grpc_server_started_total", "Started calls.", labelNames, (counter, { labels, started }) =>
+      counter.inc(labels, started),
+    );
+    this.#register(
+      "grpc_server_handled_total",
+      "Completed calls.",
+      ["grpc_code", ...labelNames],
+      (counter, { labels, handled }) =>
+        handled.forEach((count, code) => counter.inc({ grpc_code: codeNames[code] ?? "Unknown", ...labels }, count)),
+    );
+    this.#register("etcd_network_client_grpc_received_bytes_total", "The size of requests.", [], (counter, method) =>
+      counter.inc(method.receivedBytes),
+    );
+    this.#register("etcd_network_client_grpc_sent_bytes_total", "The size of responses.", [], (counter, method) =>
+      counter.inc(method.sentBytes),
+    );
+  }
+
+  of(rpc: Rpc): MethodMetrics {
+    const known = this.#methods.get(rpc);
+    if (known !== undefined) return known;
+    const [, service, method] = rpc.method.path.split("/") as [string, string, string];
+    const labels = { grpc_method: method, grpc_service: service, grpc_type: "unary" in rpc ? "unary" : rpc.type };
+    const durations = "unary" in rpc ? this.#durations.labels(labels) : undefined;
+    // Dashboards subtract completed from started streams, and alerts take rates, so every series must start at 0.
+    const metrics = { labels, durations, handled: codeNames.map(() => 0), started: 0, receivedBytes: 0, sentBytes: 0 };
+    this.#methods.set(rpc, metrics);
+    return metrics;
+  }
+
+  #register(
+    name: string,
+    help: string,
+    labels: readonly string[],
+    add: (counter: Counter, method: MethodMetrics) => void,
+  ): void {
+    const collect = (): void => {
+      counter.reset();
+      for (const method of this.#methods.values()) add(counter, method);
+    };
+    const counter = new Counter({ name, help, labelNames: labels, registers: [this.#registry], collect });
+  }
+}
