@@ -86,7 +86,9 @@ export class Health {
   /** Resolves with the `errors` of etcd's status, which does not wait for a quorum. */
   async listErrors(): Promise<readonly string[]> {
     const readError = await withTimeout(timers, statusTimeoutMs, this.#findReadError(), () => undefined);
-    const alarms = this.alarms.map((each) => `memberID:${each.memberId} alarm:${nameOf(each)} `);
+    const alarms = this.alarms.map(
+      (each) => `${each.memberId ? `memberID:${each.memberId} ` : ""}alarm:${nameOf(each)} `,
+    );
     return readError === undefined ? alarms : [readError, ...alarms];
   }
 

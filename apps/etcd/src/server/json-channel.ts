@@ -73,6 +73,8 @@ export class JsonChannel implements Channel {
     if (this.output.writableEnded || this.output.destroyed) return;
     if (this.#hasResponded) this.output.end(error && formatStreamError(error));
     else if (error === undefined) respond(this.#exchange, 200, "", jsonType);
+    else if ("stream" in this.#rpc)
+      respond(this.#exchange, httpStatuses[error.code] ?? 500, formatStreamError(error), jsonType);
     else respondWithError(this.#exchange, error);
   }
 }

@@ -106,7 +106,7 @@ export class Server {
   }
 
   #serveHttp(exchange: Exchange): void {
-    const [url, route] = /^\/v3(?:beta)?\/(?:kv\/(?=lease\/))?([^?]*)/.exec(exchange.url) ?? [];
+    const [url, route] = /^\/v3(?:alpha|beta)?\/(?:kv\/(?=lease\/))?([^?]*)/.exec(exchange.url) ?? [];
     if (url === undefined) return this.#serveMonitoring(exchange);
     const rpc = this.#rpcs.get(jsonRoutes.get(route ?? "") ?? "");
     if (rpc === undefined) respondWithError(exchange, this.#gateway === undefined ? starting() : unsupported(url));

@@ -32,7 +32,7 @@ export interface ClientVerifierOptions {
 
 function verifyCaller(socket: TLSSocket, { now, settings }: Certificates): Rejection {
   const presented = presentedCertificateOf(socket);
-  return isPeer(socket)
+  return isPeer(socket) || settings.peersOnly === true
     ? verifyPeer(presented, now.peers, settings.peers.allowedNames)
     : verifyClient(presented, now.clients, settings.clients.certAuth);
 }

@@ -19,6 +19,8 @@ export interface TlsSettings {
     readonly allowedNames: readonly string[] | undefined;
   };
   readonly minVersion: "TLSv1.2" | "TLSv1.3";
+  /** Whether clients, too, must present a certificate that would be accepted from a peer. */
+  readonly peersOnly?: boolean | undefined;
 }
 
 /** Whether there is a certificate to listen with. */
