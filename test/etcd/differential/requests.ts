@@ -2,8 +2,9 @@ import type { Random } from "../../chaos/random.ts";
 
 // Requests are in the form that both the JSON API and the gRPC client accept: base64 for bytes, and numbers for enums.
 
-const base64 = (text: string): string => Buffer.from(text, "latin1").toString("base64");
+export const base64 = (text: string): string => Buffer.from(text, "latin1").toString("base64");
 export const zeroByte: string = base64("\0");
+export const allKeys: { key: string; range_end: string } = { key: zeroByte, range_end: zeroByte };
 const [int64Min, int64Max] = [String(-(2n ** 63n)), String(2n ** 63n - 1n)];
 
 /** The order of ties in etcd's sort is arbitrary beyond twelve keys. */
@@ -102,6 +103,10 @@ export class Requests {
       watch_id: this.#random.chance(0.3) ? this.#random.pick([1, 2, 5, int64Max]) : 0,
       fragment: this.#random.chance(0.2),
     };
+  }
+
+  permission(): { permType: number; key: string; range_end?: string } {
+    return { permType: this.#random.pick([0, 0, 1, 1, 2, 2, 2, 7]), ...this.#interval(0.7) };
   }
 
   #key(): string {

@@ -11,8 +11,8 @@ export class WatchRecorder {
   #ends = 0;
   #progress = 0;
 
-  constructor(endpoint: Endpoint) {
-    this.#stream = endpoint.stream("Watch");
+  constructor(endpoint: Endpoint, user: string) {
+    this.#stream = endpoint.stream("Watch", user);
     this.#stream.on("error", ({ message }) => (this.#received["stream"] = [{ error: message }]));
     this.#stream.on("data", (reply: Reply) => {
       const {
@@ -40,16 +40,18 @@ export class WatchRecorder {
   /** An unknown ID gets no response, so a creation that must fail shows when the request has been handled. */
   async cancel(id: number): Promise<void> {
     this.#stream.write({ cancel_request: { watch_id: id } });
-    await this.create({ key: "Yg==", range_end: "YQ==" });
+    await this.create({ key: "Yg==", range_end: "Yg==" });
   }
 
   /** Returns what has arrived since the last call, once the server reports that all watches have reached a revision. */
   async takeThrough(revision: number): Promise<Record<string, Reply[]>> {
-    // etcd ignores the request while a watch is catching up.
+    // etcd ignores the request while a watch is catching up, or if there is none.
     const ask = () => this.#stream.write({ progress_request: {} });
     const timer = setInterval(ask, 20);
     ask();
-    await this.#until(() => this.#progress >= revision).finally(() => clearInterval(timer));
+    await this.#until(() => this.#progress >= revision || this.#ends === this.#creations).finally(() =>
+      clearInterval(timer),
+    );
     const received = this.#received;
     this.#received = {};
     return received;

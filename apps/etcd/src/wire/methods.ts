@@ -30,7 +30,7 @@ export interface Methods {
   readonly memberPromote: Method<Pick<wire.Member, "id">, wire.MemberListResponse>;
   readonly status: Method<object, wire.StatusResponse>;
   readonly alarm: Method<wire.AlarmRequest, wire.AlarmResponse>;
-  readonly defragment: Method<object, wire.Response>;
+  readonly defragment: Method<object, object>;
   readonly hash: Method<object, wire.HashResponse>;
   readonly hashKv: Method<wire.HashKVRequest, wire.HashResponse>;
   readonly snapshot: Method<object, wire.SnapshotResponse>;
@@ -97,7 +97,7 @@ export const methods: Methods = {
   memberPromote: method("Cluster/MemberPromote", "cluster/member/promote", "MemberRemoveRequest", "MemberListResponse"),
   status: method("Maintenance/Status", "maintenance/status", "Empty", "StatusResponse"),
   alarm: method("Maintenance/Alarm", "maintenance/alarm", "AlarmRequest", "AlarmResponse"),
-  defragment: method("Maintenance/Defragment", "maintenance/defragment", "Empty", "EmptyResponse"),
+  defragment: method("Maintenance/Defragment", "maintenance/defragment", "Empty", "Empty"),
   hash: method("Maintenance/Hash", "maintenance/hash", "Empty", "HashResponse"),
   hashKv: method("Maintenance/HashKV", "maintenance/hashkv", "HashKVRequest", "HashResponse"),
   snapshot: method("Maintenance/Snapshot", "maintenance/snapshot", "Empty", "SnapshotResponse"),

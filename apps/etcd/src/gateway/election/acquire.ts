@@ -34,7 +34,8 @@ export async function acquire(parts: ElectionParts, claim: Claim, context: CallC
   if (place.waitsSince === undefined) return place;
   try {
     await awaitTurn(parts, place, context?.signal);
-    return { ...place, header: parts.replica.header() };
+    // etcd reports when a lock was acquired, but when a campaign began.
+    return claim.value === undefined ? { ...place, header: parts.replica.header() } : place;
   } catch (error) {
     leave(parts, place, context).catch((failure: unknown) => parts.onError("unlock", failure));
     throw error;

@@ -18,10 +18,10 @@ export class RangeSet {
     return this.#find(key) !== undefined;
   }
 
-  /** An empty range is covered only if both of its bounds are. */
+  /** An empty range is covered if its start is, which includes every one that etcd permits. */
   covers({ start, end = endOfKeys }: KeyRange): boolean {
     const range = this.#find(start);
-    return range !== undefined && end > range.start && end <= range.end;
+    return range !== undefined && end <= range.end;
   }
 
   #find(key: string): { readonly start: string; readonly end: string } | undefined {
