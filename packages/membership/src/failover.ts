@@ -85,7 +85,7 @@ export interface FailoverInput {
   readonly self: StoreId;
   /** The configuration that this node has adopted. */
   readonly configuration: Configuration;
-  /** The members that answered a heartbeat, as members of the heartbeat's epoch. */
+  /** The members that answered a heartbeat, as members of the heartbeat's epoch or from a later one. */
   readonly answered: ReadonlySet<StoreId>;
   /** Returns whether any message of a member has arrived within the failover timeout. */
   readonly isSending: (store: StoreId) => boolean;

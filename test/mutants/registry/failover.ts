@@ -10,6 +10,16 @@ const nonVoters = "packages/replica/src/non-voters.test.ts";
 /** Mutants of failover and return with a witness. */
 export const failover: readonly Mutant[] = [
   {
+    name: "epoch-change-counts-as-silence",
+    rule: "W8",
+    breaks: "a distant voter seems unreachable while the members switch epochs",
+    rewrites: [
+      { file: monitor, from: 'body.why === "stale"', to: "false" },
+      { file: monitor, from: "if (configuration === undefined) for (", to: "for (" },
+    ],
+    killer: byTest("packages/replica/src/membership/failover.test.ts", "a round trip takes most of the timeout"),
+  },
+  {
     name: "witness-in-data-quorum",
     rule: "W1",
     breaks: "a voter and the witness can choose a value, which the other voter lacks after its failover",

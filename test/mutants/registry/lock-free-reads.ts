@@ -9,6 +9,13 @@ const comparisons = "packages/services/src/txn/failed-comparison.test.ts";
 /** Mutants of reads and failed comparisons that take no locks. */
 export const lockFreeReads: readonly Mutant[] = [
   {
+    name: "reserved-keys-read-twice",
+    rule: "R39",
+    breaks: "an atomic read of contended keys waits for three turns",
+    rewrites: [{ file, from: "this.#options.isContended(keys)", to: "false" }],
+    killer: byTest(tests, "does not read keys again that another node has reserved"),
+  },
+  {
     name: "group-serves-late-read",
     rule: "R23",
     breaks: "a group serves a read that arrived after its commit was sent",

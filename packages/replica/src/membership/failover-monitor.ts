@@ -57,6 +57,8 @@ export class FailoverMonitor {
   /** The kinds of action that are in progress. */
   readonly #running = new Set<FailoverAction["kind"]>();
   #lastLogged: string | undefined;
+  /** The heartbeats of the previous epoch. Their responses bridge the round trip until those of the current one. */
+  #previousHeartbeats: readonly OpenAttempt[] = [];
   #cancelTick: (() => void) | undefined;
   #shutdown: "none" | "draining" | "announced" = "none";
   #isStopped = false;
@@ -124,13 +126,16 @@ export class FailoverMonitor {
   #restartHeartbeats(): void {
     const { self, currentConfiguration, exchange, clock } = this.#options;
     this.#cancelTick?.();
-    for (const { cancel } of this.#heartbeats) cancel();
     const configuration = this.#monitored;
+    for (const { cancel } of this.#previousHeartbeats) cancel();
+    if (configuration === undefined) for (const { cancel } of this.#heartbeats) cancel();
+    this.#previousHeartbeats = configuration === undefined ? [] : this.#heartbeats;
     if (configuration === undefined || this.#heartbeats.length === 0) this.#state = initialFailoverState(clock.now());
     this.#heartbeats = [];
     if (configuration === undefined) return;
-    const onResponse: Parameters<Exchange["openAttempt"]>[2] = (store, { kind }) => {
-      if (kind === "observed") this.#answered.add(store);
+    const onResponse: Parameters<Exchange["openAttempt"]>[2] = (store, body) => {
+      // A member that has already adopted the next epoch is not silent.
+      if (body.kind === "observed" || (body.kind === "refused" && body.why === "stale")) this.#answered.add(store);
     };
     const others = membersOf(configuration).filter(({ store }) => store !== self);
     this.#heartbeats = others.map((member) => exchange.openAttempt(member, currentConfiguration.context(), onResponse));

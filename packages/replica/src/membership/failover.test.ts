@@ -6,6 +6,7 @@ import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { increment, incrementCommand, incrementCommands } from "../test-support/increment.test-support.ts";
 import {
   type WitnessCluster,
+  changeMembersTo,
   containsKind,
   epochOf,
   failoverMs,
@@ -85,6 +86,23 @@ describe("failover in a cluster of two voters and a witness", () => {
     const before = a.replica.status().durableSequence;
     expect(await cluster.get(a, "k")).toBe("1");
     expect(a.replica.status().durableSequence).toBe(before);
+  });
+
+  it("suspects nobody during a membership change in which a round trip takes most of the timeout", async () => {
+    const cluster = await startWitnessCluster(4);
+    const { a, b } = cluster;
+    const network = cluster.network as unknown as { post(delivery: unknown): void };
+    const post = network.post.bind(network);
+    const epoch = epochOf(a);
+    // The link slows down with the change, but no gap between two responses comes near the timeout.
+    const delayMs = (): number => (epochOf(a) > epoch ? 0.45 : 0.1) * failoverMs;
+    const suspected = new Set<string>();
+    network.post = (delivery) => {
+      for (const store of b.replica.status().unreachable ?? []) suspected.add(store);
+      cluster.clock.after(delayMs(), () => post(delivery));
+    };
+    await changeMembersTo(a, [a, b]);
+    expect([...suspected]).toEqual([]);
   });
 
   it("changes nothing when the witness fails", async () => {

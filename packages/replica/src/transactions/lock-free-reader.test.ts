@@ -5,6 +5,7 @@ import type { Contents, Resolution } from "../api/transaction.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import { Proposer } from "../proposer/proposer.ts";
 import { Reader } from "../proposer/reader.ts";
+import { Tickets } from "../peers/tickets.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
@@ -53,6 +54,14 @@ describe("an atomic read of several keys without locks", () => {
     const steps = vi.spyOn(Proposer.prototype, "runStep");
     expect(await Promise.all([read("abc"), read("abx"), read("axy")])).toEqual(["000", "00-", undefined]);
     expect(steps).not.toHaveBeenCalled();
+  });
+
+  it("does not read keys again that another node has reserved", async () => {
+    const { read } = await start();
+    const reads = vi.spyOn(Reader.prototype, "read");
+    vi.spyOn(Tickets.prototype, "isBlocked").mockReturnValue(true);
+    expect(await read("ab")).toBeUndefined();
+    expect(reads).toHaveBeenCalledTimes(2);
   });
 
   it("sends no message if isWanted rejects the local copies", async () => {

@@ -42,6 +42,8 @@ export interface LockFreeReaderOptions {
   readonly groupOf: (key: string) => ReadableGroup | undefined;
   /** Returns the running group of this node with the given transaction id. */
   readonly groupById: (transaction: string) => ReadableGroup | undefined;
+  /** Whether another node has reserved one of the keys (R39). */
+  readonly isContended: (keys: readonly string[]) => boolean;
   readonly phaseMs: () => number;
   readonly clock: Clock;
 }
@@ -100,6 +102,7 @@ export class LockFreeReader {
     const before = await this.#readEach(keys, deadline);
     const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (cachedRevisions[index] ?? "");
     if (keys.length === 1 || keys.every(isConfirmed)) return before;
+    if (this.#options.isContended(keys)) return undefined;
     const absent = keys.filter((key) => before.get(key) === undefined);
     if (absent.length > 1) return undefined;
     const between = await this.#readEach(absent, deadline);

@@ -64,6 +64,7 @@ export class Transactions {
     };
     this.lockFreeReader = new LockFreeReader({
       ...options,
+      isContended: (keys) => options.tickets.isBlocked(keys),
       groupOf: (key) => this.#queue.groupOf(key),
       groupById: (transaction) => this.#groupsById.get(transaction),
     });
