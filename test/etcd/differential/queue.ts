@@ -1,5 +1,5 @@
-import { hangMs } from "@quorate/harness/wait";
-import { expect, vi } from "vitest";
+import { eventually } from "@quorate/harness/wait";
+import { expect } from "vitest";
 import type { Comparison } from "./comparison.ts";
 import type { Call, Endpoint, Reply } from "./endpoint.ts";
 import { isDenial } from "./exceptions.ts";
@@ -16,7 +16,6 @@ interface Claim {
 }
 
 const claimsMax = 6;
-const until = (condition: () => unknown) => vi.waitUntil(condition, { timeout: hangMs, interval: 2 });
 
 /** Compares the Lock and Election services on one name. Each step waits for its effects, so revisions are equal. */
 export class QueueScenario {
@@ -87,7 +86,7 @@ export class QueueScenario {
     if (this.#queue.length === 0) return false;
     let isAnswered = false;
     void Promise.allSettled([pending]).then(() => (isAnswered = true));
-    await until(() => isAnswered || hasKey(endpoint, key));
+    await eventually("a reply or a key", () => isAnswered || hasKey(endpoint, key));
     return !isAnswered;
   }
 
@@ -137,7 +136,8 @@ export class QueueScenario {
       both.except("cancelled waiter");
       await both.etcd.call(both.prepare("DeleteRange", { key: waiter.key }));
     }
-    for (const endpoint of both.endpoints) await until(async () => !(await hasKey(endpoint, waiter.key)));
+    for (const endpoint of both.endpoints)
+      await eventually("the waiter to leave", async () => !(await hasKey(endpoint, waiter.key)));
     both.count("cancelled waiters");
   }
 
@@ -174,7 +174,10 @@ export class QueueScenario {
     const { kv } = await this.#both.call("Leader", { name: base64(this.#name) });
     this.#head = kv;
     const isHead = (reply: Reply) => ((reply["result"] ?? reply) as Reply).kv?.mod_revision === kv?.mod_revision;
-    if (kv) await until(() => this.#observers.every(({ received }) => received.every((each) => each.some(isHead))));
+    if (kv)
+      await eventually("the observers", () =>
+        this.#observers.every(({ received }) => received.every((each) => each.some(isHead))),
+      );
   }
 
   #takeWaiter(): Claim | undefined {
