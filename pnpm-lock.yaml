@@ -275,6 +275,9 @@ importers:
       '@quorate/log':
         specifier: workspace:*
         version: link:../../packages/log
+      '@quorate/node':
+        specifier: workspace:*
+        version: link:../node
       '@quorate/primitives':
         specifier: workspace:*
         version: link:../../packages/primitives
@@ -290,6 +293,9 @@ importers:
       protobufjs:
         specifier: 'catalog:'
         version: 7.6.6
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
 
   apps/node:
     dependencies:

@@ -199,7 +199,17 @@ const applications: readonly Folder[] = [
   {
     path: "apps/etcd",
     name: "@quorate/etcd",
-    imports: ["@quorate/client", "@quorate/log", "commander", "pino", "prom-client", "protobufjs", "node:*"],
+    imports: [
+      "@quorate/client",
+      "@quorate/log",
+      "@quorate/node",
+      "commander",
+      "pino",
+      "prom-client",
+      "protobufjs",
+      "yaml",
+      "node:*",
+    ],
     layers: [
       "wire", // etcd's messages and errors
       "log", // Replicates a state machine through registers
@@ -207,6 +217,7 @@ const applications: readonly Folder[] = [
       "snapshot", // The file of `etcdctl snapshot save`
       "gateway", // etcd's services, independent of the transport
       "server", // gRPC, JSON and TLS
+      "member", // A gateway's own node, and etcd's member changes
       "migration", // Copying from a running etcd
       "cli",
     ],

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { buildProgram as buildGateway } from "../../apps/etcd/src/cli/program.ts";
+import { buildProgram as buildGateway } from "../../apps/etcd/src/cli/commands.ts";
 import { startCommand } from "../../apps/node/src/cli/commands/start.ts";
 import { buildProgram } from "../../apps/node/src/cli/program.ts";
 import { type ProcessContext, createShell } from "../../apps/node/src/cli/shell.ts";

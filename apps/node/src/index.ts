@@ -1,5 +1,5 @@
 export { QuorateError } from "@quorate/client";
 export type { Client } from "@quorate/client";
 export type { LogEntry } from "./embedded/log.ts";
-export { type CloseOptions, type End, type OpenNode, open } from "./embedded/open.ts";
+export { type CloseOptions, type EmbeddedNode, type End, type OpenNode, open } from "./embedded/open.ts";
 export type { OpenOptions } from "./embedded/options.ts";

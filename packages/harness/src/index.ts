@@ -8,6 +8,7 @@ export {
   startCluster,
 } from "./cluster.ts";
 export { type GatewayProcess, resolveGatewayScript, spawnEtcd, startGateway } from "./etcd.ts";
+export { type MemberPlan, type MemberProcess, planMember, spawnMember, startMembers } from "./etcd-members.ts";
 export { httpRequest } from "./http.ts";
 export {
   type NodeOptions,

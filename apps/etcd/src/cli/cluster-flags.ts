@@ -55,7 +55,7 @@ export function connectCluster(flags: ClusterFlags): Client {
   }
 }
 
-function readToken({ token, tokenFile }: ClusterFlags): string | undefined {
+export function readToken({ token, tokenFile }: ClusterFlags): string | undefined {
   const read = (file: string | undefined): string | undefined => file && readFileSync(file === "-" ? 0 : file, "utf8");
   return (
     token ?? read(tokenFile) ?? (process.env["QUORATE_TOKEN"] || read(process.env["QUORATE_TOKEN_FILE"] || undefined))

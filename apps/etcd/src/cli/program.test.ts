@@ -27,7 +27,8 @@ const advertise = "--advertise-client-urls http://127.0.0.1:1";
 const secure = "--listen-client-urls https://127.0.0.1:0";
 
 it.each([
-  ["--data-dir x", "unknown option '--data-dir'"],
+  ["--snapshot-count 5", "add --data-dir"],
+  ["--peer-cert-allowed-cn a", "requires --data-dir"],
   ["--initial-cluster x", "no data directory, peer URLs or initial cluster"],
   [`${advertise} --listen-client-urls http://127.0.0.1:0,http://0.0.0.0:0`, "http://0.0.0.0:0 requires TLS"],
   [`${advertise} --listen-client-urls http://[::]:0 --insecure=false`, "or --insecure"],

@@ -1,9 +1,12 @@
+import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
+import { lacksUsage } from "@quorate/client/tls";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Compaction } from "../gateway/api.ts";
 import type { CertificateFiles } from "../server/certificates.ts";
 import { type ClusterFlags, addClusterFlags } from "./cluster-flags.ts";
-import { UsageError, durationMs, integerBetween, parseBoolean, parseUrls } from "./flag-values.ts";
+import { UsageError, durationMs, integerBetween, parseBoolean, parseList, parseUrls, rejectIf } from "./flag-values.ts";
 
 /** The flags of a gateway. */
 export interface ServeFlags extends ClusterFlags {
@@ -27,10 +30,25 @@ export interface ServeFlags extends ClusterFlags {
   readonly autoCompactionRetention?: string;
   readonly watchProgressNotifyInterval?: number;
   readonly experimentalWatchProgressNotifyInterval?: number;
-  readonly logLevel: string;
+  readonly clientCertFile?: string;
+  readonly clientKeyFile?: string;
+  readonly clientCrlFile?: string;
+  readonly clientCertAllowedHostname?: readonly string[];
+  readonly cipherSuites?: readonly string[];
+  readonly tlsMinVersion?: string;
+  readonly tlsMaxVersion?: string;
+  readonly authTokenTtl?: number;
+  readonly logLevel: LogLevel | "panic";
 }
 
+type LogLevel = "debug" | "info" | "warn" | "error" | "fatal";
+
+/** The files for serving, and for connecting to other gateways. */
+export type GatewayCertificateFiles = Readonly<Record<"server" | "peer", CertificateFiles>>;
+
 const mebibyte = 2 ** 20;
+export const quotaBytesMax: number = 4_096 * mebibyte;
+export const requestBytesMax: number = 10 * mebibyte;
 const hourMs = 3_600_000;
 const defaultUrl = "http://127.0.0.1:2379";
 const loopbackHost = /^(localhost|\[::1\]|127(\.\d+){3})$/;
@@ -41,7 +59,12 @@ const securityVariable =
 /** Adds the {@link ServeFlags}, under etcd's names. */
 export function addServeFlags(command: Command): Command {
   command
-    .addOption(new Option("--name <name>", "name in the member list").default(hostname(), "the host name"))
+    .addOption(
+      new Option("--name <name>", "name in the member list").default(
+        hostname(),
+        'the host name, or "default" for a member',
+      ),
+    )
     .addOption(
       new Option("--listen-client-urls <urls>", "URLs to serve").argParser(parseUrls).default([defaultUrl], defaultUrl),
     )
@@ -56,19 +79,27 @@ export function addServeFlags(command: Command): Command {
     .option("--key-file <file>", "private key of --cert-file")
     .option("--trusted-ca-file <file>", "require client certificates from this CA")
     .option("--leave-on-stop [bool]", "leave the member list when stopped; for a URL that never returns", parseBoolean)
-    .option("--client-cert-auth [bool]", "require client certificates; implied by --trusted-ca-file", parseBoolean)
-    .option("--peer-cert-file <file>", "client certificate for other gateways (default: --cert-file)")
+    .option("--client-cert-auth [bool]", "treat the common name of a client certificate as a user", parseBoolean)
+    .option("--client-crl-file <file>", "reject the client certificates in this revocation list")
+    .option("--client-cert-allowed-hostname <names>", "require client certificates for one of these hosts", parseList)
+    .option("--client-cert-file <file>", "certificate for forwarding writes to the client ports of others")
+    .option("--client-key-file <file>", "private key of --client-cert-file")
+    .option("--cipher-suites <names>", "allowed cipher suites of TLS 1.2", parseList)
+    .option("--tls-min-version <version>", "TLS1.2 or TLS1.3 (default: TLS1.2)")
+    .option("--tls-max-version <version>", "TLS1.2 or TLS1.3 (default: TLS1.3)")
+    .option("--auth-token-ttl <seconds>", "lifetime of an unused token (default: 300)", integerBetween(1, 2 ** 31))
+    .option("--peer-cert-file <file>", "certificate for other members, or other standalone gateways")
     .option("--peer-key-file <file>", "private key of --peer-cert-file")
-    .option("--peer-trusted-ca-file <file>", "CA for verifying other gateways (default: --trusted-ca-file)")
+    .option("--peer-trusted-ca-file <file>", "CA for verifying other members, or other standalone gateways")
     .option(
       "--quota-backend-bytes <bytes>",
       "quota, up to 4 GiB (default, or if 0: 2 GiB)",
-      integerBetween(0, 4_096 * mebibyte),
+      integerBetween(0, quotaBytesMax),
     )
     .option(
       "--max-request-bytes <bytes>",
       "largest write, up to 10 MiB",
-      integerBetween(1_024, 10 * mebibyte),
+      integerBetween(1_024, requestBytesMax),
       1.5 * mebibyte,
     )
     .option("--max-txn-ops <count>", "most operations in a transaction", integerBetween(1, 65_536), 128)
@@ -87,14 +118,24 @@ export function addServeFlags(command: Command): Command {
     )
     .addOption(
       new Option("--log-level <level>", "lowest level to log")
-        .choices(["debug", "info", "warn", "error", "fatal"])
+        .choices(["debug", "info", "warn", "error", "panic", "fatal"])
         .default("info"),
     );
   return addClusterFlags(command);
 }
 
+export function logLevelOf({ logLevel }: ServeFlags): LogLevel {
+  return logLevel === "panic" ? "fatal" : logLevel;
+}
+
+export function isLoopback(url: string): boolean {
+  return loopbackHost.test(new URL(url).hostname);
+}
+
 function parseInterval(text: string): number {
   const intervalMs = durationMs(text);
+  // As in etcd, zero selects the default.
+  if (intervalMs === 0 || text === "0") return 600_000;
   if (intervalMs >= 100 && intervalMs <= 24 * hourMs) return intervalMs;
   throw new InvalidArgumentError("It must be a duration between 100ms and 24h.");
 }
@@ -105,7 +146,7 @@ export function ignoredVariablesOf(environment: NodeJS.ProcessEnv): readonly str
   const unsafe = names.filter((name) => securityVariable.test(name) && environment[name] !== "false");
   if (unsafe.length === 0) return names;
   throw new UsageError(
-    `ETCD_* variables are not read; unset ${unsafe.join(", ")}, and configure TLS with --cert-file, --key-file and --trusted-ca-file`,
+    `ETCD_* variables are not read without --data-dir; unset ${unsafe.join(", ")}, and configure TLS with --cert-file, --key-file and --trusted-ca-file`,
   );
 }
 
@@ -119,14 +160,17 @@ export function checkAdvertisedUrls({ listenClientUrls, advertiseClientUrls }: S
   }
 }
 
-/** The files for serving and for connecting to other gateways. Throws a {@link UsageError} if flags conflict. */
-export function certificateFilesOf(flags: ServeFlags): Readonly<Record<"server" | "peer", CertificateFiles>> {
+/** Throws a {@link UsageError} if flags conflict. */
+export function certificateFilesOf(flags: ServeFlags): GatewayCertificateFiles {
+  const { clientCertFile, clientKeyFile, clientCrlFile: crl } = flags;
   const { certFile: cert, keyFile: key, trustedCaFile: ca, peerCertFile, peerKeyFile, listenClientUrls } = flags;
   const isSecure = (url: string): boolean => url.startsWith("https:");
   const secureUrl = [...listenClientUrls, ...(flags.listenMetricsUrls ?? [])].find(isSecure);
-  const rejectIf = (isInvalid: boolean, message: string): void => {
-    if (isInvalid) throw new UsageError(message);
-  };
+  rejectIf(!clientCertFile !== !clientKeyFile, "--client-cert-file and --client-key-file must be set together");
+  rejectIf(
+    (crl ?? flags.clientCertAllowedHostname) !== undefined && ca === undefined,
+    "--client-crl-file and --client-cert-allowed-hostname require --trusted-ca-file",
+  );
   rejectIf((cert === undefined) !== (key === undefined), "--cert-file and --key-file must be set together");
   rejectIf(
     (peerCertFile === undefined) !== (peerKeyFile === undefined),
@@ -138,16 +182,36 @@ export function certificateFilesOf(flags: ServeFlags): Readonly<Record<"server" 
     (cert ?? ca) !== undefined && secureUrl === undefined,
     "--cert-file and --trusted-ca-file require an https:// URL in --listen-client-urls",
   );
-  const exposedUrl = listenClientUrls.find((url) => !isSecure(url) && !loopbackHost.test(new URL(url).hostname));
+  const exposedUrl = listenClientUrls.find((url) => !isSecure(url) && !isLoopback(url));
   rejectIf(
     exposedUrl !== undefined && flags.insecure !== true,
     `listening on ${exposedUrl} requires TLS (an https:// URL with --cert-file, --key-file and --trusted-ca-file) ` +
       "or --insecure; over http://, anyone who can reach the port can read and write the namespace",
   );
   return {
-    server: { cert, key, ca },
-    peer: { cert: peerCertFile ?? cert, key: peerKeyFile ?? key, ca: flags.peerTrustedCaFile ?? ca },
+    server: { cert, key, ca, crl },
+    peer: {
+      cert: clientCertFile ?? peerCertFile ?? cert,
+      key: clientKeyFile ?? peerKeyFile ?? key,
+      ca: flags.peerTrustedCaFile ?? ca,
+    },
   };
+}
+
+/** Members forward writes to each other's client ports, which may not trust the peer CA, so the client files come first. */
+export function memberCertificateFilesOf(flags: ServeFlags): GatewayCertificateFiles {
+  const { server, peer } = certificateFilesOf(flags);
+  const { cert, key } = flags.clientCertFile === undefined && allowsClientAuth(server.cert) ? server : peer;
+  return { server, peer: { cert, key, ca: server.ca ?? peer.ca } };
+}
+
+function allowsClientAuth(file: string | undefined): boolean {
+  try {
+    return file !== undefined && !lacksUsage(new X509Certificate(readFileSync(file)), "clientAuth");
+  } catch {
+    // Loading the certificate reports the cause.
+    return true;
+  }
 }
 
 /** Undefined selects the gateway's default. Throws a {@link UsageError} if the retention does not suit the mode. */

@@ -1,6 +1,6 @@
 import { getHeapStatistics } from "node:v8";
 import { BoundedMap, messageOf } from "@quorate/primitives";
-import { type Logger, pino } from "pino";
+import type { Logger } from "pino";
 import { Counter, Registry, collectDefaultMetrics } from "prom-client";
 import type { Gateway, GatewayOptions } from "../gateway/api.ts";
 import { openGateway } from "../gateway/gateway.ts";
@@ -8,78 +8,106 @@ import { loadCertificates } from "../server/certificates.ts";
 import type { Listener } from "../server/listener.ts";
 import { PeerTunnels } from "../server/peers.ts";
 import { Server } from "../server/server.ts";
+import { parseTlsPolicy } from "../server/tls-policy.ts";
 import { connectCluster } from "./cluster-flags.ts";
+import { Lifetime } from "./lifetime.ts";
 import {
+  type GatewayCertificateFiles,
   type ServeFlags,
   certificateFilesOf,
   checkAdvertisedUrls,
   compactionOf,
   ignoredVariablesOf,
+  isLoopback,
 } from "./serve-flags.ts";
 
 /** Slightly longer than the timeout of a request. */
 const shutdownGraceMs = 8_000;
 const warningIntervalMs = 5_000;
 
-/** Runs a gateway until SIGTERM or SIGINT. Rejects if it cannot start or continue. */
+/** The cluster behind a gateway. */
+interface Backend extends Pick<GatewayOptions, "client" | "membership" | "memberId"> {
+  readonly nodeMetrics?: () => Promise<string>;
+}
+
+/** Runs a standalone gateway until SIGTERM or SIGINT. Rejects if it cannot start or continue. */
 export async function serve(flags: ServeFlags): Promise<void> {
-  const { name, namespace, maxRequestBytes, maxTxnOps } = flags;
-  const ignored = ignoredVariablesOf(process.env);
+  const [ignored, files] = [ignoredVariablesOf(process.env), certificateFilesOf(flags)];
+  const [client, lifetime] = [connectCluster(flags), new Lifetime(flags)];
+  if (ignored.length > 0) lifetime.log.warn(`ignoring ${ignored.join(", ")}; use flags instead of ETCD_* variables`);
+  lifetime.log.info({ endpoints: client.endpoints }, "running as a standalone gateway");
+  await runGateway(flags, files, lifetime, () => Promise.resolve({ client })).finally(() => client.close());
+}
+
+/** Listens, opens the backend, and serves until the lifetime ends. */
+export async function runGateway(
+  flags: ServeFlags,
+  files: GatewayCertificateFiles,
+  lifetime: Lifetime,
+  openBackend: () => Promise<Backend>,
+): Promise<void> {
+  const { namespace, maxRequestBytes } = flags;
+  const { log, signal } = lifetime;
   checkAdvertisedUrls(flags);
-  const [files, compaction] = [certificateFilesOf(flags), compactionOf(flags)];
-  const [log, registry] = [createLogger(flags), new Registry()];
+  const [settings, tlsPolicy, registry] = [gatewaySettingsOf(flags), parseTlsPolicy(flags), new Registry()];
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
-  if (ignored.length > 0) log.warn(`ignoring ${ignored.join(", ")}; use flags instead of ETCD_* variables`);
   const plaintextUrl = flags.listenClientUrls.find((url) => url.startsWith("http:"));
   if (files.server.cert !== undefined && plaintextUrl !== undefined)
     log.warn(`${plaintextUrl} accepts any client without TLS`);
-  const server = new Server({ certificates: loadCertificates(files.server, log), maxRequestBytes, registry, log });
-  const peers = new PeerTunnels(loadCertificates(files.peer, log), plaintextUrl === undefined);
-  const client = connectCluster(flags);
-  const signal = listenForSignals();
-  const stopped = Promise.withResolvers<Error | undefined>();
-  signal.addEventListener("abort", () => stopped.resolve(undefined));
+  let backend: Backend | undefined;
   let gateway: Gateway | undefined;
+  const tls = { certificates: loadCertificates(files.server, log), tlsPolicy, trustsCommonNames: flags.clientCertAuth };
+  const server = new Server({ ...tls, maxRequestBytes, registry, log });
+  const peers = new PeerTunnels(loadCertificates(files.peer, log), plaintextUrl === undefined, tlsPolicy);
   try {
     const urls = await listenInOrder(server.clients, flags.listenClientUrls);
     const metricsUrls = await listenInOrder(server.monitoring, flags.listenMetricsUrls ?? []);
     const clientUrls = flags.advertiseClientUrls ?? urls;
-    log.info({ urls, metricsUrls, endpoints: client.endpoints, namespace }, "loading the namespace");
+    backend = await openBackend();
+    log.info({ urls, metricsUrls, namespace }, "loading the namespace");
     gateway = await openGateway({
-      client,
-      namespace,
-      name,
+      ...settings,
+      ...backend,
       clientUrls,
-      peerUrl: clientUrls[0] as string,
+      // etcd's configurations often list a loopback URL first. The ID of a standalone gateway depends on its first.
+      peerUrl: (backend.membership && clientUrls.find((url) => !isLoopback(url))) ?? (clientUrls[0] as string),
       transport: peers.send,
       isCongested: () => server.buffers.isCongested,
       isBuildingResponse: () => server.isBuildingResponse,
-      leavesOnStop: flags.leaveOnStop,
       onError: createErrorReporter(log, registry),
       onAlarm: (cause) =>
         cause === undefined ? log.info("alarm NOSPACE cleared") : log.warn(`alarm NOSPACE raised: ${cause}`),
-      onFatal: stopped.resolve,
+      onFatal: lifetime.stop,
       signal,
-      quotaBytes: flags.quotaBackendBytes || undefined,
-      maxRequestBytes,
-      maxTxnOps,
-      compaction,
-      progressIntervalMs: flags.watchProgressNotifyInterval ?? flags.experimentalWatchProgressNotifyInterval,
     });
     checkHeapLimit(gateway.metrics.quotaBytes, log);
     server.serve(gateway);
     process.stdout.write(`quorate-etcd is ready at ${urls.join(",")}\n`);
-    const fatalError = await stopped.promise;
-    if (fatalError !== undefined) throw fatalError;
+    await lifetime.stopped;
     log.info("shutting down");
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
-    await server.close(signal.aborted ? shutdownGraceMs : 0);
+    await server.close(signal.aborted && lifetime.failure === undefined ? shutdownGraceMs : 0);
     await gateway?.close();
     peers.close();
-    client.close();
   }
+  if (lifetime.failure !== undefined) throw lifetime.failure;
+}
+
+function gatewaySettingsOf(flags: ServeFlags) {
+  const { name, namespace, maxRequestBytes, maxTxnOps, authTokenTtl } = flags;
+  return {
+    name,
+    namespace,
+    maxRequestBytes,
+    maxTxnOps,
+    leavesOnStop: flags.leaveOnStop,
+    quotaBytes: flags.quotaBackendBytes || undefined,
+    compaction: compactionOf(flags),
+    progressIntervalMs: flags.watchProgressNotifyInterval ?? flags.experimentalWatchProgressNotifyInterval,
+    tokenTtlMs: authTokenTtl && authTokenTtl * 1_000,
+  } satisfies Partial<GatewayOptions>;
 }
 
 async function listenInOrder(listener: Listener, urls: readonly string[]): Promise<readonly string[]> {
@@ -92,18 +120,6 @@ function checkHeapLimit(quotaBytes: number, log: Logger): void {
   if (getHeapStatistics().heap_size_limit >= quotaBytes) return;
   const setting = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(quotaBytes / 2 ** 20)}`;
   log.warn(`the quota exceeds the heap limit; lower --quota-backend-bytes, or add memory and set ${setting}`);
-}
-
-function listenForSignals(): AbortSignal {
-  const controller = new AbortController();
-  for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => controller.abort());
-  return controller.signal;
-}
-
-function createLogger({ name, logLevel: level }: ServeFlags): Logger {
-  // A closed pipe or a full disk must not end the process.
-  for (const output of [process.stdout, process.stderr]) output.on("error", () => undefined);
-  return pino({ level, base: { name }, timestamp: pino.stdTimeFunctions.isoTime }, process.stderr);
 }
 
 /** Counts every failure but logs only some, because tasks are retried several times a second. */

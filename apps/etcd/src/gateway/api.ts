@@ -13,13 +13,27 @@ export type Compaction =
   | { readonly mode: "revision"; readonly revisions: number }
   | { readonly mode: "off" };
 
+/** The members of a cluster whose gateways run their own nodes. */
+export interface Membership {
+  /** Omits the client URLs, which each gateway registers itself. */
+  listMembers(): Promise<readonly wire.Member[]>;
+  addMember(request: wire.MemberAddRequest): Promise<wire.Member>;
+  updateMember(request: wire.MemberUpdateRequest): Promise<void>;
+  removeMember(id: bigint): Promise<void>;
+  promoteMember(id: bigint): Promise<void>;
+}
+
 export interface GatewayOptions {
   readonly client: Registers & Pick<Client, "members">;
   readonly namespace: string;
   readonly name: string;
   readonly clientUrls: readonly string[];
-  /** The URL at which the other gateways reach this one. The member id derives from it. */
+  /** The URL at which the other gateways reach this one. */
   readonly peerUrl: string;
+  /** By default, it derives from `peerUrl`. */
+  readonly memberId?: bigint | undefined;
+  /** Undefined for a standalone gateway, which cannot change the cluster. */
+  readonly membership?: Membership | undefined;
   readonly transport: PeerTransport;
   /** Whether responses are piling up unsent. Large reads and watches then slow down. */
   readonly isCongested?: (() => boolean) | undefined;

@@ -15,11 +15,11 @@ export function maintenanceCalls(
 ): Pick<Calls, "status" | "alarm" | "defragment" | "hash" | "hashKv"> {
   return {
     async status() {
-      const [listed, errors] = await Promise.all([members.list(), health.listErrors()]);
+      const [errors] = await Promise.all([health.listErrors(), members.list()]);
       const { position, writerUrl } = replica.status;
       const { sizeBytes } = replica.store;
       // If the last writer is gone, this gateway would take over at its next write.
-      const leader = listed.find(({ peerUrls }) => peerUrls[0] === writerUrl)?.id ?? replica.memberId;
+      const leader = members.idAt(writerUrl) ?? replica.memberId;
       return {
         header: replica.header(),
         version: etcdVersion,

@@ -4,9 +4,8 @@ import { timers } from "../log/timing.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Member } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
-import type { GatewayOptions } from "./api.ts";
-import { membersPrefix } from "./namespace.ts";
-import { idOf } from "./replica.ts";
+import type { GatewayOptions, Membership } from "./api.ts";
+import { idOf, membersPrefix } from "./namespace.ts";
 
 /** The interval of {@link Members.register}. */
 export const registrationIntervalMs = 5_000;
@@ -21,22 +20,25 @@ const codec = methods.memberList.response;
  * that the gateway reads.
  */
 export class Members {
+  readonly membership: Membership | undefined;
   readonly #client: GatewayOptions["client"];
   readonly #prefix: string;
   readonly #key: string;
   readonly #self: Member;
   readonly #leavesOnStop: boolean;
   #others: readonly Member[] = [];
+  #nodes: readonly Member[] = [];
   #outdated: readonly Member[] = [];
   #refreshing: Promise<void> | undefined;
 
   constructor(
-    { client, namespace, name, peerUrl, clientUrls, leavesOnStop = false }: GatewayOptions,
+    { client, namespace, name, peerUrl, clientUrls, memberId, membership, leavesOnStop = false }: GatewayOptions,
     clusterId: string,
   ) {
+    this.membership = membership;
     this.#client = client;
     this.#leavesOnStop = leavesOnStop;
-    this.#self = { id: idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls, isLearner: false };
+    this.#self = { id: memberId ?? idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls, isLearner: false };
     this.#prefix = membersPrefix(namespace, clusterId);
     this.#key = this.#prefix + this.#self.id.toString(16);
   }
@@ -44,6 +46,11 @@ export class Members {
   /** The URLs of the other gateways, as last read. */
   get peerUrls(): readonly string[] {
     return this.#others.flatMap(({ peerUrls }) => peerUrls);
+  }
+
+  /** The ID of the gateway that others reach at this URL, as last read. */
+  idAt(url: string | undefined): bigint | undefined {
+    return [this.#self, ...this.#others].find(({ peerUrls }) => peerUrls[0] === url)?.id;
   }
 
   /** Writes even if the key exists, so that an idle gateway notices full disks. */
@@ -59,8 +66,14 @@ export class Members {
 
   /** Falls back to the last known list, because clients ask for it to find another gateway when this one fails. */
   async list(): Promise<readonly Member[]> {
-    await withTimeout(timers, listTimeoutMs, this.#refresh()).catch(() => undefined);
-    return [this.#self, ...this.#others].toSorted((a, b) => Number(a.id - b.id));
+    // A read that began earlier may miss a change that has completed.
+    const refresh = (): Promise<void> => this.#refresh();
+    await withTimeout(timers, listTimeoutMs, Promise.resolve(this.#refreshing).then(refresh, refresh)).catch(
+      () => undefined,
+    );
+    const listed = new Map([this.#self, ...this.#others].map((gateway) => [gateway.id, gateway]));
+    for (const node of this.#nodes) listed.set(node.id, { ...node, clientUrls: listed.get(node.id)?.clientUrls ?? [] });
+    return [...listed.values()].toSorted((a, b) => Number(a.id - b.id));
   }
 
   /** Rejects if a command of the newest format would stop a gateway (E7). */
@@ -71,8 +84,10 @@ export class Members {
       throw new EtcdError(9, `users, roles and alarms need release 0.5.0 on every member; upgrade or remove ${names}`);
   }
 
-  /** A gateway that is still running registers again. */
+  /** A standalone gateway that is still running registers again. */
   async remove(id: bigint): Promise<void> {
+    if ((await this.membership?.listMembers())?.some((node) => node.id === id))
+      return await this.membership?.removeMember(id);
     const { deleted } = await this.#client.delete(this.#prefix + id.toString(16));
     // A read that began earlier may still find the key.
     await this.#refreshing?.catch(() => undefined);
@@ -102,7 +117,17 @@ export class Members {
         // A stray key never expires, so failing on it would freeze the list.
       }
     }
-    this.#others = others;
-    this.#outdated = outdated;
+    const nodes = await this.membership?.listMembers();
+    const obsolete = nodes === undefined ? [] : others.filter((gateway) => this.#isObsolete(gateway, nodes));
+    this.#nodes = nodes ?? [];
+    this.#others = others.filter((gateway) => !obsolete.includes(gateway));
+    this.#outdated = outdated.filter((gateway) => !obsolete.includes(gateway));
+    for (const { id } of obsolete) await this.#client.delete(this.#prefix + id.toString(16), { signal });
+  }
+
+  /** Whether a key was left by a removed member, or by a standalone gateway whose URL this member has taken over. */
+  #isObsolete({ id, peerUrls: [url = ""] }: Member, nodes: readonly Member[]): boolean {
+    const isStandalone = id === idOf(url);
+    return isStandalone ? url === this.#self.peerUrls[0] : !nodes.some((node) => node.id === id);
   }
 }

@@ -1,3 +1,10 @@
+import { hash } from "node:crypto";
+
+/** Derives an id that also fits the signed integers of some clients. */
+export function idOf(text: string): bigint {
+  return hash("sha256", text, "buffer").readBigUInt64BE() >> 1n;
+}
+
 /** The prefix of the native keys that hold a namespace's log. */
 export function logPrefix(namespace: string): string {
   return `etcd/${namespace}/log/`;
@@ -19,4 +26,9 @@ export function alarmKey(namespace: string): string {
 /** The native key whose presence in a backup allows a restore to use short revisions (E6). Release 0.4.0 never wrote it. */
 export function shortRevisionsKey(namespace: string): string {
   return `etcd/${namespace}/short-revisions`;
+}
+
+/** The native key that lists the members that `etcdctl member add` has added. */
+export function rosterKey(namespace: string, clusterId: string): string {
+  return `etcd/${namespace}/roster/${clusterId}`;
 }

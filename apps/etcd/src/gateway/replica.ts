@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import { QuorateError } from "@quorate/client";
 import { LogError, type LogStatus, type ReplicatedLog } from "../log/api.ts";
 import { type Command, defaultQuotaBytes, encodeCommand } from "../store/commands.ts";
@@ -7,6 +6,7 @@ import type { Sparse } from "../wire/codec.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Response, ResponseHeader } from "../wire/messages.ts";
 import type { GatewayOptions } from "./api.ts";
+import { idOf } from "./namespace.ts";
 
 export type StoreLog = ReplicatedLog<Store, Result>;
 
@@ -28,7 +28,7 @@ export class Replica {
     this.#log = log;
     this.quotaBytes = options.quotaBytes ?? defaultQuotaBytes;
     this.maxRequestBytes = options.maxRequestBytes ?? 1.5 * 2 ** 20;
-    this.memberId = idOf(options.peerUrl);
+    this.memberId = options.memberId ?? idOf(options.peerUrl);
     this.#clusterId = idOf(`${log.machine.clusterId}/${options.namespace}`);
   }
 
@@ -74,11 +74,6 @@ export class Replica {
     if (error instanceof LogError) this.observeFailure(error.cause);
     return throwEtcdError(error);
   };
-}
-
-/** Derives an id that also fits the signed integers of some clients. */
-export function idOf(text: string): bigint {
-  return hash("sha256", text, "buffer").readBigUInt64BE() >> 1n;
 }
 
 /** Converts the error of a direct call to the cluster. */

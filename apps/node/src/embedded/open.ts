@@ -53,6 +53,12 @@ export interface OpenNode extends Omit<Client, "status" | "health" | "close">, A
   close(options?: CloseOptions): Promise<void>;
 }
 
+/** The result of {@link open}. */
+export interface EmbeddedNode extends OpenNode {
+  /** Returns the node's metrics in Prometheus's text format, as its HTTP server does at `/metrics`. */
+  metrics(): Promise<string>;
+}
+
 /** How often `open()` checks for a quorum while it waits. */
 const pollMs = 50;
 
@@ -62,7 +68,7 @@ const pollMs = 50;
  * On failure it releases all resources and rejects: with a TypeError for invalid options, a QuorateError if the node
  * cannot start, or the reason of `options.signal`.
  */
-export async function open(options: OpenOptions = {}): Promise<OpenNode> {
+export async function open(options: OpenOptions = {}): Promise<EmbeddedNode> {
   const settings = validateOptions(options);
   const { startOptions, definitions, signal } = settings;
   const log = createEmbeddedLogger(startOptions.name, settings);
@@ -121,7 +127,7 @@ function createEmbeddedClient(
   parts: NodeComponents,
   host: EmbeddedHost,
   { timeoutMs }: OpenSettings,
-): OpenNode {
+): EmbeddedNode {
   const { exits, node: shared } = parts;
   const { replica, address, httpUrl, options } = node;
   // With TLS, the certificate is issued for the advertised address.
@@ -160,6 +166,7 @@ function createEmbeddedClient(
     url: address,
     httpUrl,
     closed,
+    metrics: parts.metrics.text,
     status: (endpoint = ownUrl, given) => client.status(endpoint, given),
     health: (endpoint = ownUrl, given) => client.health(endpoint, given),
     close,

@@ -1,0 +1,123 @@
+import { getOrInsert, messageOf } from "@quorate/primitives";
+import type { Option } from "commander";
+import type { Setting } from "./config-file.ts";
+import { foreignFlags, isSecuritySetting } from "./etcd-flags.ts";
+import { UsageError, parseBoolean } from "./flag-values.ts";
+
+type Options = ReadonlyMap<string, Option>;
+type Warn = (message: string) => void;
+
+/** etcd has no such flags, so a configuration file does not disable them. */
+const ownFlags = ["witness", "namespace", "failover-timeout", "token-file"];
+
+/** Whether the command runs a member, as opposed to a subcommand or a standalone gateway. */
+export function selectsMember(args: readonly string[], environment: NodeJS.ProcessEnv): boolean {
+  const has = (names: string): boolean => args.some((arg) => new RegExp(`^--?(${names})(=|$)`).test(arg));
+  if (args[0]?.startsWith("-") === false || has("h|help|V|version")) return false;
+  if (has("data-dir|config-file|initial-cluster|initial-advertise-peer-urls|listen-peer-urls|witness")) return true;
+  if (has("endpoints") || environment["QUORATE_ENDPOINTS"]) return false;
+  return ["DATA_DIR", "CONFIG_FILE", "INITIAL_CLUSTER"].some((name) => environment[`ETCD_${name}`]);
+}
+
+/**
+ * Reads flags in Go's syntax, `ETCD_*` variables and the configuration file. Returns the values of the options that
+ * were set, by attribute name. Throws a {@link UsageError}.
+ */
+export async function readEtcdConfiguration(
+  supported: readonly Option[],
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+  warn: Warn,
+): Promise<Record<string, unknown>> {
+  const options = new Map(supported.map((option) => [option.name(), option]));
+  const values: Record<string, unknown> = {};
+  const ignored = new Map<string, string[]>();
+  for (const setting of await mergeSources(options, args, environment, warn)) {
+    const { name, value, origin } = setting;
+    const [option, foreign] = [options.get(name), foreignFlags.get(name)];
+    if (value === "" || foreign?.satisfied.includes(value)) continue;
+    if (option !== undefined)
+      values[option.attributeName()] = parseValue(setting, (text) => option.parseArg?.(text, undefined) ?? text);
+    else if (foreign?.treatment === "refuse") throw new UsageError(`${origin} is not supported; ${foreign.reason}`);
+    else if (foreign === undefined && (isSecuritySetting(name) || origin.includes("-security.")))
+      throw new UsageError(`${origin} is an unknown security setting; correct or remove it`);
+    else getOrInsert(ignored, foreign?.reason ?? "unknown setting", () => []).push(origin);
+  }
+  for (const [reason, origins] of ignored) warn(`ignoring ${origins.join(", ")}: ${reason}`);
+  return values;
+}
+
+/** As in etcd, flags override variables, and a file replaces both. */
+async function mergeSources(
+  options: Options,
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+  warn: Warn,
+): Promise<Iterable<Setting>> {
+  const byName = (settings: readonly Setting[]): Map<string, Setting> =>
+    new Map(settings.map((setting) => normalize(options, setting)).map((setting) => [setting.name, setting]));
+  const [variables, flags] = [byName(readVariables(environment)), byName(readFlags(options, args))];
+  let merged = new Map([...variables, ...flags]);
+  const file = merged.get("config-file")?.value;
+  if (file) {
+    const { readConfigFile } = await import("./config-file.ts");
+    const kept = [...merged].filter(([name]) => name === "config-file" || ownFlags.includes(name));
+    merged = new Map([...byName(readConfigFile(file).filter(({ value }) => value !== "")), ...kept]);
+  }
+  for (const { name, value, origin } of [...variables.values(), ...flags.values()]) {
+    if (value === (merged.get(name)?.value ?? "")) continue;
+    const winner = file ? "--config-file" : `--${name}`;
+    if (isSecuritySetting(name) && value !== "false" && !foreignFlags.get(name)?.satisfied.includes(value))
+      throw new UsageError(`${winner} would override the security setting ${origin}; set it only in ${winner}`);
+    warn(`ignoring ${origin}: ${winner} takes precedence`);
+  }
+  return merged.values();
+}
+
+function readVariables(environment: NodeJS.ProcessEnv): readonly Setting[] {
+  return Object.entries(environment).flatMap(([origin, value]) =>
+    origin.startsWith("ETCD_") && value
+      ? { name: origin.slice(5).toLowerCase().replaceAll("_", "-"), value, origin }
+      : [],
+  );
+}
+
+function readFlags(options: Options, args: readonly string[]): readonly Setting[] {
+  const settings: Setting[] = [];
+  for (let index = 0; index < args.length; index++) {
+    const [, given, inline] = /^--?([^-=][^=]*)(?:=(.*))?$/s.exec(args[index] ?? "") ?? [];
+    if (given === undefined) throw new UsageError(`expected a flag such as --NAME=VALUE, got "${args[index]}"`);
+    const [name, origin] = [canonicalName(given), `--${given}`];
+    if (name === "endpoints")
+      throw new UsageError("--endpoints is for a gateway that has no data directory, peer URLs or initial cluster");
+    if (!options.has(name) && !foreignFlags.has(name))
+      throw new UsageError(`${origin} is not a flag of a member; see \`quorate-etcd --help\``);
+    const value = inline ?? (isBoolean(options, name) ? "true" : args[++index]);
+    // Go would take the next flag as the value, and so drop that flag.
+    if (value === undefined || (inline === undefined && value.startsWith("--")))
+      throw new UsageError(`${origin} requires a value`);
+    settings.push({ name, value, origin });
+  }
+  return settings;
+}
+
+function normalize(options: Options, setting: Setting): Setting {
+  const name = canonicalName(setting.name);
+  return { ...setting, name, ...(isBoolean(options, name) && { value: String(parseValue(setting, parseBoolean)) }) };
+}
+
+function canonicalName(name: string): string {
+  return name.replace(/^experimental-/, "");
+}
+
+function isBoolean(options: Options, name: string): boolean {
+  return options.get(name)?.optional ?? foreignFlags.get(name)?.isBoolean ?? false;
+}
+
+function parseValue<Value>({ value, origin }: Setting, parse: (text: string) => Value): Value {
+  try {
+    return parse(value);
+  } catch (cause) {
+    throw new UsageError(`${origin} has the invalid value "${value}". ${messageOf(cause)}`, { cause });
+  }
+}

@@ -1,0 +1,91 @@
+import { Command, InvalidArgumentError, Option } from "commander";
+import { readEtcdConfiguration } from "./etcd-configuration.ts";
+import { durationMs, integerBetween, parseBoolean, parseList, parseUrls } from "./flag-values.ts";
+import { type ServeFlags, addServeFlags, isLoopback, quotaBytesMax, requestBytesMax } from "./serve-flags.ts";
+
+/** The flags of a member: a gateway with its own node. */
+export interface MemberFlags extends ServeFlags {
+  readonly dataDir: string;
+  readonly listenPeerUrls?: readonly string[];
+  readonly listenClientHttpUrls?: readonly string[];
+  readonly initialAdvertisePeerUrls?: string | undefined;
+  readonly initialCluster?: string | undefined;
+  readonly initialClusterState?: "new" | "existing";
+  readonly witness?: boolean;
+  readonly failoverTimeout?: number;
+  readonly peerClientCertAuth?: boolean;
+  readonly peerCertAllowedCn?: readonly string[];
+  readonly peerAutoTls?: boolean;
+}
+
+const standaloneFlag = /^(endpoints|no-discovery|cacert|cert|key|token|insecure-skip-tls-verify|leave-on-stop)$/;
+
+/** The options that only a member has. */
+export function memberOptions(): readonly Option[] {
+  return [
+    new Option("--data-dir <directory>", "run a member that stores its data here (default: NAME.etcd)"),
+    new Option("--config-file <file>", "etcd's YAML configuration, which replaces flags and ETCD_* variables"),
+    new Option("--listen-peer-urls <url>", "URL for members and `quorate` (default: http://localhost:2380)").argParser(
+      parseUrls,
+    ),
+    new Option("--initial-advertise-peer-urls <url>", "URL at which the other members reach this one"),
+    new Option("--initial-cluster <members>", "NAME=URL,… of all members, for the first start (default: this member)"),
+    new Option("--initial-cluster-state <state>", "form a cluster, or join one (default: new)").choices([
+      "new",
+      "existing",
+    ]),
+    new Option("--witness [bool]", "break ties between two members; store no data, serve no clients").argParser(
+      parseBoolean,
+    ),
+    new Option("--failover-timeout <duration>", "with a witness, when to fail over (default: 1s)").argParser(
+      parseFailoverTimeout,
+    ),
+    new Option("--listen-client-http-urls <urls>", "additional client URLs").argParser(parseUrls),
+    new Option("--peer-client-cert-auth [bool]", "implied by --peer-trusted-ca-file").argParser(parseBoolean),
+    new Option("--peer-cert-allowed-cn <names>", "common names that peer certificates may have").argParser(parseList),
+    new Option("--peer-auto-tls [bool]", "encrypt peer traffic without authentication").argParser(parseBoolean),
+  ].map((option) => option.helpGroup("A member, which also accepts etcd's other flags and ETCD_* variables:"));
+}
+
+/** Reads a member's configuration, with etcd's defaults. Throws a `UsageError`. */
+export async function readMemberFlags(
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+  warn: (message: string) => void,
+): Promise<MemberFlags> {
+  const gateway = addServeFlags(new Command());
+  const limited = (flag: string, min: number, max: number): Option =>
+    new Option(`${flag} <bytes>`).argParser((text) => {
+      const bytes = integerBetween(min, Number.MAX_SAFE_INTEGER)(text);
+      if (bytes > max) warn(`lowering ${flag} from ${bytes} to its maximum, ${max}`);
+      return Math.min(bytes, max);
+    });
+  const options = [
+    ...gateway.options.filter((option) => !standaloneFlag.test(option.name())),
+    ...memberOptions(),
+    limited("--quota-backend-bytes", 0, quotaBytesMax),
+    limited("--max-request-bytes", 1_024, requestBytesMax),
+  ];
+  const given: Partial<MemberFlags> = await readEtcdConfiguration(options, args, environment, warn);
+  const { name = "default", listenClientUrls = ["http://localhost:2379"], listenClientHttpUrls = [] } = given;
+  const flags = {
+    ...gateway.opts<ServeFlags>(),
+    dataDir: `${name}.etcd`,
+    insecure: true,
+    ...(given.autoCompactionMode && { autoCompactionRetention: "0" }),
+    ...given,
+    name,
+    listenClientUrls: [...listenClientUrls, ...listenClientHttpUrls],
+  };
+  for (const url of [...(given.witness ? [] : flags.listenClientUrls), ...(given.listenPeerUrls ?? [])]) {
+    if (url.startsWith("http:") && !isLoopback(url) && given.insecure !== true)
+      warn(`${url} has no TLS; use it only on a trusted network`);
+  }
+  return flags;
+}
+
+function parseFailoverTimeout(text: string): number {
+  const timeoutMs = durationMs(text);
+  if (timeoutMs >= 100 && timeoutMs <= 60_000) return timeoutMs;
+  throw new InvalidArgumentError("It must be a duration between 100ms and 1m.");
+}

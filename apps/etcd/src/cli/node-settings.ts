@@ -1,0 +1,118 @@
+import { messageOf } from "@quorate/primitives";
+import { inspectDataDirectory } from "../member/data-directory.ts";
+import { type NodeSettings, type Peer, normalizePeerUrl } from "../member/settings.ts";
+import { parseTlsPolicy } from "../server/tls-policy.ts";
+import { readToken } from "./cluster-flags.ts";
+import { UsageError, parseList, rejectIf } from "./flag-values.ts";
+import type { MemberFlags } from "./member-flags.ts";
+import { isLoopback, logLevelOf } from "./serve-flags.ts";
+
+const defaultUrl = "http://localhost:2380";
+
+/** Derives the settings of a member's node. Throws if the flags conflict, or the data directory is etcd's. */
+export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => void): NodeSettings {
+  const { name, namespace, listenPeerUrls = [defaultUrl], witness: isWitness = false } = flags;
+  const { directory, hasCluster } = inspectDataDirectory(flags.dataDir);
+  rejectIf(
+    !/^[a-z\d][\w.-]{0,63}$/i.test(name),
+    `--name must be 1 to 64 letters, digits, ".", "_" or "-", starting with a letter or digit, got "${name}"`,
+  );
+  const peers = parseList(flags.initialCluster ?? "").map(parsePeer);
+  const external = listenPeerUrls.find((each) => !isLoopback(each)) ?? listenPeerUrls[0] ?? defaultUrl;
+  const advertised = flags.initialAdvertisePeerUrls ?? peers.find((peer) => peer.name === name)?.url ?? external;
+  const url = normalizePeerUrl(advertised);
+  if (url === undefined)
+    throw new UsageError(
+      `--initial-advertise-peer-urls must be one URL that other members can reach, got ${advertised}`,
+    );
+  const listenUrl = listenPeerUrls.find((each) => normalizePeerUrl(each) === url) ?? external;
+  if (listenPeerUrls.length > 1) warn(`a member has one peer URL; listening only on ${listenUrl}`);
+  return {
+    name,
+    url,
+    directory,
+    namespace,
+    listenUrl,
+    isWitness,
+    initial: hasCluster ? undefined : initialClusterOf(flags, url, peers),
+    tls: peerTlsOf(flags, listenUrl),
+    token: tokenOf(flags),
+    failoverTimeoutMs: flags.failoverTimeout,
+    logLevel: logLevelOf(flags),
+  };
+}
+
+/** `etcdctl member add` prints other unstarted members without a name. */
+function parsePeer(text: string): Peer {
+  const [, name = "", given = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];
+  const url = normalizePeerUrl(given);
+  if (url === undefined) throw new UsageError(`--initial-cluster must list NAME=http(s)://HOST:PORT, got "${text}"`);
+  return { name, url };
+}
+
+function initialClusterOf(flags: MemberFlags, url: string, peers: readonly Peer[]): NodeSettings["initial"] {
+  const { name, initialCluster, initialClusterState: state = "new", witness = false } = flags;
+  const others = peers.filter((peer) => peer.url !== url);
+  const isUnique = (field: keyof Peer): boolean => new Set(peers.map((peer) => peer[field])).size === peers.length;
+  rejectIf(
+    peers.length > 0 && !peers.some((peer) => peer.name === name && peer.url === url),
+    `--initial-cluster must include ${name}=${url} (--name and --initial-advertise-peer-urls), got ${initialCluster}`,
+  );
+  rejectIf(
+    !isUnique("url") || (state === "new" && !isUnique("name")),
+    `--initial-cluster must list each name and URL once, got ${initialCluster}`,
+  );
+  rejectIf(
+    state === "existing" && others.length === 0,
+    "--initial-cluster-state=existing requires the other members in --initial-cluster",
+  );
+  rejectIf(
+    state === "new" && witness && others.length !== 2,
+    `--witness requires two other members in --initial-cluster, got ${others.length}`,
+  );
+  return { state, others };
+}
+
+function peerTlsOf(flags: MemberFlags, listenUrl: string): NodeSettings["tls"] {
+  const { peerCertFile, peerKeyFile, peerTrustedCaFile, peerClientCertAuth, peerCertAllowedCn } = flags;
+  const { minVersion, maxVersion, ciphers } = parseTlsPolicy(flags).protocol;
+  // As in etcd, a certificate takes precedence.
+  const peerAutoTls = flags.peerAutoTls === true && peerCertFile === undefined;
+  const tls = { peerCertFile, peerKeyFile, peerTrustedCaFile, peerClientCertAuth, peerCertAllowedCn, peerAutoTls };
+  if (listenUrl.startsWith("http:")) {
+    rejectIf(
+      Object.values(tls).some(Boolean),
+      `peer TLS requires an https:// URL in --listen-peer-urls, got ${listenUrl}`,
+    );
+    return undefined;
+  }
+  const hasCa = peerTrustedCaFile !== undefined;
+  rejectIf(
+    !peerAutoTls && !(peerCertFile && peerKeyFile),
+    `${listenUrl} requires --peer-cert-file and --peer-key-file, or --peer-auto-tls`,
+  );
+  rejectIf(peerAutoTls && hasCa, "--peer-trusted-ca-file cannot verify the certificates of --peer-auto-tls");
+  rejectIf(
+    !hasCa && Boolean(peerClientCertAuth || peerCertAllowedCn),
+    "--peer-client-cert-auth and --peer-cert-allowed-cn require --peer-trusted-ca-file",
+  );
+  rejectIf(
+    maxVersion === "TLSv1.2",
+    "--tls-max-version must be TLS1.3, which members use among themselves, got TLS1.2",
+  );
+  return {
+    ...tls,
+    // The peer port also serves the native API, which bypasses etcd's roles.
+    ...(hasCa && { trustedCaFile: peerTrustedCaFile, clientCertAuth: true }),
+    // A node cannot restrict the suites of TLS 1.2, so it does without that version.
+    tlsMinVersion: minVersion === "TLSv1.3" || ciphers !== undefined ? "TLS1.3" : "TLS1.2",
+  };
+}
+
+function tokenOf(flags: MemberFlags): string | undefined {
+  try {
+    return readToken(flags)?.trim();
+  } catch (cause) {
+    throw new UsageError(`cannot read --token-file: ${messageOf(cause)}`, { cause });
+  }
+}

@@ -1,0 +1,20 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { StartRefusal } from "./settings.ts";
+
+/** Locates the node's store without changing anything. Throws a {@link StartRefusal} for a directory of etcd. */
+export function inspectDataDirectory(dataDir: string): { readonly directory: string; readonly hasCluster: boolean } {
+  if (["member/wal", "member/snap", "proxy/cluster"].some((path) => existsSync(join(dataDir, path)))) {
+    throw new StartRefusal(
+      `${dataDir} is a data directory of etcd, and was not changed; use an empty --data-dir, and copy the data ` +
+        "from the running etcd with `quorate-etcd migrate`",
+    );
+  }
+  // `quorate start` keeps its store at the top. A member needs that level for a staged snapshot.
+  const directory = resolve(dataDir, hasCluster(dataDir) || existsSync(join(dataDir, "CURRENT")) ? "" : "node");
+  return { directory, hasCluster: hasCluster(directory) };
+}
+
+function hasCluster(directory: string): boolean {
+  return ["member", "standby", "damage", "removed"].some((name) => existsSync(join(directory, `quorate-${name}.json`)));
+}

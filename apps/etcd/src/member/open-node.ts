@@ -1,0 +1,179 @@
+import { mkdir } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, type Members, QuorateError, connect } from "@quorate/client";
+import { type EmbeddedNode, type OpenOptions, open } from "@quorate/node";
+import { messageOf } from "@quorate/primitives";
+import { Roster, hasRoomForVoter } from "./roster.ts";
+import { type NodeSettings, type Peer, StartRefusal } from "./settings.ts";
+
+/** Receives the log entries of a member's node. */
+export type NodeLog = (entry: {
+  readonly level: Exclude<NodeSettings["logLevel"], "silent" | undefined>;
+  readonly message: string;
+}) => void;
+
+export interface NodeContext {
+  readonly settings: NodeSettings;
+  readonly log: NodeLog;
+  /** Stops the node, or cancels its start. */
+  readonly signal: AbortSignal;
+}
+
+/** A node reports its role only once it is a member, but its zone from the start. */
+const witnessZone = "witness";
+const retryMs = 200;
+const requestTimeoutMs = 2_000;
+const reminderMs = 5_000;
+
+/** Opens a member's node, and forms or joins its cluster on the first start. Resolves when it reaches a quorum. */
+export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode> {
+  const { settings } = context;
+  const { initial, isWitness } = settings;
+  try {
+    if (initial === undefined) return await openWith(context, { standby: true, role: isWitness ? "witness" : "voter" });
+    const join = initial.others.map(({ url }) => url);
+    if (initial.state === "existing")
+      return await openWith(context, { join, role: await waitForAdmission(context, join) });
+    return await (isWitness ? openWith(context, { join }) : formCluster(context, initial.others));
+  } catch (error) {
+    throw explain(error, settings);
+  }
+}
+
+async function openWith({ settings, log, signal }: NodeContext, options: OpenOptions): Promise<EmbeddedNode> {
+  const { name, directory: dir, listenUrl: listen, url: advertise, tls, token, failoverTimeoutMs, logLevel } = settings;
+  const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : {};
+  const network = { listen, advertise, tls, token, insecure: true };
+  await mkdir(dir, { recursive: true, mode: 0o700 });
+  return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...options });
+}
+
+/** Only the voters form a cluster. To find them, the node first listens without a cluster, and asks the others. */
+async function formCluster(context: NodeContext, others: readonly Peer[]): Promise<EmbeddedNode> {
+  const form = (voters: readonly Peer[]): Promise<EmbeddedNode> =>
+    openWith(context, { peers: Object.fromEntries([context.settings, ...voters].map(({ name, url }) => [name, url])) });
+  if (others.length === 0) return await form([]);
+  const done = new AbortController();
+  const survey = { ...context, signal: AbortSignal.any([context.signal, done.signal]) };
+  const [opened, voters] = await Promise.allSettled([
+    openWith(survey, { standby: true }).finally(() => done.abort()),
+    findVoters(survey, others).finally(() => done.abort()),
+  ]);
+  if (opened.status === "fulfilled") return opened.value;
+  if (opened.reason !== survey.signal.reason) throw opened.reason;
+  if (voters.status === "rejected") throw voters.reason;
+  return await form(voters.value);
+}
+
+async function findVoters(context: NodeContext, others: readonly Peer[]): Promise<readonly Peer[]> {
+  const urls = others.map(({ url }) => url);
+  return await askUntilAnswered(context, urls, "waiting for all members of --initial-cluster", async (client) => {
+    const answers = await Promise.allSettled(urls.map((url) => client.status(url, { signal: context.signal })));
+    if (answers.some((answer) => answer.status === "fulfilled" && answer.value.stage === "member")) {
+      await requireListed(client, context);
+      // The list no longer matters, because the node only has to learn of its cluster.
+      return others;
+    }
+    const zones = answers.map((answer) => {
+      if (answer.status === "rejected") throw answer.reason;
+      return answer.value.zone;
+    });
+    return others.filter((_, index) => zones[index] !== witnessZone);
+  });
+}
+
+/** Rejects unless the running cluster has this node's name. The node itself checks that it has that member's store. */
+async function requireListed(client: Client, { settings, signal }: NodeContext): Promise<void> {
+  const { members, joining } = await client.members({ signal });
+  if (![...members, ...joining].some(({ name }) => name === settings.name))
+    throw new StartRefusal(`the cluster is already running without ${settings.name}; ${rejoinAdvice(settings)}`);
+}
+
+/** Resolves with the role in which the node may join. */
+function waitForAdmission(context: NodeContext, urls: readonly string[]): Promise<OpenOptions["role"]> {
+  const { settings, signal } = context;
+  const { name, url, namespace, isWitness } = settings;
+  return askUntilAnswered(context, urls, "cannot join yet", async (client) => {
+    const { cluster, seats } = await new Roster(client, namespace).read({ signal });
+    const seat = seats.find(({ peerUrl }) => peerUrl === url);
+    if (seat === undefined)
+      throw new StartRefusal(`the cluster has no member with the peer URL ${url}; run ${addCommand(settings)} first`);
+    if (seat.hasJoined && seat.node?.name !== name) throw lostDataRefusal(settings);
+    // The node itself checks that it has that member's store.
+    if (seat.hasJoined) return isWitness ? "witness" : "voter";
+    const obstacle = findObstacle(cluster, settings);
+    if (obstacle !== undefined) throw new Error(`${obstacle}; waiting for \`etcdctl member remove\``);
+    if (isWitness) return "witness";
+    return seat.admission?.isLearner === true || !hasRoomForVoter(cluster) ? "standby" : "voter";
+  });
+}
+
+function findObstacle({ members }: Members, { name, isWitness }: NodeSettings): string | undefined {
+  if (members.some((member) => member.name === name)) return `another member is named ${name}`;
+  if (!isWitness) return undefined;
+  if (members.some(({ role }) => role === "witness")) return "the cluster already has a witness";
+  return members.length > 2 ? `a witness requires at most two other members, got ${members.length}` : undefined;
+}
+
+async function askUntilAnswered<Answer>(
+  { settings, log, signal }: NodeContext,
+  endpoints: readonly string[],
+  activity: string,
+  ask: (client: Client) => Promise<Answer>,
+): Promise<Answer> {
+  const { peerCertFile: cert, peerKeyFile: key, peerTrustedCaFile: ca, peerAutoTls } = settings.tls ?? {};
+  const tls = settings.tls && { cert, key, ca, insecureSkipVerify: peerAutoTls };
+  for (let remindAt = performance.now() + retryMs; ; await sleep(retryMs, undefined, { signal })) {
+    // A new client has no reconnection backoff.
+    const client = connect({ endpoints, tls, token: settings.token, timeoutMs: requestTimeoutMs, discovery: false });
+    try {
+      return await ask(client);
+    } catch (error) {
+      if (error instanceof StartRefusal || signal.aborted) throw error;
+      if (error instanceof QuorateError && error.reason === "UNAUTHENTICATED")
+        throw new StartRefusal("the cluster has native authentication; pass an administrator's token in --token-file");
+      if (performance.now() < remindAt) continue;
+      remindAt = performance.now() + reminderMs;
+      log({ level: "warn", message: `${activity}: ${messageOf(error)}` });
+    } finally {
+      client.close();
+    }
+  }
+}
+
+/** Replaces the advice of `open`, which names its options, with advice for this command. */
+function explain(error: unknown, settings: NodeSettings): unknown {
+  if (!(error instanceof QuorateError || error instanceof TypeError)) return error;
+  const reason = error instanceof QuorateError ? error.reason : "INVALID_ARGUMENT";
+  if (reason === "NOT_A_MEMBER") return removedRefusal(settings);
+  if (reason === "STORE_MISMATCH" && settings.initial !== undefined) return lostDataRefusal(settings);
+  if (error instanceof TypeError && error.message.includes("to change its role")) {
+    const advice = settings.isWitness ? "is not the witness; remove" : "is the witness; add";
+    return new StartRefusal(`${settings.name} ${advice} --witness, or replace the member to change its role`);
+  }
+  const message = messageOf(error.cause ?? error)
+    .replaceAll("--listen-url", "--listen-peer-urls")
+    .replaceAll("--advertise-url", "--initial-advertise-peer-urls");
+  return ["INVALID_ARGUMENT", "STORE_MISMATCH"].includes(reason) ? new StartRefusal(message) : new Error(message);
+}
+
+export function removedRefusal(settings: NodeSettings): StartRefusal {
+  return new StartRefusal(
+    `${settings.name} is no longer a member of its cluster; to join again, empty --data-dir, ${rejoinAdvice(settings)}`,
+  );
+}
+
+function lostDataRefusal(settings: NodeSettings): StartRefusal {
+  return new StartRefusal(
+    `the cluster already has a member named ${settings.name} or at ${settings.url}, but --data-dir does not have its ` +
+      `data; if the data is lost, run \`etcdctl member remove ID\`, ${rejoinAdvice(settings)}`,
+  );
+}
+
+function rejoinAdvice(settings: NodeSettings): string {
+  return `run ${addCommand(settings)}, and start with --initial-cluster-state=existing`;
+}
+
+function addCommand({ name, url }: Peer): string {
+  return `\`etcdctl member add ${name} --peer-urls=${url}\``;
+}

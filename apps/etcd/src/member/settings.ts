@@ -1,0 +1,33 @@
+import type { OpenOptions } from "@quorate/node";
+
+export interface Peer {
+  readonly name: string;
+  readonly url: string;
+}
+
+/** The settings of a member's node. They are plain data, because they are sent to its thread. */
+export interface NodeSettings extends Peer {
+  /** The directory of the node's store. */
+  readonly directory: string;
+  readonly namespace: string;
+  readonly listenUrl: string;
+  /** Undefined if the directory already belongs to a cluster. */
+  readonly initial: { readonly state: "new" | "existing"; readonly others: readonly Peer[] } | undefined;
+  readonly isWitness: boolean;
+  readonly tls: OpenOptions["tls"];
+  /** For joining a cluster that has native authentication. */
+  readonly token: string | undefined;
+  readonly failoverTimeoutMs: number | undefined;
+  readonly logLevel: OpenOptions["logLevel"];
+}
+
+/** A member cannot start until the operator intervenes. The process exits with code 2. */
+export class StartRefusal extends Error {}
+
+/** Returns the spelling under which a peer URL is stored, or undefined if the URL is invalid. */
+export function normalizePeerUrl(text: string): string | undefined {
+  const [, port] = /^https?:\/\/[^/@?#]+:(\d+)\/?$/.exec(text) ?? [];
+  const url = URL.parse(text);
+  if (url === null || !Number(port) || ["0.0.0.0", "[::]"].includes(url.hostname)) return undefined;
+  return `${url.protocol}//${url.hostname}:${Number(port)}`;
+}

@@ -1,0 +1,49 @@
+import { type MessagePort, parentPort, workerData } from "node:worker_threads";
+import { createMembership } from "./membership.ts";
+import { runNode } from "./run-node.ts";
+import type { NodeSettings } from "./settings.ts";
+import { type FromNode, type NodeCalls, type ToNode, cloneError } from "./thread-protocol.ts";
+
+// The entry point of the node's thread. See node-thread.ts.
+
+const port = parentPort as MessagePort;
+const stopping = new AbortController();
+let calls: NodeCalls;
+
+function send(message: FromNode): void {
+  port.postMessage(message, []);
+}
+
+async function collect<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]> {
+  const all: Item[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+port.on("message", (message: ToNode) => {
+  if (message.kind === "stop") return stopping.abort();
+  const { id, method, args } = message;
+  (calls[method] as (...given: readonly unknown[]) => Promise<unknown>)(...args).then(
+    (value) => send({ kind: "result", id, value }),
+    (error: unknown) => send({ kind: "result", id, error: cloneError(error) }),
+  );
+});
+
+await runNode(
+  { settings: workerData as NodeSettings, log: (entry) => send({ kind: "log", entry }), signal: stopping.signal },
+  {
+    onReady(node, roster, memberId) {
+      calls = {
+        ...node,
+        ...createMembership(node, roster),
+        list: (options) => collect(node.list(options)),
+        listKeys: (options) => collect(node.listKeys(options)),
+      };
+      send({ kind: "ready", memberId });
+    },
+    onRemoved: () => send({ kind: "removed" }),
+  },
+).then(
+  () => send({ kind: "ended" }),
+  (error: unknown) => send({ kind: "ended", error: cloneError(error) }),
+);
