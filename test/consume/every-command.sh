@@ -114,7 +114,20 @@ quorate-etcd migrate --from http://127.0.0.1:2379 --finish
 stop etcd
 background gateway ready quorate-etcd --listen-client-urls http://127.0.0.1:2379
 etcdctl --dial-timeout 60s --command-timeout 60s get origin | prints from-etcd
+etcdctl --dial-timeout 60s --command-timeout 60s snapshot save etcd.snapshot
 stop gateway
+quorate-etcd snapshot status etcd.snapshot
+quorate-etcd snapshot restore etcd.snapshot --data-dir restored.etcd
+echo "data-dir: restored.etcd" >etcd.yml
+background member ready quorate-etcd --config-file etcd.yml
+etcd --log-level error --data-dir back.etcd --listen-peer-urls http://127.0.0.1:2480 \
+  --listen-client-urls http://127.0.0.1:2479 --advertise-client-urls http://127.0.0.1:2479 &
+pids[etcd]=$!
+etcdctl --dial-timeout 60s --command-timeout 60s --endpoints 127.0.0.1:2479 get origin
+quorate-etcd copy-back --from http://127.0.0.1:2379 --to http://127.0.0.1:2479
+etcdctl --dial-timeout 60s --command-timeout 60s --endpoints 127.0.0.1:2479 get origin | prints from-etcd
+stop etcd
+stop member
 
 # Membership
 start 1 --wait-to-join

@@ -118,21 +118,18 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       },
     },
   },
+  "docs/guides/etcd-auth.md": { programs: ["etcdctl"] },
   "docs/guides/etcd.md": {
-    programs: ["etcd", "etcdctl", "patroni"],
+    programs: ["etcdctl", "patroni"],
     // PostgreSQL refuses to run as root, and leaves the process group. Namespaces hide the user and end it with the page.
     setup: `patroni() {
       HOME=$PWD exec unshare --map-user=65534 --map-group=65534 --pid --kill-child --mount-proc patroni "$@"
     }`,
     blocks: {
-      "kill -9": { before: "until quorate endpoint health >&2; do sleep 0.5; done" },
-      "member list": { prints: /started, g3, .*https:\/\/127.0.0.1:2373/ },
-      "--restore": { prints: /^hello$/m },
-      "migrate.out": {
-        before: `etcd --unsafe-no-fsync --log-level error &
-          until etcdctl put origin etcd >/dev/null; do kill -0 $!; done`,
-      },
-      "--finish": { after: "etcdctl --endpoints 127.0.0.1:2375 get origin", prints: /^origin\netcd$/m },
+      "kill -9": { before: "until quorate endpoint health --endpoints 127.0.0.1:2382 >&2; do sleep 0.5; done" },
+      "member add": { prints: /^m4, member, .* voter/m },
+      "quorate cert": { prints: /started, s1, .*https:\/\/127.0.0.1:2375/ },
+      "--namespace": { prints: /^OK$/m },
     },
   },
   "docs/guides/grpc.md": {
@@ -376,6 +373,16 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       QUORATE_NAME: {
         saveAs: "quorate.env",
         after: "start_machines quorate.env; export QUORATE_ENDPOINTS=http://10.0.0.1:4270",
+      },
+      // Runs the command of the unit on each of the three hosts.
+      ETCD_NAME: {
+        saveAs: "etcd.env",
+        after: `(
+          unit=$(sed -n 's|/var/lib/||; s/^ExecStart=//p' "$REPOSITORY/deploy/quorate-etcd-member.service")
+          for n in 1 2 3; do env $(sed "/CLUSTER/!{s/m1/m$n/; s/0.1:/0.$n:/}" etcd.env) $unit$n & done
+          until curl -sf http://10.0.0.3:2379/v3/cluster/member/list --data {}; do kill -0 $!; sleep 0.2; done
+          kill $(jobs -p); wait)`,
+        prints: /"name":"m2"/,
       },
       // Runs the command of the unit, and then that of the manifest on another port.
       GATEWAY_FLAGS: {

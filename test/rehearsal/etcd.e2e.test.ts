@@ -2,9 +2,10 @@ import { join } from "node:path";
 import { beforeAll, expect, it, type TestContext } from "vitest";
 import { etcdctl } from "../etcd/support/etcd.ts";
 import { type Application, hosts, runWithHostFailures } from "../etcd/support/host-failures.ts";
+import { startKubeApiserver } from "../etcd/support/kube-apiserver.ts";
 import { startLocks } from "../etcd/support/locks.ts";
+import { disruptKubernetes, disruptPatroni } from "../etcd/support/member-failures.ts";
 import { startPatroni } from "../etcd/support/patroni.ts";
-import { startKubeApiserver } from "./support/kube-apiserver.ts";
 import { ensureCondaPrograms, ensureDebianPrograms } from "./support/programs.ts";
 import { startVault } from "./support/vault.ts";
 
@@ -34,3 +35,12 @@ for (const [name, start] of Object.entries(applications)) {
     expect(impacts.filter(({ pauseMs }) => pauseMs > 3_000)).toEqual([]);
   });
 }
+
+it("kube-apiserver continues within 3 s when a member is killed or replaced", async (context) => {
+  const pauses = await disruptKubernetes(context, join(programs, "kube-apiserver"));
+  expect(pauses.filter(({ pauseMs }) => pauseMs > 3_000)).toEqual([]);
+});
+
+it("Patroni with a password continues within 3 s when a member is killed or replaced", async (context) => {
+  expect((await disruptPatroni(context, 30)).filter(({ pauseMs }) => pauseMs > 3_000)).toEqual([]);
+});

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { captureOutput } from "../run.ts";
 import { type Manifest, root, workspacePackages } from "../workspace.ts";
@@ -17,6 +17,12 @@ export async function unpackProgram(tarball: string, folder: string): Promise<vo
   for (const name of Object.keys(manifest.dependencies ?? {})) {
     if (!existsSync(join(modules, name))) copyPackage(findInWorkspace(name), name, modules, modules);
   }
+  // The bundled `@quorate/etcd` imports the program by name, which resolves only if a package manager has installed it.
+  const alias = join(modules, manifest.name);
+  mkdirSync(alias, { recursive: true });
+  const { name, version } = manifest;
+  writeFileSync(join(alias, "package.json"), JSON.stringify({ name, version, type: "module", exports: "./index.js" }));
+  writeFileSync(join(alias, "index.js"), 'export * from "../../../dist/index.js";\n');
 }
 
 /**

@@ -74,6 +74,8 @@ async function packSelfContained(
   }
   // Some package managers do not inspect bundled packages, so their external dependencies are listed here.
   const dependencies = Object.assign({}, ...[...needed.values()].map((one) => one.manifest.dependencies));
+  // In the program, a bundled package depends on the one that contains it.
+  delete dependencies[manifest.name];
   const bundleDependencies = [...needed.keys()].filter((name) => name !== manifest.name);
   // Remove the scripts, or npm would rebuild the package when installing it from a Git repository.
   const whole = { ...manifest, scripts: {}, dependencies, bundleDependencies };

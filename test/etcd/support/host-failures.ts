@@ -78,7 +78,7 @@ async function failHost(
 }
 
 /** Runs the steps of an application in sequence. */
-class Probe {
+export class Probe {
   readonly application: Application;
   readonly succeeded: number[] = [];
   errors: string[] = [];

@@ -12,6 +12,11 @@ import { startProcess, temporaryDirectory } from "./server-process.ts";
 
 const nobody = 65_534;
 
+interface Login {
+  readonly username: string;
+  readonly password: string;
+}
+
 /**
  * A PostgreSQL primary and a replica under Patroni. Each step inserts a row, changes the configuration key that Patroni
  * watches, and waits until the primary has published the row's WAL position.
@@ -23,20 +28,22 @@ export async function startPatroni(
   context: TestContext,
   urls: readonly string[],
   ttlSeconds: number,
+  login?: Login,
 ): Promise<Application> {
-  const primary = await startMember(context, "pg1", urls, ttlSeconds);
+  const servers = { urls, headers: await authenticate(urls, login) };
+  const primary = await startMember(context, "pg1", urls, ttlSeconds, login);
   await primary.waitForRole("primary");
   await primary.sql("create table steps (number int)");
-  const replica = await startMember(context, "pg2", urls, ttlSeconds);
+  const replica = await startMember(context, "pg2", urls, ttlSeconds, login);
   await replica.waitForRole("replica");
   return {
     name: "Patroni",
     async step(number) {
       await primary.sql(`insert into steps values (${number})`);
       const position = Number(await primary.sql("select pg_current_wal_lsn() - '0/0'"));
-      await callKv(urls, "put", "config", { ...timeoutsOf(ttlSeconds), step: number });
+      await callKv(servers, "put", "config", { ...timeoutsOf(ttlSeconds), step: number });
       await eventually("the primary to publish its WAL position", async () => {
-        const { kvs } = await callKv(urls, "range", "status");
+        const { kvs } = await callKv(servers, "range", "status");
         return (JSON.parse(atob(kvs[0].value)) as { optime: number }).optime >= position;
       });
     },
@@ -57,23 +64,39 @@ function timeoutsOf(ttl: number): object {
   return { ttl, loop_wait: 1, retry_timeout: ttl / 3 };
 }
 
+async function authenticate([url]: readonly string[], login: Login | undefined): Promise<Record<string, string>> {
+  if (login === undefined) return {};
+  const request = { name: login.username, password: login.password };
+  return { authorization: (await fetchJson<{ token: string }>("POST", `${url}/v3/auth/authenticate`, request)).token };
+}
+
 /** Reads or writes one of Patroni's keys. Each attempt goes to the next gateway. */
-function callKv(urls: readonly string[], method: "put" | "range", name: string, value?: object) {
+function callKv(
+  { urls, headers }: { urls: readonly string[]; headers: Record<string, string> },
+  method: "put" | "range",
+  name: string,
+  value?: object,
+) {
   const request = { key: btoa(`/service/test/${name}`), value: value && btoa(JSON.stringify(value)) };
   let attempts = 0;
   return eventually(`a ${method} of ${name}`, () =>
-    fetchJson<{ kvs: [{ value: string }] }>("POST", `${urls[attempts++ % urls.length]}/v3/kv/${method}`, request),
+    fetchJson<{ kvs: [{ value: string }] }>(
+      "POST",
+      `${urls[attempts++ % urls.length]}/v3/kv/${method}`,
+      request,
+      headers,
+    ),
   );
 }
 
-async function startMember(context: TestContext, name: string, urls: readonly string[], ttl: number) {
+async function startMember(context: TestContext, name: string, urls: readonly string[], ttl: number, login?: Login) {
   const programs = dirname(globSync("/usr/lib/postgresql/*/bin/initdb")[0] ?? requireProgram(context, "initdb"));
   const cwd = temporaryDirectory();
   const [api, database] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
   const configuration = {
     scope: "test",
     name,
-    etcd3: { hosts: urls.map((url) => new URL(url).host) },
+    etcd3: { hosts: urls.map((url) => new URL(url).host), ...login },
     restapi: { listen: api, connect_address: api },
     watchdog: { mode: "off" },
     bootstrap: { dcs: timeoutsOf(ttl), initdb: ["no-sync"] },

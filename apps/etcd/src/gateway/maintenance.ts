@@ -17,7 +17,8 @@ export function maintenanceCalls(
     async status() {
       const [errors] = await Promise.all([health.listErrors(), members.list()]);
       const { position, writerUrl } = replica.status;
-      const { sizeBytes } = replica.store;
+      // Tools for defragmentation divide by the size, which is never 0 in etcd.
+      const sizeBytes = Math.max(1, replica.store.sizeBytes);
       // If the last writer is gone, this gateway would take over at its next write.
       const leader = members.idAt(writerUrl) ?? replica.memberId;
       return {
@@ -51,7 +52,7 @@ export function maintenanceCalls(
     // A compaction frees memory at once, and sweeps free the disks, so nothing is left to do.
     async defragment(_, context) {
       await access.requireRoot(context);
-      return { header: replica.header() };
+      return {};
     },
     async hash(_, context) {
       await access.requireRoot(context);

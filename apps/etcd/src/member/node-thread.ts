@@ -8,6 +8,7 @@ import type { NodeSettings } from "./settings.ts";
 import { type FromNode, type NodeCalls, type ToNode, restoreError } from "./thread-protocol.ts";
 
 const pageSize = 256;
+const terminationMs = 5_000;
 const cancelled = 1;
 
 /** Runs a member's node on its own thread and heap, so that the gateway's work and garbage cannot delay a vote. */
@@ -102,11 +103,14 @@ export class NodeThread {
   }
 
   #end(error: Error | undefined): void {
+    if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#ended.resolve(error);
     this.#ready.resolve(undefined);
     for (const call of this.#pending.values()) call.reject(interruption("CLIENT_CLOSED", "unknown"));
-    this.#worker.unref();
+    // A process cannot exit while one of its threads waits for a hung disk.
+    const kill = setTimeout(() => process.kill(process.pid, "SIGKILL"), terminationMs);
+    void this.#worker.terminate().finally(() => clearTimeout(kill));
   }
 }
 

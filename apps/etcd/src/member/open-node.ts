@@ -43,7 +43,7 @@ export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode
 async function openWith({ settings, log, signal }: NodeContext, options: OpenOptions): Promise<EmbeddedNode> {
   const { name, directory: dir, listenUrl: listen, url: advertise, tls, token, failoverTimeoutMs, logLevel } = settings;
   const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : {};
-  const network = { listen, advertise, tls, token, insecure: true };
+  const network = { listen, advertise, tls, token, insecure: true, peersOnly: tls?.clientCertAuth };
   await mkdir(dir, { recursive: true, mode: 0o700 });
   return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...options });
 }

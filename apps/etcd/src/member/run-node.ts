@@ -57,18 +57,17 @@ async function followSeat(node: EmbeddedNode, { settings, log, signal }: NodeCon
     await node.addMember(node.name, node.url, { signal });
     return true;
   };
-  for (; ; await sleep(checkIntervalMs)) {
+  for (; !signal.aborted; await sleep(checkIntervalMs)) {
     try {
-      if (signal.aborted) return;
       if (!(await isListed())) break;
     } catch (error) {
-      if (signal.aborted) return;
-      if (error instanceof QuorateError && error.reason === "NOT_A_MEMBER") break;
+      if (signal.aborted || (error instanceof QuorateError && error.reason === "NOT_A_MEMBER")) break;
       const message = `cannot complete the membership yet: ${messageOf(error)}`;
       if (message !== lastProblem) log({ level: "warn", message });
       lastProblem = message;
     }
   }
+  if (signal.aborted && (await node.closed).reason !== "removed") return;
   if (known === undefined) throw removedRefusal(settings);
   log({ level: "info", message: `${node.name} is no longer a member; stopping` });
   observer.onRemoved();

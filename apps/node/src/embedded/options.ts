@@ -53,6 +53,11 @@ export interface OpenOptions {
   readonly insecure?: boolean | undefined;
   /** The TLS settings for `https://` URLs. */
   readonly tls?: OpenTls | undefined;
+  /**
+   * Requires a peer's certificate from clients too, with a name in `tls.peerCertAllowedCn` if that is set. It requires
+   * `tls.clientCertAuth`, and `tls.trustedCaFile` must be the peers' CA.
+   */
+  readonly peersOnly?: boolean | undefined;
   /** The default timeout of an operation, in milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
   /** With a witness, how long a voter may be unresponsive before it is suspended: 100 to 60,000 ms. Default: 1,000. */
@@ -94,7 +99,15 @@ const flagByOption = {
   logLevel: "log-level",
 } as const satisfies Partial<Record<keyof OpenOptions, FlagName>>;
 
-const optionsWithoutFlag: readonly (keyof OpenOptions)[] = ["machines", "tls", "token", "timeoutMs", "log", "signal"];
+const optionsWithoutFlag: readonly (keyof OpenOptions)[] = [
+  "machines",
+  "tls",
+  "peersOnly",
+  "token",
+  "timeoutMs",
+  "log",
+  "signal",
+];
 const knownOptions: readonly string[] = [...Object.keys(flagByOption), ...optionsWithoutFlag];
 
 /** Validates the options of `open()`. Throws a {@link UsageError}. */
@@ -134,12 +147,22 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
   // An empty token usually comes from an unset environment variable.
   const startOptions = {
     ...read,
+    ...(readPeersOnly(options, read) && { tls: { ...read.tls, peersOnly: true } }),
     token: token === "" ? undefined : checkToken(token),
     ...(http === undefined && { listenHttp: undefined }),
   };
   requireBootstrapModeIfEmpty(startOptions);
   const definitions = validateMachines(options);
   return { startOptions, definitions, timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
+}
+
+function readPeersOnly({ peersOnly = false }: OpenOptions, { listen, tls }: StartOptions): boolean {
+  if (typeof peersOnly !== "boolean")
+    throw new UsageError(`\`peersOnly\` must be a boolean, got ${describeType(peersOnly)}`);
+  const { certAuth, trustedCaFile } = tls.clients;
+  if (peersOnly && !(listen.secure && certAuth && trustedCaFile === (tls.peers.trustedCaFile ?? trustedCaFile)))
+    throw new UsageError("`peersOnly` requires an https:// URL, tls.clientCertAuth, and one CA for clients and peers");
+  return peersOnly;
 }
 
 function formatPeerList(peers: unknown): readonly string[] {

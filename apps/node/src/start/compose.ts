@@ -6,7 +6,7 @@ import type { Replica, ReplicaStatus } from "@quorate/replica";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import { type GrpcTransport, type PeerIdentity, createGrpcTransport, peerServerOptions } from "@quorate/transport-grpc";
 import { pageFolder } from "@quorate/visualizer";
-import { type HttpServer, createHttpServer } from "../http/server.ts";
+import type { HttpServer, createHttpServer } from "../http/server.ts";
 import type { OriginOptions } from "../http/origin-checks.ts";
 import { startAuth } from "./security/start-auth.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
@@ -64,13 +64,17 @@ export interface NodeComponents {
 /** The dependencies that are created before the components. */
 export interface NodeDependencies
   extends Pick<ServicesOptions, "machines" | "machineSource" | "isSoleCode" | "failureLog" | "clock" | "tracing"> {
+  readonly createHttp: typeof createHttpServer;
   readonly log: ProcessLogger;
   readonly host: Host;
   readonly certificates: Certificates;
 }
 
 /** Wires the components together, without listening yet. */
-export function composeNode(options: StartOptions, { host, certificates, ...given }: NodeDependencies): NodeComponents {
+export function composeNode(
+  options: StartOptions,
+  { host, certificates, createHttp, ...given }: NodeDependencies,
+): NodeComponents {
   const { clock, log } = given;
   let replica: Replica | undefined;
   const status = () => replica?.status();
@@ -109,7 +113,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
   const operator = { metrics, draining: () => node.health.stopped };
   const [peerOptions, receiveHttp] = [peerServerOptions(transportLimits), createRequestDecoder(allRoutes(operator))];
   const grpc: GrpcServer = createGrpcServer(node, transport.service(), limiter, peerOptions, atGrpc, receiveHttp);
-  const http = createHttpServer(node, {
+  const http = createHttp(node, {
     ...operator,
     pageFolder,
     limiter,

@@ -70,7 +70,9 @@ export async function assembleNode(
   const certificates = await openCertificates(options, log).catch((error: unknown) => {
     throw error instanceof TlsError ? new UsageError(error.message) : error;
   });
-  const parts = composeNode(options, { ...others, ...code, failureLog, certificates });
+  // The web framework is large, so an embedded node loads it only if it listens.
+  const createHttp = options.listenHttp ? (await import("../http/server.ts")).createHttpServer : withoutHttp;
+  const parts = composeNode(options, { ...others, ...code, failureLog, certificates, createHttp });
   parts.exits.stopping.addEventListener("abort", certificates.watch(others.clock), { once: true });
   if (hasCertificate(options.tls) && options.listen.secure !== true) {
     log.info(
@@ -78,6 +80,10 @@ export async function assembleNode(
     );
   }
   return parts;
+}
+
+function withoutHttp(): NodeComponents["http"] {
+  return { listenAt: () => Promise.reject(new Error("the node has no HTTP server")), stop: () => Promise.resolve() };
 }
 
 /** Opens a node: listeners, then the store. Throws a {@link StartRefusal} or UsageError if it cannot run. */

@@ -9,8 +9,8 @@ import { json, text } from "node:stream/consumers";
 import { freePort } from "@quorate/harness/ports";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect } from "vitest";
-import type { Application } from "../../etcd/support/host-failures.ts";
-import { startProcess, temporaryDirectory } from "../../etcd/support/server-process.ts";
+import type { Application } from "./host-failures.ts";
+import { startProcess, temporaryDirectory } from "./server-process.ts";
 
 interface ConfigMap {
   readonly metadata: { readonly name: string };
@@ -20,8 +20,12 @@ const configMaps = "/api/v1/namespaces/default/configmaps";
 const numberOf = ({ metadata }: ConfigMap): number => Number(metadata.name);
 
 /** kube-apiserver with one watch that is never reopened. Each step creates a ConfigMap and waits for its event. */
-export async function startKubeApiserver(program: string, urls: readonly string[]): Promise<Application> {
-  const send = await startServer(program, urls);
+export async function startKubeApiserver(
+  program: string,
+  urls: readonly string[],
+  tls: readonly string[] = [],
+): Promise<Application> {
+  const send = await startServer(program, urls, tls);
   await eventually("kube-apiserver", () => send("/readyz").then(text));
   const watched: number[] = [];
   const watch = createInterface({ input: await send(`${configMaps}?watch=true`) });
@@ -42,13 +46,14 @@ export async function startKubeApiserver(program: string, urls: readonly string[
   };
 }
 
-async function startServer(program: string, urls: readonly string[]) {
+async function startServer(program: string, urls: readonly string[], tls: readonly string[]) {
   const [cwd, port, token] = [temporaryDirectory(), await freePort(), randomUUID()];
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   writeFileSync(join(cwd, "accounts.key"), privateKey.export({ type: "pkcs1", format: "pem" }));
   writeFileSync(join(cwd, "tokens"), `${token},admin,1,system:masters\n`);
   const flags = [
     `--etcd-servers=${urls.join(",")}`,
+    ...tls,
     "--etcd-compaction-interval=15s",
     "--bind-address=127.0.0.1",
     `--secure-port=${port}`,
