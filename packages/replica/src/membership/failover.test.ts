@@ -1,5 +1,6 @@
 import type { Role } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
+import type { Frame } from "../api/frame.ts";
 import type { FreeSpace } from "../api/ports.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
@@ -91,15 +92,17 @@ describe("failover in a cluster of two voters and a witness", () => {
   it("suspects nobody during a membership change in which a round trip takes most of the timeout", async () => {
     const cluster = await startWitnessCluster(4);
     const { a, b } = cluster;
-    const network = cluster.network as unknown as { post(delivery: unknown): void };
+    const network = cluster.network as unknown as { post(delivery: { frame: Frame }): void };
     const post = network.post.bind(network);
-    const epoch = epochOf(a);
-    // The link slows down with the change, but no gap between two responses comes near the timeout.
-    const delayMs = (): number => (epochOf(a) > epoch ? 0.45 : 0.1) * failoverMs;
+    let delayMs = 0.1 * failoverMs;
+    let hasAccepted = false;
     const suspected = new Set<string>();
     network.post = (delivery) => {
       for (const store of b.replica.status().unreachable ?? []) suspected.add(store);
-      cluster.clock.after(delayMs(), () => post(delivery));
+      // The link slows down with the change, but no gap between two responses comes near the timeout.
+      if (containsKind(delivery.frame, "adopt") && hasAccepted) delayMs = 0.45 * failoverMs;
+      hasAccepted ||= containsKind(delivery.frame, "accept");
+      cluster.clock.after(delayMs, () => post(delivery));
     };
     await changeMembersTo(a, [a, b]);
     expect([...suspected]).toEqual([]);
