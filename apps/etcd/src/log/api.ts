@@ -21,6 +21,8 @@ export interface StateMachine<Result> {
    * the current state. A deletion may therefore be dropped only if it was obsolete when the pass started.
    */
   startSweep(): (record: Uint8Array) => boolean;
+  /** Returns a small copy of a record without its payload, for which a sweep's test gives the same answer. */
+  outline?(record: Uint8Array): Uint8Array;
   /** An estimate of the total size of the records that a sweep would keep. */
   readonly liveBytes: number;
 }

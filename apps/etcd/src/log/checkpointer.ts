@@ -12,6 +12,8 @@ const reservedRingShare = 0.1;
 const sweepRatio = 1.5;
 /** Beyond this ratio, a sweep does not pause for a loading gateway, which could otherwise fill the disks. */
 const urgentRatio = 2.5;
+/** The outlines of a segment with more records would take too much memory. */
+const outlinesMax = 256;
 /** How long a sweep pauses after a request. */
 export const sweepPauseMs = 10_000;
 
@@ -29,6 +31,8 @@ interface Sweep {
 export class Checkpointer {
   readonly #state: AnyState;
   readonly #storage: Storage;
+  /** The outlines of the full segments with large records that this gateway wrote, by key. They save a sweep's reads. */
+  readonly #outlines = new Map<string, readonly Uint8Array[]>();
   #running: Promise<void> | undefined;
   #sweep: Sweep | undefined;
   #sweepStartedAt = 0;
@@ -79,13 +83,16 @@ export class Checkpointer {
     state.noteCheckpoint(manifest.position);
     this.#storedBytes = sizeOf(manifest.segments);
     if (manifest.position > state.position) return;
-    this.#sweep = this.#currentSweep(manifest);
+    const keys = new Set(manifest.segments.map(({ key }) => key));
+    for (const key of this.#outlines.keys()) if (!keys.has(key)) this.#outlines.delete(key);
+    this.#sweep = this.#currentSweep(manifest, keys);
     const sweep = this.#isSweepPaused ? undefined : this.#sweep;
     // A sweep must outpace the writes. What this step saves is known only after its reads, so the last step sets the pace.
     const selected = sweep
       ? takeBytes(sweep.remaining, 2 * Math.max(storage.sizes.segmentBytes, this.#lastSavedBytes))
       : findMerge(this.#mergeableSegments(manifest), storage.sizes.segmentBytes);
-    const stored = await this.#readChanges(selected, manifest);
+    const { obsolete, undecided } = this.#classify(selected, sweep);
+    const stored = await this.#readChanges(undecided, manifest);
     if (stored === undefined || (sweep && sweep.machine !== state.machine)) return;
 
     // The position, the unsaved changes and the sweep's decisions must come from one state, so nothing is awaited here.
@@ -95,8 +102,8 @@ export class Checkpointer {
     this.#lastSavedBytes = state.unsavedBytes;
     const kept = sweep ? stored.map((old) => ({ ...old, records: old.records.filter(sweep.isNeeded) })) : stored;
     const shrinks = countRecords(kept) < countRecords(stored);
-    const rewrites = !sweep || shrinks || findMerge(selected, storage.sizes.segmentBytes).length > 0;
-    const replaced = rewrites ? selected : [];
+    const rewrites = !sweep || shrinks || findMerge(undecided, storage.sizes.segmentBytes).length > 0;
+    const replaced = selected.filter((each) => obsolete.includes(each) || (rewrites && undecided.includes(each)));
 
     const generation = manifest.generation + 1;
     const added = await this.#writeSegments(generation, [rewrites ? kept : [], unsaved]);
@@ -131,9 +138,8 @@ export class Checkpointer {
     return (this.#storedBytes ?? 0) > ratio * this.#state.machine.liveBytes + this.#storage.sizes.segmentBytes;
   }
 
-  #currentSweep({ segments }: Manifest): Sweep | undefined {
+  #currentSweep({ segments }: Manifest, keys: ReadonlySet<string>): Sweep | undefined {
     const { machine, position } = this.#state;
-    const keys = new Set(segments.map(({ key }) => key));
     if (this.#sweep?.machine === machine && this.#sweep.remaining.every(({ key }) => keys.has(key))) return this.#sweep;
     if (!this.#needsSweep) return undefined;
     this.#sweepStartedAt = position;
@@ -144,6 +150,33 @@ export class Checkpointer {
   #mergeableSegments({ segments }: Manifest): readonly Segment[] {
     const sweepEnd = this.#sweep?.remaining.at(-1)?.last ?? 0;
     return segments.filter(({ last }) => last > sweepEnd);
+  }
+
+  /**
+   * Finds the segments that a sweep can drop unread, and those that it must read. It keeps the rest as they are.
+   * A record never becomes needed again, so the result still holds at the position of the next manifest (E4).
+   */
+  #classify(
+    segments: readonly Segment[],
+    sweep: Sweep | undefined,
+  ): Record<"obsolete" | "undecided", readonly Segment[]> {
+    const hasOnly = ({ key }: Segment, isNeeded: boolean): boolean =>
+      this.#outlines.get(key)?.every((outline) => sweep?.isNeeded(outline) === isNeeded) === true;
+    const obsolete = segments.filter((segment) => hasOnly(segment, false));
+    const rest = segments.filter((segment) => !obsolete.includes(segment));
+    const mustRead = rest.map((segment) => !hasOnly(segment, true));
+    // A rewrite joins its segments, so none may stay between them.
+    return { obsolete, undecided: rest.slice(mustRead.indexOf(true), mustRead.lastIndexOf(true) + 1) };
+  }
+
+  #rememberOutlines({ key, bytes }: Segment, changes: readonly Changes[]): void {
+    const { machine } = this.#state;
+    const outline = machine.outline?.bind(machine);
+    if (!outline || bytes < this.#storage.sizes.segmentBytes / 2 || countRecords(changes) > outlinesMax) return;
+    this.#outlines.set(
+      key,
+      changes.flatMap(({ records }) => records.map(outline)),
+    );
   }
 
   /** Resolves with undefined if another gateway has replaced one of the segments. */
@@ -161,6 +194,7 @@ export class Checkpointer {
         const encoded = segmentCodec.encode(part);
         const blob = await this.#storage.writeBlob("segments", generation, encoded);
         segments.push({ ...blob, bytes: encoded.length, last: (part.at(-1) as Changes).position });
+        this.#rememberOutlines(segments.at(-1) as Segment, part);
       }
       return segments;
     } catch (error) {

@@ -30,6 +30,8 @@ export class Counters implements StateMachine<number> {
     else this.values.set(name, Number(value));
   }
 
+  outline?: (record: Uint8Array) => Uint8Array;
+
   startSweep(): (record: Uint8Array) => boolean {
     return (record) => {
       const [name = "", value] = textOf(record).split("=");

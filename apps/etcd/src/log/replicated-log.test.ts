@@ -205,6 +205,21 @@ it("sweeps bound the checkpoint without rewriting unchanged data", async () => {
   expect((await settle(logs.open("c"))).machine.values).toEqual(a.machine.values);
 });
 
+it("a sweep does not read segments whose outlines are all obsolete or all needed", async () => {
+  a.machine.outline = (record) => record;
+  const reads = new Set<string>();
+  logs.intercept = (call, run) => {
+    if (/^a get .*segments/.test(call)) reads.add(call);
+    return run();
+  };
+  await settle(repeat(a, 200, (index) => `+${index % 5 === 0 ? index : ""}${"n".repeat(300)}`));
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(storedRatio()).toBeLessThan(1.6);
+  // The segment of the first, small command has no outline.
+  expect(reads.size).toBe(1);
+  expect((await settle(logs.open("c"))).machine.values).toEqual(a.machine.values);
+});
+
 it("a sweep outpaces the writes that arrive while it reads", async () => {
   await settle(logs.close());
   await start({ ringSize: 64, chunkBytes: 400, segmentBytes: 300 });

@@ -19,6 +19,8 @@ import { Storage, randomId, toLogError } from "./storage.ts";
 import { Condition, timers } from "./timing.ts";
 
 const defaultSizes: LogSizes = { ringSize: 512, chunkBytes: 512 * 1_024, segmentBytes: 2 * 2 ** 20 };
+/** Callers that join the same read within this time also share a timer. */
+const sharedTimeoutMs = 10;
 const checkpointRetryMsMax = 5_000;
 
 /** Loads the state machine from the registers, and keeps it up to date. Rejects with a {@link LogError}. */
@@ -53,6 +55,9 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   #changedAt = Number.NEGATIVE_INFINITY;
   #writerId: string | undefined;
   #writerChanges = 0;
+  #lastSync:
+    | { readonly reading: Promise<void>; readonly result: Promise<void>; readonly startedAt: number }
+    | undefined;
   #isOpen = false;
   #background: Promise<unknown> | undefined;
 
@@ -116,9 +121,14 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
 
   sync(): Promise<void> {
     const { timeoutMs } = this.#options;
-    return withTimeout(timers, timeoutMs, this.#reader.sync(), () => {
+    const [reading, now] = [this.#reader.sync(), timers.now()];
+    if (this.#lastSync?.reading === reading && now - this.#lastSync.startedAt < sharedTimeoutMs)
+      return this.#lastSync.result;
+    const result = withTimeout(timers, timeoutMs, reading, () => {
       throw new LogError("timeout", "not-applied", `the read timed out after ${timeoutMs}ms`);
     }).catch(this.#failRead);
+    this.#lastSync = { reading, result, startedAt: now };
+    return result;
   }
 
   wake(): void {

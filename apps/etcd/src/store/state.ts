@@ -68,7 +68,10 @@ export class State implements Metadata {
   }
 
   get(key: string, revision: number): Version | undefined {
-    return visibleAt(this.index.get(key), revision);
+    const versions = this.index.get(key);
+    const latest = versions.at(-1);
+    if (latest === undefined || latest.modRevision > revision) return visibleAt(versions, revision);
+    return latest.version === 0 ? undefined : latest;
   }
 
   leaseKeys(id: bigint): string[] {
@@ -117,6 +120,8 @@ export class State implements Metadata {
     const added = { key: toKey(kv.key), createRevision, modRevision, version, value, lease };
     this.#values.add(added);
     const previous = this.index.append(added);
+    // The versions of a key share one string.
+    if (previous) added.key = previous.key;
     this.#advance(modRevision);
     this.#account(added, 1);
     if (previous && previous.version !== 0) {

@@ -1,4 +1,5 @@
 import type { StateMachine } from "../log/api.ts";
+import { noBytes } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 import * as wire from "../wire/messages.ts";
 import { hasAlarm } from "./alarms.ts";
@@ -193,6 +194,13 @@ export class Store implements StateMachine<Result> {
   startSweep(): (record: Uint8Array) => boolean {
     const { compactRevision } = this.#state;
     return (record) => this.#state.needs(recordCodec.decode(record), compactRevision);
+  }
+
+  outline(encoded: Uint8Array): Uint8Array {
+    const record = recordCodec.decode(encoded);
+    const [change, imported] = [record.change, record.imported].map((kv) => kv && { ...kv, value: noBytes });
+    // The encoder returns a view of a shared pool, which an outline would keep alive.
+    return new Uint8Array(recordCodec.encode({ ...record, change, imported }));
   }
 
   #applyRecord(record: StoreRecord): void {

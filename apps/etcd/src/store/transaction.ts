@@ -17,7 +17,7 @@ export class Transaction {
   readonly #context: Context;
   readonly #state: State;
   readonly #startRevision: number;
-  readonly #succeeded = new Set<wire.TxnRequest>();
+  #succeeded: Set<wire.TxnRequest> | undefined;
   #responseBytes = 0;
 
   constructor(context: Context) {
@@ -51,7 +51,7 @@ export class Transaction {
   /** Returns the operations that will run. Even nested comparisons see the state before the request. */
   #chooseBranches(request: wire.TxnRequest): wire.RequestOp[] {
     const succeeded = request.compare.every((compare) => holds(this.#state, compare));
-    if (succeeded) this.#succeeded.add(request);
+    if (succeeded) (this.#succeeded ??= new Set()).add(request);
     const ops = succeeded ? request.success : request.failure;
     return ops.flatMap((op) => (op.requestTxn ? this.#chooseBranches(op.requestTxn) : op));
   }
@@ -93,7 +93,7 @@ export class Transaction {
   }
 
   #txn(request: wire.TxnRequest): wire.TxnResponse {
-    const succeeded = this.#succeeded.has(request);
+    const succeeded = this.#succeeded?.has(request) === true;
     const responses = (succeeded ? request.success : request.failure).map((op): wire.ResponseOp => {
       if (op.requestPut) return { responsePut: this.#put(op.requestPut) };
       if (op.requestDeleteRange) return { responseDeleteRange: this.#deleteRange(op.requestDeleteRange) };
@@ -105,8 +105,13 @@ export class Transaction {
   }
 
   #range(request: wire.RangeRequest): wire.RangeResponse {
-    const { versions, more, count } = select(this.#state, request);
+    const { versions, more, count } = isPlainGet(request) ? this.#get(request) : select(this.#state, request);
     return { header: this.#header(), kvs: this.#output(versions, request.keysOnly), more, count };
+  }
+
+  #get({ key, revision }: wire.RangeRequest): ReturnType<typeof select> {
+    const found = this.#state.get(toKey(key), revision > 0 ? revision : this.#state.revision);
+    return { versions: found ? [found] : [], more: false, count: found ? 1 : 0 };
   }
 
   #put(request: wire.PutRequest): wire.PutResponse {
@@ -146,4 +151,11 @@ export class Transaction {
       this.#state.revision > this.#startRevision ? "the writes were applied" : "read in pages with a limit";
     throw new EtcdError(8, `a response must be at most 1 GiB, counting 1 KiB extra per key; ${outcome}`);
   }
+}
+
+/** Whether a request reads one key without a filter, which takes one lookup instead of a count and a scan. */
+function isPlainGet(request: wire.RangeRequest): boolean {
+  const filter =
+    request.minModRevision || request.maxModRevision || request.minCreateRevision || request.maxCreateRevision;
+  return request.rangeEnd.length === 0 && !request.countOnly && filter === 0;
 }
