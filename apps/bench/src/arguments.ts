@@ -28,8 +28,8 @@ Benchmark quorate against etcd, Restate or other builds. A cell is one workload 
   --quick          measure briefly; without --only, run only the main cells
   --full           add the long cells; cells completed by an earlier run are skipped
   --compare A,B,…  compare A with the other systems, in the cells that all support; a system is "current",
-                   "gateway", "etcd", "restate", a release (0.4.0), a git revision, or the path of a built checkout
-                   (default: current, beside etcd if it is installed)
+                   "gateway", "member", "etcd", "restate", a release (0.4.0), a git revision, or the path of a
+                   built checkout (default: current, beside etcd if it is installed)
   --only PATTERN   run only the cells whose name matches PATTERN; * is a wildcard; repeatable
   --repetitions N  number of repetitions (default for most cells: 6, or 2 with --quick)
   --results DIR    directory for the tables and samples (default: apps/bench/results)

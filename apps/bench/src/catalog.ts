@@ -13,7 +13,7 @@ import type { Suite } from "./suite.ts";
 import { applicationSuites, gatewaySuite } from "./workloads/applications.ts";
 import { membersSuite, scaleSuite, witnessSuite } from "./workloads/cluster-variants.ts";
 import { operationSuites } from "./workloads/operations.ts";
-import { stockSuite } from "./workloads/stock.ts";
+import { stockLargeSuite, stockSuite } from "./workloads/stock.ts";
 
 /** The cells that `--quick` runs without `--only`. */
 export const quickPatterns = ["plain/*", "core/*", "stock/*put*", "stock/get*", "gateway/*", "actors/*"];
@@ -35,6 +35,7 @@ export function listSuites({
   return [
     ...(hasGateway ? [gatewaySuite] : []),
     stockSuite,
+    stockLargeSuite,
     memorySuite,
     ...applicationSuites,
     actorSuite,

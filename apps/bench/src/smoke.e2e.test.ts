@@ -15,7 +15,7 @@ import { resolveSystem } from "./systems.ts";
 import { applicationSuites } from "./workloads/applications.ts";
 import { deployStore } from "./workloads/deployment.ts";
 import { operationSuites } from "./workloads/operations.ts";
-import { stockSuite } from "./workloads/stock.ts";
+import { stockLargeSuite, stockSuite } from "./workloads/stock.ts";
 import type { Workload } from "./workloads/workload.ts";
 
 const tools = readMachineFacts();
@@ -41,6 +41,11 @@ async function expectMeasured<Kind extends Cell>(deployment: Deployment<Kind>, c
 it("every actor workload runs on this checkout with correct results", async () => {
   const cells = actorSuite.cells.map((cell) => ({ ...cell, callers: 4 }));
   await expectMeasured(await actorSuite.deploy(contextFor("current")), cells);
+});
+
+it("the Go client measures large puts on members", async ({ skip }) => {
+  skip(tools.go === undefined, goRequirement);
+  await expectMeasured(await deployStore(contextFor("member")), stockLargeSuite.cells.map(shrink));
 });
 
 describe.for(["current", "etcd"])("on %s", (name) => {

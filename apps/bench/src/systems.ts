@@ -35,6 +35,7 @@ const BUILD_TIMEOUT_MS = 15 * 60_000;
 
 /** Every name that is not reserved for another system denotes a build of quorate. */
 export function kindOf(name: string): System["kind"] {
+  if (name === "member") return "gateway";
   return name === "gateway" || name === "etcd" || name === "restate" ? name : "quorate";
 }
 
@@ -69,12 +70,12 @@ function findRestate(): System {
 }
 
 function findCheckout(name: string, log: (line: string) => void): string {
-  if (name === "current" || name === "gateway") return repository;
+  if (name === "current" || kindOf(name) === "gateway") return repository;
   if (/^[./]/.test(name)) return resolve(name);
   const revision = `${releaseCommits.get(name) ?? name}^{commit}`;
   const commit = firstOutputLine("git", ["-C", repository, "rev-parse", "--verify", "--end-of-options", revision]);
   if (commit !== undefined) return buildCommit(commit, log);
-  const expected = `"current", "gateway", "etcd", "restate", a release or revision in this clone's history, or a path that starts with / or .`;
+  const expected = `"current", "gateway", "member", "etcd", "restate", a release or revision in this clone's history, or a path that starts with / or .`;
   throw new UsageError(`--compare: a system must be ${expected}, got ${JSON.stringify(name)}`);
 }
 

@@ -1,7 +1,7 @@
-import { startGateway } from "@quorate/harness";
+import { createTempDirectory, startGateway, startMembers } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
 import type { System } from "../systems.ts";
-import type { ClusterOptions, StoreCluster, StoreNode } from "./cluster.ts";
+import { type ClusterOptions, type StoreCluster, type StoreNode, toStoreNode } from "./cluster.ts";
 import { startQuorate } from "./quorate.ts";
 
 /** Starts a quorate cluster with an etcd gateway beside each node. The endpoints are those of the gateways. */
@@ -22,6 +22,15 @@ export async function startGateways(system: System, options: ClusterOptions): Pr
     throw error;
   }
   return { ...cluster, nodes, gatewayPids, leader: () => findWriter(nodes) };
+}
+
+/** Starts three `quorate-etcd --data-dir` processes, each of which is a node and its gateway. */
+export async function startMemberCluster(): Promise<StoreCluster> {
+  const { path: directory, remove } = createTempDirectory("bench-members");
+  const members = await startMembers({ directory, flags: ["--log-level=error"] });
+  const nodes = members.map((member) => toStoreNode(member, member.url, member.url));
+  const close = (): Promise<void> => Promise.all(nodes.map((node) => node.kill())).then(remove);
+  return { system: "quorate", nodes, leader: () => findWriter(nodes), close, [Symbol.asyncDispose]: close };
 }
 
 async function findWriter(nodes: readonly StoreNode[]): Promise<StoreNode> {

@@ -90,3 +90,11 @@ export const goals: readonly Goal[] = [
   { cell: "distant/transfers", over: { cell: "distant/transfers-one-node" } },
   { cell: "distant/hot-txns", over: { cell: "distant/hot-txns-one-node" } },
 ];
+
+/** The goals of `quorate-etcd --data-dir`, which also maintains etcd's log and history. */
+export const memberGoals: readonly Goal[] = [
+  ...["stock/put", "stock/get"].map((cell) => ({ cell, over: etcd, min: 0.8 })),
+  ...["stock/put-1", "stock/get-1", "stock/large"].map((cell) => ({ cell, over: etcd, min: 0.6 })),
+  { cell: "stock/large", metric: "failed", max: 0 },
+  { cell: "stock/memory", metric: "loadedMiB", over: etcd, max: 4 },
+];

@@ -1,6 +1,6 @@
 import { contenderName, type Sample } from "../samples/sample.ts";
 import { divideSeries, median, medianOf, metricSeries, type Series, sumErrors } from "../samples/statistics.ts";
-import { type Figure, type Goal, goals } from "./goals.ts";
+import { type Figure, type Goal, goals, memberGoals } from "./goals.ts";
 import { formatMetric, formatNumber } from "./numbers.ts";
 import { formatTable } from "./table.ts";
 
@@ -69,7 +69,7 @@ function ratioRows(samples: Samples, [subject = "", ...peers]: readonly string[]
 }
 
 function goalRows(samples: Samples, systems: readonly string[]): string[][] {
-  const rows = goals.flatMap((goal) => {
+  const rows = (systems[0] === "member" ? memberGoals : goals).flatMap((goal) => {
     const { cell, variant, metric = "perSecond", over = {}, min, max } = goal;
     const title = [`${contenderName(cell, variant)}: ${metric}`, ...Object.values(over)].join(" vs ");
     const bound = min ?? max;

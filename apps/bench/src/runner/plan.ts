@@ -25,7 +25,7 @@ export function buildPlan(given: Arguments, tools: Tools): Plan {
   const systems = isComparison ? compare : ["current", ...(tools.etcd === undefined ? [] : ["etcd"])];
   const isSupported = ({ supports }: Suite): boolean =>
     (isComparison ? compare : ["current"]).every((name) => supports.includes(kindOf(name)));
-  const available = listSuites({ isFull: mode === "full", hasGateway: systems.includes("gateway") }).filter(
+  const available = listSuites({ isFull: mode === "full", hasGateway: systems.map(kindOf).includes("gateway") }).filter(
     isSupported,
   );
   if (available.length === 0) throw new UsageError(`--compare: ${systems.join(" and ")} have no cell in common`);
