@@ -6,8 +6,8 @@ if (major < 22 || (major === 22 && minor < 18)) {
   process.stderr.write(`error: Node.js must be 22.18 or later, got ${process.versions.node}\n`);
   process.exitCode = 1;
 } else {
-  const { runProgram } = await import("./cli/program.ts");
   const { configureHeap } = await import("./cli/heap.ts");
   configureHeap();
+  const { runProgram } = await import("./cli/program.ts");
   process.exitCode = await runProgram(process.argv.slice(2));
 }

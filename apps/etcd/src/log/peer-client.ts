@@ -8,6 +8,8 @@ import { RoundTime, timers } from "./timing.ts";
 export const pollMs = 200;
 /** The shortest wait for the writer before a gateway takes over. */
 const takeoverMsMin = 300;
+/** The first large entries take much longer than the usual round, and a race between writers would repeat their work. */
+const bulkTakeoverMsMin = 1_000;
 
 type PeerOptions = Pick<LogOptions<unknown>, "transport" | "timeoutMs" | "onError">;
 
@@ -62,7 +64,7 @@ export class PeerClient {
     );
     let response: PeerResponse;
     try {
-      const timeoutMs = this.#roundTime.boundMs(takeoverMsMin, timeoutMsMax) + waitMs;
+      const timeoutMs = this.#roundTime.boundMs(mayQueue ? bulkTakeoverMsMin : takeoverMsMin, timeoutMsMax) + waitMs;
       response = await (mayQueue
         ? this.#awaitWhileWriting(peer, sending, timeoutMs)
         : awaitResponse(sending, timeoutMs));

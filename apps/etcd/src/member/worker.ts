@@ -1,4 +1,5 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
+import type { Entry } from "@quorate/client";
 import { createMembership } from "./membership.ts";
 import { runNode } from "./run-node.ts";
 import type { NodeSettings } from "./settings.ts";
@@ -14,6 +15,12 @@ function send(message: FromNode): void {
   port.postMessage(message, []);
 }
 
+/** Cloning would copy the whole buffer of which the value is a view, once in each thread. */
+function sendEntry(id: number, entry: Entry): void {
+  const value = new Uint8Array(entry.value);
+  port.postMessage({ kind: "result", id, value: { ...entry, value } } satisfies FromNode, [value.buffer]);
+}
+
 async function collect<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]> {
   const all: Item[] = [];
   for await (const item of items) all.push(item);
@@ -24,7 +31,7 @@ port.on("message", (message: ToNode) => {
   if (message.kind === "stop") return stopping.abort();
   const { id, method, args } = message;
   (calls[method] as (...given: readonly unknown[]) => Promise<unknown>)(...args).then(
-    (value) => send({ kind: "result", id, value }),
+    (value) => (method === "get" && value ? sendEntry(id, value as Entry) : send({ kind: "result", id, value })),
     (error: unknown) => send({ kind: "result", id, error: cloneError(error) }),
   );
 });
