@@ -28,3 +28,20 @@ it("etcdctl sees a stopped gateway until it removes it, and a full namespace, al
     await client.run("endpoint", "health", "--cluster");
   });
 });
+
+it("etcdctl moves the leader to a running gateway, if its user is root", async (context) => {
+  await withCluster({ names: ["n1"], flags: [] }, async (cluster) => {
+    const [first, second] = await Promise.all([startGateway(cluster), startGateway(cluster)]);
+    const urls = [first.url, second.url];
+    const [anonymous, root] = [etcdctl(context, urls), etcdctl(context, urls, "--user=root:p")];
+    for (const command of ["user add root:p", "auth enable"]) await anonymous.run(...command.split(" "));
+    const findFollower = async () => /, (\w+), .*B, false/.exec(await root.run("endpoint", "status"))!.at(1)!;
+    for (let moves = 0; moves < 2; moves++) {
+      const target = await findFollower();
+      await expect(anonymous.run("move-leader", target)).rejects.toThrow("user name is empty");
+      await root.run("move-leader", target);
+      expect(await findFollower()).not.toBe(target);
+    }
+    await expect(root.run("move-leader", "1")).rejects.toThrow("bad leader transferee");
+  });
+});

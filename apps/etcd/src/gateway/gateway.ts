@@ -24,6 +24,7 @@ import { electionCalls } from "./election/calls.ts";
 import { observeLeader } from "./election/observe.ts";
 import { Health } from "./health.ts";
 import { kvCalls } from "./kv.ts";
+import { LeaderTransfer } from "./leader-transfer.ts";
 import { LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
 import { leaseCalls } from "./leases.ts";
 import { maintenanceCalls } from "./maintenance.ts";
@@ -59,6 +60,7 @@ class Services implements Gateway {
   readonly #members: Members;
   readonly #expiry: LeaseExpiry;
   readonly #access: Access;
+  readonly #transfer: LeaderTransfer;
   readonly #hub: WatchHub;
   readonly #compactor: Compactor;
   readonly #compactNow: () => void;
@@ -89,7 +91,9 @@ class Services implements Gateway {
     const parts = { replica, access, hub: this.#hub, closing: this.#closing.signal, onError: options.onError };
     const leases = leaseCalls(replica, access, expiry);
     const kv = kvCalls(replica, access, new Pacer(delaysReads), options.maxTxnOps);
+    this.#transfer = new LeaderTransfer({ log, replica, access, members, options });
     this.calls = {
+      moveLeader: this.#transfer.moveLeader,
       ...kv,
       ...leases,
       ...authCalls(replica, access),
@@ -159,6 +163,7 @@ class Services implements Gateway {
   servePeer(request: Uint8Array): Promise<Uint8Array> {
     if (isCountdownsRequest(request, this.#replica.store, this.#options.namespace))
       return Promise.resolve(encodeCountdowns(this.#expiry.countdowns));
+    if (this.#transfer.isRequest(request)) return this.#transfer.takeOver();
     return servePeer(this.#log, request);
   }
 

@@ -90,6 +90,8 @@ export interface ReplicatedLog<Machine, Result> {
   readonly status: LogStatus;
   /** Commits a command at most once, and resolves with its result once `machine` has applied it. */
   submit(command: Uint8Array): Promise<Result>;
+  /** While the task runs, this gateway writes its commands itself, which makes it the writer. */
+  withoutForwarding(task: () => Promise<unknown>): Promise<void>;
   /** Resolves once `machine` has every command that was committed before the call. Concurrent calls share a read. */
   sync(): Promise<void>;
   /** Tells the log that `hasWatchers` has become true. */

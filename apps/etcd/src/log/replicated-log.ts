@@ -119,6 +119,10 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     return this.#isOpen ? this.#sequencer.submit(command) : Promise.reject(closedError());
   }
 
+  withoutForwarding(task: () => Promise<unknown>): Promise<void> {
+    return this.#sequencer.withoutForwarding(task);
+  }
+
   sync(): Promise<void> {
     const { timeoutMs } = this.#options;
     const [reading, now] = [this.#reader.sync(), timers.now()];

@@ -39,6 +39,7 @@ export class Sequencer<Result> {
   readonly #writing = new Semaphore(1);
   /** The position at which the writer last returned a proposal without writing it. */
   #declinedAt = -1;
+  #takeovers = 0;
   #losses = 0;
   #shouldPause = false;
 
@@ -55,6 +56,11 @@ export class Sequencer<Result> {
     const result = lane.submit(command);
     void this.#run(lane);
     return result;
+  }
+
+  async withoutForwarding(task: () => Promise<unknown>): Promise<void> {
+    this.#takeovers++;
+    await task().finally(() => this.#takeovers--);
   }
 
   /** Writes another gateway's batch, which is in no entry up to `after`. Resolves with whether it is declined. */
@@ -113,7 +119,7 @@ export class Sequencer<Result> {
   /** The gateway to forward to, if any. */
   get #remoteWriter(): Peer | undefined {
     const { writer, position } = this.#parts.state;
-    if (writer === undefined || this.isWriter || position === this.#declinedAt) return undefined;
+    if (writer === undefined || this.isWriter || this.#takeovers > 0 || position === this.#declinedAt) return undefined;
     return this.#parts.peers.isReachable(writer) ? writer : undefined;
   }
 

@@ -27,6 +27,7 @@ const statuses = {
   permissionDenied: [7, "permission denied"],
   noSpace: [8, "mvcc: database space exceeded"],
   tooManyRequests: [8, "too many requests"],
+  badTransferee: [9, "bad leader transferee"],
   leaseExists: [9, "lease already exists"],
   authNotEnabled: [9, "authentication is not enabled"],
   rootUserMissing: [9, "root user does not exist"],

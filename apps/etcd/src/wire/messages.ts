@@ -257,6 +257,10 @@ export interface MemberUpdateRequest {
   readonly peerUrls: readonly string[];
 }
 
+export interface MoveLeaderRequest {
+  readonly targetId: bigint;
+}
+
 export interface HashKVRequest {
   readonly revision: number;
 }

@@ -34,6 +34,7 @@ export interface Methods {
   readonly hash: Method<object, wire.HashResponse>;
   readonly hashKv: Method<wire.HashKVRequest, wire.HashResponse>;
   readonly snapshot: Method<object, wire.SnapshotResponse>;
+  readonly moveLeader: Method<wire.MoveLeaderRequest, object>;
   readonly authEnable: Method<object, wire.Response>;
   readonly authDisable: Method<object, wire.Response>;
   readonly authStatus: Method<object, wire.AuthStatusResponse>;
@@ -101,6 +102,7 @@ export const methods: Methods = {
   hash: method("Maintenance/Hash", "maintenance/hash", "Empty", "HashResponse"),
   hashKv: method("Maintenance/HashKV", "maintenance/hashkv", "HashKVRequest", "HashResponse"),
   snapshot: method("Maintenance/Snapshot", "maintenance/snapshot", "Empty", "SnapshotResponse"),
+  moveLeader: method("Maintenance/MoveLeader", "maintenance/transfer-leadership", "MoveLeaderRequest", "Empty"),
   authEnable: method("Auth/AuthEnable", "auth/enable", "Empty", "EmptyResponse"),
   authDisable: method("Auth/AuthDisable", "auth/disable", "Empty", "EmptyResponse"),
   authStatus: method("Auth/AuthStatus", "auth/status", "Empty", "AuthStatusResponse"),

@@ -97,6 +97,7 @@ message StatusResponse {
   ResponseHeader header = 1; string version = 2; int64 dbSize = 3; uint64 leader = 4; uint64 raftIndex = 5;
   uint64 raftTerm = 6; uint64 raftAppliedIndex = 7; repeated string errors = 8; int64 dbSizeInUse = 9;
 }
+message MoveLeaderRequest { uint64 targetID = 1; }
 message HashKVRequest { int64 revision = 1; }
 message HashResponse { ResponseHeader header = 1; uint32 hash = 2; int64 compact_revision = 3; }
 message SnapshotResponse { ResponseHeader header = 1; uint64 remaining_bytes = 2; bytes blob = 3; }
