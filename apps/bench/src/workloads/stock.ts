@@ -25,5 +25,13 @@ export const stockSuite: Suite<Workload> = {
 /** It has its own clusters, because the history of large values would distort the memory and speed of the other cells. */
 export const stockLargeSuite: Suite<Workload> = {
   ...stockSuite,
-  cells: [defineWorkload("stock/large", "puts of 100 keys with 100 kB", { ...busy, operation: "put", callers: 48, keys: 100, valueBytes: 100_000 })],
+  cells: [
+    defineWorkload("stock/large", "puts of 100 keys with 100 kB", {
+      ...busy,
+      operation: "put",
+      callers: 48,
+      keys: 100,
+      valueBytes: 100_000,
+    }),
+  ],
 };

@@ -30,5 +30,9 @@ function restartWithHeapSizes(): void {
   const flags = ["--max-semi-space-size=16"];
   // Buffers count toward the old generation's limit, so a small one causes a full collection every few large values.
   if (!given.includes("-old-space-size")) flags.push("--initial-old-space-size=96");
-  process.execve?.(process.execPath, [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)], process.env);
+  process.execve?.(
+    process.execPath,
+    [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)],
+    process.env,
+  );
 }

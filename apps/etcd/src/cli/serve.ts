@@ -57,7 +57,8 @@ export async function runGateway(
   let backend: Backend | undefined;
   let gateway: Gateway | undefined;
   const tls = { certificates: loadCertificates(files.server, log), tlsPolicy, trustsCommonNames: flags.clientCertAuth };
-  const server = new Server({ ...tls, maxRequestBytes, registry, log });
+  const nodeMetrics = async (): Promise<string> => (await backend?.nodeMetrics?.()) ?? "";
+  const server = new Server({ ...tls, maxRequestBytes, registry, nodeMetrics, log });
   const peers = new PeerTunnels(loadCertificates(files.peer, log), plaintextUrl === undefined, tlsPolicy);
   try {
     const urls = await listenInOrder(server.clients, flags.listenClientUrls);
