@@ -177,14 +177,14 @@ export const etcd: readonly Mutant[] = [
     name: "etcd-nested-txn-not-authorized",
     rule: "E8",
     breaks: "a nested transaction needs no permission",
-    rewrites: [{ file: `${source}/store/auth/permissions.ts`, from: "else if (op.requestTxn)", to: "else if (false)" }],
+    rewrites: [{ file: `${source}/store/permissions.ts`, from: "else if (op.requestTxn)", to: "else if (false)" }],
     killer: byTest(authTests, "denies"),
   },
   {
     name: "etcd-revoked-token-applied",
     rule: "E8",
     breaks: "a lagging gateway writes with a revoked token",
-    rewrites: [{ file: `${source}/store/auth/permissions.ts`, from: "auth.isRevoked(caller)", to: "false" }],
+    rewrites: [{ file: `${source}/store/permissions.ts`, from: "auth.isRevoked(caller)", to: "false" }],
     killer: byTest(authTests, "revokes a token"),
   },
   {

@@ -1,8 +1,8 @@
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Response } from "../wire/messages.ts";
 import { changeAlarm, checkAlarms } from "./alarms.ts";
-import { changeAuth } from "./auth/changes.ts";
-import { Permissions } from "./auth/permissions.ts";
+import { changeAuth } from "./auth-changes.ts";
+import { Permissions } from "./permissions.ts";
 import type { Command } from "./commands.ts";
 import { grantLease, renewLease, revokeLease } from "./leases.ts";
 import { beginMigration, checkNotMigrating, finishMigration, loadAccounts, loadMigration } from "./migration.ts";

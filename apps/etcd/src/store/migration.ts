@@ -1,6 +1,6 @@
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import { type Event, EventType, type KeyValue } from "../wire/messages.ts";
-import { replaceAccounts } from "./auth/changes.ts";
+import { replaceAccounts } from "./auth-changes.ts";
 import type { MigrationAccounts, MigrationLoad, MigrationMark } from "./commands.ts";
 import { toKey } from "./keys.ts";
 import { writeLease } from "./leases.ts";

@@ -4,7 +4,7 @@ import { EtcdError } from "../wire/errors.ts";
 import * as wire from "../wire/messages.ts";
 import { hasAlarm } from "./alarms.ts";
 import type { Caller } from "./auth/format.ts";
-import { Permissions } from "./auth/permissions.ts";
+import { Permissions } from "./permissions.ts";
 import type { AuthState } from "./auth/state.ts";
 import { decodeCommand } from "./commands.ts";
 import { execute } from "./execute.ts";

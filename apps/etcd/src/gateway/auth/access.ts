@@ -1,5 +1,5 @@
 import type { Caller } from "../../store/auth/format.ts";
-import type { Permissions } from "../../store/auth/permissions.ts";
+import type { Permissions } from "../../store/permissions.ts";
 import type { Command } from "../../store/commands.ts";
 import type { Sparse } from "../../wire/codec.ts";
 import { etcdError, isEtcdError } from "../../wire/errors.ts";

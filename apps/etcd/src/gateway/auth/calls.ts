@@ -1,4 +1,4 @@
-import { findRole, findUser } from "../../store/auth/changes.ts";
+import { findRole, findUser } from "../../store/auth-changes.ts";
 import type { AuthChange } from "../../store/auth/format.ts";
 import { sortNames } from "../../store/auth/state.ts";
 import { EtcdError, etcdError } from "../../wire/errors.ts";

@@ -1,9 +1,9 @@
-import { EtcdError, etcdError } from "../../wire/errors.ts";
-import type * as wire from "../../wire/messages.ts";
-import { toKeyRange } from "../keys.ts";
-import type { Context } from "../state.ts";
-import { type Accounts, type AuthChange, type AuthRecord, type Role, type User, root } from "./format.ts";
-import { type AuthState, sizeOfAccount, sortNames } from "./state.ts";
+import { EtcdError, etcdError } from "../wire/errors.ts";
+import type * as wire from "../wire/messages.ts";
+import { toKeyRange } from "./keys.ts";
+import type { Context } from "./state.ts";
+import { type Accounts, type AuthChange, type AuthRecord, type Role, type User, root } from "./auth/format.ts";
+import { type AuthState, sizeOfAccount, sortNames } from "./auth/state.ts";
 
 type Edit = Omit<AuthRecord, "revision">;
 

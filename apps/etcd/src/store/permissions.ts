@@ -1,11 +1,11 @@
-import { etcdError } from "../../wire/errors.ts";
-import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from "../../wire/messages.ts";
-import type { Command } from "../commands.ts";
-import { type KeyRange, toKey, toKeyRange } from "../keys.ts";
-import type { State } from "../state.ts";
-import { type Caller, type User, root } from "./format.ts";
-import type { RangeSet } from "./range-set.ts";
-import type { AccessMode } from "./state.ts";
+import { etcdError } from "../wire/errors.ts";
+import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from "../wire/messages.ts";
+import type { Command } from "./commands.ts";
+import { type KeyRange, toKey, toKeyRange } from "./keys.ts";
+import type { State } from "./state.ts";
+import { type Caller, type User, root } from "./auth/format.ts";
+import type { RangeSet } from "./auth/range-set.ts";
+import type { AccessMode } from "./auth/state.ts";
 
 /** What one caller may do in the current state (E8). Each check throws etcd's error, or passes if authentication is disabled. */
 export class Permissions {
