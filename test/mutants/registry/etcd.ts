@@ -212,4 +212,13 @@ export const etcd: readonly Mutant[] = [
     ],
     killer: byTest(`${source}/gateway/locks.test.ts`, "keeps the lock of a retry"),
   },
+  {
+    name: "etcd-late-attempt-releases-lock",
+    rule: "E9",
+    breaks: "an attempt that was written after its retry deletes the holder's key",
+    rewrites: [
+      { file: `${source}/gateway/election/acquire.ts`, from: "await reclaim(parts, place, claim, context);", to: ";" },
+    ],
+    killer: byTest(`${source}/gateway/locks.test.ts`, "an attempt that was written later"),
+  },
 ];

@@ -59,6 +59,21 @@ it("keeps the lock of a retry when the first attempt is cancelled late", async (
   expect(await queueAt(a)).toEqual(["job/2"]);
 });
 
+it("keeps the lock when an attempt that was written later is cancelled late", async () => {
+  const { a, b, key, caller, isolate } = await openContended();
+  const retry = startCall(a, "lock", { name, lease: 2n });
+  await vi.advanceTimersByTimeAsync(100);
+  const late = startCall(b, "lock", { name, lease: 2n }, caller).catch(String);
+  await vi.advanceTimersByTimeAsync(100);
+  isolate(true);
+  caller.abort();
+  await call(a, "unlock", { key });
+  await settle(Promise.all([retry, late]));
+  isolate(false);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(await queueAt(a)).toEqual(["job/2"]);
+});
+
 it("fails a waiter when its gateway closes", async () => {
   const { b, waiting } = await openContended();
   await settle(b.close());

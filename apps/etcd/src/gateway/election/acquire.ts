@@ -1,6 +1,7 @@
 import { sleep } from "@quorate/primitives";
 import { pollMs } from "../../log/peer-client.ts";
 import { timers } from "../../log/timing.ts";
+import { root } from "../../store/auth/format.ts";
 import type { Store } from "../../store/store.ts";
 import { EtcdError, isEtcdError } from "../../wire/errors.ts";
 import {
@@ -13,6 +14,8 @@ import {
 import type { CallContext } from "../api.ts";
 import { findKey, findPredecessor, headOf, keyIn, unknownCode } from "./queue.ts";
 import { type ElectionParts, Subscription } from "./subscription.ts";
+
+const passingErrors = ["timeout", "tooManyRequests", "noSpace", "corrupt"] as const;
 
 /** A request for a lock, or with a value for leadership. */
 interface Claim {
@@ -34,10 +37,13 @@ export async function acquire(parts: ElectionParts, claim: Claim, context: CallC
   if (place.waitsSince === undefined) return place;
   try {
     await awaitTurn(parts, place, context?.signal);
+    // Another attempt wrote the key while it waited, and could still delete it (E9).
+    if (findKey(parts.replica.store, place.key)?.modRevision !== place.waitsSince)
+      await reclaim(parts, place, claim, context);
     // etcd reports when a lock was acquired, but when a campaign began.
     return claim.value === undefined ? { ...place, header: parts.replica.header() } : place;
   } catch (error) {
-    leave(parts, place, context).catch((failure: unknown) => parts.onError("unlock", failure));
+    leave(parts, place).catch((failure: unknown) => parts.onError("unlock", failure));
     throw error;
   }
 }
@@ -49,6 +55,7 @@ async function join(
 ): Promise<Place> {
   const key = keyIn(name, lease);
   for (let createRevision = 0; ; ) {
+    context?.signal.throwIfAborted();
     const reads = [{ requestRange: { key } }, { requestRange: headOf(name) }];
     const compare = [{ key, target: CompareTarget.create, createRevision }];
     const txn = { compare, success: [{ requestPut: { key, value, lease } }, ...reads], failure: reads };
@@ -64,6 +71,21 @@ async function join(
   }
 }
 
+async function reclaim(
+  { access }: ElectionParts,
+  { key, rev }: Place,
+  { lease, value }: Claim,
+  context: CallContext | undefined,
+): Promise<void> {
+  const compare = [{ key, target: CompareTarget.create, createRevision: rev }];
+  const txn = { compare, success: [{ requestPut: { key, value, lease } }] };
+  if (!(await access.write<TxnResponse>({ txn }, context)).succeeded) throw keyLost();
+}
+
+function keyLost(): EtcdError {
+  return new EtcdError(unknownCode, "mutex: session is expired");
+}
+
 function mayHaveWaited(store: Store, name: Uint8Array, { createRevision, modRevision }: KeyValue): boolean {
   return modRevision < store.compactRevision || findPredecessor(store, name, createRevision, modRevision) !== undefined;
 }
@@ -75,8 +97,7 @@ async function awaitTurn(
 ): Promise<void> {
   const { replica } = parts;
   const requireKey = (): void => {
-    if (findKey(replica.store, key)?.createRevision !== rev)
-      throw new EtcdError(unknownCode, "mutex: session is expired");
+    if (findKey(replica.store, key)?.createRevision !== rev) throw keyLost();
   };
   for (;;) {
     requireKey();
@@ -93,17 +114,16 @@ async function awaitTurn(
 }
 
 /** Outlasts an outage, because an abandoned key would hold the lock for as long as its lease is renewed. */
-async function leave(
-  { replica, access, closing }: ElectionParts,
-  { key, waitsSince }: Place,
-  context: CallContext | undefined,
-): Promise<void> {
+async function leave({ replica, access, closing }: ElectionParts, { key, waitsSince }: Place): Promise<void> {
+  // The call wrote this key, but its token or permission may have been revoked since.
+  const context = { credentials: { commonName: root, receivedAt: 0 } };
   const compare = [{ key, target: CompareTarget.mod, modRevision: waitsSince }];
   while (!closing.aborted && findKey(replica.store, key)?.modRevision === waitsSince) {
     try {
-      await access.write({ txn: { compare, success: [{ requestDeleteRange: { key } }] } }, context);
+      if (replica.store.isFrozen) await sleep(timers, pollMs);
+      else await access.write({ txn: { compare, success: [{ requestDeleteRange: { key } }] } }, context);
     } catch (error) {
-      if (!isEtcdError(error, "timeout") && !isEtcdError(error, "tooManyRequests")) throw error;
+      if (!passingErrors.some((name) => isEtcdError(error, name))) throw error;
       await sleep(timers, pollMs);
     }
   }
