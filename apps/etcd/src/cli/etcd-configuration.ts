@@ -8,7 +8,7 @@ type Options = ReadonlyMap<string, Option>;
 type Warn = (message: string) => void;
 
 /** etcd has no such flags, so a configuration file does not disable them. */
-const ownFlags = ["witness", "namespace", "failover-timeout", "token-file"];
+const ownFlags = ["witness", "zone", "namespace", "failover-timeout", "token-file"];
 
 /** Whether the command runs a member, as opposed to a subcommand or a standalone gateway. */
 export function selectsMember(args: readonly string[], environment: NodeJS.ProcessEnv): boolean {

@@ -60,7 +60,11 @@ log-outputs: [stderr]
 force-new-cluster: false
 experimental-watch-progress-notify-interval: 5000000000
 listen-peer-urls: https://localhost:1
-cipher-suites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]
+cipher-suites: [
+  TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
+]
+self-signed-cert-validity: 1
+discovery:
 client-transport-security:
   client-cert-auth: yes
   auto-tls:
@@ -106,6 +110,7 @@ it.each([
   ["--initial-cluster=a=http://localhost:1", "must include default=http://localhost:2380"],
   ["--initial-cluster-state=old", "new, existing"],
   ["--initial-cluster-state=existing", "requires the other members"],
+  ["--zone=witness", "on no other member"],
   ["--witness", "requires two other members"],
 ])("rejects %s", async (line, cause) => {
   await expect(read(line)).rejects.toThrow(cause);

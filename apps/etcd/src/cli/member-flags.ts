@@ -12,6 +12,7 @@ export interface MemberFlags extends ServeFlags {
   readonly initialCluster?: string | undefined;
   readonly initialClusterState?: "new" | "existing";
   readonly witness?: boolean;
+  readonly zone?: string;
   readonly failoverTimeout?: number;
   readonly peerClientCertAuth?: boolean;
   readonly peerCertAllowedCn?: readonly string[];
@@ -37,6 +38,7 @@ export function memberOptions(): readonly Option[] {
     new Option("--witness [bool]", "break ties between two members; store no data, serve no clients").argParser(
       parseBoolean,
     ),
+    new Option("--zone <name>", "failure domain of this member, which `quorate doctor` checks"),
     new Option("--failover-timeout <duration>", "with a witness, when to fail over (default: 1s)").argParser(
       parseFailoverTimeout,
     ),

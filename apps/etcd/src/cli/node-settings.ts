@@ -1,6 +1,6 @@
 import { messageOf } from "@quorate/primitives";
 import { inspectDataDirectory } from "../member/data-directory.ts";
-import { type NodeSettings, type Peer, normalizePeerUrl } from "../member/settings.ts";
+import { type NodeSettings, type Peer, normalizePeerUrl, witnessZone } from "../member/settings.ts";
 import { parseTlsPolicy } from "../server/tls-policy.ts";
 import { readToken } from "./cluster-flags.ts";
 import { UsageError, parseList, rejectIf } from "./flag-values.ts";
@@ -11,11 +11,15 @@ const defaultUrl = "http://localhost:2380";
 
 /** Derives the settings of a member's node. Throws if the flags conflict, or the data directory is etcd's. */
 export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => void): NodeSettings {
-  const { name, namespace, listenPeerUrls = [defaultUrl], witness: isWitness = false } = flags;
+  const { name, namespace, zone, listenPeerUrls = [defaultUrl], witness: isWitness = false } = flags;
   const { directory, hasCluster } = inspectDataDirectory(flags.dataDir);
   rejectIf(
     !/^[a-z\d][\w.-]{0,63}$/i.test(name),
     `--name must be 1 to 64 letters, digits, ".", "_" or "-", starting with a letter or digit, got "${name}"`,
+  );
+  rejectIf(
+    zone !== undefined && isWitness !== (zone === witnessZone),
+    `--zone must be "${witnessZone}" on the witness and on no other member, got "${zone}"`,
   );
   const peers = parseList(flags.initialCluster ?? "").map(parsePeer);
   const external = listenPeerUrls.find((each) => !isLoopback(each)) ?? listenPeerUrls[0] ?? defaultUrl;
@@ -34,6 +38,7 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
     namespace,
     listenUrl,
     isWitness,
+    zone,
     initial: hasCluster ? undefined : initialClusterOf(flags, url, peers),
     tls: peerTlsOf(flags, listenUrl),
     token: tokenOf(flags),

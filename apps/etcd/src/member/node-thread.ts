@@ -34,10 +34,11 @@ export class NodeThread {
   };
   readonly #worker: Worker;
   /** The node's client bounds the number and the duration of the calls. */
-  readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
+  readonly #pending = new Map<number, PromiseWithResolvers<unknown> & { readonly method: string }>();
   readonly #ready = Promise.withResolvers<bigint | undefined>();
   readonly #ended = Promise.withResolvers<Error | undefined>();
   #hasEnded = false;
+  #isRemoved = false;
   #nextId = 0;
 
   /** Calls `onEnd` if the member is removed, and when the node has stopped. */
@@ -50,8 +51,10 @@ export class NodeThread {
         else call?.reject(restoreError(message.error));
       } else if (message.kind === "log") log(message.entry);
       else if (message.kind === "ready") this.#ready.resolve(message.memberId);
-      else if (message.kind === "removed") onEnd();
-      else this.#end(message.error && restoreError(message.error));
+      else if (message.kind === "removed") {
+        this.#failAfterRemoval();
+        onEnd();
+      } else this.#end(message.error && restoreError(message.error));
     });
     this.#worker.on("error", (cause) => this.#end(new Error(`the node failed: ${messageOf(cause)}`, { cause })));
     this.#worker.on("exit", (code) => this.#end(new Error(`the node's thread exited with code ${code}`)));
@@ -80,7 +83,7 @@ export class NodeThread {
     given: readonly unknown[],
     { signal, ...options }: CallOptions = {},
   ): Promise<Awaited<ReturnType<NodeCalls[Method]>>> {
-    if (this.#hasEnded) throw interruption("CLIENT_CLOSED", "not-applied");
+    if (this.#hasEnded || this.#isRemoved) throw interruption("CLIENT_CLOSED", "not-applied");
     if (signal?.aborted === true) throw interruption("CANCELLED", "not-applied");
     const [id, call] = [this.#nextId++, Promise.withResolvers<unknown>()];
     // Cloning a view would copy its whole buffer.
@@ -88,7 +91,7 @@ export class NodeThread {
     const buffers = args.flatMap((arg) => (arg instanceof Uint8Array ? [arg.buffer as ArrayBuffer] : []));
     this.#send({ kind: "call", id, method, args: [...args, options] }, buffers);
     const cancel = (): void => call.reject(interruption("CANCELLED", "unknown"));
-    this.#pending.set(id, call);
+    this.#pending.set(id, { ...call, method });
     signal?.addEventListener("abort", cancel);
     try {
       return (await call.promise) as Awaited<ReturnType<NodeCalls[Method]>>;
@@ -100,6 +103,13 @@ export class NodeThread {
 
   #send(message: ToNode, transfer: readonly ArrayBuffer[]): void {
     this.#worker.postMessage(message, transfer);
+  }
+
+  /** The node's client would retry until its deadline, while etcd's clients could already use another member. */
+  #failAfterRemoval(): void {
+    this.#isRemoved = true;
+    for (const { method, reject } of this.#pending.values())
+      if (method !== "removeMember") reject(interruption("CLIENT_CLOSED", "unknown"));
   }
 
   #end(error: Error | undefined): void {

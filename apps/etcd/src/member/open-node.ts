@@ -4,7 +4,7 @@ import { type Client, type Members, QuorateError, connect } from "@quorate/clien
 import { type EmbeddedNode, type OpenOptions, open } from "@quorate/node";
 import { messageOf } from "@quorate/primitives";
 import { Roster, hasRoomForVoter } from "./roster.ts";
-import { type NodeSettings, type Peer, StartRefusal } from "./settings.ts";
+import { type NodeSettings, type Peer, StartRefusal, witnessZone } from "./settings.ts";
 
 /** Receives the log entries of a member's node. */
 export type NodeLog = (entry: {
@@ -19,8 +19,6 @@ export interface NodeContext {
   readonly signal: AbortSignal;
 }
 
-/** A node reports its role only once it is a member, but its zone from the start. */
-const witnessZone = "witness";
 const retryMs = 200;
 const requestTimeoutMs = 2_000;
 const reminderMs = 5_000;
@@ -42,7 +40,7 @@ export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode
 
 async function openWith({ settings, log, signal }: NodeContext, options: OpenOptions): Promise<EmbeddedNode> {
   const { name, directory: dir, listenUrl: listen, url: advertise, tls, token, failoverTimeoutMs, logLevel } = settings;
-  const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : {};
+  const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : { zone: settings.zone };
   const network = { listen, advertise, tls, token, insecure: true, peersOnly: tls?.clientCertAuth };
   await mkdir(dir, { recursive: true, mode: 0o700 });
   return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...options });

@@ -1,5 +1,8 @@
 import type { OpenOptions } from "@quorate/node";
 
+/** Identifies the witness of a new cluster. A node reports its role only once it is a member, but its zone from the start. */
+export const witnessZone = "witness";
+
 export interface Peer {
   readonly name: string;
   readonly url: string;
@@ -14,6 +17,7 @@ export interface NodeSettings extends Peer {
   /** Undefined if the directory already belongs to a cluster. */
   readonly initial: { readonly state: "new" | "existing"; readonly others: readonly Peer[] } | undefined;
   readonly isWitness: boolean;
+  readonly zone: string | undefined;
   readonly tls: OpenOptions["tls"];
   /** For joining a cluster that has native authentication. */
   readonly token: string | undefined;
