@@ -132,6 +132,24 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "--namespace": { prints: /^OK$/m },
     },
   },
+  "docs/guides/etcd-migration.md": {
+    programs: ["etcd", "etcdctl"],
+    setup: `etcd --unsafe-no-fsync --log-level error &
+      until etcdctl put greeting hello; do kill -0 $!; done
+      etcdctl user add root:secret; etcdctl user add app:word; etcdctl auth enable`,
+    blocks: {
+      "--finish": { prints: /authentication is enabled[^]*^hello$/m },
+      "snapshot status": { prints: /^totalKey +1$/m },
+      "start m2": { prints: /^hello$/m },
+      "start g3": { prints: /^hello$/m },
+      "start g4": { prints: /^hello$/m },
+      "copy-back": {
+        after: `etcdctl --endpoints 127.0.0.1:2376 get greeting -w fields
+          etcdctl --endpoints 127.0.0.1:2376 watch greeting --rev $revision 2>&1 || true`,
+        prints: /^hello$[^]*"ModRevision" : 1\d{9}$[^]*has been compacted/m,
+      },
+    },
+  },
   "docs/guides/grpc.md": {
     programs: ["grpcurl", "python-grpc-tools-protoc"],
     blocks: {

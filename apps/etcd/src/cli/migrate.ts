@@ -48,8 +48,11 @@ async function migrate(flags: MigrateFlags): Promise<void> {
     const source = new Source(connection);
     // Loading the namespace can take long, so report a wrong URL or password first.
     await source.header().catch((cause: unknown) => {
-      if (isEtcdError(cause, "userEmpty"))
-        throw new UsageError("etcd has authentication enabled; set --from-user or ETCDCTL_USER", { cause });
+      if (isEtcdError(cause, "userEmpty") || isEtcdError(cause, "permissionDenied"))
+        throw new UsageError(
+          "etcd has authentication enabled; set --from-user or ETCDCTL_USER to a user with the root role",
+          { cause },
+        );
       if (!(cause instanceof EtcdError && cause.code === unimplemented)) throw cause;
       throw new UsageError(`--from must be a client URL of etcd, got ${flags.from[0]}: ${cause.message}`, { cause });
     });

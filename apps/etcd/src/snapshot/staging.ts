@@ -55,5 +55,9 @@ export async function discardStaged(dataDir: string): Promise<void> {
 
 async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path);
-  await directory.sync().finally(() => directory.close());
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
 }

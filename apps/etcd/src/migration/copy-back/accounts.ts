@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Accounts, Role, User } from "../../store/auth/format.ts";
 import { EtcdError } from "../../wire/errors.ts";
 import { methods } from "../../wire/methods.ts";
-import { type KnownPasswords, findAdministrator, passwordWarnings, readAccounts } from "../accounts.ts";
+import { type KnownPasswords, findAdministrator, readAccounts } from "../accounts.ts";
 import type { Connection } from "../connection.ts";
 
 /** Creates users and roles in etcd. If etcd already has authentication enabled, its users keep their passwords. */
@@ -49,10 +49,7 @@ export class AccountWriter {
     const differing = [...new Set([...expected.keys(), ...actual.keys()])].filter(
       (account) => !isDeepStrictEqual(expected.get(account), actual.get(account)),
     );
-    return [
-      ...passwordWarnings(accounts.users, this.#passwords),
-      ...differing.map((account) => `${account} in etcd differs from the source; review its access`),
-    ];
+    return differing.map((account) => `${account} in etcd differs from the source; review its access`);
   }
 
   async #writeUser({ name, roles, noPassword }: User, existing: Accounts): Promise<void> {

@@ -1,7 +1,7 @@
 import { messageOf } from "@quorate/primitives";
 import { EtcdError, isEtcdError } from "../../wire/errors.ts";
 import { methods } from "../../wire/methods.ts";
-import { type KnownPasswords, noAccounts } from "../accounts.ts";
+import { type KnownPasswords, noAccounts, passwordWarnings } from "../accounts.ts";
 import type { Connection } from "../connection.ts";
 import type { Output } from "../destination.ts";
 import { Source } from "../source.ts";
@@ -36,7 +36,7 @@ export class CopyBack {
 
   /** Rejects if the copy cannot succeed. It changes neither side. */
   async check(): Promise<void> {
-    const { etcd, skipsAuth, warn } = this.#options;
+    const { etcd, passwords, skipsAuth, warn } = this.#options;
     const contents = await readContents(this.#options.gateway).catch((cause: unknown) => {
       if (!(cause instanceof EtcdError)) throw cause;
       const advice =
@@ -50,6 +50,7 @@ export class CopyBack {
       throw new Error("--from and --to must be different clusters");
     const revision = await this.#target.requireEmpty(contents);
     await this.#target.checkRequestLimit(contents);
+    if (!skipsAuth) for (const warning of passwordWarnings(contents.accounts.users, passwords)) warn(warning);
     if (revision >= contents.revision) return;
     warn(
       `revisions go back from ${contents.revision} to ${revision}. For clients that store revisions, such as Kubernetes, ` +
