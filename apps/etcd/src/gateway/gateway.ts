@@ -106,7 +106,7 @@ class Services implements Gateway {
       async *snapshot(_, context) {
         await access.requireRoot(context);
         const header = replica.header();
-        for (const part of encodeSnapshot(replica.store)) yield { header, ...part };
+        for (const part of replica.scans.run(encodeSnapshot(replica.store))) yield { header, ...part };
       },
     };
     // Every waiting lock listens.

@@ -1,18 +1,22 @@
 import { createHash } from "node:crypto";
 import { encodeKeys, encodeSnapshot } from "../snapshot/encode.ts";
-import type { Store } from "../store/store.ts";
 import { etcdError } from "../wire/errors.ts";
+import type { Replica } from "./replica.ts";
 
 /** Hashes the keys, leases, users and roles. */
-export function hashStore(store: Store, signal: AbortSignal | undefined): Promise<number> {
-  return digest(encodeSnapshot(store), signal);
+export function hashStore({ store, scans }: Replica, signal: AbortSignal | undefined): Promise<number> {
+  return digest(scans.run(encodeSnapshot(store)), signal);
 }
 
 /** Hashes the keys at a revision. Without their history, the result does not depend on compactions. */
-export function hashKeys(store: Store, revision: number, signal: AbortSignal | undefined): Promise<number> {
+export function hashKeys(
+  { store, scans }: Replica,
+  revision: number,
+  signal: AbortSignal | undefined,
+): Promise<number> {
   if (revision > store.revision) throw etcdError("futureRevision");
   if (revision < store.compactRevision) throw etcdError("compacted");
-  return digest(encodeKeys(store.keysAt(revision)), signal);
+  return digest(scans.run(encodeKeys(store.keysAt(revision))), signal);
 }
 
 async function digest(

@@ -56,13 +56,13 @@ export function maintenanceCalls(
     },
     async hash(_, context) {
       await access.requireRoot(context);
-      return { header: replica.header(), hash: await hashStore(replica.store, context?.signal) };
+      return { header: replica.header(), hash: await hashStore(replica, context?.signal) };
     },
     async hashKv({ revision }, context) {
       await access.requireRoot(context);
       const { store } = replica;
       const response = { header: replica.header(), compactRevision: store.compactRevision };
-      return { ...response, hash: await hashKeys(store, revision > 0 ? revision : store.revision, context?.signal) };
+      return { ...response, hash: await hashKeys(replica, revision > 0 ? revision : store.revision, context?.signal) };
     },
   };
 }

@@ -6,6 +6,7 @@ import type { Sparse } from "../wire/codec.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Response, ResponseHeader } from "../wire/messages.ts";
 import type { GatewayOptions } from "./api.ts";
+import { FullScans } from "./full-scans.ts";
 import { idOf } from "./namespace.ts";
 
 export type StoreLog = ReplicatedLog<Store, Result>;
@@ -19,6 +20,7 @@ export class Replica {
   readonly quotaBytes: number;
   readonly maxRequestBytes: number;
   readonly memberId: bigint;
+  readonly scans: FullScans = new FullScans();
   /** Whether the last write failed because the disks of the cluster are full. */
   areDisksFull = false;
   readonly #clusterId: bigint;

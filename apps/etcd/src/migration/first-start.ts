@@ -17,8 +17,6 @@ interface StartOptions extends Omit<DestinationOptions, keyof Output> {
 }
 
 const pollIntervalMs = 100;
-/** How long a new cluster waits for a voter that has not said whether it has a snapshot. */
-const announcementTimeoutMs = 10_000;
 const warningIntervalMs = 5_000;
 
 /** Each member of a new cluster writes a native key here, which is empty unless it is about to restore a snapshot. */
@@ -65,15 +63,11 @@ async function waitForRestores({ client, namespace, nodeName, signal, log }: Sta
   if (await hasBeenServed()) return;
   const prefix = announcementsPrefix(namespace);
   await client.put(prefix + nodeName, "", { signal });
-  const voters = (await client.members({ signal })).members.filter(({ role }) => role !== "witness");
-  const startedAt = performance.now();
-  for (let warnedAt = startedAt; !(await hasBeenServed()); await sleep(pollIntervalMs, undefined, { signal })) {
-    const awaited = new Set(
-      performance.now() - startedAt < announcementTimeoutMs ? voters.map(({ name }) => name) : [],
-    );
+  for (let warnedAt = performance.now(); !(await hasBeenServed()); await sleep(pollIntervalMs, undefined, { signal })) {
+    const voters = (await client.members({ signal })).members.filter(({ role }) => role !== "witness");
+    const awaited = new Set(voters.map(({ name }) => name));
     for await (const { key, value } of client.list({ prefix, signal })) {
-      if (value.length > 0) awaited.add(key.slice(prefix.length));
-      else awaited.delete(key.slice(prefix.length));
+      if (value.length === 0) awaited.delete(key.slice(prefix.length));
     }
     if (awaited.size === 0) return;
     if (performance.now() - warnedAt < warningIntervalMs) continue;
