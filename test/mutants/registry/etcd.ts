@@ -52,7 +52,7 @@ export const etcd: readonly Mutant[] = [
         to: "response?.isDeclined !== false",
       },
     ],
-    killer: byClientSimulation(8_000_023),
+    killer: byTest(logTests, "forwarded write without a response"),
   },
   {
     name: "etcd-writer-reads-locally",

@@ -116,6 +116,15 @@ it("a write that is trimmed before it is confirmed has an unknown outcome", asyn
   expect(await settle(submit(a, "+n"))).toBe(2);
 });
 
+it("a forwarded write without a response has an unknown outcome, even if the takeover is rejected", async () => {
+  logs.intercept = (call, run) => {
+    if (call.startsWith("b peer")) return run().then(() => Promise.reject(new Error("reset")));
+    return call.startsWith("b ") ? Promise.reject(clientError("NOSPACE")) : run();
+  };
+  await expect(settle(submit(b, "+n"))).rejects.toMatchObject({ outcome: "unknown" });
+  expect(a.machine.values.get("n")).toBe(1);
+});
+
 it("a busy writer does not starve a gateway that cannot reach it", async () => {
   // A small ring would make the writer wait for checkpoints.
   await settle(logs.close());
