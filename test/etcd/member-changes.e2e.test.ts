@@ -126,6 +126,21 @@ it("replaces each of two members and a witness, in either order", async (context
   expect(await client.run("get", "a")).toBe("a\n1");
 });
 
+it("does not let a removed witness or a removed joiner in", async (context) => {
+  const [m1, , m3] = await startThreeMembers({ witness: "m3" });
+  const client = etcdctl(context, [m1.url]);
+  await removeMember(client, m3);
+  await expectExit(m3, 0);
+  rmSync(m3.dataDir, { recursive: true });
+  await expectExit(await m3.respawn(), 2, "etcdctl member add m3");
+
+  // It listens on another port than it advertises, so its join cannot finish.
+  const m4 = (await addMember(client, await plan("m4")))(`--listen-peer-urls=${m3.peerUrl}`);
+  await m4.waitFor(/joining the cluster|cannot join the cluster yet/);
+  await removeMember(client, m4);
+  await expectExit(m4, 2, "no longer a member");
+});
+
 it("requires etcd's root for a change, and a token to join a cluster with native authentication", async (context) => {
   const [m1, second] = [await startAlone(), await plan("m2")];
   const [anonymous, root] = [etcdctl(context, [m1.url]), etcdctl(context, [m1.url], "--user=root:secret")];

@@ -4,6 +4,7 @@ import {
   planMember,
   quorate,
   resolveCliScript,
+  resolveGatewayScript,
   runCommand,
   spawnMember,
   spawnProcess,
@@ -12,7 +13,7 @@ import {
 import { expect, it } from "vitest";
 import { readMemberFlags } from "../../apps/etcd/src/cli/member-flags.ts";
 import { createTestPki } from "../../apps/node/src/net/tls/pki.test-support.ts";
-import { requireProgram } from "../support/programs.ts";
+import { requireNetworkNamespace, requireProgram } from "../support/programs.ts";
 import { etcdctl } from "./support/etcd.ts";
 import { tlsFlags } from "./support/member-failures.ts";
 import { endWithTest, temporaryDirectory } from "./support/server-process.ts";
@@ -61,6 +62,32 @@ it("takes over the data directory of `quorate start`", async () => {
   await node.stop();
   await endWithTest(spawnMember(planned)).ready();
   expect((await quorate(["get", "a", "--endpoints", peerUrl])).stdout).toContain("kept");
+});
+
+it("starts from variables alone, unless it would hide the node at the default endpoint", async (context) => {
+  const script = `${requireProgram(context, "ip")} link set lo up
+    ready() { until grep -qs ready $1; do kill -0 $! || exit 1; sleep 0.1; done; }
+    ETCD_DATA_DIR=first "$0" "$1" >member & ready member; kill $!; wait
+    "$0" "$2" start --form >node & ready node
+    ETCD_DATA_DIR=second "$0" "$1" >gateway & ready gateway; kill $(jobs -p); wait`;
+  const args = ["bash", "-c", script, process.execPath, resolveGatewayScript(), resolveCliScript()];
+  const cwd = temporaryDirectory();
+  const { stderr } = await runCommand("unshare", [...requireNetworkNamespace(context), ...args], {
+    cwd,
+    detached: true,
+  });
+  expect(stderr).toContain("ignoring ETCD_DATA_DIR");
+  expect(["first", "second"].map((name) => existsSync(join(cwd, name)))).toEqual([true, false]);
+});
+
+it("refuses a snapshot that was restored under another name", async (context) => {
+  const [source, target] = [await endWithTest(spawnMember(await plan())).ready(), await plan()];
+  const file = join(temporaryDirectory(), "snapshot");
+  await etcdctl(context, [source.url]).run("snapshot", "save", file);
+  const restore = ["snapshot", "restore", file, `--data-dir=${target.dataDir}`, "--name=other"];
+  expect(await runCommand(process.execPath, [resolveGatewayScript(), ...restore])).toMatchObject({ code: 0 });
+  await endWithTest(spawnMember(target)).waitFor(/error: .*start with --name other/);
+  await endWithTest(spawnMember({ ...target, name: "other" })).ready();
 });
 
 it("forms a cluster with --peer-auto-tls", async (context) => {

@@ -16,7 +16,9 @@ export function selectsMember(args: readonly string[], environment: NodeJS.Proce
   if (args[0]?.startsWith("-") === false || has("h|help|V|version")) return false;
   if (has("data-dir|config-file|initial-cluster|initial-advertise-peer-urls|listen-peer-urls|witness")) return true;
   if (has("endpoints") || environment["QUORATE_ENDPOINTS"]) return false;
-  return ["DATA_DIR", "CONFIG_FILE", "INITIAL_CLUSTER"].some((name) => environment[`ETCD_${name}`]);
+  if (environment["ETCD_CONFIG_FILE"]) return true;
+  // Release 0.4.0 ignored these variables, so they must not change the meaning of a gateway's flags.
+  return args.length === 0 && ["DATA_DIR", "INITIAL_CLUSTER"].some((name) => environment[`ETCD_${name}`]);
 }
 
 /**

@@ -26,6 +26,8 @@ it.each([
   [["-data-dir", "x"], { QUORATE_ENDPOINTS: "x" }, true],
   [[], { ETCD_CONFIG_FILE: "x" }, true],
   [["--endpoints=x"], { ETCD_DATA_DIR: "x" }, false],
+  [[], { ETCD_DATA_DIR: "x" }, true],
+  [["--name=a"], { ETCD_DATA_DIR: "x" }, false],
   [[], { ETCD_NAME: "x" }, false],
   [["snapshot", "restore", "--data-dir=x"], {}, false],
   [["--help"], { ETCD_DATA_DIR: "x" }, false],

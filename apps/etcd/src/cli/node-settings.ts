@@ -22,14 +22,8 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
     `--zone must be "${witnessZone}" on the witness and on no other member, got "${zone}"`,
   );
   const peers = parseList(flags.initialCluster ?? "").map(parsePeer);
-  const external = listenPeerUrls.find((each) => !isLoopback(each)) ?? listenPeerUrls[0] ?? defaultUrl;
-  const advertised = flags.initialAdvertisePeerUrls ?? peers.find((peer) => peer.name === name)?.url ?? external;
-  const url = normalizePeerUrl(advertised);
-  if (url === undefined)
-    throw new UsageError(
-      `--initial-advertise-peer-urls must be one URL that other members can reach, got ${advertised}`,
-    );
-  const listenUrl = listenPeerUrls.find((each) => normalizePeerUrl(each) === url) ?? external;
+  const url = advertisedUrlOf(flags);
+  const listenUrl = listenPeerUrls.find((each) => normalizePeerUrl(each) === url) ?? externalUrlOf(flags);
   if (listenPeerUrls.length > 1) warn(`a member has one peer URL; listening only on ${listenUrl}`);
   return {
     name,
@@ -45,6 +39,21 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
     failoverTimeoutMs: flags.failoverTimeout,
     logLevel: logLevelOf(flags),
   };
+}
+
+/** The URL at which the other members reach this one. Throws a {@link UsageError} if there is none. */
+export function advertisedUrlOf(flags: MemberFlags): string {
+  const listed = parseList(flags.initialCluster ?? "")
+    .map(parsePeer)
+    .find(({ name }) => name === flags.name);
+  const given = flags.initialAdvertisePeerUrls ?? listed?.url ?? externalUrlOf(flags);
+  const url = normalizePeerUrl(given);
+  if (url !== undefined) return url;
+  throw new UsageError(`--initial-advertise-peer-urls must be one URL that other members can reach, got ${given}`);
+}
+
+function externalUrlOf({ listenPeerUrls = [] }: MemberFlags): string {
+  return listenPeerUrls.find((url) => !isLoopback(url)) ?? listenPeerUrls[0] ?? defaultUrl;
 }
 
 /** `etcdctl member add` prints other unstarted members without a name. */

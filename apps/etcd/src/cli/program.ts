@@ -3,12 +3,14 @@ import { messageOf } from "@quorate/primitives";
 import { StartRefusal } from "../member/settings.ts";
 import { selectsMember } from "./etcd-configuration.ts";
 import { UsageError } from "./flag-values.ts";
+import { isFormerGateway } from "./former-gateway.ts";
 
 /** Runs `quorate-etcd`, and resolves with its exit code: 2 if a retry cannot help, and 1 for any other failure. */
 export async function runProgram(args: readonly string[]): Promise<number> {
   try {
     // Each mode loads only its own code, which keeps a witness small.
-    if (!selectsMember(args, process.env)) return await (await import("./commands.ts")).runCommand(args);
+    if (!selectsMember(args, process.env) || (await isFormerGateway(args, process.env)))
+      return await (await import("./commands.ts")).runCommand(args);
     await (await import("./run-member.ts")).runMember(args);
     return 0;
   } catch (error) {

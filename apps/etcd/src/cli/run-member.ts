@@ -3,9 +3,10 @@ import { NodeThread } from "../member/node-thread.ts";
 import type { NodeLog } from "../member/open-node.ts";
 import type { NodeSettings } from "../member/settings.ts";
 import { discardStaged, readStagedSettings } from "../snapshot/staging.ts";
+import { rejectIf } from "./flag-values.ts";
 import { Lifetime } from "./lifetime.ts";
 import { type MemberFlags, readMemberFlags } from "./member-flags.ts";
-import { nodeSettingsOf } from "./node-settings.ts";
+import { advertisedUrlOf, nodeSettingsOf } from "./node-settings.ts";
 import { memberCertificateFilesOf } from "./serve-flags.ts";
 
 /** Runs a member until SIGTERM, SIGINT or its removal. Rejects if it cannot start or continue. */
@@ -19,6 +20,11 @@ export async function runMember(args: readonly string[]): Promise<void> {
     staged === undefined ? given : { ...given, ...staged, name: staged.name ?? given.name, initialClusterState: "new" };
   if (staged !== undefined && flags.witness) warn("discarding the restored snapshot: a witness stores no data");
   const settings = nodeSettingsOf(flags, warn);
+  // The staged settings are deleted after the load, so later starts depend on the flags alone.
+  rejectIf(
+    settings.name !== given.name || settings.url !== advertisedUrlOf(given),
+    `the snapshot was restored for another member; start with --name ${settings.name} --initial-advertise-peer-urls ${settings.url}`,
+  );
   const lifetime = new Lifetime(flags);
   for (const warning of warnings) lifetime.log.warn(warning);
   await (settings.isWitness ? runWitness : runVoter)(flags, settings, lifetime);

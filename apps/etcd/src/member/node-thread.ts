@@ -112,10 +112,10 @@ export class NodeThread {
       if (method !== "removeMember") reject(interruption("CLIENT_CLOSED", "unknown"));
   }
 
-  #end(error: Error | undefined): void {
+  #end(failure: Error | undefined): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.#ended.resolve(error);
+    this.#ended.resolve(failure);
     this.#ready.resolve(undefined);
     for (const call of this.#pending.values()) call.reject(interruption("CLIENT_CLOSED", "unknown"));
     // A process cannot exit while one of its threads waits for a hung disk.

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type Members, QuorateError, connect } from "@quorate/client";
 import { type EmbeddedNode, type OpenOptions, open } from "@quorate/node";
 import { messageOf } from "@quorate/primitives";
-import { Roster, hasRoomForVoter } from "./roster.ts";
+import { Roster, type RosterView, hasRoomForVoter } from "./roster.ts";
 import { type NodeSettings, type Peer, StartRefusal, witnessZone } from "./settings.ts";
 
 /** Receives the log entries of a member's node. */
@@ -29,10 +29,11 @@ export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode
   const { initial, isWitness } = settings;
   try {
     if (initial === undefined) return await openWith(context, { standby: true, role: isWitness ? "witness" : "voter" });
-    const join = initial.others.map(({ url }) => url);
-    if (initial.state === "existing")
-      return await openWith(context, { join, role: await waitForAdmission(context, join) });
-    return await (isWitness ? openWith(context, { join }) : formCluster(context, initial.others));
+    if (initial.state === "new" && !isWitness) return await formCluster(context, initial.others);
+    return await joinCluster(
+      context,
+      initial.others.map(({ url }) => url),
+    );
   } catch (error) {
     throw explain(error, settings);
   }
@@ -51,16 +52,36 @@ async function formCluster(context: NodeContext, others: readonly Peer[]): Promi
   const form = (voters: readonly Peer[]): Promise<EmbeddedNode> =>
     openWith(context, { peers: Object.fromEntries([context.settings, ...voters].map(({ name, url }) => [name, url])) });
   if (others.length === 0) return await form([]);
+  return await openWhile(context, { standby: true }, (inner) => findVoters(inner, others), form);
+}
+
+async function joinCluster(context: NodeContext, urls: readonly string[]): Promise<EmbeddedNode> {
+  const admit = (inner: NodeContext) => waitForAdmission(inner, urls);
+  const refuse = () => Promise.reject(removedRefusal(context.settings));
+  const join = (role: OpenOptions["role"]) =>
+    openWhile(context, { join: urls, role }, (inner) => waitForWithdrawal(inner, urls), refuse);
+  // The voters of a new cluster wait until they have heard from its witness.
+  if (context.settings.initial?.state === "new") return await openWhile(context, { standby: true }, admit, join);
+  return await join(await admit(context));
+}
+
+/** Opens the node while a task runs. If the task ends first, closes the node and continues with `next`. */
+async function openWhile<Result>(
+  context: NodeContext,
+  options: OpenOptions,
+  task: (context: NodeContext) => Promise<Result>,
+  next: (result: Result) => Promise<EmbeddedNode>,
+): Promise<EmbeddedNode> {
   const done = new AbortController();
-  const survey = { ...context, signal: AbortSignal.any([context.signal, done.signal]) };
-  const [opened, voters] = await Promise.allSettled([
-    openWith(survey, { standby: true }).finally(() => done.abort()),
-    findVoters(survey, others).finally(() => done.abort()),
+  const inner = { ...context, signal: AbortSignal.any([context.signal, done.signal]) };
+  const [opened, result] = await Promise.allSettled([
+    openWith(inner, options).finally(() => done.abort()),
+    task(inner).finally(() => done.abort()),
   ]);
   if (opened.status === "fulfilled") return opened.value;
-  if (opened.reason !== survey.signal.reason) throw opened.reason;
-  if (voters.status === "rejected") throw voters.reason;
-  return await form(voters.value);
+  if (opened.reason !== inner.signal.reason) throw opened.reason;
+  if (result.status === "rejected") throw result.reason;
+  return await next(result.value);
 }
 
 async function findVoters(context: NodeContext, others: readonly Peer[]): Promise<readonly Peer[]> {
@@ -92,18 +113,33 @@ function waitForAdmission(context: NodeContext, urls: readonly string[]): Promis
   const { settings, signal } = context;
   const { name, url, namespace, isWitness } = settings;
   return askUntilAnswered(context, urls, "cannot join yet", async (client) => {
-    const { cluster, seats } = await new Roster(client, namespace).read({ signal });
+    const view = await new Roster(client, namespace).read({ signal });
+    const { cluster, seats } = view;
     const seat = seats.find(({ peerUrl }) => peerUrl === url);
-    if (seat === undefined)
+    if (!isAdmitted(view, settings))
       throw new StartRefusal(`the cluster has no member with the peer URL ${url}; run ${addCommand(settings)} first`);
-    if (seat.hasJoined && seat.node?.name !== name) throw lostDataRefusal(settings);
+    if (seat?.hasJoined && seat.node?.name !== name) throw lostDataRefusal(settings);
     // The node itself checks that it has that member's store.
-    if (seat.hasJoined) return isWitness ? "witness" : "voter";
+    if (seat?.hasJoined) return isWitness ? "witness" : "voter";
     const obstacle = findObstacle(cluster, settings);
     if (obstacle !== undefined) throw new Error(`${obstacle}; waiting for \`etcdctl member remove\``);
     if (isWitness) return "witness";
-    return seat.admission?.isLearner === true || !hasRoomForVoter(cluster) ? "standby" : "voter";
+    return seat?.admission?.isLearner === true || !hasRoomForVoter(cluster) ? "standby" : "voter";
   });
+}
+
+/** A node retries its join indefinitely, and must not succeed after `etcdctl member remove`. */
+function waitForWithdrawal(context: NodeContext, urls: readonly string[]): Promise<void> {
+  const { settings, signal } = context;
+  return askUntilAnswered(context, urls, "cannot read the member list", async (client) => {
+    const roster = new Roster(client, settings.namespace);
+    while (isAdmitted(await roster.read({ signal }), settings)) await sleep(retryMs, undefined, { signal });
+  });
+}
+
+/** An initial witness needs no admission, but only once: the roster's key exists after it has joined. */
+function isAdmitted({ seats, revision }: RosterView, { url, initial }: NodeSettings): boolean {
+  return seats.some(({ peerUrl }) => peerUrl === url) || (initial?.state === "new" && revision === undefined);
 }
 
 function findObstacle({ members }: Members, { name, isWitness }: NodeSettings): string | undefined {

@@ -45,9 +45,10 @@ async function followSeat(node: EmbeddedNode, { settings, log, signal }: NodeCon
   let lastProblem: string | undefined;
   const isListed = async (): Promise<boolean> => {
     if (known !== undefined && !isUnsettled(known)) return (await node.members()).members.some(isSelf);
-    const { cluster, seats } = await roster.read({ signal });
+    const { cluster, seats, revision } = await roster.read({ signal });
     const seat = seats.find((each) => (each.hasJoined ? isSelf(each.node) : each.peerUrl === node.url));
     if (seat === undefined) return false;
+    if (settings.isWitness && revision === undefined) await roster.update((admissions) => admissions);
     if (known === undefined) observer.onReady(node, roster, seat.id);
     known = seat;
     if (seat.hasJoined && isUnsettled(seat)) await roster.update((admissions) => admissions);

@@ -113,13 +113,8 @@ export function composeNode(
   const operator = { metrics, draining: () => node.health.stopped };
   const [peerOptions, receiveHttp] = [peerServerOptions(transportLimits), createRequestDecoder(allRoutes(operator))];
   const grpc: GrpcServer = createGrpcServer(node, transport.service(), limiter, peerOptions, atGrpc, receiveHttp);
-  const http = createHttp(node, {
-    ...operator,
-    pageFolder,
-    limiter,
-    certificates: atHttp,
-    ...originOptionsOf(options),
-  });
+  const httpOptions = { ...operator, pageFolder, limiter, certificates: atHttp, ...originOptionsOf(options) };
+  const http = createHttp(node, httpOptions);
   const close = async (): Promise<void> => {
     node.relay.close();
     await Promise.all([transport.close(), peerSecurity.close()]);
