@@ -123,9 +123,18 @@ function waitForAdmission(context: NodeContext, urls: readonly string[]): Promis
     if (seat?.hasJoined) return isWitness ? "witness" : "voter";
     const obstacle = findObstacle(cluster, settings);
     if (obstacle !== undefined) throw new Error(`${obstacle}; waiting for \`etcdctl member remove\``);
+    if (seat === undefined) await requireFormed(client, urls, signal);
     if (isWitness) return "witness";
     return seat?.admission?.isLearner === true || !hasRoomForVoter(cluster) ? "standby" : "voter";
   });
+}
+
+/** A node that is still forming the cluster may repeat its change to the initial voters, which would remove the witness. */
+async function requireFormed(client: Client, urls: readonly string[], signal: AbortSignal): Promise<void> {
+  for (const url of urls) {
+    const { stage, member } = await client.status(url, { signal });
+    if (stage !== "member") throw new Error(`${member} is still forming the cluster`);
+  }
 }
 
 /** A node retries its join indefinitely, and must not succeed after `etcdctl member remove`. */
