@@ -111,12 +111,7 @@ async function disrupt(application: Application, { members, client, peerFlags, j
       await record(`kill ${member.name}`);
     }
     await join(await planMember(temporaryDirectory(), "m4", first.url.split(":")[0]));
-    // On an overloaded host, the new member can miss the failover timeout, which aborts the change.
-    await removeMember(client, first).catch(async (error: unknown) => {
-      if (!String(error).includes("was aborted")) throw error;
-      await settle();
-      await removeMember(client, first);
-    });
+    await removeMember(client, first);
     await record("replace m1");
   } finally {
     await probe.stop();

@@ -63,7 +63,7 @@ async function migrate(flags: MigrateFlags): Promise<void> {
       await migration.copy();
       await (flags.finish ? migration.finish() : follow(migration));
     });
-    report("stop etcd now, and point its clients at the gateways");
+    report("stop etcd now, and point its clients at quorate-etcd");
   } catch (cause) {
     if (!isEtcdError(cause, "compacted")) throw cause;
     throw new Error("etcd compacted a revision that the copy needs; run the command again", { cause });

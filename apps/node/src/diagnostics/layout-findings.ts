@@ -71,7 +71,9 @@ function addMajorityFindings(
     findings.note(
       "spare",
       `${summary}; the cluster cannot tolerate the failure of any ${noun}`,
-      noun === "voter" ? withWitness : "grow the cluster to three members with `quorate member add`",
+      noun === "voter"
+        ? withWitness
+        : "grow the cluster to three members with `quorate member add` (quorate-etcd: `etcdctl member add`)",
     );
   }
 }

@@ -175,8 +175,13 @@ async function formInitialCluster(
 }
 
 /** Warns once if this node is not reachable at its URL in `--initial-cluster`. */
-async function warnIfListedUrlIsWrong(own: PeerClient, { replica, options, address, log }: Bootstrap): Promise<void> {
+async function warnIfListedUrlIsWrong(
+  own: PeerClient,
+  { replica, options, address, log, signal }: Bootstrap,
+): Promise<void> {
   const found = await own.identify().catch((error: unknown) => error as Error);
+  // The cluster formed first, which cancelled the request.
+  if (signal.aborted) return;
   if (!(found instanceof Error) && found.storeId === replica.status().store) return;
   const who = found instanceof Error ? found.message : `${address} is node ${found.member}`;
   const listens = formatUrl(options.listen);

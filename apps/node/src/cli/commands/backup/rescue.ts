@@ -76,7 +76,7 @@ export function rescueCommand(shell: Shell): Command {
 function hintForStoreError(code: string): string {
   if (code === "LOCKED") return "stop the node that uses this directory first";
   if (code === "CORRUPT") return "this directory is unreadable; omit it if you have others";
-  return "pass the --data-dir directories of cluster members";
+  return "pass the --data-dir directories of cluster members, or DIR/node for those of quorate-etcd";
 }
 
 function formatStores({ survey, isWhole }: RescueResult): string {
