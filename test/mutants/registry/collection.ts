@@ -26,7 +26,7 @@ export const collection: readonly Mutant[] = [
         to: "const settled = sameBallot(register.accepted, ballot);",
       },
     ],
-    killer: bySimulator(29),
+    killer: bySimulator(6),
   },
   {
     name: "collection-of-any-tombstone",
@@ -44,7 +44,7 @@ export const collection: readonly Mutant[] = [
         to: "floor: maxBallot(floor, register.accepted), removed: true",
       },
     ],
-    killer: bySimulator(60),
+    killer: bySimulator(101),
   },
   {
     name: "collection-of-a-value",

@@ -128,7 +128,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E5",
     breaks: "an expiry ends a lease that was renewed after it was proposed",
     rewrites: [{ file: `${source}/store/execute.ts`, from: "?.renewedAt === renewedAt", to: " !== undefined" }],
-    killer: byClientSimulation(8_000_010),
+    killer: byTest(`${source}/store/store.test.ts`, "expires a lease only if it has not been renewed"),
   },
   {
     name: "etcd-outage-expires-leases",

@@ -39,7 +39,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byLockSimulation(2),
+    killer: byLockSimulation(3),
   },
   {
     name: "commit-record-overwritten",
