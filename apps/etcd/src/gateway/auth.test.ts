@@ -1,3 +1,5 @@
+// @isolated: mocks node:crypto
+import type * as Crypto from "node:crypto";
 import { expect, it, vi } from "vitest";
 import { requestCodec } from "../log/format.ts";
 import { settle } from "../log/logs.test-support.ts";
@@ -8,7 +10,7 @@ import { TestCluster, bytes, call, openWatch, put } from "./gateways.test-suppor
 
 // Fake time would run on while the thread pool works.
 vi.mock("node:crypto", async (original) => {
-  const crypto = await original<typeof import("node:crypto")>();
+  const crypto = await original<typeof Crypto>();
   const scrypt = (
     password: string,
     salt: string,
