@@ -3,7 +3,7 @@
  * a way that an older release would reject or misread. Levels up to 5 (release 0.4.0) are closed: new formats share
  * level 6 until the next release.
  */
-export const newestLevel = 5;
+export const newestLevel = 6;
 
 /** The first format level of each feature that an older release would reject or misread (R26). */
 export const featureLevels = {
@@ -52,6 +52,10 @@ export const featureLevels = {
   effectLimits: 5,
   /** The trace context in messages and effects. Older releases would refuse to restore such an instance. */
   workTraces: 5,
+  /** The history, pause flag and error details in the metadata of an instance. Older releases would drop them. */
+  instanceHistory: 6,
+  /** State machine code that is stored in the cluster. Older releases would keep running the code in their files. */
+  deployedCode: 6,
 } as const;
 
 export type Feature = keyof typeof featureLevels;
