@@ -1,14 +1,19 @@
+// @isolated: mocks node:fs/promises
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
+import { stat } from "node:fs/promises";
 import https from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { expect, it } from "vitest";
+import { eventually } from "@quorate/harness/wait";
+import { expect, it, vi } from "vitest";
 import type { CallContext, Gateway } from "../../apps/etcd/src/gateway/api.ts";
 import { serveForTest } from "../../apps/etcd/src/server/server.test-support.ts";
 import type { ServerOptions } from "../../apps/etcd/src/server/server.ts";
 import { parseTlsPolicy } from "../../apps/etcd/src/server/tls-policy.ts";
 import { createTestPki, revoke } from "../../apps/node/src/net/tls/pki.test-support.ts";
+
+vi.mock("node:fs/promises", { spy: true });
 
 const authenticate = async (_: unknown, { credentials }: CallContext) => ({
   token: credentials?.commonName ?? "anonymous",
@@ -82,3 +87,17 @@ it.each([
   [{ tlsMinVersion: "TLS1.3", ...chacha }, "applies only to TLS 1.2"],
   [{ cipherSuites: ["TLS_RSA_WITH_RC4_128_SHA"] }, "got TLS_RSA_WITH_RC4_128_SHA"],
 ])("refuses %j", (flags, message) => expect(() => parseTlsPolicy(flags)).toThrow(message));
+
+it("completes handshakes while the disk hangs, without queueing more work for it, and reloads afterwards", async () => {
+  const { ca, client, files, call } = await start({});
+  const hang = Promise.withResolvers<never>();
+  vi.mocked(stat).mockReturnValue(hang.promise);
+  expect(await call()).toBe("anonymous");
+  vi.mocked(stat).mockClear();
+  expect(await call()).toBe("anonymous");
+  expect(stat).not.toHaveBeenCalled();
+  vi.mocked(stat).mockReset();
+  writeFileSync(files.crl, await revoke(ca, client));
+  hang.reject(new Error("EIO"));
+  await eventually(async () => expect(await call()).toBe("rejected"));
+});

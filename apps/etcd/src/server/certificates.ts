@@ -1,8 +1,12 @@
 import { readFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { type SecureContextOptions, createSecureContext } from "node:tls";
 import { TlsError, createReloader, pairOf, readAuthorities, readPem } from "@quorate/client/tls";
-import { messageOf } from "@quorate/primitives";
+import { messageOf, withTimeout } from "@quorate/primitives";
 import type { Logger } from "pino";
+import { timers } from "../log/timing.ts";
+
+const reloadTimeoutMs = 1_000;
 
 /** The paths of PEM files. `cert` and `key` are set together. */
 export interface CertificateFiles {
@@ -16,6 +20,7 @@ export interface CertificateFiles {
 export interface Certificates {
   /** Returns the current certificates. The result is the same object until they are reloaded. */
   (): SecureContextOptions;
+  /** Never rejects. If the disk hangs, it resolves without a reload. */
   readonly reloadIfChanged?: () => Promise<void>;
 }
 
@@ -23,12 +28,22 @@ export interface Certificates {
 export function loadCertificates(files: CertificateFiles, log: Logger): Certificates {
   let current = parse(files);
   const paths = [files.cert, files.key, files.ca, files.crl].filter((path) => path !== undefined);
-  const reloadIfChanged = createReloader(paths, log, () => {
+  const reload = createReloader(paths, log, () => {
     const latest = parse(files);
     if (JSON.stringify(latest) === JSON.stringify(current)) return;
     current = latest;
     log.info(files, "reloaded the certificates");
   });
+  // Connections share a check and its timeout, so a hung disk delays only the first ones, and gets no further requests.
+  let pending: Promise<void> | undefined;
+  const check = async (): Promise<void> => {
+    // A reload reads synchronously, so it starts only once the files have responded.
+    await Promise.allSettled(paths.map((path) => readFile(path)));
+    await reload();
+    pending = undefined;
+  };
+  const warn = (): void => log.warn(files, "the certificate files do not respond; keeping the previous certificates");
+  const reloadIfChanged = (): Promise<void> => (pending ??= withTimeout(timers, reloadTimeoutMs, check(), warn));
   return Object.assign(() => current, { reloadIfChanged });
 }
 
