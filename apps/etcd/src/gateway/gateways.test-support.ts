@@ -67,7 +67,7 @@ export class TestCluster {
   async open(name: string, options: Partial<GatewayOptions> = {}): Promise<Gateway> {
     const gateway = await settle(
       openGateway({
-        client: this.#createClient(name),
+        client: this.createClient(name),
         namespace: "test",
         name,
         clientUrls: [name],
@@ -84,7 +84,7 @@ export class TestCluster {
     return gateway;
   }
 
-  #createClient(name: string): GatewayOptions["client"] {
+  createClient(name: string): GatewayOptions["client"] {
     const { entries } = this;
     const read = <Result>(act: () => Result) => this.#call(`${name} read`, act);
     const list = (prefix = "") => read(() => [...entries].filter(([key]) => key.startsWith(prefix)));

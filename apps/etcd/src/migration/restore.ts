@@ -1,7 +1,11 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { sleep } from "@quorate/primitives";
 import { newTokenKey } from "../gateway/auth/tokens.ts";
 import { restoredRevision } from "../gateway/restored-revision.ts";
+import { LogError } from "../log/api.ts";
+import { timers } from "../log/timing.ts";
 import { type SnapshotFile, checkQuota, readBlocks } from "../snapshot/file.ts";
+import type { Command } from "../store/commands.ts";
+import type { Sparse } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 import { hasAccounts } from "./accounts.ts";
 import { type Destination, type DestinationOptions, submit, withDestination } from "./destination.ts";
@@ -18,8 +22,12 @@ export interface Origin {
 const sourcePrefix = "snapshot ";
 const failedPrecondition = 9;
 const pollIntervalMs = 100;
-/** A restore that makes no progress for this long is replaced. */
+const attemptsMax = 5;
+const heartbeatIntervalMs = 1_000;
+/** A restore that shows neither progress nor a heartbeat for this long is replaced. */
 const stallMs = 5_000;
+
+const heartbeatKey = (namespace: string): string => `etcd/${namespace}/restore/heartbeat`;
 
 /** Just before it finishes, a restore stores its checksum in a native key that ends with its revision. */
 const originsPrefix = (namespace: string): string => `etcd/${namespace}/restore/origins/`;
@@ -34,7 +42,7 @@ export async function restoreSnapshot(file: SnapshotFile, options: DestinationOp
     const { log } = destination;
     // Doubling keeps the processes of a slow cluster from replacing each other's copies forever.
     for (let patienceMs = stallMs; ; patienceMs *= 2) {
-      await waitForOtherRestore(destination, patienceMs);
+      await waitForOtherRestore(destination, options, patienceMs);
       try {
         return await load(file, destination, options);
       } catch (error) {
@@ -46,33 +54,61 @@ export async function restoreSnapshot(file: SnapshotFile, options: DestinationOp
   });
 }
 
-async function waitForOtherRestore({ log }: Destination, patienceMs: number): Promise<void> {
-  let [sizeBytes, changedAt] = [log.machine.sizeBytes, performance.now()];
-  while (log.machine.migration?.startsWith(sourcePrefix) && performance.now() - changedAt < patienceMs) {
-    await sleep(pollIntervalMs);
+async function waitForOtherRestore(
+  { log }: Destination,
+  options: DestinationOptions,
+  patienceMs: number,
+): Promise<void> {
+  const { client, namespace, signal } = options;
+  let [seen, changedAt] = ["", timers.now()];
+  while (log.machine.migration?.startsWith(sourcePrefix) && timers.now() - changedAt < patienceMs) {
+    await sleep(timers, pollIntervalMs);
+    const heartbeat = await client.get(heartbeatKey(namespace), { signal });
     await log.sync();
-    if (log.machine.sizeBytes !== sizeBytes) [sizeBytes, changedAt] = [log.machine.sizeBytes, performance.now()];
+    const progress = `${log.machine.migration} ${log.machine.sizeBytes} ${heartbeat?.revision}`;
+    if (progress !== seen) [seen, changedAt] = [progress, timers.now()];
+  }
+}
+
+/** Every command of a restore is safe to repeat. The heartbeat keeps other processes waiting during a slow write. */
+async function submitWithRetries(
+  destination: Destination,
+  options: DestinationOptions,
+  command: Sparse<Command>,
+): Promise<void> {
+  const { client, namespace, signal, warn } = options;
+  const beat = (): void => void client.put(heartbeatKey(namespace), "", { signal }).catch(() => undefined);
+  for (let attempt = 1; ; attempt++) {
+    const timer = setInterval(beat, heartbeatIntervalMs);
+    try {
+      return await submit(destination, command);
+    } catch (error) {
+      if (!(error instanceof LogError && error.reason === "timeout") || attempt === attemptsMax) throw error;
+      warn(`retrying: ${error.message}`);
+    } finally {
+      clearInterval(timer);
+    }
   }
 }
 
 async function load(file: SnapshotFile, destination: Destination, options: DestinationOptions): Promise<Origin> {
   const { checksum, accounts } = file;
   const { client, namespace, signal, report } = options;
+  const write = (command: Sparse<Command>) => submitWithRetries(destination, options, command);
   // Unique to each copy, so that a process cannot finish a copy that replaced its own.
   const source = `${sourcePrefix}${checksum.slice(0, 8)} (copy ${crypto.randomUUID()})`;
   // Everything before the first revision of a migration counts as compacted (E6).
   const revision = restoredRevision(file.revision, Date.now());
   const unfinished = destination.log.machine.migration;
   if (hasAccounts(accounts)) await destination.requireUpgraded();
-  await submit(destination, { migrationBegin: { source, revision } });
+  await write({ migrationBegin: { source, revision } });
   if (unfinished !== undefined) report(`discarded the unfinished copy of ${unfinished}`);
   report(`restoring ${file.keys} keys, ${file.leases} leases and ${accounts.users.length} users`);
-  await submit(destination, { adopt: { clusterId: destination.clusterId } });
-  if (hasAccounts(accounts))
-    await submit(destination, { migrationAccounts: { source, accounts, tokenKey: newTokenKey() } });
-  await readBlocks(file, ({ kvs, leases }) => submit(destination, { migrationLoad: { source, kvs, leases } }));
+  await write({ adopt: { clusterId: destination.clusterId } });
+  if (hasAccounts(accounts)) await write({ migrationAccounts: { source, accounts, tokenKey: newTokenKey() } });
+  await readBlocks(file, ({ kvs, leases }) => write({ migrationLoad: { source, kvs, leases } }));
   await client.put(`${originsPrefix(namespace)}${revision}`, checksum, { signal });
-  await submit(destination, { migrationFinish: { source, revision } });
+  await write({ migrationFinish: { source, revision } });
   return { checksum, revision, isUnchanged: true };
 }
 
