@@ -80,6 +80,7 @@ function migrationOf(source: Source, store: Store, { commands = Infinity, quotaB
     ...destination,
     source,
     passwords: new Map(),
+    requiresAuth: async () => true,
     report: () => undefined,
     warn: () => undefined,
   });

@@ -22,6 +22,15 @@ const warningIntervalMs = 5_000;
 /** Each member of a new cluster writes a native key here, which is empty unless it is about to restore a snapshot. */
 const announcementsPrefix = (namespace: string): string => `etcd/${namespace}/restore/members/`;
 
+/** Whether members created the namespace, as opposed to standalone gateways. */
+export async function isNamespaceOfMembers({
+  client,
+  namespace,
+}: Pick<DestinationOptions, "client" | "namespace">): Promise<boolean> {
+  for await (const _ of client.listKeys({ prefix: announcementsPrefix(namespace) })) return true;
+  return false;
+}
+
 /**
  * Loads the snapshot that is staged in the data directory. Without one, it waits for any member that has one, so that
  * no client sees the namespace empty and unprotected. Retries while the cluster is unavailable.

@@ -15,13 +15,15 @@ import {
   passwordWarnings,
   withPasswords,
 } from "./accounts.ts";
-import { type Destination, type Output, submit } from "./destination.ts";
+import { type Destination, OutdatedGatewayError, type Output, submit } from "./destination.ts";
 import { allKeys, type Source } from "./source.ts";
 
 export interface MigrationOptions extends Destination, Output {
   readonly source: Source;
   readonly passwords: KnownPasswords;
   readonly skipsAuth?: boolean | undefined;
+  /** If false, authentication stays disabled, and the accounts are copied only if every gateway supports them. */
+  readonly requiresAuth: () => Promise<boolean>;
 }
 
 /**
@@ -105,13 +107,20 @@ export class Migration {
   }
 
   async #readAccounts(): Promise<Accounts> {
-    const { source, passwords, skipsAuth, requireUpgraded, warn } = this.#options;
+    const { source, passwords, skipsAuth, requiresAuth, requireUpgraded } = this.#options;
     if (skipsAuth) return noAccounts;
     const accounts = await source.accounts().catch((cause: unknown) => {
       if (!isEtcdError(cause, "permissionDenied")) throw cause;
       throw new Error("cannot read etcd's users and roles; --from-user must have the root role", { cause });
     });
-    if (hasAccounts(accounts)) await requireUpgraded();
+    const isRequired = await requiresAuth();
+    try {
+      if (hasAccounts(accounts)) await requireUpgraded();
+    } catch (error) {
+      if (isRequired || !(error instanceof OutdatedGatewayError)) throw error;
+      this.#warnOnce(`users and roles are not copied, so every client has full access: ${error.message}`);
+      return noAccounts;
+    }
     const warnings = passwordWarnings(accounts.users, passwords);
     if (accounts.isEnabled && !findAdministrator(accounts, passwords)) {
       warnings.push(
@@ -119,11 +128,19 @@ export class Migration {
           "--from-cert, or add root:PASSWORD to --passwords-file",
       );
     }
-    for (const warning of warnings) {
-      if (!this.#warnings.has(warning)) warn(warning);
-      this.#warnings.add(warning);
+    if (accounts.isEnabled && !isRequired) {
+      warnings.push(
+        "authentication stays disabled on standalone gateways, so every client has full access; pass " +
+          '--passwords-file, or run "etcdctl auth enable" after the copy',
+      );
     }
-    return accounts;
+    for (const warning of warnings) this.#warnOnce(warning);
+    return { ...accounts, isEnabled: accounts.isEnabled && isRequired };
+  }
+
+  #warnOnce(warning: string): void {
+    if (!this.#warnings.has(warning)) this.#options.warn(warning);
+    this.#warnings.add(warning);
   }
 
   async #copyAccounts(): Promise<void> {
