@@ -4,6 +4,7 @@ import { type MemberProcess, planMember, quorate, spawnMember } from "@quorate/h
 import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { etcdctl } from "./support/etcd.ts";
+import { fetchJson } from "./support/fetch-json.ts";
 import { addMember, listMembers, memberId, removeMember, startThreeMembers } from "./support/member-cluster.ts";
 import { endWithTest, temporaryDirectory } from "./support/server-process.ts";
 
@@ -159,4 +160,34 @@ it("requires etcd's root for a change, and a token to join a cluster with native
   const other = etcdctl(context, [second.url], "--user=root:secret");
   await removeMember(other, m1);
   expect(await other.run("put", "a", "1")).toBe("OK");
+});
+
+it("moves the leader between members, but not to a witness or an unstarted member", async (context) => {
+  const [m1, m2, m3] = await startThreeMembers({ witness: "m3" });
+  const [client, unstarted] = [etcdctl(context, [m1.url, m2.url]), await plan("m4")];
+  const [{ Status: empty }] = JSON.parse(await client.run("endpoint", "status", "-w=json"));
+  expect(Math.min(empty.dbSize, empty.dbSizeInUse)).toBeGreaterThan(0);
+  for (const target of [m1, m2, m1]) {
+    await client.run("move-leader", await memberId(client, target));
+    expect((await client.run("endpoint", "status")).match(/^[^,]+(?=.*B, true)/gm)).toEqual([target.url]);
+  }
+  await addMember(client, unstarted);
+  for (const target of [m3, unstarted])
+    await expect(client.run("move-leader", await memberId(client, target))).rejects.toThrow("bad leader transferee");
+});
+
+it("keeps serving when a new member has a used name, and disarms the alarm of a removed member", async (context) => {
+  const [m1, twin] = [await startAlone(), await plan("m1")];
+  const client = etcdctl(context, [m1.url]);
+  const joiner = (await addMember(client, twin))();
+  await joiner.waitFor(/another member is named m1/);
+  await client.run("put", "a", "1");
+  const alarm = { action: "ACTIVATE", alarm: "NOSPACE", memberID: String(BigInt(`0x${await memberId(client, twin)}`)) };
+  await fetchJson("POST", `${m1.url}/v3/maintenance/alarm`, alarm);
+  await removeMember(client, twin);
+  await expectExit(joiner, 2);
+  await expect(client.run("put", "a", "2")).rejects.toThrow("space exceeded");
+  await client.run("alarm", "disarm");
+  await endWithTest(await m1.respawn()).ready();
+  expect([await client.run("alarm", "list"), await client.run("put", "a", "2")]).toEqual(["", "OK"]);
 });

@@ -157,3 +157,14 @@ it("keeps format 1 until a role is added, which waits for the upgrade of all mem
   await call(b, "roleAdd", { name: "app" });
   expect(formats).toContain(2);
 });
+
+it("keeps a token when other accounts change, and adds watches to a stream after its token has expired", async () => {
+  const { a } = await openSecured();
+  const token = await logIn(a);
+  await call(a, "userAdd", { name: "other", password: "pw" }, root);
+  const watch = openWatch(a, withToken(token));
+  await watch.send({ createRequest: own });
+  await vi.advanceTimersByTimeAsync(6_000);
+  await watch.send({ createRequest: own });
+  expect(watch.take()).toEqual(["0: created at 1", "1: created at 1"]);
+});

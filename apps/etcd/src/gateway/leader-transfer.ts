@@ -36,6 +36,8 @@ export class LeaderTransfer {
     if (targetId === replica.memberId) await this.takeOver();
     else if (url === undefined) throw etcdError("badTransferee");
     else await this.#ask(url);
+    // A status does not wait for a slow read, and must no longer name the former leader.
+    await replica.sync();
     return {};
   };
 

@@ -79,3 +79,14 @@ it("fails a waiter when its gateway closes", async () => {
   await settle(b.close());
   expect(await waiting).toContain("server stopped");
 });
+
+it("fails a campaign whose lease expires, and repeats one whose key was deleted", async () => {
+  const a = await new TestCluster().open("a");
+  await call(a, "leaseGrant", { id: 1n, ttl: 1_000 });
+  await call(a, "leaseGrant", { id: 2n, ttl: 2 });
+  await call(a, "campaign", { name, lease: 1n });
+  await expect(call(a, "campaign", { name, lease: 2n })).rejects.toThrow("session is expired");
+  await call(a, "deleteRange", { key: bytes("job/1") });
+  await call(a, "campaign", { name, lease: 1n });
+  expect(await queueAt(a)).toEqual(["job/1"]);
+});
