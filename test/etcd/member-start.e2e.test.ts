@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   planMember,
@@ -10,6 +10,7 @@ import {
   spawnProcess,
   startMembers,
 } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { readMemberFlags } from "../../apps/etcd/src/cli/member-flags.ts";
 import { createTestPki } from "../../apps/node/src/net/tls/pki.test-support.ts";
@@ -64,19 +65,23 @@ it("takes over the data directory of `quorate start`", async () => {
   expect((await quorate(["get", "a", "--endpoints", peerUrl])).stdout).toContain("kept");
 });
 
-it("starts from variables alone, unless it would hide the node at the default endpoint", async (context) => {
+it("starts from variables alone, unless it would hide the node at the default endpoint, which may start later", async (context) => {
   const script = `${requireProgram(context, "ip")} link set lo up
     ready() { until grep -qs ready $1; do kill -0 $! || exit 1; sleep 0.1; done; }
-    ETCD_DATA_DIR=first "$0" "$1" >member & ready member; kill $!; wait
-    "$0" "$2" start --form >node & ready node
-    ETCD_DATA_DIR=second "$0" "$1" >gateway & ready gateway; kill $(jobs -p); wait`;
+    other=ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2479
+    env $other ETCD_DATA_DIR=first "$0" "$1" >member & ready member; kill $!; wait
+    ETCD_DATA_DIR=first "$0" "$1" >restarted & ready restarted; kill $!; wait
+    ETCD_DATA_DIR=second "$0" "$1" &>early & early=$!
+    until [ -s early ]; do sleep 0.1; done
+    "$0" "$2" start --form >node & ready early; kill $early; wait $early
+    env $other ETCD_DATA_DIR=second "$0" "$1" >gateway & ready gateway; kill $(jobs -p); wait`;
   const args = ["bash", "-c", script, process.execPath, resolveGatewayScript(), resolveCliScript()];
   const cwd = temporaryDirectory();
   const { stderr } = await runCommand("unshare", [...requireNetworkNamespace(context), ...args], {
     cwd,
     detached: true,
   });
-  expect(stderr).toContain("ignoring ETCD_DATA_DIR");
+  expect(stderr).toMatch(/ignoring .*ETCD_DATA_DIR.*pass --data-dir/);
   expect(["first", "second"].map((name) => existsSync(join(cwd, name)))).toEqual([true, false]);
 });
 
@@ -133,4 +138,36 @@ it("shares one certificate of a separate CA among the peers, and admits only pee
   const otherName = await issue("other", { subject: "CN=other", issuer: peerCa });
   const clientOnly = await issue("client", { subject: "CN=peer", issuer: peerCa, usages: ["clientAuth"] });
   expect(await Promise.all([peer, server, otherName, clientOnly].map(isAdmitted))).toEqual([true, false, false, false]);
+});
+
+it("starts from ETCD_CONFIG_FILE, and resumes a watch whose token has expired during a restart", async (context) => {
+  const [{ dataDir, url, peerUrl }, file] = [await plan(), join(temporaryDirectory(), "etcd.json")];
+  const start = async (state: string, ttl: number) => {
+    const urls = { "listen-client-urls": url, "listen-peer-urls": peerUrl };
+    writeFileSync(
+      file,
+      JSON.stringify({
+        ...urls,
+        "initial-cluster-state": state,
+        "data-dir": dataDir,
+        "quota-backend-bytes": -1,
+        "auth-token-ttl": ttl,
+      }),
+    );
+    const member = endWithTest(
+      spawnProcess(process.execPath, [resolveGatewayScript()], { env: { ETCD_CONFIG_FILE: file } }),
+    );
+    await member.waitFor(/is ready/);
+    return member;
+  };
+  const [first, client] = [await start("new", 0), etcdctl(context, [url], "--user=root:p")];
+  for (const command of ["user add root:p", "auth enable", "put a before"]) await client.run(...command.split(" "));
+  const watch = client.start("watch", "a", "--rev=1");
+  await watch.waitFor(/^before$/m);
+  const expiresAt = Date.now() + 5_000;
+  await first.kill();
+  await eventually("the token to expire", () => Date.now() > expiresAt);
+  await start("existing", 5);
+  await client.run("put", "a", "after");
+  await watch.waitFor(/^after$/m);
 });

@@ -10,6 +10,23 @@ type Warn = (message: string) => void;
 /** etcd has no such flags, so a configuration file does not disable them. */
 const ownFlags = ["witness", "zone", "namespace", "failover-timeout", "token-file"];
 
+/** Kubernetes sets these for every service whose name starts with "etcd". ETCD_SOCKET_REUSE_PORT is a setting. */
+const serviceLink = /_(SERVICE_(HOST|PORT(_\w+)?)|(?<!SOCKET_REUSE_)PORT(_\d+_\w+)?)$/;
+
+const joinAdvice =
+  "run `etcdctl member remove` for a lost member and `etcdctl member add` for the new one, and start with the variables that it prints";
+const restoreAdvice =
+  "restore a backup with `quorate start --form --restore FILE`, stop that node, and start the member with its --name and --data-dir";
+/** The equivalents of the flags of `quorate start` that `quorate doctor` and `quorate rescue` recommend. */
+const nodeFlagAdvice = new Map([
+  ["join", joinAdvice],
+  ["wait-to-join", joinAdvice],
+  ["form", restoreAdvice],
+  ["restore", restoreAdvice],
+  ["role", "use --witness, or `etcdctl member add --learner`"],
+  ["advertise-url", "use --initial-advertise-peer-urls"],
+]);
+
 /** Whether the command runs a member, as opposed to a subcommand or a standalone gateway. */
 export function selectsMember(args: readonly string[], environment: NodeJS.ProcessEnv): boolean {
   const has = (names: string): boolean => args.some((arg) => new RegExp(`^--?(${names})(=|$)`).test(arg));
@@ -78,7 +95,7 @@ async function mergeSources(
 
 function readVariables(environment: NodeJS.ProcessEnv): readonly Setting[] {
   return Object.entries(environment).flatMap(([origin, value]) =>
-    origin.startsWith("ETCD_") && value
+    origin.startsWith("ETCD_") && value && !serviceLink.test(origin)
       ? { name: origin.slice(5).toLowerCase().replaceAll("_", "-"), value, origin }
       : [],
   );
@@ -93,7 +110,9 @@ function readFlags(options: Options, args: readonly string[]): readonly Setting[
     if (name === "endpoints")
       throw new UsageError("--endpoints is for a gateway that has no data directory, peer URLs or initial cluster");
     if (!options.has(name) && !foreignFlags.has(name))
-      throw new UsageError(`${origin} is not a flag of a member; see \`quorate-etcd --help\``);
+      throw new UsageError(
+        `${origin} is not a flag of a member; ${nodeFlagAdvice.get(name) ?? "see `quorate-etcd --help`"}`,
+      );
     const value = inline ?? (isBoolean(options, name) ? "true" : args[++index]);
     // Go would take the next flag as the value, and so drop that flag.
     if (value === undefined || (inline === undefined && value.startsWith("--")))

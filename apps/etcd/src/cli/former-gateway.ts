@@ -1,17 +1,24 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { inspectDataDirectory } from "../member/data-directory.ts";
+import { findStaged } from "../snapshot/staging.ts";
+import { securityVariablesOf } from "./serve-flags.ts";
 
 const defaultEndpoint = { host: "127.0.0.1", port: 4270 };
+/** The listen URLs that include the address of a gateway without arguments. */
+const gatewayAddress = /http:\/\/(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::\]):2379\b/;
 const timeoutMs = 1_000;
 
 /**
- * Whether only leftover variables select a member, on a host where release 0.4.0 would have ignored them and served the
+ * Whether only leftover variables select a member, on a host where release 0.4.0 may have ignored them and served the
  * local node. A new member would show the clients an empty store.
  */
 export async function isFormerGateway(args: readonly string[], environment: NodeJS.ProcessEnv): Promise<boolean> {
-  const { ETCD_CONFIG_FILE, ETCD_DATA_DIR, ETCD_NAME } = environment;
-  if (args.length > 0 || ETCD_CONFIG_FILE || hasMember(ETCD_DATA_DIR || `${ETCD_NAME || "default"}.etcd`)) return false;
+  const { ETCD_DATA_DIR, ETCD_LISTEN_CLIENT_URLS, ETCD_NAME, ETCD_WITNESS } = environment;
+  if (args.length > 0 || ETCD_WITNESS || securityVariablesOf(environment).length > 0) return false;
+  if (hasMember(ETCD_DATA_DIR || `${ETCD_NAME || "default"}.etcd`)) return false;
+  // A gateway can have replaced an etcd at this address, and its node may be down or still starting.
+  if (!ETCD_LISTEN_CLIENT_URLS || gatewayAddress.test(ETCD_LISTEN_CLIENT_URLS)) return true;
   const socket = connect(defaultEndpoint);
   try {
     await once(socket, "connect", { signal: AbortSignal.timeout(timeoutMs) });
@@ -24,8 +31,9 @@ export async function isFormerGateway(args: readonly string[], environment: Node
 }
 
 function hasMember(dataDir: string): boolean {
+  if (findStaged(dataDir) !== undefined) return true;
   try {
-    return inspectDataDirectory(dataDir).hasCluster;
+    return inspectDataDirectory(dataDir).hasStore;
   } catch {
     // The directory is etcd's.
     return false;

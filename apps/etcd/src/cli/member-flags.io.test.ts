@@ -126,3 +126,16 @@ it("never ignores a security setting", async () => {
   await expect(read("--trusted-ca-file=", { ETCD_TRUSTED_CA_FILE: "a" })).rejects.toThrow("would override");
   await expect(read("--name=a", { ETCD_CA_FILE: "a" })).rejects.toThrow("unknown security setting");
 });
+
+it("accepts the numbers with which etcd disables a limit or selects its default", async () => {
+  const { flags, warnings } = await read(configFile("quota-backend-bytes: -1\nauth-token-ttl: 0"));
+  expect(flags).toMatchObject({ quotaBackendBytes: 2 ** 32, authTokenTtl: 0 });
+  expect(warnings).toContain("from unlimited to its maximum");
+});
+
+it("starts with the variables of an image and of Kubernetes services, whatever their names", async () => {
+  const names = "VERSION TLS_SERVICE_HOST SERVICE_PORT_CLIENT_TLS AUTH_PORT AUTH_PORT_2379_TCP TLS_PORT_53_UDP_ADDR";
+  const environment = Object.fromEntries(names.split(" ").map((name) => [`ETCD_${name}`, "1"]));
+  for (const line of ["--name=a", configFile("name: a")])
+    expect((await read(line, environment)).warnings).toMatch(/^ignoring ETCD_VERSION: .*$/);
+});

@@ -58,8 +58,10 @@ export async function readMemberFlags(
   const gateway = addServeFlags(new Command());
   const limited = (flag: string, min: number, max: number): Option =>
     new Option(`${flag} <bytes>`).argParser((text) => {
-      const bytes = integerBetween(min, Number.MAX_SAFE_INTEGER)(text);
-      if (bytes > max) warn(`lowering ${flag} from ${bytes} to its maximum, ${max}`);
+      // In etcd, a negative quota disables the limit.
+      const isUnlimited = min === 0 && /^-[1-9]\d*$/.test(text);
+      const bytes = isUnlimited ? Number.POSITIVE_INFINITY : integerBetween(min, 2 ** 64)(text);
+      if (bytes > max) warn(`lowering ${flag} from ${isUnlimited ? "unlimited" : text} to its maximum, ${max}`);
       return Math.min(bytes, max);
     });
   const options = [

@@ -12,7 +12,7 @@ const defaultUrl = "http://localhost:2380";
 /** Derives the settings of a member's node. Throws if the flags conflict, or the data directory is etcd's. */
 export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => void): NodeSettings {
   const { name, namespace, zone, listenPeerUrls = [defaultUrl], witness: isWitness = false } = flags;
-  const { directory, hasCluster } = inspectDataDirectory(flags.dataDir);
+  const { directory, hasStore, hasCluster } = inspectDataDirectory(flags.dataDir);
   rejectIf(
     !/^[a-z\d][\w.-]{0,63}$/i.test(name),
     `--name must be 1 to 64 letters, digits, ".", "_" or "-", starting with a letter or digit, got "${name}"`,
@@ -25,6 +25,7 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
   const url = advertisedUrlOf(flags);
   const listenUrl = listenPeerUrls.find((each) => normalizePeerUrl(each) === url) ?? externalUrlOf(flags);
   if (listenPeerUrls.length > 1) warn(`a member has one peer URL; listening only on ${listenUrl}`);
+  const restartsAlone = hasStore && flags.initialClusterState === "existing" && peers.length <= 1;
   return {
     name,
     url,
@@ -33,7 +34,7 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
     listenUrl,
     isWitness,
     zone,
-    initial: hasCluster ? undefined : initialClusterOf(flags, url, peers),
+    initial: hasCluster || restartsAlone ? undefined : initialClusterOf(flags, url, peers),
     tls: peerTlsOf(flags, listenUrl),
     token: tokenOf(flags),
     failoverTimeoutMs: flags.failoverTimeout,

@@ -1,7 +1,7 @@
 import { toError } from "@quorate/primitives";
 import { NodeThread } from "../member/node-thread.ts";
 import type { NodeLog } from "../member/open-node.ts";
-import type { NodeSettings } from "../member/settings.ts";
+import { type NodeSettings, StartRefusal } from "../member/settings.ts";
 import { discardStaged, readStagedSettings } from "../snapshot/staging.ts";
 import { rejectIf } from "./flag-values.ts";
 import { Lifetime } from "./lifetime.ts";
@@ -27,7 +27,12 @@ export async function runMember(args: readonly string[]): Promise<void> {
   );
   const lifetime = new Lifetime(flags);
   for (const warning of warnings) lifetime.log.warn(warning);
-  await (settings.isWitness ? runWitness : runVoter)(flags, settings, lifetime);
+  await (settings.isWitness ? runWitness : runVoter)(flags, settings, lifetime).catch((error: unknown) => {
+    if (staged === undefined || !(error instanceof StartRefusal)) throw error;
+    throw new StartRefusal(
+      `${error.message}\n${flags.dataDir} has a restored snapshot, which can only start a new cluster; to join a running one, empty --data-dir first`,
+    );
+  });
 }
 
 async function runVoter(flags: MemberFlags, settings: NodeSettings, lifetime: Lifetime): Promise<void> {

@@ -87,7 +87,11 @@ export function addServeFlags(command: Command): Command {
     .option("--cipher-suites <names>", "allowed cipher suites of TLS 1.2", parseList)
     .option("--tls-min-version <version>", "TLS1.2 or TLS1.3 (default: TLS1.2)")
     .option("--tls-max-version <version>", "TLS1.2 or TLS1.3 (default: TLS1.3)")
-    .option("--auth-token-ttl <seconds>", "lifetime of an unused token (default: 300)", integerBetween(1, 2 ** 31))
+    .option(
+      "--auth-token-ttl <seconds>",
+      "lifetime of an unused token (default, or if 0: 300)",
+      integerBetween(0, 2 ** 31),
+    )
     .option("--peer-cert-file <file>", "certificate for other members, or other standalone gateways")
     .option("--peer-key-file <file>", "private key of --peer-cert-file")
     .option("--peer-trusted-ca-file <file>", "CA for verifying other members, or other standalone gateways")
@@ -140,10 +144,17 @@ function parseInterval(text: string): number {
   throw new InvalidArgumentError("It must be a duration between 100ms and 24h.");
 }
 
+/** Lists the variables with which a standalone gateway does not start. */
+export function securityVariablesOf(environment: NodeJS.ProcessEnv): readonly string[] {
+  return Object.keys(environment).filter(
+    (name) => securityVariable.test(name) && !["", "false"].includes(environment[name] ?? ""),
+  );
+}
+
 /** Lists the `ETCD_*` variables that are set. Throws a {@link UsageError} if ignoring one could weaken security. */
 export function ignoredVariablesOf(environment: NodeJS.ProcessEnv): readonly string[] {
   const names = Object.keys(environment).filter((name) => name.startsWith("ETCD_") && environment[name] !== "");
-  const unsafe = names.filter((name) => securityVariable.test(name) && environment[name] !== "false");
+  const unsafe = securityVariablesOf(environment);
   if (unsafe.length === 0) return names;
   throw new UsageError(
     `ETCD_* variables are not read without --data-dir; unset ${unsafe.join(", ")}, and configure TLS with --cert-file, --key-file and --trusted-ca-file`,

@@ -34,7 +34,10 @@ interface Backend extends Pick<GatewayOptions, "client" | "membership" | "member
 export async function serve(flags: ServeFlags): Promise<void> {
   const [ignored, files] = [ignoredVariablesOf(process.env), certificateFilesOf(flags)];
   const [client, lifetime] = [connectCluster(flags), new Lifetime(flags)];
-  if (ignored.length > 0) lifetime.log.warn(`ignoring ${ignored.join(", ")}; use flags instead of ETCD_* variables`);
+  if (ignored.length > 0)
+    lifetime.log.warn(
+      `ignoring ${ignored.join(", ")}; use flags instead of ETCD_* variables, or pass --data-dir to run a member`,
+    );
   lifetime.log.info({ endpoints: client.endpoints }, "running as a standalone gateway");
   await runGateway(flags, files, lifetime, () => Promise.resolve({ client })).finally(() => client.close());
 }
@@ -107,7 +110,7 @@ function gatewaySettingsOf(flags: ServeFlags) {
     quotaBytes: flags.quotaBackendBytes || undefined,
     compaction: compactionOf(flags),
     progressIntervalMs: flags.watchProgressNotifyInterval ?? flags.experimentalWatchProgressNotifyInterval,
-    tokenTtlMs: authTokenTtl && authTokenTtl * 1_000,
+    tokenTtlMs: authTokenTtl ? authTokenTtl * 1_000 : undefined,
   } satisfies Partial<GatewayOptions>;
 }
 

@@ -1,0 +1,59 @@
+import { mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { planMember, quorate, resolveCliScript, spawnMember, startMembers } from "@quorate/harness";
+import { expect, it } from "vitest";
+import { enableAuth, expectProtected, runQuorateEtcd } from "./support/copies.ts";
+import { etcdctl } from "./support/etcd.ts";
+import { addMember, removeMember, startThreeMembers } from "./support/member-cluster.ts";
+import { endWithTest, startProcess, temporaryDirectory } from "./support/server-process.ts";
+
+const doctor = async (url: string): Promise<string> => (await quorate(["doctor", `--endpoints=${url}`])).stdout;
+
+it("recovers from a lost majority as doctor and rescue advise", async (context) => {
+  const directory = temporaryDirectory();
+  const members = (await startMembers({ directory, members: 2 })).map(endWithTest);
+  const [m1, m2] = [members.at(0)!, members.at(1)!];
+  const root = etcdctl(context, [m1.url], "--user=root:secret");
+  await root.run("put", "a", "1");
+  await enableAuth(etcdctl(context, [m1.url]));
+  await m2.kill();
+  expect(await doctor(m1.peerUrl)).toContain("quorate rescue");
+  await m1.kill();
+
+  const file = join(directory, "backup");
+  const rescue = async (path: string) => (await quorate(["rescue", path, "--unsafe", `--out=${file}`])).stderr;
+  expect(await rescue(m1.dataDir)).toContain("DIR/node");
+  expect(await rescue(join(m1.dataDir, "node"))).toContain(`quorate start --form --restore ${file}`);
+  const dataDir = join(directory, "restored");
+  const flags = ["--name=m1", `--data-dir=${dataDir}`, `--listen-url=${m1.peerUrl}`, `--listen-http-url=${m1.url}`];
+  const node = startProcess(process.execPath, [resolveCliScript(), "start", "--form", "--restore", file, ...flags]);
+  await node.waitFor(/"ready"/);
+  await node.stop();
+  await endWithTest(spawnMember({ ...m1, dataDir })).ready();
+
+  expect(await doctor(m1.peerUrl)).toContain("etcdctl member add");
+  const added = await (await addMember(root, await planMember(temporaryDirectory(), "m2")))().ready();
+  await expectProtected(etcdctl(context, [added.url]));
+  expect(await root.run("get", "a")).toBe("a\n1");
+});
+
+it("leads to a lost member's replacement from doctor's advice, and from a restore of that member alone", async (context) => {
+  const [m1, , m3] = await startThreeMembers();
+  const [client, file] = [etcdctl(context, [m1.url]), join(temporaryDirectory(), "snapshot")];
+  await client.run("snapshot", "save", file);
+  await client.run("put", "a", "after the snapshot");
+  await m3.kill();
+  rmSync(m3.dataDir, { recursive: true });
+  mkdirSync(join(m3.dataDir, "lost+found"), { recursive: true });
+  await runQuorateEtcd("snapshot", "restore", file, `--data-dir=${m3.dataDir}`);
+  await endWithTest(await m3.respawn()).waitFor(/error: .*etcdctl member remove.*empty --data-dir/s);
+
+  expect(await doctor(m1.peerUrl)).toContain("--wait-to-join");
+  await endWithTest(spawnMember(m3, ["--wait-to-join"])).waitFor(/error: .*etcdctl member remove/);
+  await removeMember(client, m3);
+  const start = await addMember(client, m3);
+  await start().waitFor(/error: .*empty --data-dir/s);
+  rmSync(m3.dataDir, { recursive: true });
+  await start().ready();
+  expect(await etcdctl(context, [m3.url]).run("get", "a")).toBe("a\nafter the snapshot");
+});
