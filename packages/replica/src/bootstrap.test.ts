@@ -145,6 +145,19 @@ describe("bootstrapping from an initial member list", () => {
     expect(await cluster.get(c, "k")).toBe("v");
   });
 
+  it("keeps a change that the other members made before the bootstrapping node finished", async () => {
+    const [a, b, c] = await startThreeNodes();
+    void a.replica.formWith(initialCluster(names)).catch(() => undefined);
+    await cluster.until("b has the initial members", () => b.replica.status().configuration?.epoch === 3);
+    expect(stageOf(a)).toBe("forming");
+    const target = toTargets([a, b, c, await cluster.add("d")]);
+    const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, allowDegraded: true };
+    await b.replica.reconfigure(request, () => {}, cluster.now() + 30_000);
+    await cluster.until("a is a member", () => stageOf(a) === "member");
+    await cluster.put(a, "k", "v");
+    expect(a.replica.status().configuration).toMatchObject({ epoch: 5, members: { length: 4 } });
+  });
+
   it("waits for nodes that start later", async () => {
     const a = await cluster.add("a");
     const forming = a.replica.formWith(initialCluster(names));

@@ -131,18 +131,20 @@ export class Bootstrap {
     return this.#committing;
   }
 
-  /** Adds all other initial members in one membership change, and retries until it is committed. */
+  /**
+   * Adds all other initial members in one membership change, and retries until it is committed. They can change the
+   * membership again before this node learns of that commit, and a retry must not undo their change.
+   */
   async #addInitialMembers(initial: InitialCluster): Promise<void> {
     const { clock, core, change, isStopped } = this.#options;
-    const request = { target: initial.members, replace: [], expectedEpoch: undefined, dryRun: false };
-    const wanted = canonicalMemberList(initial.members).join();
+    const request = { target: initial.members, replace: [], dryRun: false };
     while (!isStopped()) {
       const { configuration } = core().currentConfiguration;
       const present = configuration?.kind === "stable" ? configuration.members : [];
-      if (canonicalMemberList(present).join() === wanted) {
+      if (initial.members.length === 1 || present.some(({ store }) => store !== core().self)) {
         return core().host.updateIdentity((identity) => ({ ...identity, forming: undefined }));
       }
-      await change(request).catch((error: unknown) => {
+      await change({ ...request, expectedEpoch: configuration?.epoch }).catch((error: unknown) => {
         core().narrate(`failed to add the initial members, retrying: ${String(error)}`);
       });
       await sleep(clock, retryMs);

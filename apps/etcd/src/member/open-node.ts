@@ -129,7 +129,7 @@ function waitForAdmission(context: NodeContext, urls: readonly string[]): Promis
   });
 }
 
-/** A node that is still forming the cluster may repeat its change to the initial voters, which would remove the witness. */
+/** The witness must not join before all initial voters have. */
 async function requireFormed(client: Client, urls: readonly string[], signal: AbortSignal): Promise<void> {
   for (const url of urls) {
     const { stage, member } = await client.status(url, { signal });
