@@ -28,8 +28,6 @@ function restartWithHeapSizes(): void {
   if (process.platform === "win32" || process.permission !== undefined || process.channel !== undefined) return;
   // By default, the young generations of a member's two threads grow to more than 150 MB.
   const flags = ["--max-semi-space-size=16"];
-  // Buffers count toward the old generation's limit, so a small one causes a full collection every few large values.
-  if (!given.includes("-old-space-size")) flags.push("--initial-old-space-size=96");
   process.execve?.(
     process.execPath,
     [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)],

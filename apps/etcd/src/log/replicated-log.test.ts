@@ -43,6 +43,22 @@ it("orders concurrent commands through one writer", async () => {
   expect([b.status.writerUrl, logs.errors]).toEqual(["a", []]);
 });
 
+it.each([
+  ["small", "+n", 1],
+  ["large", `+${"n".repeat(2_000)}`, 2],
+])("a %s entry takes as few writes of the ring as keep its reads small", async (_, command, writesPerEntry) => {
+  await settle(logs.close());
+  await start({ ringSize: 16, chunkBytes: 10_000, segmentBytes: 100_000 });
+  await settle(repeat(a, 40, () => command));
+  let writes = 0;
+  logs.intercept = (call, run) => {
+    if (/ write .*\/ring\//.test(call)) writes++;
+    return run();
+  };
+  await settle(repeat(a, 200, () => command));
+  expect(writes / 200).toBeCloseTo(writesPerEntry, 0);
+});
+
 it("commands that arrive together at an idle writer share one entry", async () => {
   const { position } = a.status;
   await settle(Promise.all(["+x", "+y", "+z"].map((command) => submit(a, command))));
@@ -61,14 +77,14 @@ it("no gateway reads the ring during a steady stream of forwarded commands", asy
   expect(reads).not.toEqual([]);
 });
 
-it("a forwarded command costs one write and one reservation in the ring", async () => {
+it("a forwarded command costs one write in the ring", async () => {
   await settle(repeat(b, 20, () => "+n"));
   let calls = 0;
   logs.intercept = (call, run) => {
     if (call.includes("/ring/")) calls++;
     return run();
   };
-  expect(await settle(repeat(b, 200, () => "+n").then(() => calls))).toBe(400);
+  expect(await settle(repeat(b, 200, () => "+n").then(() => calls))).toBe(200);
 });
 
 it("a sync does not share a read that started before it", async () => {

@@ -12,6 +12,8 @@ type PauseRequest = "turn" | "load";
 
 const concurrentChunks = 4;
 const concurrentKeys = 64;
+/** Every read of the next position returns the old entry in its register, so only one up to this size may stay there. */
+const retainedBytesMax = 1_024;
 const emptyManifest: Manifest = { generation: 0, position: 0, sweptThrough: 0, segments: [] };
 
 /** The registers of a log: the ring of entries, immutable blobs, and the manifest. It rejects with the client's errors. */
@@ -25,6 +27,8 @@ export class Storage {
   readonly #windows = { entries: new ReadWindow(), segments: new ReadWindow() };
   /** The positions of the large entries that this gateway wrote. Listing them would make the nodes read their values. */
   readonly #largeEntries = new Map<BlobRef, number>();
+  /** By register, the position of the last small entry that this gateway wrote. It can overwrite that in one round. */
+  readonly #smallEntries = new Map<number, number>();
   readonly #takenRequests = new Map<PauseRequest, string | undefined>();
 
   constructor(client: Registers, prefix: string, sizes: LogSizes, signal: AbortSignal) {
@@ -47,13 +51,17 @@ export class Storage {
     if (blob !== undefined) this.#largeEntries.set(blob, position);
     const slot = slotCodec.encode(blob ?? entry);
     const stored = await this.#ring.write(position, slot, { ...this.#options, timeoutMs }).catch(catchTrimmed);
-    return stored === slot ? entry : await this.#entryIn(stored);
+    if (stored !== slot) return await this.#entryIn(stored);
+    if (entry.length <= retainedBytesMax) this.#smallEntries.set(position % this.sizes.ringSize, position);
+    return entry;
   }
 
-  /** Discards the entries up to `through`, and prepares the free registers for the positions after `end`. */
+  /** Frees the space of the entries up to `through`, and prepares their registers for the positions after `end`. */
   async trim(through: number, end: number): Promise<void> {
-    const free = Array.from({ length: through + this.sizes.ringSize - end }, (_, index) => end + 1 + index);
-    await mapConcurrently(free, concurrentKeys, (position) => this.#ring.reserve(position, this.#options));
+    const { ringSize } = this.sizes;
+    const free = Array.from({ length: through + ringSize - end }, (_, index) => end + 1 + index);
+    const unprepared = free.filter((position) => this.#smallEntries.get(position % ringSize) !== position - ringSize);
+    await mapConcurrently(unprepared, concurrentKeys, (position) => this.#ring.reserve(position, this.#options));
     const discarded = [...this.#largeEntries].filter(([, position]) => position <= through).map(([blob]) => blob);
     await this.deleteBlobs(discarded);
     for (const blob of discarded) this.#largeEntries.delete(blob);
