@@ -31,6 +31,7 @@ describe("the service definitions", () => {
       "Deployment",
       "Effect",
       "Failure",
+      "Instance",
       "KV",
       "Lease",
       "Lock",

@@ -4,6 +4,7 @@ import type { InstanceContext, TransitionContext } from "./context.ts";
 import type { Effect, Effects } from "./effects.ts";
 import { type AddedFields, checkFields, isRecord, describeValue, warnOnce, isObject } from "./fields.ts";
 import type { AnyHandlers } from "./handlers.ts";
+import { type HistoryOptions, historyField, parseHistoryOption } from "./history-options.ts";
 import { encodeJson, isPlainObject } from "./json.ts";
 import type { Message } from "./send.ts";
 import { checkName } from "./names.ts";
@@ -97,6 +98,8 @@ export interface MachineDefinition<State = unknown, Transitions extends AnyTrans
   readonly handlers?: AnyHandlers;
   /** Converts the inputs of effects that earlier versions started, by effect type. Workers run them. */
   readonly migrateEffectInput?: Readonly<Record<string, MigrateInput>>;
+  /** Whether and how each instance keeps its last transitions. */
+  readonly history?: boolean | HistoryOptions | undefined;
 }
 
 /**
@@ -217,6 +220,8 @@ export interface MachineOptions<State, Schemas, Transitions> {
   readonly handlers?: AnyHandlers | undefined;
   /** Converts the inputs of effects that earlier versions started, by effect type, before a worker's handler runs. */
   readonly migrateEffectInput?: Readonly<Record<string, MigrateInput>> | undefined;
+  /** Keeps the last transitions of each instance, for `quorate history`. Default: only under `quorate dev`. */
+  readonly history?: boolean | HistoryOptions | undefined;
   /** The machine's transitions, by name. At least one is required. */
   readonly transitions: {
     readonly [Name in keyof Schemas]: {
@@ -243,6 +248,7 @@ const optionNames = ["name", "initial", "transitions", "version", "migrate", "mi
 const isBoolean = (value: unknown): boolean => typeof value === "boolean";
 const isFunction = (value: unknown): boolean => typeof value === "function";
 const addedOptions: AddedFields = {
+  history: historyField,
   handlers: {
     form: "an object of functions",
     accepts: (value) => resemblesHandlers(value) || isEmpty(value),
@@ -277,6 +283,7 @@ export function defineMachine<State, Schemas, Transitions, Empty = NoKeys>(
     ...checkVersion(given["version"], given["migrate"], owner),
     ...checkHandlers(given["handlers"], owner),
     ...checkEffectMigrations(given["migrateEffectInput"], owner),
+    ...parseHistoryOption(given["history"]),
   };
   return Object.freeze(machine) as ReturnType<typeof defineMachine<State, Schemas, Transitions>>;
 }

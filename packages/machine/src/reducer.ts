@@ -25,7 +25,7 @@ export type FromReducer<State, Action> = MachineDefinition<
 
 /** Options for {@link fromReducer}. */
 export interface FromReducerOptions<State>
-  extends Pick<MachineOptions<State, unknown, unknown>, "version" | "migrate"> {
+  extends Pick<MachineOptions<State, unknown, unknown>, "version" | "migrate" | "history"> {
   /** The machine's name. Default: "reducer". */
   readonly name?: string;
 }
@@ -39,8 +39,8 @@ export function fromReducer<State, Action extends { readonly type: string }>(
   initial: State = reducer(undefined, { type: "@@quorate/INIT" } as Action),
   options: FromReducerOptions<State> = {},
 ): FromReducer<State, Action> {
-  checkOptions(options, ["name", "version", "migrate"], "the options of fromReducer", hasOptionType);
-  const { name = "reducer", version, migrate } = options;
+  checkOptions(options, ["name", "version", "migrate", "history"], "the options of fromReducer", hasOptionType);
+  const { name = "reducer", version, migrate, history } = options;
   const apply = (before: State, action: Action) => {
     const state = reducer(before, action);
     return { state, output: state };
@@ -50,6 +50,7 @@ export function fromReducer<State, Action extends { readonly type: string }>(
     ...(migrate === undefined ? {} : { migrate }),
     name,
     initial,
+    history,
     transitions: { dispatch: { input: typed<Action>("action"), apply } },
   });
 }

@@ -2,6 +2,7 @@
 
 export { freePermits, limiterRegister, nextExpiry } from "./actors/effects/limiter.ts";
 export { replacementCounts } from "./actors/effects/replaced.ts";
+export { summarizeWork } from "./actors/history/work.ts";
 export { waitingAges } from "./actors/effects/waiting-ages.ts";
 export {
   type RequestContext,
@@ -37,6 +38,7 @@ export type { MachineSource } from "./actors/transitions/machine-code.ts";
 export * as failureOperations from "./api/operations/failures.ts";
 export * as effectOperations from "./api/operations/effects.ts";
 export { isAnnouncement } from "./actors/effects/announcements.ts";
+export * as instanceOperations from "./api/operations/instances.ts";
 export * as kvOperations from "./api/operations/kv.ts";
 export * as leaseOperations from "./api/operations/leases.ts";
 export * as lockOperations from "./api/operations/locks.ts";
@@ -89,7 +91,7 @@ export type { Connect } from "./cluster/standby/port.ts";
 export type { ProxiedRequest } from "./cluster/standby/voter-proxy.ts";
 export { type Retirement, queryRetirement } from "./cluster/standby/retirement.ts";
 export { viewOf } from "./cluster/standby/view.ts";
-export { type Tag, parseTag } from "./actors/transitions/tag.ts";
+export { type Tag, parseActiveWork, parseTag } from "./actors/transitions/tag.ts";
 export { machinePrefix } from "./base/instance-register.ts";
 export { randomUuid } from "./base/random.ts";
 

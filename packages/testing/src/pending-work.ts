@@ -6,7 +6,7 @@ import {
   limiterRegister,
   machinePrefix,
   nextExpiry,
-  parseTag,
+  parseActiveWork,
 } from "@quorate/services/internal";
 import type { TestNode } from "./node.ts";
 import type { Timeline } from "./timeline.ts";
@@ -35,7 +35,7 @@ export async function findPendingWork(
   const reader = nodes.map(({ running }) => running?.services).find((services) => services?.health.isServing);
   for (const node of nodes) {
     for (const [register, tag] of node.tags) {
-      const local = describePendingWork(register, filter.select(register, parseTag(tag)), filter, node);
+      const local = describePendingWork(register, filter.select(register, parseActiveWork(tag)), filter, node);
       if (local === undefined) continue;
       // One store may be out of date, so a quorum decides.
       const read = reader && (await readTag(time, reader, register));
@@ -65,7 +65,7 @@ function readTag(time: Timeline, { replica, clock }: Services, register: string)
     void replica()
       .read(register, clock.now() + readMs)
       .then(
-        (current) => resolve(parseTag(current?.tag)),
+        (current) => resolve(parseActiveWork(current?.tag)),
         () => resolve(undefined),
       )
       .finally(cancel);
@@ -102,7 +102,7 @@ function describePendingWork(
 /** The Unix times at which the work in a node's store is due. */
 export function* dueTimes(node: TestNode, now: number): Generator<number> {
   for (const [register, tag] of node.tags) {
-    const { alarms = {}, outbox = [], effects = [] } = parseTag(tag);
+    const { alarms = {}, outbox = [], effects = [] } = parseActiveWork(tag);
     for (const { at } of [...Object.values(alarms), ...outbox, ...effects]) yield at;
     for (const { type, at, claim, limit, startTimeoutMs } of effects) {
       if (claim === undefined && startTimeoutMs !== undefined) yield at + startTimeoutMs;

@@ -87,7 +87,7 @@ export type FromXState<Machine extends AnyStateMachine> = MachineDefinition<
 export interface FromXStateOptions<Machine extends AnyStateMachine>
   extends Pick<
     MachineOptions<StoredSnapshot<Machine>, unknown, unknown>,
-    "version" | "migrate" | "migrateEffectInput"
+    "version" | "migrate" | "migrateEffectInput" | "history"
   > {
   /** The machine's name. Default: the id of the XState machine. */
   readonly name?: string | undefined;
@@ -138,6 +138,7 @@ const optionNames = [
   "matchInline",
   "unhandledErrors",
   "deleteWhenDone",
+  "history",
 ];
 
 const anyValue: StandardSchema = { "~standard": { version: 1, vendor: "quorate", validate: (value) => ({ value }) } };
@@ -151,7 +152,7 @@ export function fromXState<Machine extends AnyStateMachine>(
   options: FromXStateOptions<Machine> = {},
 ): FromXState<Machine> {
   if (!isMachine(machine)) throw new TypeError("machine must be the result of XState's createMachine");
-  checkOptions(options, optionNames, "the options of fromXState");
+  checkOptions(options, optionNames, "the options of fromXState", (meant) => meant !== "history");
   const { name = machine.id, version, migrate, migrateEvent, migrateEffectInput, onEmit } = options;
   if (migrateEvent !== undefined && typeof migrateEvent !== "function") {
     throw new TypeError(`migrateEvent must be a function, got ${typeof migrateEvent}`);
@@ -173,6 +174,7 @@ export function fromXState<Machine extends AnyStateMachine>(
     ...(Object.keys(handlers).length === 0 ? {} : { handlers }),
     name,
     migrateEffectInput,
+    history: options.history,
     initial,
     transitions: createTransitions(step, {
       problem,

@@ -59,6 +59,7 @@ export type { DeleteStateResponse, DeleteStateResponse__Output as DeleteStateRes
 export type { DeploymentClient, DeploymentDefinition, DeploymentHandlers } from "./quorate/v1/Deployment.ts";
 export type { DeploymentResponse, DeploymentResponse__Output as DeploymentResponseReceived } from "./quorate/v1/DeploymentResponse.ts";
 export type { DeploymentStatusRequest, DeploymentStatusRequest__Output as DeploymentStatusRequestReceived } from "./quorate/v1/DeploymentStatusRequest.ts";
+export type { DescribeInstanceResponse, DescribeInstanceResponse__Output as DescribeInstanceResponseReceived } from "./quorate/v1/DescribeInstanceResponse.ts";
 export type { EffectClaim, EffectClaim__Output as EffectClaimReceived } from "./quorate/v1/EffectClaim.ts";
 export type { EffectClient, EffectDefinition, EffectHandlers } from "./quorate/v1/Effect.ts";
 export type { EffectCompleteRequest, EffectCompleteRequest__Output as EffectCompleteRequestReceived } from "./quorate/v1/EffectCompleteRequest.ts";
@@ -91,9 +92,12 @@ export type { HealthReport, HealthReport__Output as HealthReportReceived } from 
 export type { HeartbeatRequest, HeartbeatRequest__Output as HeartbeatRequestReceived } from "./quorate/v1/HeartbeatRequest.ts";
 export type { HeartbeatResponse, HeartbeatResponse__Output as HeartbeatResponseReceived } from "./quorate/v1/HeartbeatResponse.ts";
 export type { Hello, Hello__Output as HelloReceived } from "./quorate/v1/Hello.ts";
+export type { HistoryResponse, HistoryResponse__Output as HistoryResponseReceived } from "./quorate/v1/HistoryResponse.ts";
 export type { HostFacts, HostFacts__Output as HostFactsReceived } from "./quorate/v1/HostFacts.ts";
 export type { InspectRequest, InspectRequest__Output as InspectRequestReceived } from "./quorate/v1/InspectRequest.ts";
 export type { InspectResponse, InspectResponse__Output as InspectResponseReceived } from "./quorate/v1/InspectResponse.ts";
+export type { InstanceClient, InstanceDefinition, InstanceHandlers } from "./quorate/v1/Instance.ts";
+export type { InstanceRequest, InstanceRequest__Output as InstanceRequestReceived } from "./quorate/v1/InstanceRequest.ts";
 export type { JointSets, JointSets__Output as JointSetsReceived } from "./quorate/v1/JointSets.ts";
 export type { KVClient, KVDefinition, KVHandlers } from "./quorate/v1/KV.ts";
 export type { KeyPage, KeyPage__Output as KeyPageReceived } from "./quorate/v1/KeyPage.ts";
@@ -115,6 +119,8 @@ export type { Level, Level__Output as LevelReceived } from "./quorate/v1/Level.t
 export type { ListEntry, ListEntry__Output as ListEntryReceived } from "./quorate/v1/ListEntry.ts";
 export type { ListFailuresRequest, ListFailuresRequest__Output as ListFailuresRequestReceived } from "./quorate/v1/ListFailuresRequest.ts";
 export type { ListFailuresResponse, ListFailuresResponse__Output as ListFailuresResponseReceived } from "./quorate/v1/ListFailuresResponse.ts";
+export type { ListInstancesRequest, ListInstancesRequest__Output as ListInstancesRequestReceived } from "./quorate/v1/ListInstancesRequest.ts";
+export type { ListInstancesResponse, ListInstancesResponse__Output as ListInstancesResponseReceived } from "./quorate/v1/ListInstancesResponse.ts";
 export type { ListKeys, ListKeys__Output as ListKeysReceived } from "./quorate/v1/ListKeys.ts";
 export type { ListRecords, ListRecords__Output as ListRecordsReceived } from "./quorate/v1/ListRecords.ts";
 export type { ListRequest, ListRequest__Output as ListRequestReceived } from "./quorate/v1/ListRequest.ts";
@@ -122,6 +128,7 @@ export type { ListResponse, ListResponse__Output as ListResponseReceived } from 
 export type { ListStatesRequest, ListStatesRequest__Output as ListStatesRequestReceived } from "./quorate/v1/ListStatesRequest.ts";
 export type { ListStatesResponse, ListStatesResponse__Output as ListStatesResponseReceived } from "./quorate/v1/ListStatesResponse.ts";
 export type { ListedFailure, ListedFailure__Output as ListedFailureReceived } from "./quorate/v1/ListedFailure.ts";
+export type { ListedInstance, ListedInstance__Output as ListedInstanceReceived } from "./quorate/v1/ListedInstance.ts";
 export type { ListedState, ListedState__Output as ListedStateReceived } from "./quorate/v1/ListedState.ts";
 export type { LockAcquireRequest, LockAcquireRequest__Output as LockAcquireRequestReceived } from "./quorate/v1/LockAcquireRequest.ts";
 export type { LockAcquireResponse, LockAcquireResponse__Output as LockAcquireResponseReceived } from "./quorate/v1/LockAcquireResponse.ts";
@@ -180,6 +187,9 @@ export type { RelayCallRequest, RelayCallRequest__Output as RelayCallRequestRece
 export type { RelayCallResponse, RelayCallResponse__Output as RelayCallResponseReceived } from "./quorate/v1/RelayCallResponse.ts";
 export type { Relayed, Relayed__Output as RelayedReceived } from "./quorate/v1/Relayed.ts";
 export type { ReloadRequest, ReloadRequest__Output as ReloadRequestReceived } from "./quorate/v1/ReloadRequest.ts";
+export type { RepairEffectRequest, RepairEffectRequest__Output as RepairEffectRequestReceived } from "./quorate/v1/RepairEffectRequest.ts";
+export type { RepairResponse, RepairResponse__Output as RepairResponseReceived } from "./quorate/v1/RepairResponse.ts";
+export type { ReplaceStateRequest, ReplaceStateRequest__Output as ReplaceStateRequestReceived } from "./quorate/v1/ReplaceStateRequest.ts";
 export type { Reserve, Reserve__Output as ReserveReceived } from "./quorate/v1/Reserve.ts";
 export type { ResponseHeader, ResponseHeader__Output as ResponseHeaderReceived } from "./quorate/v1/ResponseHeader.ts";
 export type { RoleOfUser, RoleOfUser__Output as RoleOfUserReceived } from "./quorate/v1/RoleOfUser.ts";

@@ -1,4 +1,4 @@
-// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/deployment.proto, quorate/v1/effect.proto, quorate/v1/failure.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
+// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/deployment.proto, quorate/v1/effect.proto, quorate/v1/failure.proto, quorate/v1/instance.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/standby.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
 
 import type { Namespace } from "../schema.ts";
 
@@ -535,6 +535,329 @@ export const schema: Namespace = {
                 "found": { "type": "bool", "id": 2 }
               }
             },
+            "Instance": {
+              "methods": {
+                "Describe": { "requestType": "InstanceRequest", "responseType": "DescribeInstanceResponse" },
+                "History": { "requestType": "InstanceRequest", "responseType": "HistoryResponse" },
+                "List": { "requestType": "ListInstancesRequest", "responseType": "ListInstancesResponse" },
+                "RetryEffect": { "requestType": "RepairEffectRequest", "responseType": "RepairResponse" },
+                "CancelEffect": { "requestType": "RepairEffectRequest", "responseType": "RepairResponse" },
+                "Pause": { "requestType": "InstanceRequest", "responseType": "RepairResponse" },
+                "Resume": { "requestType": "InstanceRequest", "responseType": "RepairResponse" },
+                "ReplaceState": { "requestType": "ReplaceStateRequest", "responseType": "RepairResponse" }
+              }
+            },
+            "InstanceRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 }
+              }
+            },
+            "DescribeInstanceResponse": {
+              "oneofs": {
+                "_outputJson": { "oneof": [ "outputJson" ] },
+                "_pausedAtMs": { "oneof": [ "pausedAtMs" ] },
+                "_migrationError": { "oneof": [ "migrationError" ] }
+              },
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "status": { "type": "string", "id": 2 },
+                "stateJson": { "type": "string", "id": 3 },
+                "outputJson": {
+                  "type": "string",
+                  "id": 4,
+                  "options": { "proto3_optional": true }
+                },
+                "revision": { "type": "string", "id": 5 },
+                "version": { "type": "uint64", "id": 6 },
+                "pausedAtMs": {
+                  "type": "uint64",
+                  "id": 7,
+                  "options": { "proto3_optional": true }
+                },
+                "migrationError": {
+                  "type": "string",
+                  "id": 8,
+                  "options": { "proto3_optional": true }
+                },
+                "alarms": { "rule": "repeated", "type": "PendingAlarm", "id": 9 },
+                "messages": { "rule": "repeated", "type": "PendingMessage", "id": 10 },
+                "effects": { "rule": "repeated", "type": "PendingEffect", "id": 11 }
+              }
+            },
+            "HistoryResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "historyJson": { "type": "string", "id": 2 }
+              }
+            },
+            "ListInstancesRequest": {
+              "fields": {
+                "condition": { "type": "string", "id": 1 },
+                "machine": { "type": "string", "id": 2 },
+                "after": { "type": "string", "id": 3 },
+                "limit": { "type": "uint32", "id": 4 }
+              }
+            },
+            "ListInstancesResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "instances": { "rule": "repeated", "type": "ListedInstance", "id": 2 },
+                "next": { "type": "string", "id": 3 }
+              }
+            },
+            "ListedInstance": {
+              "oneofs": {
+                "_effect": { "oneof": [ "effect" ] },
+                "_error": { "oneof": [ "error" ] },
+                "_cause": { "oneof": [ "cause" ] },
+                "_atMs": { "oneof": [ "atMs" ] }
+              },
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "effect": {
+                  "type": "string",
+                  "id": 3,
+                  "options": { "proto3_optional": true }
+                },
+                "error": {
+                  "type": "string",
+                  "id": 4,
+                  "options": { "proto3_optional": true }
+                },
+                "cause": {
+                  "type": "string",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
+                },
+                "atMs": {
+                  "type": "uint64",
+                  "id": 6,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "RepairEffectRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "effect": { "type": "string", "id": 3 }
+              }
+            },
+            "ReplaceStateRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "stateJson": { "type": "string", "id": 3 },
+                "ifRevision": { "type": "string", "id": 4 }
+              }
+            },
+            "RepairResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "changed": { "type": "bool", "id": 2 },
+                "revision": { "type": "string", "id": 3 }
+              }
+            },
+            "Machine": {
+              "methods": {
+                "Execute": { "requestType": "ExecuteRequest", "responseType": "ExecuteResponse" },
+                "Get": { "requestType": "GetStateRequest", "responseType": "GetStateResponse" },
+                "Delete": { "requestType": "DeleteStateRequest", "responseType": "DeleteStateResponse" },
+                "List": { "requestType": "ListStatesRequest", "responseType": "ListStatesResponse" },
+                "Alarms": { "requestType": "AlarmsRequest", "responseType": "AlarmsResponse" },
+                "Pending": { "requestType": "PendingRequest", "responseType": "PendingResponse" }
+              }
+            },
+            "ExecuteRequest": {
+              "oneofs": {
+                "_moment": { "oneof": [ "moment" ] }
+              },
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "transition": { "type": "string", "id": 3 },
+                "inputJson": { "type": "string", "id": 4 },
+                "moment": {
+                  "type": "string",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "ExecuteResponse": {
+              "oneofs": {
+                "_moment": { "oneof": [ "moment" ] }
+              },
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "outputJson": { "type": "string", "id": 2 },
+                "revision": { "type": "string", "id": 3 },
+                "version": { "type": "uint64", "id": 4 },
+                "moment": {
+                  "type": "string",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "GetStateRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 }
+              }
+            },
+            "GetStateResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "stateJson": { "type": "string", "id": 2 },
+                "revision": { "type": "string", "id": 3 },
+                "version": { "type": "uint64", "id": 4 }
+              }
+            },
+            "DeleteStateRequest": {
+              "oneofs": {
+                "_ifRevision": { "oneof": [ "ifRevision" ] }
+              },
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "ifRevision": {
+                  "type": "string",
+                  "id": 3,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "DeleteStateResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "deleted": { "type": "uint64", "id": 2 }
+              }
+            },
+            "AlarmsRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 }
+              }
+            },
+            "AlarmsResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "alarms": { "rule": "repeated", "type": "PendingAlarm", "id": 2 }
+              }
+            },
+            "PendingAlarm": {
+              "fields": {
+                "name": { "type": "string", "id": 1 },
+                "atMs": { "type": "uint64", "id": 2 },
+                "transition": { "type": "string", "id": 3 },
+                "inputJson": { "type": "string", "id": 4 },
+                "everyMs": { "type": "uint64", "id": 5 },
+                "cron": { "type": "string", "id": 6 },
+                "timeZone": { "type": "string", "id": 7 }
+              }
+            },
+            "PendingRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 }
+              }
+            },
+            "PendingResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "alarms": { "rule": "repeated", "type": "PendingAlarm", "id": 2 },
+                "messages": { "rule": "repeated", "type": "PendingMessage", "id": 3 },
+                "effects": { "rule": "repeated", "type": "PendingEffect", "id": 4 }
+              }
+            },
+            "PendingMessage": {
+              "oneofs": {
+                "_error": { "oneof": [ "error" ] }
+              },
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "id": { "type": "string", "id": 2 },
+                "transition": { "type": "string", "id": 3 },
+                "inputJson": { "type": "string", "id": 4 },
+                "sentAtMs": { "type": "uint64", "id": 5 },
+                "error": {
+                  "type": "string",
+                  "id": 6,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "PendingEffect": {
+              "oneofs": {
+                "_replacements": { "oneof": [ "replacements" ] },
+                "_pendingSinceMs": { "oneof": [ "pendingSinceMs" ] },
+                "_stack": { "oneof": [ "stack" ] },
+                "_cause": { "oneof": [ "cause" ] }
+              },
+              "fields": {
+                "name": { "type": "string", "id": 1 },
+                "effectId": { "type": "string", "id": 2 },
+                "type": { "type": "string", "id": 3 },
+                "inputJson": { "type": "string", "id": 4 },
+                "running": { "type": "bool", "id": 5 },
+                "attempt": { "type": "uint32", "id": 6 },
+                "attempts": { "type": "uint32", "id": 7 },
+                "atMs": { "type": "uint64", "id": 8 },
+                "queue": { "type": "string", "id": 9 },
+                "error": { "type": "string", "id": 10 },
+                "limitJson": { "type": "string", "id": 11 },
+                "replacements": {
+                  "type": "uint32",
+                  "id": 12,
+                  "options": { "proto3_optional": true }
+                },
+                "pendingSinceMs": {
+                  "type": "uint64",
+                  "id": 13,
+                  "options": { "proto3_optional": true }
+                },
+                "stack": {
+                  "type": "string",
+                  "id": 14,
+                  "options": { "proto3_optional": true }
+                },
+                "cause": {
+                  "type": "string",
+                  "id": 15,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "ListStatesRequest": {
+              "fields": {
+                "machine": { "type": "string", "id": 1 },
+                "after": { "type": "string", "id": 2 },
+                "limit": { "type": "uint32", "id": 3 },
+                "prefix": { "type": "string", "id": 4 },
+                "reverse": { "type": "bool", "id": 5 },
+                "snapshot": { "type": "bool", "id": 6 },
+                "mark": { "type": "string", "id": 7 }
+              }
+            },
+            "ListStatesResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "states": { "rule": "repeated", "type": "ListedState", "id": 2 },
+                "next": { "type": "string", "id": 3 },
+                "mark": { "type": "string", "id": 4 }
+              }
+            },
+            "ListedState": {
+              "fields": {
+                "id": { "type": "string", "id": 1 },
+                "stateJson": { "type": "string", "id": 2 },
+                "revision": { "type": "string", "id": 3 },
+                "version": { "type": "uint64", "id": 4 }
+              }
+            },
             "KV": {
               "methods": {
                 "Get": { "requestType": "GetRequest", "responseType": "GetResponse" },
@@ -770,192 +1093,6 @@ export const schema: Namespace = {
                 "execute": { "type": "ExecuteResponse", "id": 6 },
                 "readState": { "type": "GetStateResponse", "id": 7 },
                 "deleteState": { "type": "DeleteStateResponse", "id": 9 }
-              }
-            },
-            "Machine": {
-              "methods": {
-                "Execute": { "requestType": "ExecuteRequest", "responseType": "ExecuteResponse" },
-                "Get": { "requestType": "GetStateRequest", "responseType": "GetStateResponse" },
-                "Delete": { "requestType": "DeleteStateRequest", "responseType": "DeleteStateResponse" },
-                "List": { "requestType": "ListStatesRequest", "responseType": "ListStatesResponse" },
-                "Alarms": { "requestType": "AlarmsRequest", "responseType": "AlarmsResponse" },
-                "Pending": { "requestType": "PendingRequest", "responseType": "PendingResponse" }
-              }
-            },
-            "ExecuteRequest": {
-              "oneofs": {
-                "_moment": { "oneof": [ "moment" ] }
-              },
-              "fields": {
-                "machine": { "type": "string", "id": 1 },
-                "id": { "type": "string", "id": 2 },
-                "transition": { "type": "string", "id": 3 },
-                "inputJson": { "type": "string", "id": 4 },
-                "moment": {
-                  "type": "string",
-                  "id": 5,
-                  "options": { "proto3_optional": true }
-                }
-              }
-            },
-            "ExecuteResponse": {
-              "oneofs": {
-                "_moment": { "oneof": [ "moment" ] }
-              },
-              "fields": {
-                "header": { "type": "ResponseHeader", "id": 1 },
-                "outputJson": { "type": "string", "id": 2 },
-                "revision": { "type": "string", "id": 3 },
-                "version": { "type": "uint64", "id": 4 },
-                "moment": {
-                  "type": "string",
-                  "id": 5,
-                  "options": { "proto3_optional": true }
-                }
-              }
-            },
-            "GetStateRequest": {
-              "fields": {
-                "machine": { "type": "string", "id": 1 },
-                "id": { "type": "string", "id": 2 }
-              }
-            },
-            "GetStateResponse": {
-              "fields": {
-                "header": { "type": "ResponseHeader", "id": 1 },
-                "stateJson": { "type": "string", "id": 2 },
-                "revision": { "type": "string", "id": 3 },
-                "version": { "type": "uint64", "id": 4 }
-              }
-            },
-            "DeleteStateRequest": {
-              "oneofs": {
-                "_ifRevision": { "oneof": [ "ifRevision" ] }
-              },
-              "fields": {
-                "machine": { "type": "string", "id": 1 },
-                "id": { "type": "string", "id": 2 },
-                "ifRevision": {
-                  "type": "string",
-                  "id": 3,
-                  "options": { "proto3_optional": true }
-                }
-              }
-            },
-            "DeleteStateResponse": {
-              "fields": {
-                "header": { "type": "ResponseHeader", "id": 1 },
-                "deleted": { "type": "uint64", "id": 2 }
-              }
-            },
-            "AlarmsRequest": {
-              "fields": {
-                "machine": { "type": "string", "id": 1 },
-                "id": { "type": "string", "id": 2 }
-              }
-            },
-            "AlarmsResponse": {
-              "fields": {
-                "header": { "type": "ResponseHeader", "id": 1 },
-                "alarms": { "rule": "repeated", "type": "PendingAlarm", "id": 2 }
-              }
-            },
-            "PendingAlarm": {
-              "fields": {
-                "name": { "type": "string", "id": 1 },
-                "atMs": { "type": "uint64", "id": 2 },
-                "transition": { "type": "string", "id": 3 },
-                "inputJson": { "type": "string", "id": 4 },
-                "everyMs": { "type": "uint64", "id": 5 },
-                "cron": { "type": "string", "id": 6 },
-                "timeZone": { "type": "string", "id": 7 }
-              }
-            },
-            "PendingRequest": {
-              "fields": {
-                "machine": { "type": "string", "id": 1 },
-                "id": { "type": "string", "id": 2 }
-              }
-            },
-            "PendingResponse": {
-              "fields": {
-                "header": { "type": "ResponseHeader", "id": 1 },
-                "alarms": { "rule": "repeated", "type": "PendingAlarm", "id": 2 },
-                "messages": { "rule": "repeated", "type": "PendingMessage", "id": 3 },
-                "effects": { "rule": "repeated", "type": "PendingEffect", "id": 4 }
-              }
-            },
-            "PendingMessage": {
-              "oneofs": {
-                "_error": { "oneof": [ "error" ] }
-              },
-              "fields": {
-                "machine": { "type": "string", "id": 1 },
-                "id": { "type": "string", "id": 2 },
-                "transition": { "type": "string", "id": 3 },
-                "inputJson": { "type": "string", "id": 4 },
-                "sentAtMs": { "type": "uint64", "id": 5 },
-                "error": {
-                  "type": "string",
-                  "id": 6,
-                  "options": { "proto3_optional": true }
-                }
-              }
-            },
-            "PendingEffect": {
-              "oneofs": {
-                "_replacements": { "oneof": [ "replacements" ] },
-                "_pendingSinceMs": { "oneof": [ "pendingSinceMs" ] }
-              },
-              "fields": {
-                "name": { "type": "string", "id": 1 },
-                "effectId": { "type": "string", "id": 2 },
-                "type": { "type": "string", "id": 3 },
-                "inputJson": { "type": "string", "id": 4 },
-                "running": { "type": "bool", "id": 5 },
-                "attempt": { "type": "uint32", "id": 6 },
-                "attempts": { "type": "uint32", "id": 7 },
-                "atMs": { "type": "uint64", "id": 8 },
-                "queue": { "type": "string", "id": 9 },
-                "error": { "type": "string", "id": 10 },
-                "limitJson": { "type": "string", "id": 11 },
-                "replacements": {
-                  "type": "uint32",
-                  "id": 12,
-                  "options": { "proto3_optional": true }
-                },
-                "pendingSinceMs": {
-                  "type": "uint64",
-                  "id": 13,
-                  "options": { "proto3_optional": true }
-                }
-              }
-            },
-            "ListStatesRequest": {
-              "fields": {
-                "machine": { "type": "string", "id": 1 },
-                "after": { "type": "string", "id": 2 },
-                "limit": { "type": "uint32", "id": 3 },
-                "prefix": { "type": "string", "id": 4 },
-                "reverse": { "type": "bool", "id": 5 },
-                "snapshot": { "type": "bool", "id": 6 },
-                "mark": { "type": "string", "id": 7 }
-              }
-            },
-            "ListStatesResponse": {
-              "fields": {
-                "header": { "type": "ResponseHeader", "id": 1 },
-                "states": { "rule": "repeated", "type": "ListedState", "id": 2 },
-                "next": { "type": "string", "id": 3 },
-                "mark": { "type": "string", "id": 4 }
-              }
-            },
-            "ListedState": {
-              "fields": {
-                "id": { "type": "string", "id": 1 },
-                "stateJson": { "type": "string", "id": 2 },
-                "revision": { "type": "string", "id": 3 },
-                "version": { "type": "uint64", "id": 4 }
               }
             },
             "Lease": {

@@ -9,8 +9,9 @@ export interface Definitions {
   readonly Deployment: types.DeploymentDefinition;
   readonly Effect: types.EffectDefinition;
   readonly Failure: types.FailureDefinition;
-  readonly KV: types.KVDefinition;
+  readonly Instance: types.InstanceDefinition;
   readonly Machine: types.MachineDefinition;
+  readonly KV: types.KVDefinition;
   readonly Lease: types.LeaseDefinition;
   readonly Lock: types.LockDefinition;
   readonly Maintenance: types.MaintenanceDefinition;
@@ -27,8 +28,9 @@ export interface ClientInstances {
   readonly Deployment: types.DeploymentClient;
   readonly Effect: types.EffectClient;
   readonly Failure: types.FailureClient;
-  readonly KV: types.KVClient;
+  readonly Instance: types.InstanceClient;
   readonly Machine: types.MachineClient;
+  readonly KV: types.KVClient;
   readonly Lease: types.LeaseClient;
   readonly Lock: types.LockClient;
   readonly Maintenance: types.MaintenanceClient;
@@ -38,4 +40,4 @@ export interface ClientInstances {
   readonly Watch: types.WatchClient;
 }
 
-export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","Deployment","Effect","Failure","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Standby","Watch"];
+export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","Deployment","Effect","Failure","Instance","Machine","KV","Lease","Lock","Maintenance","Peer","Session","Standby","Watch"];

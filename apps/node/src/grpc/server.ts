@@ -50,6 +50,7 @@ const clientServices = [
   "Autopilot",
   "Deployment",
   "Failure",
+  "Instance",
 ].map((name) => `quorate.v1.${name}`);
 
 /** How long a rejected client may keep its connection. */

@@ -11,7 +11,7 @@ import type { Runner, Subject } from "./runner.ts";
 
 /** A machine whose code runs in the processes of `runner`. */
 export function createHostedMachine(facts: MachineFacts, runner: Runner): HostedMachine {
-  const { name: machine, transitions, version, fingerprint } = facts;
+  const { name: machine, transitions, version, fingerprint, history } = facts;
   const createSubject = (id: string, isForwarded: boolean): Subject => ({
     machine,
     id,
@@ -26,7 +26,7 @@ export function createHostedMachine(facts: MachineFacts, runner: Runner): Hosted
   ): Change<TransitionResult> => {
     const subject = createSubject(id, isForwarded);
     const run: Run = (start, steps) => runner.run(subject, start, steps);
-    return remoteChange({ run, isForwarded, version, fingerprint }, step, host);
+    return remoteChange({ run, isForwarded, version, fingerprint, history }, step, host);
   };
   return {
     ...facts,

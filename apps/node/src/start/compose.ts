@@ -63,7 +63,10 @@ export interface NodeComponents {
 
 /** The dependencies that are created before the components. */
 export interface NodeDependencies
-  extends Pick<ServicesOptions, "machines" | "machineSource" | "isSoleCode" | "failureLog" | "clock" | "tracing"> {
+  extends Pick<
+    ServicesOptions,
+    "machines" | "machineSource" | "isSoleCode" | "recordsHistory" | "failureLog" | "clock" | "tracing"
+  > {
   readonly createHttp: typeof createHttpServer;
   readonly log: ProcessLogger;
   readonly host: Host;

@@ -66,6 +66,7 @@ export async function assembleNode(
     machines: (await own?.open()) ?? inlineMachines(definitions),
     machineSource: dev?.files ?? own,
     isSoleCode: dev !== undefined,
+    recordsHistory: dev !== undefined,
   };
   const certificates = await openCertificates(options, log).catch((error: unknown) => {
     throw error instanceof TlsError ? new UsageError(error.message) : error;

@@ -34,6 +34,7 @@ import { serveAnnouncement } from "../actors/effects/announcements.ts";
 import { createEffectTasks } from "../actors/effects/background.ts";
 import { EffectIndex } from "../actors/effects/effect-index.ts";
 import { limiterCommands } from "../actors/effects/limiter.ts";
+import { ConditionIndex } from "../actors/repair/condition-index.ts";
 import { failurePrefix } from "../actors/failures/failure-id.ts";
 import { FailureIndex } from "../actors/failures/failure-index.ts";
 import { runForwardedTxn } from "../idempotency/coordinator.ts";
@@ -80,6 +81,8 @@ export interface ServicesOptions {
   readonly machineSource?: MachineSource | undefined;
   /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
+  /** Whether machines without the option `history` keep one. Default: false. */
+  readonly recordsHistory?: boolean | undefined;
   /** The log of failed transitions. Pass it if the machine runner reports to the same log. */
   readonly failureLog?: FailureLog;
   /** The failure domain of this node. */
@@ -120,6 +123,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly directory: Directory;
   readonly autopilot: Autopilot;
   readonly failureIndex: FailureIndex;
+  readonly conditions: ConditionIndex;
   readonly messages: MessageDispatcher;
   readonly inFlight: InFlight;
   readonly delayedWrites: DelayedWrites;
@@ -151,7 +155,7 @@ const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
 /** Assembles the services of a node. They reject requests with NOT_READY until `start` is called. */
 export function createServices(options: ServicesOptions): Services {
   const { name, clock, random, log, requestTimeoutMs = 5_000, budgets, version = "0.0.0" } = options;
-  const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3 } = options;
+  const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3, isSoleCode, recordsHistory } = options;
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
   const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };
@@ -165,7 +169,7 @@ export function createServices(options: ServicesOptions): Services {
   const [failureIndex, messages] = [new FailureIndex(leaseExpiry), new MessageDispatcher(clock)];
   const workCounters = new WorkCounters();
   const effects = new EffectIndex({ clock, random, machines, workCounters, leaseExpiry });
-  const followers = { failureIndex, leaseExpiry, alarms, messages, effects };
+  const followers = { failureIndex, leaseExpiry, alarms, messages, effects, conditions: new ConditionIndex() };
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {
     lockWaiters: new LockWaiters(clock, hasLease),
@@ -187,7 +191,8 @@ export function createServices(options: ServicesOptions): Services {
     insecure: options.insecure ?? false,
     reconfigTimeoutMs: options.reconfigTimeoutMs ?? 10_000,
     ...limits,
-    isSoleCode: options.isSoleCode,
+    isSoleCode,
+    recordsHistory,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     workCounters,
     inFlight: new InFlight(),
@@ -200,7 +205,7 @@ export function createServices(options: ServicesOptions): Services {
     tracing: options.tracing,
     replicaOptions: {
       attention: createWriteSubscription({ ...followers, access, autopilot, directory }, locks, log),
-      commands: createCommandHandler(machines, { ...base, machines, ...limits }),
+      commands: createCommandHandler(machines, { ...base, machines, recordsHistory, ...limits }),
       // A request with an unknown protocol byte goes to the transaction handler, which rejects it as an unknown format.
       onRelay: (request, origin, deadline) =>
         (peerHandlers[request[0] ?? 0] ?? runForwardedTxn)(services, request, origin, deadline),
@@ -330,12 +335,20 @@ const peerHandlers: Readonly<Record<number, PeerHandler>> = {
 
 type Followers = Pick<
   Services,
-  "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms" | "messages" | "effects"
+  | "access"
+  | "autopilot"
+  | "directory"
+  | "failureIndex"
+  | "leaseExpiry"
+  | "alarms"
+  | "messages"
+  | "effects"
+  | "conditions"
 >;
 
 /** Creates the subscription that routes writes of the local store to the services that track them. */
 function createWriteSubscription(followers: Followers, locks: LockFollowers, log: Logger): WriteSubscription {
-  const { access, autopilot, directory, failureIndex, leaseExpiry, alarms, messages, effects } = followers;
+  const { access, autopilot, directory, failureIndex, leaseExpiry, alarms, messages, effects, conditions } = followers;
   return {
     prefix: timePrefix,
     key: accessRegister,
@@ -352,7 +365,7 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
       else if (key === autopilotRegister) autopilot.stored(current);
       else if (key.startsWith(machinePrefix)) {
         try {
-          for (const follower of [alarms, messages, effects]) follower.stored(key, current, isOwn);
+          for (const follower of [alarms, messages, effects, conditions]) follower.stored(key, current, isOwn);
           leaseExpiry.stored(key, asExpiringKey(current));
         } catch (error) {
           // Release 0.2.0 stored restored instance metadata without validating it. Throwing would stop every voter, at

@@ -18,6 +18,8 @@ import {
 import type { RecordName, ForwardingHeader } from "./forwarding-messages.ts";
 import { isRestricted } from "../leases/permissions.ts";
 import { LeaseChanges } from "../leases/attach.ts";
+import { sheddingDiagnostics } from "../actors/transitions/shed-diagnostics.ts";
+import { machinePrefix } from "../base/instance-register.ts";
 
 /** The size limit of the results. Standard gRPC clients reject messages above 4 MiB. */
 const resultBytesMax = 3 * 1024 * 1024;
@@ -162,7 +164,10 @@ async function runAttempt(
     };
     const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
     const recorded = recorder?.around(transform) ?? transform;
-    return await replica.transact(keys, recorded, deadline, undefined, plan.onKey, plan.shouldYield);
+    const commit = (each: Transform<TxnOutcome>) =>
+      replica.transact(keys, each, deadline, undefined, plan.onKey, plan.shouldYield);
+    const hasInstances = namedRegisters.some((register) => register.startsWith(machinePrefix));
+    return await (hasInstances ? sheddingDiagnostics(recorded, commit) : commit(recorded));
   } finally {
     if (isLarge) node.answering.give(bytes);
   }

@@ -10,6 +10,7 @@ export const instanceFilter: WatchFilter = {
   isRepeat(before, after) {
     if (before.tag === after.tag || Buffer.compare(before.payload, after.payload) !== 0) return false;
     const [earlier, later] = [parseTag(before.tag), parseTag(after.tag)];
+    if (earlier.version === later.version && earlier.pausedAt !== later.pausedAt) return true;
     // Under a different machine version, equal bytes are a different state. If the instance has no pending work, every
     // write is reported.
     return earlier.version === later.version && (hasMessagesOrEffects(earlier) || hasMessagesOrEffects(later));

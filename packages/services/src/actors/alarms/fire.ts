@@ -100,7 +100,7 @@ async function prepareRun(
 
 async function prepareAlarmCall(node: MachineContext, instance: Instance, alarm: NamedAlarm): Promise<PreparedCall> {
   const { machine, id, register, deadline, keepsFailures } = instance;
-  const call = await prepareCall(node, { ...alarm, machine, id, from: "an alarm" }, deadline);
+  const call = await prepareCall(node, { ...alarm, machine, id, source: alarm.name, from: "an alarm" }, deadline);
   if (call.kind !== "ready" || !node.alarms.isWaiting(register)) return call;
   const { ran } = (await preview(node, register, createFireChange(alarm, call, keepsFailures), deadline)).output;
   const retryMs = ran && retryMsOf(ran);

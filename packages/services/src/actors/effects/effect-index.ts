@@ -7,7 +7,7 @@ import type { LeaseExpiry } from "../../leases/expiry.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
 import { replacementsOf } from "../transitions/replacement.ts";
-import { type PendingEffect, parseTag } from "../transitions/tag.ts";
+import { type PendingEffect, parseActiveWork } from "../transitions/tag.ts";
 import { remainingBackoffMs, claimableEffects, isCrashSuspect, startDeadline, workerKeyOf } from "./attempts.ts";
 import { LimiterIndex } from "./limiter-index.ts";
 import { limiterPrefix, limiterRegister } from "./limiter.ts";
@@ -136,7 +136,7 @@ export class EffectIndex {
 
   /** Must be called when the local store writes an instance. */
   stored(register: string, current: Pick<Current, "tag"> | undefined, isOwn: boolean): void {
-    const { effects = [] } = parseTag(current?.tag);
+    const { effects = [] } = parseActiveWork(current?.tag);
     if (effects.length === 0 && !this.#entries.has(register)) return;
     const machine = this.#options.machines.get(instanceOf(register).machine);
     const summaries = effects.map((effect) => summarizeEffect(effect, decodeStamp(effect.code, machine).version));

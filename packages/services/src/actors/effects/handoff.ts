@@ -3,7 +3,7 @@ import { clusterTime } from "../../base/cluster-time.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import { randomId } from "../../base/random.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
-import { type PendingEffect, encodeTag, parseTag } from "../transitions/tag.ts";
+import { type PendingEffect, activeWorkOf, encodeTag, parseTag } from "../transitions/tag.ts";
 import { claimableEffects, formatClaim, startDeadline, withClaim } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
 import type { LocalWorker } from "./local-workers.ts";
@@ -80,7 +80,7 @@ function claimForWorkers(
   const tag = parseTag(text);
   if (tag.effects === undefined) return { tag: text, claimed: [] };
   const now = clusterTime(node);
-  const claimed = claimableEffects(tag.effects)
+  const claimed = claimableEffects(activeWorkOf(tag).effects ?? [])
     .filter((effect) => effect.attempt === 0 && effect.limit === undefined && now < startDeadline(effect))
     .map((effect) => {
       const claim = reservations.get(effect.id)?.claim ?? reserve(node, register, effect, reservations);

@@ -32,12 +32,13 @@ import { releasePermit } from "./permits.ts";
 import { type Output, invalidOutputCode } from "./output.ts";
 import { readEffects, updateEffects } from "./store.ts";
 import { isWorkerAlive } from "./worker-lease.ts";
+import { clusterSupports } from "../../base/features.ts";
 
 /** Why an attempt failed. */
 export interface AttemptError extends Omit<EffectError, "attempts"> {
   /** No further attempt is made. */
   readonly isPermanent?: boolean;
-  /** For the failure record only: `onError` does not receive it. */
+  /** For diagnosis only: `onError` does not receive it. */
   readonly stack?: string;
   /** The delay before the next attempt, in place of the backoff. */
   readonly retryAfterMs?: number | undefined;
@@ -247,7 +248,8 @@ async function endAttempt(
         : latestClusterTime(node) + retryAfterMs + clockMarginMs;
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
       effects.filter(isCurrent).map((each) => withRetryScheduled(each, message, at));
-    const isEnded = (await updateEffects(node, register, update, deadline)).length > 0;
+    const thrown = clusterSupports(node, "instanceHistory") ? { message, stack } : undefined;
+    const isEnded = (await updateEffects(node, register, update, deadline, { thrown })).length > 0;
     if (isEnded) counts[isExpiry ? "timeout" : "retried"]++;
     return isEnded;
   }

@@ -1,11 +1,12 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { type PendingEffect, parseTag, writeWithTag } from "../transitions/tag.ts";
+import { type PendingEffect, activeWorkOf, parseActiveWork, parseTag, writeWithTag } from "../transitions/tag.ts";
 import { describeLimitExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
+import { type Thrown, withStack } from "./stacks.ts";
 
 // Linearizable access to the effects of an instance. Each result also updates this node's index of pending effects.
 
-/** Reads the pending effects of an instance. */
+/** Reads the pending effects of an instance, except those that a pause holds. */
 export async function readEffects(
   node: EffectContext,
   register: string,
@@ -14,28 +15,29 @@ export async function readEffects(
   const updateIndex = node.effects.observe(register);
   const tag = (await node.replica().read(register, deadline))?.tag;
   updateIndex(tag, false);
-  return parseTag(tag).effects ?? [];
+  return parseActiveWork(tag).effects ?? [];
 }
 
 /**
  * Atomically replaces some effects of an instance, and keeps its state. `update` must be pure, and returns effects that
  * replace those with the same id. Resolves with the replacements that were written. With `mustFit`, nothing is written
- * if the instance would exceed its size limits.
+ * if the instance would exceed its size limits. `thrown` is stored as the error of the first replacement.
  */
 export async function updateEffects(
   node: EffectContext,
   register: string,
   update: (effects: readonly PendingEffect[]) => readonly PendingEffect[],
   deadline: number,
-  { mustFit = false }: { readonly mustFit?: boolean } = {},
+  { mustFit = false, thrown }: { readonly mustFit?: boolean; readonly thrown?: Thrown | undefined } = {},
 ): Promise<readonly PendingEffect[]> {
   const change: Change<{ updated: readonly PendingEffect[]; tag: string | undefined }> = (current) => {
     if (current instanceof PendingDecision) return current as PendingDecision<never>;
     const tag = parseTag(current?.tag);
-    const updated = update(tag.effects ?? []);
+    const updated = update(activeWorkOf(tag).effects ?? []);
     if (current === undefined || updated.length === 0) return { kind: "keep", output: { updated, tag: current?.tag } };
     const effects = (tag.effects ?? []).map((effect) => updated.find(({ id }) => id === effect.id) ?? effect);
-    const write = writeWithTag(current, { ...tag, effects });
+    const stacks = thrown ? withStack(tag.stacks, updated[0] as PendingEffect, thrown) : tag.stacks;
+    const write = writeWithTag(current, { ...tag, effects, stacks });
     const excess = mustFit && describeLimitExcess(write.payload, { ...tag, effects }, node.valueBytesMax);
     if (excess) return { kind: "keep", output: { updated: [], tag: current.tag } };
     return { ...write, output: { updated, tag: write.tag } };

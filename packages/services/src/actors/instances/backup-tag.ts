@@ -94,16 +94,22 @@ const tagShape: Shape = {
   alarms: optional(["an object", isObject]),
   outbox: optional(["an array", Array.isArray]),
   effects: optional(["an array", Array.isArray]),
+  pausedAt: optional(positive),
+  stacks: optional(["an object", isObject]),
+  history: optional(["an array", Array.isArray]),
 };
 
-/** Parses the tag of a backup entry. Throws INVALID_ARGUMENT, naming the first invalid field. */
+/**
+ * Parses the tag of a backup entry. Throws INVALID_ARGUMENT, naming the first invalid field. It drops the history and the
+ * stacks, which the client could have forged.
+ */
 export function parseBackupTag(tag: string): Tag {
   const parsed: unknown = isJson(tag) ? JSON.parse(tag) : undefined;
   const problem =
     parsed === undefined
       ? "it is not JSON"
       : (findShapeProblem(parsed, tagShape, "tag") ?? findItemProblem(parsed as Tag));
-  if (problem === undefined) return parsed as Tag;
+  if (problem === undefined) return { ...(parsed as Tag), stacks: undefined, history: undefined };
   throw invalidArgument(
     "tag",
     `\`tag\` is not valid state machine metadata: ${problem}; pass the backup entry's \`tag\` unchanged`,

@@ -1,6 +1,7 @@
 import type { PutStateRequestReceived } from "@quorate/protos/codecs";
 import type { Change } from "@quorate/replica";
 import { requirePermission } from "../../auth/context.ts";
+import { machinePermission } from "../../auth/required-permissions.ts";
 import { keyBytesMax } from "../../base/context.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { clusterSupports } from "../../base/features.ts";
@@ -18,6 +19,7 @@ import {
   writeWithTag,
   unlessStateless,
 } from "../transitions/tag.ts";
+import { pauseUnsupportedError } from "../transitions/transition-error.ts";
 import { levelTooLow, limitsUnsupported } from "../transitions/transition-result.ts";
 import {
   describeAlarmExcess,
@@ -29,6 +31,9 @@ import {
 } from "../transitions/work-limits.ts";
 import { parseBackupTag } from "./backup-tag.ts";
 import { parseJson } from "./execute.ts";
+import { clusterTime } from "../../base/cluster-time.ts";
+import { repairStepOf } from "../transitions/job.ts";
+import { tagWithHistory } from "../transitions/record-history.ts";
 
 /**
  * Restores an instance from a backup entry. This node need not run the machine. The entry replaces the state, alarms and
@@ -50,6 +55,12 @@ export async function putState(
   const backupExcess = describeAlarmExcess(restored) ?? findLimitExcess(node, payload, restored);
   if (backupExcess !== undefined) throw invalidArgument("tag", `the instance would have ${backupExcess}`);
   checkSchedules(node, restored);
+  if (restored.pausedAt !== undefined) {
+    requirePermission(node, "putState", machinePermission("admin", machine, id));
+    if (!clusterSupports(node, "instanceHistory")) throw pauseUnsupportedError();
+  }
+  const step = repairStepOf("restore", clusterTime(node), node.caller.actor);
+  const recorded = { machine: node.machines.get(machine) ?? { fingerprint: "" }, host: node, step };
 
   const change: Change<ServiceError | undefined> = (stored) => {
     const current = unlessStateless(stored);
@@ -57,7 +68,11 @@ export async function putState(
     if (!isConditionMet) return { kind: "keep", output: conditionError(Boolean(absent), current?.revision) };
     const tag = mergePendingWork(parseTag(stored?.tag), restored);
     const excess = findLimitExcess(node, payload, tag);
-    if (excess === undefined) return { ...writeWithTag({ payload }, tag), output: undefined };
+    if (excess === undefined) {
+      const write = writeWithTag({ payload }, tag);
+      if (write.kind === "delete") return { ...write, output: undefined };
+      return { ...write, tag: tagWithHistory(stored, write, recorded), output: undefined };
+    }
     const message = `the instance would have ${excess}; retry after its messages are delivered`;
     return { kind: "keep", output: new ServiceError("OVERLOADED", message) };
   };
@@ -128,10 +143,11 @@ function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
 }
 
 /** Merges the restored work with the pending work. Work that is in both stays as it is, so it runs once. */
-function mergePendingWork({ outbox = [], effects = [] }: Tag, restored: Tag): Tag {
+function mergePendingWork({ outbox = [], effects = [], pausedAt }: Tag, restored: Tag): Tag {
   const keys = new Set(outbox.map(({ key }) => key));
   return {
     ...restored,
+    pausedAt: pausedAt ?? restored.pausedAt,
     // The messages of the backup were sent first.
     outbox: [...(restored.outbox ?? []).filter(({ key }) => !keys.has(key)), ...outbox],
     effects: (restored.effects ?? []).map((effect) => effects.find(({ id }) => id === effect.id) ?? effect),

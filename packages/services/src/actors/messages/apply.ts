@@ -9,7 +9,7 @@ import {
 import type { DueBy } from "../alarms/catch-up.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
 import { retryMsOf } from "../transitions/retry-delays.ts";
-import { type NamedAlarm, type PendingMessage, parseTag, unlessStateless } from "../transitions/tag.ts";
+import { type NamedAlarm, type PendingMessage, parseActiveWork, unlessStateless } from "../transitions/tag.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
 import { InstanceDraft } from "./instance-draft.ts";
 import { receiverOf } from "./routes.ts";
@@ -47,7 +47,7 @@ export interface DeliveryResult {
   /** The keys of the messages that were applied. */
   readonly delivered: ReadonlySet<string>;
   readonly obstacles: ReadonlyMap<Delivery, Obstacle>;
-  /** The outbox of every register of the transaction afterwards. */
+  /** The deliverable messages of every register of the transaction afterwards. */
   readonly outboxes: ReadonlyMap<string, readonly PendingMessage[]>;
   /** The receivers whose outbox grew beyond its limit. */
   readonly overfilled: ReadonlySet<string>;
@@ -95,7 +95,7 @@ export async function applyMessages(
   const bySender = Map.groupBy(progress.delivered, ({ delivery }) => delivery.sender);
   for (const [register, draft] of drafts) {
     const { outbox, write } = draft.finish(keysOf(bySender.get(register) ?? []));
-    outboxes.set(register, outbox);
+    outboxes.set(register, draft.isPaused ? [] : outbox);
     if (write !== undefined) writes.set(register, write.payload);
     if (write?.tag !== undefined) tags.set(register, write.tag);
     if (draft.isOverfilled) overfilled.add(register);
@@ -116,7 +116,7 @@ function deliverableItems(deliveries: readonly Delivery[], contents: Contents): 
   const items: Item[] = [];
   for (const [sender, senderDeliveries] of Map.groupBy(deliveries, (delivery) => delivery.sender)) {
     const open = new Map(senderDeliveries.map((delivery) => [delivery.receiver, delivery]));
-    for (const message of parseTag(contents.get(sender)?.tag).outbox ?? []) {
+    for (const message of parseActiveWork(contents.get(sender)?.tag).outbox ?? []) {
       const delivery = open.get(receiverOf(message));
       if (delivery === undefined) continue;
       const change = delivery.changes.get(message.key);

@@ -1,4 +1,4 @@
-import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
+import { type Change, type Clock, type Contents, OperationError, type Transform } from "@quorate/replica";
 import { requestDeadline } from "../../base/deadline.ts";
 import { AlarmsDue, type DueBy, runAfterDueAlarms } from "../alarms/catch-up.ts";
 import { clusterTime } from "../../base/cluster-time.ts";
@@ -8,10 +8,11 @@ import { recordFailedMessages } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { prepareCall } from "../transitions/internal-call.ts";
 import { outdatedRetryMs, untriedRetryMs } from "../transitions/retry-delays.ts";
-import { type PendingMessage, parseTag } from "../transitions/tag.ts";
+import { type PendingMessage, parseActiveWork } from "../transitions/tag.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
 import { type DeliveryResult, type Delivery, type Obstacle, type Rejected, applyMessages } from "./apply.ts";
 import { type Route, type Routes, nextDeliveryOf, receiverOf } from "./routes.ts";
+import { sheddingDiagnostics } from "../transitions/shed-diagnostics.ts";
 
 /** How long a batch waits for the validation of inputs, and how long it holds its locks for evaluation. */
 const validationMs = 50;
@@ -107,7 +108,8 @@ export class BatchDelivery {
     const isOnRoute = (message: PendingMessage): boolean => receiverOf(message) === route.receiver;
     const all = route.messages ?? nextDeliveryOf((await outbox)?.filter(isOnRoute) ?? []).messages;
     const messages = route.isAlone ? all.slice(0, 1) : all;
-    const origin = { sender: instanceOf(route.sender).machine, from: "a message" };
+    const { machine, id } = instanceOf(route.sender);
+    const origin = { sender: machine, source: `${machine}/${id}`, from: "a message" };
     const calls = await Promise.all(
       messages.map((message) => prepareCall(this.#node, { ...message, ...origin }, this.#deadline)),
     );
@@ -151,7 +153,7 @@ export class BatchDelivery {
   async #readOutbox({ sender, takeovers }: Route): Promise<readonly PendingMessage[]> {
     const { routes } = this.#hooks;
     const startedAt = routes.nextSequence();
-    const { outbox = [] } = parseTag((await this.#node.replica().read(sender, this.#deadline))?.tag);
+    const { outbox = [] } = parseActiveWork((await this.#node.replica().read(sender, this.#deadline))?.tag);
     routes.mergeConfirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: takeovers === 0 });
     return outbox;
   }
@@ -180,7 +182,11 @@ export class BatchDelivery {
     };
     const startedAt = routes.nextSequence();
     const registers = deliveries.flatMap(({ sender, receiver }) => [sender, receiver]);
-    const applied = await replica().transact(registers, transform, requestDeadline(this.#node));
+    const commit = (each: Transform<DeliveryResult>) =>
+      replica().transact(registers, each, requestDeadline(this.#node));
+    // A batch that is too large is split first.
+    const isSingle = deliveries.length === 1 && deliveries[0]?.changes.size === 1;
+    const applied = await (isSingle ? sheddingDiagnostics(transform, commit) : commit(transform));
     const { delivered, outboxes } = applied;
     workCounters.messagesDelivered += delivered.size;
     for (const [register, outbox] of outboxes)

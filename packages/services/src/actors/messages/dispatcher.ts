@@ -7,7 +7,7 @@ import { Scheduler } from "../../base/scheduler.ts";
 import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { outdatedRetryMs } from "../transitions/retry-delays.ts";
-import { parseTag } from "../transitions/tag.ts";
+import { parseActiveWork } from "../transitions/tag.ts";
 import { isDeadlocked } from "./deadlock.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
 import { Handovers, handoverResponse } from "./handover.ts";
@@ -98,7 +98,7 @@ export class MessageDispatcher {
   /** Must be called when the local store writes an instance. */
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
     const bytes = (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
-    this.#routes.stored(register, parseTag(current?.tag).outbox ?? [], bytes, isOwn);
+    this.#routes.stored(register, parseActiveWork(current?.tag).outbox ?? [], bytes, isOwn);
     this.#updatePendingGauge();
   }
 

@@ -35,6 +35,10 @@ export class InstanceDraft {
     this.#bytes = instanceBytes(undefined, stored?.tag) - instanceBytes(undefined, this.current?.tag);
   }
 
+  get isPaused(): boolean {
+    return parseTag(this.current?.tag).pausedAt !== undefined;
+  }
+
   /** Whether the outbox uses enough of its limits to be the reason why a transition does not fit. */
   get isOutboxFull(): boolean {
     return 2 * this.#count >= messagesMax || 2 * this.#bytes >= workBytesLimit(this.#valueBytesMax);

@@ -7,7 +7,7 @@ import { randomId } from "../../base/random.ts";
 import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
 import { finalResultOf, finishedRejection, rejectFinalResult } from "./final-result.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
-import { type Step, authorOf, operationIdOf } from "./job.ts";
+import { type MachineFacts, type Step, authorOf, operationIdOf } from "./job.ts";
 import { hasSchedules, schedulesUnsupported, withFirstRuns } from "./recurrence.ts";
 import { inheritFromReplaced, resolveIfPending } from "./replacement.ts";
 import {
@@ -18,6 +18,7 @@ import {
   encodeTag,
   isStateless,
   parseTag,
+  unlessStateless,
 } from "./tag.ts";
 import { traceOf } from "./traced-step.ts";
 import { type TransitionResult, type RunnerResult, levelTooLow, limitsUnsupported } from "./transition-result.ts";
@@ -29,6 +30,7 @@ import {
   describeSizeExcess,
   describeWorkExcess,
 } from "./work-limits.ts";
+import { historyOptionsOf, tagWithHistory } from "./record-history.ts";
 
 type Applied = TransitionRun & { readonly kind: "applied" };
 type Stored = Pick<Current, "payload" | "tag">;
@@ -36,7 +38,7 @@ type Stored = Pick<Current, "payload" | "tag">;
 /** One transition of one instance, and the code that runs it. */
 export interface Writer {
   readonly step: Step;
-  readonly machine: LoadedCode;
+  readonly machine: LoadedCode & Pick<MachineFacts, "history">;
   readonly host: TransitionHost | undefined;
   /** Set when the transition first creates a message or effect. */
   nonce?: string | undefined;
@@ -49,7 +51,7 @@ export function payloadOf(result: RunnerResult): Uint8Array | undefined {
 }
 
 /**
- * Converts the result of a transition to a decision that stores its state, alarms, messages and effects in one write.
+ * Converts the result of a transition to a decision that stores its state, work and history entry in one write.
  * `payload` comes from {@link payloadOf}. Rejects the transition if the result exceeds a limit.
  */
 export function toDecision(
@@ -59,6 +61,30 @@ export function toDecision(
   writer: Writer,
 ): Decision<TransitionResult> {
   const result = returned.kind === "applied" ? selectWork(returned, current, writer) : returned;
+  const decision = decide(result, payload ?? payloadToRecord(result, current, writer), current, writer);
+  if (decision.kind !== "write") return decision;
+  const tag = tagWithHistory(current, decision, writer, result as Applied);
+  return tag === decision.tag ? decision : { ...decision, tag };
+}
+
+/** The end of an alarm or effect writes the instance anyway, so its transition is recorded even if it changes nothing. */
+function payloadToRecord(
+  result: RunnerResult,
+  current: Stored | undefined,
+  { step, machine, host }: Writer,
+): Uint8Array | undefined {
+  const cause = step[9]?.cause;
+  if ((cause !== "alarm" && cause !== "effect") || result.kind === "rejected" || result.isDeleted === true)
+    return undefined;
+  return historyOptionsOf(machine, host) && unlessStateless(current)?.payload;
+}
+
+function decide(
+  result: RunnerResult,
+  payload: Uint8Array | undefined,
+  current: Stored | undefined,
+  writer: Writer,
+): Decision<TransitionResult> {
   if (finalResultOf(current) !== undefined && conflictsWithResult(result)) {
     return { kind: "keep", output: finishedRejection };
   }
@@ -196,7 +222,15 @@ function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer):
   if (result.isDeleted === true) return { outbox };
   const kept = (before.effects ?? []).filter(({ name }) => !Object.hasOwn(result.effects ?? {}, name));
   const alarms = result.alarms === undefined ? (before.alarms ?? {}) : applyAlarmChanges(before, result.alarms, writer);
-  return { version: writer.machine.version, alarms, outbox, effects: [...kept, ...(added.effects ?? [])] };
+  const { pausedAt, stacks } = before;
+  return {
+    version: writer.machine.version,
+    alarms,
+    outbox,
+    effects: [...kept, ...(added.effects ?? [])],
+    pausedAt,
+    stacks,
+  };
 }
 
 function applyAlarmChanges(before: Tag, changes: AlarmChanges, { step, machine }: Writer): NonNullable<Tag["alarms"]> {

@@ -4,6 +4,7 @@ import {
   type PendingEffect,
   type PendingMessage,
   type Tag,
+  activeWorkOf,
   isSameAlarm,
   parseTag,
   writeWithTag,
@@ -12,7 +13,7 @@ import {
 // Pure functions that remove an alarm, message or effect from its instance, in the same write as the result of its
 // transition.
 
-/** Returns an instance's metadata without one alarm, message or effect; undefined if that item is no longer pending. */
+/** Returns an instance's metadata without one alarm, message or effect; undefined if that item has ended or is held. */
 export type Removal = (tag: Tag) => Tag | undefined;
 
 /** The output of a change whose work was no longer pending. */
@@ -23,7 +24,7 @@ export interface Ended {
 /** Removes an alarm, but not a later one with the same name. A recurring alarm advances to its next run instead. */
 export function alarmRemoval(expected: NamedAlarm): Removal {
   return (tag) => {
-    const { [expected.name]: alarm, ...others } = tag.alarms ?? {};
+    const { [expected.name]: alarm, ...others } = activeWorkOf(tag).alarms ?? {};
     const next = alarm?.schedule && expected.run && { ...alarm, at: expected.run.nextAt };
     const alarms = next ? { ...tag.alarms, [expected.name]: next } : others;
     return alarm !== undefined && isSameAlarm(alarm, expected) ? { ...tag, alarms } : undefined;
@@ -33,9 +34,10 @@ export function alarmRemoval(expected: NamedAlarm): Removal {
 /** Removes messages, if all of them are still in the outbox. */
 export function messageRemoval(messages: readonly PendingMessage[]): Removal {
   const keys = new Set(messages.map(({ key }) => key));
-  return ({ outbox = [], ...others }) => {
+  return (tag) => {
+    const { outbox = [] } = activeWorkOf(tag);
     const remaining = outbox.filter(({ key }) => !keys.has(key));
-    return outbox.length - remaining.length < keys.size ? undefined : { ...others, outbox: remaining };
+    return outbox.length - remaining.length < keys.size ? undefined : { ...tag, outbox: remaining };
   };
 }
 
@@ -43,6 +45,7 @@ export function messageRemoval(messages: readonly PendingMessage[]): Removal {
 export function effectRemoval(id: string, isCurrent: (effect: PendingEffect) => boolean): Removal {
   return (tag) => {
     const { effects = [] } = tag;
+    if (activeWorkOf(tag).effects?.some((effect) => effect.id === id) !== true) return undefined;
     const remaining = effects.filter((effect) => effect.id !== id || !isCurrent(effect));
     return remaining.length < effects.length ? { ...tag, effects: remaining } : undefined;
   };

@@ -13,6 +13,7 @@ export interface MachineContext extends KvContext, AuthContext {
   readonly code: MachineCode;
   /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
+  readonly recordsHistory?: boolean | undefined;
   readonly tracing?: Tracing | undefined;
   readonly failureLog: FailureLog;
   readonly workCounters: WorkCounters;

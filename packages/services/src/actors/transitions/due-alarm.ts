@@ -1,6 +1,6 @@
 import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import type { TransitionResult } from "./transition-result.ts";
-import { parseAlarms, parseTag, type NamedAlarm } from "./tag.ts";
+import { parseActiveWork, parseAlarms, type NamedAlarm } from "./tag.ts";
 
 // Pure functions that defer a transition while its instance has an alarm that is due (R24).
 
@@ -10,9 +10,13 @@ export interface AlarmDue {
   readonly alarm: NamedAlarm;
 }
 
-/** The alarms in an instance's metadata, earliest first. */
+/** The alarms of an instance that may fire, earliest first. */
 export function alarmsInOrder(tag: string | undefined): readonly NamedAlarm[] {
-  return Object.entries(parseAlarms(tag))
+  return sortAlarms(parseAlarms(tag));
+}
+
+export function sortAlarms(alarms: ReturnType<typeof parseAlarms>): readonly NamedAlarm[] {
+  return Object.entries(alarms)
     .map(([name, alarm]) => ({ name, ...alarm }))
     .toSorted((a, b) => a.at - b.at);
 }
@@ -20,7 +24,7 @@ export function alarmsInOrder(tag: string | undefined): readonly NamedAlarm[] {
 /** The earliest alarm of an instance, if it is due at `dueBy`. */
 export function dueAlarmOf(current: Current | undefined, dueBy: number | undefined): NamedAlarm | undefined {
   if (current?.tag === undefined || dueBy === undefined) return undefined;
-  if (parseTag(current.tag).alarms === undefined) return undefined;
+  if (parseActiveWork(current.tag).alarms === undefined) return undefined;
   const [first] = alarmsInOrder(current.tag);
   return first !== undefined && first.at <= dueBy ? first : undefined;
 }

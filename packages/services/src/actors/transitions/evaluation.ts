@@ -1,7 +1,7 @@
 import { type Change, type Current, type Decision, PendingDecision } from "@quorate/replica";
 import { type Writer, toDecision, payloadOf } from "./commit.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
-import type { Step } from "./job.ts";
+import type { MachineFacts, Step } from "./job.ts";
 import { type TransitionResult, outdatedRejection, type RunnerResult, type Start } from "./transition-result.ts";
 import { parseMachineVersion, unlessStateless } from "./tag.ts";
 
@@ -18,6 +18,7 @@ export interface Evaluator {
   /** The version of the machine on this node. */
   readonly version: number;
   readonly fingerprint: string;
+  readonly history?: MachineFacts["history"];
   readonly isForwarded: boolean;
 }
 

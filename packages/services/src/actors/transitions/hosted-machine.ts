@@ -7,6 +7,8 @@ import type { RunnerRejection, TransitionResult, RunnerResult, Start } from "./t
 /** What a transition needs from its node to store messages and effects, or to delete its instance. */
 export interface TransitionHost extends Pick<KvContext, "replica" | "random" | "valueBytesMax"> {
   readonly machines: Machines;
+  /** Whether machines without the option `history` keep one. */
+  readonly recordsHistory?: boolean | undefined;
 }
 
 /** A state machine as the services use it. A machine runner implements this interface. */

@@ -36,7 +36,7 @@ export function inlineChange(
   host?: TransitionHost,
 ): Change<TransitionResult> {
   const version = versionOf(machine);
-  const writer = { step, machine: { version, fingerprint: fingerprintOf(machine) }, host };
+  const writer = { step, machine: { version, fingerprint: fingerprintOf(machine), history: machine.history }, host };
   return (current) => {
     const written = parseMachineVersion(current?.tag);
     if (written > version) return { kind: "keep", output: outdatedRejection(written, version) };

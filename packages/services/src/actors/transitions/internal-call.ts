@@ -8,7 +8,7 @@ import { supportsPendingWork } from "./commit.ts";
 import type { MachineContext } from "./context.ts";
 import type { HostedMachine } from "./hosted-machine.ts";
 import { invalidWorkOf } from "./invalid-work.ts";
-import { stepOf, withUncheckedInput, type CheckedText } from "./job.ts";
+import { type CheckedText, type StepCaller, stepOf, withStepCaller, withUncheckedInput } from "./job.ts";
 import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts";
 import type { EffectSource } from "./tag.ts";
 import { endingSpan, withTrace } from "./traced-step.ts";
@@ -38,6 +38,8 @@ export interface InternalCall {
   readonly run?: AlarmRun;
   /** The machine that sent a message. An alarm or effect belongs to `machine` itself. */
   readonly sender?: string;
+  /** For the history: the name of the alarm, or the sender of the message as `MACHINE/ID`. */
+  readonly source?: string;
   /** Names the caller in the audit log, such as "an alarm". */
   readonly from?: string;
 }
@@ -103,7 +105,8 @@ export async function prepareCall(
     const span =
       call.trace === undefined ? undefined : node.tracing?.resume?.(`${name}.${transition}`, call.trace, register);
     const traced = withTrace(step, span?.traceparent ?? call.trace);
-    const change = machine.change(id, isDeferred ? withUncheckedInput(traced, stamp.inputVersion) : traced, node);
+    const whole = (machine.history ?? node.recordsHistory) ? withStepCaller(traced, callerOf(call)) : traced;
+    const change = machine.change(id, isDeferred ? withUncheckedInput(whole, stamp.inputVersion) : whole, node);
     const bounded = remainingRolloutMs(node, call.at) > 0 ? change : failIfOutdated(change);
     return { kind: "ready", change: endingSpan(withStateSizeLimit(bounded, node.valueBytesMax), span) };
   }
@@ -117,6 +120,11 @@ export async function prepareCall(
   if (!hasCode && node.isSoleCode !== true && isRollingOut(node, call)) return rolloutRetry;
   const reason = check.kind === "invalid-input" ? "INVALID_ARGUMENT" : "UNKNOWN_TRANSITION";
   return { kind: "failed", reason, message: describeInvalidCall(name, transition, check) };
+}
+
+function callerOf({ effect, sender, source }: InternalCall): StepCaller {
+  if (effect !== undefined) return { cause: "effect", source: effect.name };
+  return { cause: sender === undefined ? "alarm" : "message", source };
 }
 
 /** Migrates and validates the input of a call. */

@@ -2,6 +2,7 @@ import {
   type AlarmRun,
   type AnyMachine,
   type CheckedTransition,
+  type HistoryEntry,
   type Moment,
   type TransitionRun,
   checkTransition,
@@ -24,6 +25,7 @@ export interface MachineFacts {
   readonly hasChecker?: true;
   readonly fingerprint: string;
   readonly version: number;
+  readonly history?: AnyMachine["history"];
 }
 
 /**
@@ -40,8 +42,32 @@ export type Step = readonly [
   effect?: NonNullable<Moment["effect"]> | null,
   inputVersion?: number | null,
   alarm?: AlarmRun | null,
-  trace?: string,
+  trace?: string | undefined,
+  caller?: StepCaller,
 ];
+
+/** What the history records as the cause of a step, unless a client called it. */
+export type StepCaller = Pick<HistoryEntry, "cause" | "source">;
+
+export function withStepCaller(step: Step, caller: StepCaller): Step {
+  const [
+    transition,
+    input = null,
+    now = null,
+    seed = null,
+    by = null,
+    effect = null,
+    version = null,
+    alarm = null,
+    trace,
+  ] = step;
+  return [transition, input, now, seed, by, effect, version, alarm, trace, caller];
+}
+
+/** Describes a repair for the history. */
+export function repairStepOf(action: string, now: number, by: string | undefined, source?: string): Step {
+  return withStepCaller(stepOf(action, undefined, { now, seed: 0 }, by), { cause: "repair", source });
+}
 
 /** A job for a machine runner: inputs to validate, or transitions to run in sequence. */
 export type Job =
@@ -151,5 +177,6 @@ export function describeMachine(machine: AnyMachine): MachineFacts {
     ...(checkerOf(machine) && { hasChecker: true }),
     fingerprint: fingerprintOf(machine),
     version: versionOf(machine),
+    ...(machine.history !== undefined && { history: machine.history }),
   };
 }

@@ -1,6 +1,7 @@
 import type { AlarmRun, Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { machinePrefix } from "../../base/instance-register.ts";
+import { historyOf, withHistory, withStacks } from "./tag-text.ts";
 
 /** The metadata that is stored with the state of an instance. A writer must preserve the fields it does not change. */
 export interface Tag {
@@ -14,6 +15,12 @@ export interface Tag {
   readonly effects?: readonly PendingEffect[];
   /** Only in the stateless register of a deleted instance. */
   readonly result?: FinalResult | undefined;
+  /** Since when the instance's work is held (R41), as Unix time in milliseconds. */
+  readonly pausedAt?: number | undefined;
+  /** The stack trace of the last failed attempt, by effect id. */
+  readonly stacks?: Readonly<Record<string, string>> | undefined;
+  /** The encoded history entries (R40). */
+  readonly history?: string | undefined;
 }
 
 /** What a transition that deleted its instance has left for waiters. */
@@ -104,7 +111,19 @@ let cachedLength = 0;
  */
 export function parseTag(text: string | undefined): Tag {
   if (text === undefined) return emptyTag;
+  const history = historyOf(text);
+  if (history !== undefined) return { ...parseTag(withHistory(text, undefined)), history };
   return parseCache.get(text) ?? cacheTag(text, JSON.parse(text));
+}
+
+/** The work that may proceed. While an instance is paused, only the attempts that have started may finish (R41). */
+export function activeWorkOf(tag: Tag): Pick<Tag, "alarms" | "outbox" | "effects"> {
+  return tag.pausedAt === undefined ? tag : { effects: (tag.effects ?? []).filter(({ claim }) => claim !== undefined) };
+}
+
+/** Parses the metadata of an instance for {@link activeWorkOf}. */
+export function parseActiveWork(text: string | undefined): ReturnType<typeof activeWorkOf> {
+  return activeWorkOf(parseTag(withHistory(text, undefined)));
 }
 
 function cacheTag(text: string, fields: unknown): Tag {
@@ -121,13 +140,15 @@ function cacheTag(text: string, fields: unknown): Tag {
 /** Drops malformed fields and items. The `putState` of release 0.2.0 stored any JSON as a tag (R26). */
 function dropMalformedFields(parsed: unknown): Tag {
   if (!isObject(parsed)) return emptyTag;
-  const { version, alarms, outbox, effects, result } = parsed;
+  const { version, alarms, outbox, effects, result, pausedAt, stacks } = parsed;
   const tag: Partial<Record<keyof Tag, unknown>> = {};
   if (typeof version === "number") tag.version = version;
   if (isObject(alarms)) tag.alarms = Object.fromEntries(Object.entries(alarms).filter(([, each]) => isAlarm(each)));
   if (Array.isArray(outbox)) tag.outbox = outbox.filter(isMessage);
   if (Array.isArray(effects)) tag.effects = effects.filter(isEffect);
   if (isFinalResult(result)) tag.result = result;
+  if (typeof pausedAt === "number") tag.pausedAt = pausedAt;
+  if (isObject(stacks)) tag.stacks = stacks;
   return tag as Tag;
 }
 
@@ -157,6 +178,9 @@ export function encodeTag({
   outbox = [],
   effects = [],
   result,
+  pausedAt,
+  stacks,
+  history,
 }: Tag): string | undefined {
   const fields = {
     version: version === 1 ? undefined : version,
@@ -164,11 +188,18 @@ export function encodeTag({
     outbox: outbox.length === 0 ? undefined : outbox,
     effects: effects.length === 0 ? undefined : effects,
     result,
+    pausedAt,
   };
-  if ((fields.version ?? fields.alarms ?? fields.outbox ?? fields.effects ?? result) === undefined) return undefined;
+  if ((fields.version ?? fields.alarms ?? fields.outbox ?? fields.effects ?? result ?? pausedAt) === undefined)
+    return withHistory(undefined, history);
   const text = JSON.stringify(fields);
   cacheTag(text, fields);
-  return text;
+  return withHistory(withStacks(text, stacks && stacksOfPending(stacks, effects)), history);
+}
+
+function stacksOfPending(stacks: NonNullable<Tag["stacks"]>, effects: readonly PendingEffect[]): Tag["stacks"] {
+  const kept = Object.entries(stacks).filter(([key]) => effects.some(({ id }) => id === key));
+  return kept.length === 0 ? undefined : Object.fromEntries(kept);
 }
 
 /** Whether the register of an instance only holds the undelivered messages or the final result of a deleted instance. */
@@ -205,20 +236,23 @@ export function writeWithTag(current: Pick<Current, "payload">, tag: Tag): Insta
     : { kind: "write", payload: current.payload, tag: encodeTag(tag) };
 }
 
-/** Deletes the state, alarms and effects of an instance. Its messages and `result` stay in a stateless register. */
-export function deletionWrite({ outbox = [] }: Tag, result?: FinalResult): InstanceWrite {
+/**
+ * Deletes the state, alarms and effects of an instance. Its messages and `result` stay in a stateless register, and its
+ * history stays with the result.
+ */
+export function deletionWrite({ outbox = [], history }: Tag, result?: FinalResult): InstanceWrite {
   if (outbox.length === 0 && result === undefined) return { kind: "delete" };
-  return { kind: "write", payload: new Uint8Array(), tag: encodeTag({ outbox, result }) };
+  return { kind: "write", payload: new Uint8Array(), tag: encodeTag({ outbox, result, history: result && history }) };
 }
 
-/** The alarms of an instance by their names. */
+/** The alarms of an instance that may fire, by their names. */
 export function parseAlarms(tag: string | undefined): Readonly<Record<string, PendingAlarm>> {
-  return parseTag(tag).alarms ?? noAlarms;
+  return parseActiveWork(tag).alarms ?? noAlarms;
 }
 
 /** The version of the machine that wrote a state. */
 export function parseMachineVersion(tag: string | undefined): number {
-  return parseTag(tag).version ?? 1;
+  return parseTag(withHistory(tag, undefined)).version ?? 1;
 }
 
 /** Returns the metadata with all of its alarms, messages and effects attributed to this user. */

@@ -40,3 +40,8 @@ export function runnerBusyError(): ServiceError {
     "the state machine process of this node was too busy to run the transition before the deadline; retry later",
   );
 }
+
+export function pauseUnsupportedError(): ServiceError {
+  const advice = "update all members, then run `quorate upgrade`";
+  return new ServiceError("MEMBER_OUTDATED", `the cluster's format level does not support paused instances; ${advice}`);
+}

@@ -1,5 +1,6 @@
 import type { StartedEffect } from "@quorate/machine";
 import { type Tag, encodeTag } from "./tag.ts";
+import { withoutDiagnostics } from "./tag-text.ts";
 
 // The limits on the alarms, messages and effects of one instance. This module has no side effects.
 
@@ -45,9 +46,9 @@ export function workBytesLimit(valueBytesMax: number): number {
   return Math.min(workBytesMax, Math.floor(valueBytesMax / 2));
 }
 
-/** The size of an instance's register. */
+/** The size of an instance's register that counts toward its limits. The history and the stacks have their own. */
 export function instanceBytes(payload: Uint8Array | undefined, tag: string | undefined): number {
-  return (payload?.length ?? 0) + Buffer.byteLength(tag ?? "");
+  return (payload?.length ?? 0) + Buffer.byteLength(withoutDiagnostics(tag) ?? "");
 }
 
 /** Describes the excess if an instance with pending work is too large for the transactions that remove that work. */

@@ -9,6 +9,7 @@ import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
+import { rootCauseOf } from "../../actors/effects/stacks.ts";
 
 type Instance = InputOf<"readState">;
 type Alarm = { name: string; atMs: number; transition: string; inputJson: string } & Recurrence;
@@ -19,7 +20,10 @@ type Effect = Record<"name" | "effectId" | "type" | "inputJson" | "queue" | "err
     running: boolean;
     replacements?: number;
     pendingSinceMs?: number;
+    stack?: string;
+    cause?: string | undefined;
   };
+export type WireWork = { alarms: readonly Alarm[]; messages: readonly Message[]; effects: readonly Effect[] };
 type WireState = Omit<StateEntry, "state" | "tag"> & { stateJson: string };
 type Counts = Record<"alarms" | "messages" | "effects", number>;
 
@@ -94,21 +98,10 @@ export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
   },
 };
 
-export const listPending: Operation<
-  Instance,
-  { alarms: readonly Alarm[]; messages: readonly Message[]; effects: readonly Effect[] }
-> = {
+export const listPending: Operation<Instance, WireWork> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
-  async run(context, instance, { deadline }) {
-    const { alarms, messages, effects } = await readPendingWork(context, instance.machine, instance.id, deadline);
-    return {
-      alarms: alarms.map(toWireAlarm),
-      messages: messages.map(({ machine, id, transition, input = "", at, error }) => {
-        return { machine, id, transition, inputJson: input, sentAtMs: at, ...(error !== undefined && { error }) };
-      }),
-      effects: effects.map(toWireEffect),
-    };
-  },
+  run: async (context, { machine, id }, { deadline }) =>
+    toWireWork(await readPendingWork(context, machine, id, deadline)),
 };
 
 export const Machine: Service<"Machine"> = {
@@ -119,6 +112,16 @@ export const Machine: Service<"Machine"> = {
   Alarms: listAlarms,
   Pending: listPending,
 };
+
+export function toWireWork({ alarms, messages, effects }: PendingWork): WireWork {
+  return {
+    alarms: alarms.map(toWireAlarm),
+    messages: messages.map(({ machine, id, transition, input = "", at, error }) => {
+      return { machine, id, transition, inputJson: input, sentAtMs: at, ...(error !== undefined && { error }) };
+    }),
+    effects: effects.map(toWireEffect),
+  };
+}
 
 function toWireState({ id, state, revision, version }: StateEntry): WireState {
   return { id, stateJson: JSON.stringify(state), revision, version };
@@ -136,9 +139,24 @@ function toWireAlarm({ name, at, transition, input = "", schedule }: NamedAlarm)
 
 function toWireEffect(effect: PendingWork["effects"][number]): Effect {
   const { name, id: effectId, type, input: inputJson = "", isRunning: running, attempt, attempts, at: atMs } = effect;
-  const { queue = "", error = "", limit } = effect;
+  const { queue = "", error = "", limit, stack } = effect;
   const limitJson = limit === undefined ? "" : JSON.stringify(limit);
   const replaced = replacementsOf(effect);
   const history = replaced && { replacements: replaced.count, pendingSinceMs: replaced.since };
-  return { name, effectId, type, inputJson, running, attempt, attempts, atMs, queue, error, limitJson, ...history };
+  const thrown = stack !== undefined && { stack, cause: rootCauseOf(stack) };
+  return {
+    name,
+    effectId,
+    type,
+    inputJson,
+    running,
+    attempt,
+    attempts,
+    atMs,
+    queue,
+    error,
+    limitJson,
+    ...history,
+    ...thrown,
+  };
 }

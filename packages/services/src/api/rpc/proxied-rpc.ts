@@ -20,12 +20,12 @@ interface Codecs {
   responseDeserialize(bytes: Buffer): unknown;
 }
 
-const { Effect, Failure, KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
+const { Effect, Failure, Instance, KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
 
 const reads: ReadonlySet<string> = new Set(
   [
     [KV.Get, KV.List, Machine.Get, Machine.List, Machine.Alarms, Lease.TimeToLive, Lease.List, Lock.Holder],
-    [Machine.Pending, Failure.List],
+    [Machine.Pending, Failure.List, Instance.Describe, Instance.History, Instance.List],
     [Cluster.MemberList, Cluster.ReconfigurationStatus, Maintenance.Backup, Watch.Watch],
   ]
     .flat()

@@ -20,6 +20,7 @@ import { Cluster } from "../operations/cluster.ts";
 import { Deployment } from "../operations/deployment.ts";
 import { Effect } from "../operations/effects.ts";
 import { Failure } from "../operations/failures.ts";
+import { Instance } from "../operations/instances.ts";
 import { KV } from "../operations/kv.ts";
 import { Lease } from "../operations/leases.ts";
 import { Lock } from "../operations/locks.ts";
@@ -88,6 +89,7 @@ export class RpcServer {
       Autopilot,
       Deployment,
       Failure,
+      Instance,
       Standby,
     };
     const methods = Object.entries(table).flatMap(([service, operations]) =>

@@ -16,8 +16,12 @@ export interface PendingEffect {
   'limitJson'?: (string);
   'replacements'?: (number);
   'pendingSinceMs'?: (number | string | Long);
+  'stack'?: (string);
+  'cause'?: (string);
   '_replacements'?: "replacements";
   '_pendingSinceMs'?: "pendingSinceMs";
+  '_stack'?: "stack";
+  '_cause'?: "cause";
 }
 
 export interface PendingEffect__Output {
@@ -34,6 +38,10 @@ export interface PendingEffect__Output {
   'limitJson': (string);
   'replacements'?: (number);
   'pendingSinceMs'?: (string);
+  'stack'?: (string);
+  'cause'?: (string);
   '_replacements'?: "replacements";
   '_pendingSinceMs'?: "pendingSinceMs";
+  '_stack'?: "stack";
+  '_cause'?: "cause";
 }

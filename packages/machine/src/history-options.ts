@@ -1,0 +1,39 @@
+import { type AddedFields, isObject } from "./fields.ts";
+
+/** Configures the history that each instance of a machine keeps. */
+export interface HistoryOptions {
+  /** The number of entries, from 1 to 1,000. Default: 20. */
+  readonly entries?: number | undefined;
+  /** Their total size in bytes, from 1,024 to 65,536. Default: 32,768. */
+  readonly bytes?: number | undefined;
+  /** The names of the input fields, at any depth, whose values are not recorded. `true` records no input at all. */
+  readonly redact?: boolean | readonly string[] | undefined;
+}
+
+const isBetween = (min: number, max: number) => (value: unknown) =>
+  Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
+
+const checks = new Map<string, (value: unknown) => boolean>([
+  ["entries", isBetween(1, 1_000)],
+  ["bytes", isBetween(1_024, 65_536)],
+  [
+    "redact",
+    (value) => typeof value === "boolean" || (Array.isArray(value) && value.every((name) => typeof name === "string")),
+  ],
+]);
+
+/** Earlier releases ignored the option, so an invalid one causes only a warning. */
+export const historyField: AddedFields[string] = {
+  form: "a boolean or { entries: 1 to 1000, bytes: 1024 to 65536, redact: true or an array of field names }",
+  accepts: (value) =>
+    typeof value === "boolean" ||
+    (isObject(value) &&
+      Object.entries(value).every(([name, field]) => field === undefined || checks.get(name)?.(field) === true)),
+  isMisspelt: () => false,
+};
+
+/** An invalid option disables the history, because it may have been meant to redact something. */
+export function parseHistoryOption(value: unknown): { readonly history?: boolean | HistoryOptions } {
+  if (value === undefined || value === null) return {};
+  return { history: historyField.accepts(value) && (value as boolean | HistoryOptions) };
+}

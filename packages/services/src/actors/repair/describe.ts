@@ -1,0 +1,87 @@
+import type { InstanceHistory } from "@quorate/machine";
+import type { Current } from "@quorate/replica";
+import { ServiceError } from "../../base/error.ts";
+import { readRegister } from "../../kv/kv.ts";
+import { decodeHistory } from "../history/format.ts";
+import { migratedPayload, registerOfInstance, requireMachine } from "../instances/execute.ts";
+import { type PendingWork, pendingWorkOf } from "../instances/pending-work.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { finalResultOf } from "../transitions/final-result.ts";
+import type { HostedMachine } from "../transitions/hosted-machine.ts";
+import { historyOptionsOf, storedStateOf } from "../transitions/record-history.ts";
+import { encodeTag, parseTag, unlessStateless } from "../transitions/tag.ts";
+
+export interface InstanceDescription {
+  readonly status: InstanceHistory["status"];
+  readonly stateJson: string;
+  readonly outputJson: string | undefined;
+  readonly revision: string;
+  readonly version: number;
+  readonly pausedAtMs: number | undefined;
+  readonly migrationError?: string;
+  readonly work: PendingWork;
+}
+
+/** Reads everything about an instance, except its history, from one value of its register. */
+export async function describeInstance(
+  node: MachineContext,
+  name: string,
+  id: string,
+  deadline: number,
+): Promise<InstanceDescription> {
+  const machine = requireMachine(node, name);
+  const current = await readRegister(node, registerOfInstance(machine, id), deadline);
+  const { revision = "", version = 0 } = unlessStateless(current) ?? {};
+  return {
+    status: statusOf(current),
+    ...(await migratedState(node, machine, id, current)),
+    outputJson: finalResultOf(current)?.output,
+    revision,
+    version,
+    pausedAtMs: parseTag(current?.tag).pausedAt,
+    work: await pendingWorkOf(node, name, current?.tag, deadline),
+  };
+}
+
+export async function readHistory(
+  node: MachineContext,
+  name: string,
+  id: string,
+  deadline: number,
+): Promise<InstanceHistory> {
+  const machine = requireMachine(node, name);
+  const current = await readRegister(node, registerOfInstance(machine, id), deadline);
+  const nameOfUser = (user: string): string => node.access.userIndex.ofId(user)?.name ?? `deleted user ${user}`;
+  return {
+    machine: name,
+    id,
+    status: statusOf(current),
+    isRecording: historyOptionsOf(machine, node) !== undefined,
+    ...decodeHistory(parseTag(current?.tag).history, storedStateOf(current)?.state, nameOfUser),
+  };
+}
+
+function statusOf(current: Current | undefined): InstanceHistory["status"] {
+  if (unlessStateless(current) !== undefined) return "live";
+  return finalResultOf(current) === undefined ? "absent" : "finished";
+}
+
+/** A state for which `migrate` fails is returned as it is stored, so that an administrator can replace it. */
+async function migratedState(
+  node: MachineContext,
+  machine: HostedMachine,
+  id: string,
+  current: Current | undefined,
+): Promise<Pick<InstanceDescription, "stateJson" | "migrationError">> {
+  const stored = storedStateOf(current);
+  if (stored === undefined) return { stateJson: JSON.stringify(machine.initial) };
+  const content = { payload: Buffer.from(stored.state), tag: encodeTag({ version: stored.version }) };
+  try {
+    return {
+      stateJson: Buffer.from((await migratedPayload(node, machine, id, content)) ?? content.payload).toString(),
+    };
+  } catch (error) {
+    if (!(error instanceof ServiceError) || error.reason !== "TRANSITION_FAILED") throw error;
+    return { stateJson: stored.state, migrationError: error.message };
+  }
+}

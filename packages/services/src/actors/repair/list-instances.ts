@@ -1,0 +1,97 @@
+import { mapConcurrently } from "@quorate/primitives";
+import { keyAfter } from "@quorate/replica";
+import { invalidArgument } from "../../base/error.ts";
+import { instanceOf, instancePrefix, machinePrefix } from "../../base/instance-register.ts";
+import { checkText, quoteForMessage, readRegister } from "../../kv/kv.ts";
+import { type Page, checkPageLimit, maxKey } from "../../kv/list.ts";
+import { rootCauseOf, stackOf } from "../effects/stacks.ts";
+import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failures/failure-id.ts";
+import { listFailures } from "../failures/list.ts";
+import { requireMachine } from "../instances/execute.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { type Tag, parseTag } from "../transitions/tag.ts";
+import {
+  type ConditionIndex,
+  type IndexedCondition,
+  hasCondition,
+  indexedConditions,
+  retryingEffectOf,
+} from "./condition-index.ts";
+
+/** An empty string, or a limit of 0, means that the field is not set. */
+export interface InstanceQuery {
+  readonly condition: string;
+  readonly machine: string;
+  readonly after: string;
+  readonly limit: number;
+}
+
+export interface ListedInstance {
+  readonly machine: string;
+  readonly id: string;
+  readonly effect?: string | undefined;
+  readonly error?: string | undefined;
+  readonly cause?: string | undefined;
+  readonly atMs?: number | undefined;
+}
+
+/** Each entry takes a quorum read, and a page must finish within the request timeout on a slow link too. */
+const pageEntriesMax = 128;
+const concurrentReads = 32;
+
+/** Lists the instances with a condition that the caller may read. The cost does not depend on the other instances. */
+export async function listInstances(
+  node: MachineContext & { readonly conditions: ConditionIndex },
+  query: InstanceQuery,
+  deadline: number,
+): Promise<Page<ListedInstance>> {
+  if (query.condition === "failed") return await listFailed(node, query, deadline);
+  const { machine, after, limit } = query;
+  const condition = indexedConditions.find((each) => each === query.condition);
+  if (condition === undefined) {
+    const message = `condition must be retrying, failed, paused or finished, got ${quoteForMessage(query.condition)}`;
+    throw invalidArgument("condition", message);
+  }
+  checkPageLimit(limit);
+  if (after !== "") checkText("after", after, failureIdBytesMax);
+  const prefix = machine === "" ? machinePrefix : instancePrefix(requireMachine(node, machine).name);
+  // A node without a quorum must not answer from its store that nothing is wrong.
+  await node.replica().read(machinePrefix, deadline);
+  const count = Math.min(limit || pageEntriesMax, pageEntriesMax);
+  const candidates: string[] = [];
+  for (const register of node.conditions.from(condition, maxKey(prefix, keyAfter(machinePrefix + after)))) {
+    if (!register.startsWith(prefix) || candidates.length > count) break;
+    if (node.caller.rights?.allows("read", register) === true) candidates.push(register);
+  }
+  const confirmed = await mapConcurrently(candidates.slice(0, count), concurrentReads, async (register) => {
+    const tag = parseTag((await readRegister(node, register, deadline))?.tag);
+    return hasCondition(tag, condition) ? [{ ...instanceOf(register), ...detailsOf(tag, condition) }] : [];
+  });
+  const next = candidates.length > count ? candidates[count - 1]?.slice(machinePrefix.length) : undefined;
+  return { entries: confirmed.flat(), next };
+}
+
+function detailsOf(tag: Tag, condition: IndexedCondition): Partial<ListedInstance> {
+  const effect = condition === "retrying" ? retryingEffectOf(tag) : undefined;
+  if (effect === undefined) return { atMs: tag.pausedAt };
+  const { name, error, claim, at } = effect;
+  return { effect: name, error, cause: rootCauseOf(stackOf(tag, effect)), atMs: claim === undefined ? at : undefined };
+}
+
+async function listFailed(node: MachineContext, query: InstanceQuery, deadline: number): Promise<Page<ListedInstance>> {
+  const { entries, next } = await listFailures(node, { ...query, id: "", kind: "" }, deadline);
+  const first = entries.filter(({ machine, id }, index) => {
+    const previous = entries[index - 1] ?? parseFailureRegister(failurePrefix + query.after);
+    return previous?.machine !== machine || previous.id !== id;
+  });
+  return {
+    entries: first.map(({ machine, id, cause, at }) => ({
+      machine,
+      id,
+      error: cause.message,
+      cause: rootCauseOf(cause.stack),
+      atMs: at,
+    })),
+    next,
+  };
+}

@@ -1,0 +1,177 @@
+import { type EffectError, encodeJson } from "@quorate/machine";
+import { type Change, type Current, PendingDecision } from "@quorate/replica";
+import { clusterTime } from "../../base/cluster-time.ts";
+import { keyBytesMax } from "../../base/context.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { clusterSupports } from "../../base/features.ts";
+import { instanceRegister } from "../../base/instance-register.ts";
+import { randomId } from "../../base/random.ts";
+import { checkSize, checkText, quoteForMessage } from "../../kv/kv.ts";
+import { remainingBackoffMs, withResult } from "../effects/attempts.ts";
+import type { EffectContext } from "../effects/context.ts";
+import { expireAttempts } from "../effects/results.ts";
+import { parseJson, registerOfInstance, requireMachine } from "../instances/execute.ts";
+import { repairStepOf } from "../transitions/job.ts";
+import { tagWithHistory } from "../transitions/record-history.ts";
+import { type PendingEffect, type Tag, encodeTag, isStateless, parseTag } from "../transitions/tag.ts";
+import { pauseUnsupportedError, runnerBusyError } from "../transitions/transition-error.ts";
+import { outdatedRejection } from "../transitions/transition-result.ts";
+import { describeSizeExcess, hasMessagesOrEffects, instanceBytes } from "../transitions/work-limits.ts";
+
+// An administrator's changes of an instance (R41).
+
+interface Instance {
+  readonly machine: string;
+  readonly id: string;
+}
+
+/** `effect` is an ID or a name. */
+type EffectRequest = Instance & { readonly effect: string };
+
+export interface RepairResult {
+  readonly changed: boolean;
+  readonly revision: string;
+}
+
+/** The new content of an instance, a refusal, or undefined if there is nothing to do. */
+type Edit = { readonly tag: Tag; readonly payload?: Uint8Array; readonly source?: string } | ServiceError | undefined;
+
+const cancellation = { code: "EFFECT_CANCELLED", message: "cancelled by an administrator" };
+
+export function pause(node: EffectContext, instance: Instance, deadline: number): Promise<RepairResult> {
+  return repair(node, instance, "pause", deadline, (tag, now) => {
+    if (!clusterSupports(node, "instanceHistory")) return pauseUnsupportedError();
+    return tag.pausedAt === undefined ? { tag: { ...tag, pausedAt: now } } : undefined;
+  });
+}
+
+export function resume(node: EffectContext, instance: Instance, deadline: number): Promise<RepairResult> {
+  const set = randomId(node.random, 9);
+  return repair(node, instance, "resume", deadline, ({ pausedAt, alarms = {}, effects = [], ...others }, now) => {
+    if (pausedAt === undefined) return undefined;
+    // A node whose store missed the pause has given up on a held alarm, and schedules only one that has changed.
+    const renewed = Object.fromEntries(Object.entries(alarms).map(([name, alarm]) => [name, { ...alarm, set }]));
+    // The pause does not count toward a start timeout.
+    const ready = effects.map((each) => (each.claim === undefined ? { ...each, at: Math.max(each.at, now) } : each));
+    return { tag: { ...others, alarms: renewed, effects: ready } };
+  });
+}
+
+export function retryEffect(node: EffectContext, request: EffectRequest, deadline: number): Promise<RepairResult> {
+  return repairEffect(node, request, "retry-effect", deadline, (effect, now) =>
+    effect.claim === undefined && remainingBackoffMs(effect, now) > 0 ? [{ ...effect, at: now }] : undefined,
+  );
+}
+
+/** Stores the cancellation as the effect's result. An effect has only one, so a worker's then changes nothing (R34). */
+export async function cancelEffect(
+  node: EffectContext,
+  request: EffectRequest,
+  deadline: number,
+): Promise<RepairResult> {
+  const result = await repairEffect(node, request, "cancel-effect", deadline, ({ error: _, ...effect }, now) => {
+    if (effect.result !== undefined) return undefined;
+    if (effect.onError === undefined) return [];
+    const input = JSON.stringify({ ...cancellation, attempts: effect.attempt } satisfies EffectError);
+    return [withResult(effect, { transition: effect.onError, input }, now)];
+  });
+  // The caller expects `onError` to have run. If it cannot run now, the voters retry it.
+  const applying = expireAttempts(node, instanceRegister(request.machine, request.id));
+  await node.deadlines.within((node.clock.now() + deadline) / 2, applying, runnerBusyError).catch(() => undefined);
+  return result;
+}
+
+export async function replaceState(
+  node: EffectContext,
+  request: Instance & { readonly stateJson: string; readonly ifRevision: string },
+  deadline: number,
+): Promise<RepairResult> {
+  const { id, stateJson, ifRevision } = request;
+  const machine = requireMachine(node, request.machine);
+  const { version } = machine;
+  checkText("if_revision", ifRevision, keyBytesMax);
+  checkSize("state", Buffer.byteLength(stateJson), node.valueBytesMax);
+  const encoded = encodeJson(parseJson("state", stateJson), "state");
+  if (encoded.kind === "not-json") throw invalidArgument("state", encoded.message);
+  const checking = machine.migrated(id, { state: encoded.text, version }, { id, now: clusterTime(node) });
+  const check = await node.deadlines.within(deadline, checking, runnerBusyError);
+  if (check === undefined || "isFinal" in check) throw runnerBusyError();
+  if (check.kind === "rejected")
+    throw invalidArgument("state", `${machine.name} cannot use this state: ${check.message}`);
+  const payload = Buffer.from(encoded.text);
+  return await repair(node, request, "replace-state", deadline, (tag, _, current) => {
+    const { revision } = current;
+    if (revision !== ifRevision)
+      return new ServiceError("REVISION_MISMATCH", "the instance does not have the expected revision", { revision });
+    if ((tag.version ?? 1) > version)
+      return new ServiceError("MACHINE_OUTDATED", outdatedRejection(tag.version ?? 1, version).message);
+    const isLimited = hasMessagesOrEffects(tag) && payload.length > current.payload.length;
+    const excess = isLimited && describeSizeExcess(instanceBytes(payload, current.tag), node.valueBytesMax);
+    if (excess) return new ServiceError("VALUE_TOO_LARGE", `the instance would have ${excess}`);
+    return { tag: { ...tag, version }, payload };
+  });
+}
+
+/** `replace` returns what takes the effect's place, or undefined if there is nothing to do. */
+async function repairEffect(
+  node: EffectContext,
+  request: EffectRequest,
+  action: string,
+  deadline: number,
+  replace: (effect: PendingEffect, now: number) => readonly PendingEffect[] | undefined,
+): Promise<RepairResult> {
+  checkText("effect", request.effect, keyBytesMax);
+  return await repair(node, request, action, deadline, ({ effects = [], ...others }, now) => {
+    const effect =
+      effects.find(({ id }) => id === request.effect) ?? effects.find(({ name }) => name === request.effect);
+    if (effect === undefined) {
+      const problem = `${describe(request)} has no pending effect ${quoteForMessage(request.effect)}`;
+      return new ServiceError("NAME_NOT_FOUND", `${problem}; if it has failed, see \`quorate failures list\``);
+    }
+    const replacements = replace(effect, now);
+    if (replacements === undefined) return undefined;
+    return {
+      tag: { ...others, effects: effects.flatMap((each) => (each === effect ? replacements : each)) },
+      source: effect.name,
+    };
+  });
+}
+
+/** Applies a pure edit to a live instance, and records it in the history and in the log. */
+async function repair(
+  node: EffectContext,
+  instance: Instance,
+  action: string,
+  deadline: number,
+  edit: (tag: Tag, now: number, current: Current) => Edit,
+): Promise<RepairResult> {
+  const machine = requireMachine(node, instance.machine);
+  const register = registerOfInstance(machine, instance.id);
+  const [now, { actor, known }] = [clusterTime(node), node.caller];
+  const change: Change<Edit> = (current) => {
+    if (current instanceof PendingDecision) return current as PendingDecision<never>;
+    if (current === undefined || isStateless(current))
+      return { kind: "keep", output: new ServiceError("KEY_NOT_FOUND", `${describe(instance)} has no stored state`) };
+    const output = edit(parseTag(current.tag), now, current);
+    if (output === undefined || output instanceof ServiceError) return { kind: "keep", output };
+    const { payload = current.payload, source } = output;
+    const recorded = { machine, host: node, step: repairStepOf(action, now, actor, source) };
+    return {
+      kind: "write",
+      payload,
+      tag: tagWithHistory(current, { payload, tag: encodeTag(output.tag) }, recorded),
+      output,
+    };
+  };
+  const { output, revision = "" } = await node.replica().change(register, change, deadline);
+  if (output instanceof ServiceError) throw output;
+  if (output !== undefined) {
+    const subject = { machine: machine.name, id: instance.id, effect: output.source, revision };
+    node.log.info({ audit: "repair", user: known?.name ?? null, call: action, ...subject }, "repaired an instance");
+  }
+  return { changed: output !== undefined, revision };
+}
+
+function describe({ machine, id }: Instance): string {
+  return `${machine} ${quoteForMessage(id)}`;
+}

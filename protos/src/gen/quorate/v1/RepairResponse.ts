@@ -1,0 +1,15 @@
+// Original file: quorate/v1/instance.proto
+
+import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Output as _quorate_v1_ResponseHeader__Output } from '../../quorate/v1/ResponseHeader.ts';
+
+export interface RepairResponse {
+  'header'?: (_quorate_v1_ResponseHeader | null);
+  'changed'?: (boolean);
+  'revision'?: (string);
+}
+
+export interface RepairResponse__Output {
+  'header': (_quorate_v1_ResponseHeader__Output | null);
+  'changed': (boolean);
+  'revision': (string);
+}
