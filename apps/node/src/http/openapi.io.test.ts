@@ -102,6 +102,7 @@ describe("the OpenAPI document", () => {
           .replace("{machine}", names.machine)
           .replace("{failureId}", `${names.machine}%2Fa%2Fmessage-${method.toLowerCase()}.0`)
           .replace(/\/wait$/, "/wait?match=%7B%7D")
+          .replace(/\/instances$/, "/instances?condition=failed")
           .replace("{name}", names.name)
           .replaceAll(/\{\w+\}/g, "a");
         const example = requestBody?.content["application/json"]?.example;
@@ -114,7 +115,9 @@ describe("the OpenAPI document", () => {
         const { status, text, type, problem } = await request(method, url, { payload });
         const documented = responses[status];
         expect(documented, `${method} ${url}: ${status} ${text}`).toBeDefined();
-        if (names.machine === "icbm") expect(status, `${method} ${url}: ${text}`).toBeLessThan(300);
+        // The examples of these repairs name an effect and a revision that the instance does not have.
+        const isRefused = ["retryEffect", "cancelEffect", "replaceState"].includes(operationId);
+        if (names.machine === "icbm" && !isRefused) expect(status, `${method} ${url}: ${text}`).toBeLessThan(300);
         expect(Object.keys(documented?.content ?? {}), url).toEqual(type === "" ? [] : [type.split(";")[0]]);
         if (problem !== undefined) expect(documented?.description).toContain(problem["reason"]);
         const schema = problem === undefined ? routes.get(operationId)?.result : problemSchema;

@@ -6,6 +6,7 @@ import { autopilotRoute } from "./autopilot.ts";
 import { deploymentRoute } from "./deployment.ts";
 import { failureRoutes } from "./failures.ts";
 import { effectRoutes } from "./effects.ts";
+import { instanceRoutes } from "./instances.ts";
 import { kvRoutes } from "./kv.ts";
 import { leaseRoutes } from "./leases.ts";
 import { machineRoutes } from "./machines.ts";
@@ -31,7 +32,16 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
       return reply.type("application/json").send(document);
     },
   });
-  const data = [...kvRoutes, watchRoute, ...machineRoutes, ...effectRoutes, ...failureRoutes, txnRoute, ...leaseRoutes];
+  const data = [
+    ...kvRoutes,
+    watchRoute,
+    ...machineRoutes,
+    ...instanceRoutes,
+    ...effectRoutes,
+    ...failureRoutes,
+    txnRoute,
+    ...leaseRoutes,
+  ];
   const routes: readonly Route[] = [
     ...monitoringRoutes(options),
     ...statusRoutes,

@@ -6,43 +6,16 @@ import { booleanParameter, durationParameter, repeatedParameter } from "../query
 import { defineJsonBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, boolean, withDescription, integer, revision, string, version } from "../schemas.ts";
+import {
+  formatPendingWork,
+  formatTimedWork,
+  input,
+  parseOptionalJson,
+  pendingWorkFields,
+  state,
+} from "./instance-fields.ts";
 import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
-const state = withDescription(v.unknown(), "The state of the instance, any JSON value.");
-const input = v.optional(withDescription(v.unknown(), "The input of the transition, any JSON value."));
-
-const alarm = v.object({
-  name: string(),
-  at: string("The due time in ISO 8601."),
-  transition: string(),
-  input,
-  everyMs: v.optional(integer("The interval of a recurring alarm.")),
-  cron: v.optional(string("The cron expression of a recurring alarm.")),
-  timeZone: v.optional(string("The time zone of `cron`.")),
-});
-const message = v.object({
-  machine: string(),
-  id: string("The receiver."),
-  transition: string(),
-  input,
-  sentAt: string("A time in ISO 8601."),
-  error: v.optional(string("Why the state machine code of this node cannot deliver the message.")),
-});
-const effect = v.object({
-  name: string(),
-  effectId: string(),
-  type: string(),
-  input: v.optional(withDescription(v.unknown(), "The input of the handler, any JSON value.")),
-  status: v.picklist(["waiting", "running"]),
-  attempt: integer("The number of attempts that have started."),
-  attempts: integer("The maximum number of attempts."),
-  at: string("The deadline of the running attempt, or the earliest start of the next, in ISO 8601."),
-  queue: v.optional(string()),
-  limit: v.optional(withDescription(v.unknown(), "The limit under which its attempts run: key, concurrency and rate.")),
-  error: v.optional(string("The error of the previous attempt.")),
-  replacements: v.optional(integer("The number of consecutive effects that were replaced before they finished.")),
-  pendingSince: v.optional(string("With `replacements`: since when none of them has finished, in ISO 8601.")),
-});
 const pending = v.optional(v.object({ alarms: integer(), messages: integer(), effects: integer() }));
 
 /** The routes for state machines. */
@@ -148,7 +121,7 @@ export const machineRoutes: readonly Route[] = [
     method: "GET",
     path: "/v1/machines/:machine/:id/alarms",
     statuses: { 200: "The alarms, earliest first." },
-    result: v.object({ alarms: arrayOf(alarm) }),
+    result: v.object({ alarms: pendingWorkFields.alarms }),
     errors: ["UNKNOWN_MACHINE"],
     operation: machineOperations.listAlarms,
     input: ({ params }) => params,
@@ -160,24 +133,11 @@ export const machineRoutes: readonly Route[] = [
     method: "GET",
     path: "/v1/machines/:machine/:id/pending",
     statuses: { 200: "The alarms, earliest first, and the messages and effects in the order of their creation." },
-    result: v.object({ alarms: arrayOf(alarm), messages: arrayOf(message), effects: arrayOf(effect) }),
+    result: v.object(pendingWorkFields),
     errors: ["UNKNOWN_MACHINE"],
     operation: machineOperations.listPending,
     input: ({ params }) => params,
-    output: ({ alarms, messages, effects }) => ({
-      alarms: alarms.map(formatTimedWork),
-      messages: messages.map(({ inputJson, sentAtMs, ...others }) => {
-        return { ...others, input: parseOptionalJson(inputJson), sentAt: new Date(sentAtMs).toISOString() };
-      }),
-      effects: effects.map(({ running, queue, error, limitJson, pendingSinceMs, ...others }) => ({
-        ...formatTimedWork(others),
-        status: running ? ("running" as const) : ("waiting" as const),
-        queue: queue || undefined,
-        limit: limitJson === "" ? undefined : (JSON.parse(limitJson) as unknown),
-        error: error || undefined,
-        pendingSince: pendingSinceMs === undefined ? undefined : new Date(pendingSinceMs).toISOString(),
-      })),
-    }),
+    output: formatPendingWork,
   }),
   defineRoute({
     id: "execute",
@@ -213,14 +173,6 @@ export const machineRoutes: readonly Route[] = [
     }),
   }),
 ];
-
-function formatTimedWork<Work extends { atMs: number; inputJson: string }>({ atMs, inputJson, ...others }: Work) {
-  return { ...others, at: new Date(atMs).toISOString(), input: parseOptionalJson(inputJson) };
-}
-
-function parseOptionalJson(json: string): unknown {
-  return json === "" ? undefined : JSON.parse(json);
-}
 
 function setEtagAndGetVersion(reply: FastifyReply, { revision, version }: { revision: string; version: number }) {
   if (revision !== "") reply.header("etag", formatEntityTag(revision));
